@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
 /** Takes longest of all that only computes. Projects run by their names, and in the last one all others would wait for it. */
-const SCHEDULES = 'packages/proof/test/schedules.test.ts';
+const SCHEDULES = 'test/model-check/schedules.test.ts';
 
 export default defineConfig({
   // What handlers import is the same module as here, not a second copy that Node would load.

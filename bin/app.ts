@@ -5,8 +5,8 @@
 import { App, Stack } from 'aws-cdk-lib';
 import { AttributeType, TableEncryptionV2, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { Key } from 'aws-cdk-lib/aws-kms';
+import { readContext } from '../lib/config/settings.ts';
 import { Oncehook } from '../lib/oncehook.ts';
-import { readContext } from '../lib/settings.ts';
 
 const app = new App();
 const { stage, region, ...settings } = readContext(app.node.getAllContext());

@@ -2,7 +2,7 @@
 // What `npx oncehook` runs, plain enough for any Node: it names one that is too old, and starts the program.
 'use strict';
 
-require('../scripts/require-node.cjs');
+require('./require-node.cjs');
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 

@@ -1,7 +1,7 @@
 import type { Source, Sources } from '../lambda/authoring/define-sources.ts';
 import { sourceOfApiKeyName } from '../lambda/core/api-key-name.ts';
-import { Refusal } from '../lambda/core/refusal.ts';
-import { isName, targetOfSecretName } from '../lambda/core/target.ts';
+import { isName, targetOfSecretName } from '../lambda/core/outbox/target.ts';
+import { Refusal } from '../lambda/core/user-error.ts';
 import type { SecretFormat } from '../lambda/providers/engine/scheme.ts';
 import { standardWebhooks } from '../lambda/providers/standard-webhooks.ts';
 

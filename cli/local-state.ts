@@ -1,4 +1,4 @@
-import { Refusal } from '../lambda/core/refusal.ts';
+import { Refusal } from '../lambda/core/user-error.ts';
 import { valueAt } from '../lambda/providers/engine/read-location.ts';
 
 /** What the file says in which a running local AWS tells how to reach it. `cli/aws/resources.ts` reads more of it. */

@@ -1,5 +1,5 @@
 import { Command, CommanderError, Option } from 'commander';
-import { oneLine } from '../lambda/core/refusal.ts';
+import { oneLine } from '../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from './context.ts';
 import { addDlqCommand } from './dlq/command.ts';
 import { addDoctorCommand } from './doctor/command.ts';

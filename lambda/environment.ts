@@ -3,7 +3,7 @@
  * variable is a line of {@link VARIABLES}, and its place in {@link NEEDS} says which function gets it. One that is made of
  * a setting has the setting's name, so that the stack hands it on by itself.
  */
-import { Refusal } from './core/refusal.ts';
+import { Refusal } from './core/user-error.ts';
 
 /** Environment variables by their names. */
 export type Variables = Readonly<Record<string, string | undefined>>;

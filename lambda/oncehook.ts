@@ -30,9 +30,9 @@ export type {
   TransactWriteItem,
   WebhookEvent,
   Work,
-} from './core/handler.ts';
-export { Permanent, RetryLater } from './core/handler-errors.ts';
-export type { StandardSchema } from './core/standard-schema.ts';
+} from './core/handler/handler.ts';
+export { Permanent, RetryLater } from './core/handler/handler-errors.ts';
+export type { StandardSchema } from './core/handler/standard-schema.ts';
 export { type DurationMs, hours } from './core/time.ts';
 export { adyen } from './providers/adyen.ts';
 export { awsSns } from './providers/aws-sns.ts';

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Stage } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { Refusal } from '../lambda/core/refusal.ts';
-import { type JoinedRuntime, joinRuntime } from './join-runtime.ts';
-import { checkProps } from './prop-problems.ts';
+import { Refusal } from '../lambda/core/user-error.ts';
+import { type JoinedRuntime, joinRuntime } from './bundling/bundle.ts';
+import { checkProps } from './config/validate-props.ts';
 import { Receiver, type ReceiverOptions } from './receiver.ts';
 
 export interface OncehookProps extends ReceiverOptions {

@@ -1,14 +1,14 @@
 import type { ITopic } from 'aws-cdk-lib/aws-sns';
 import type { SourceDescription } from '../lambda/authoring/describe-entry.ts';
-import type { Deliveries } from './deliveries.ts';
-import type { FunctionWithRole } from './function-with-role.ts';
-import type { Ingress } from './ingress.ts';
-import type { IssuedSecret } from './issued-secret.ts';
-import type { Outbox } from './outbox.ts';
-import type { Reconciliation } from './reconciliation.ts';
-import type { Retries } from './retries.ts';
-import type { Settings } from './settings.ts';
-import type { Storage } from './storage.ts';
+import type { Settings } from './config/settings.ts';
+import type { Ingress } from './ingress/ingress.ts';
+import type { Deliveries } from './outbox/deliveries.ts';
+import type { Outbox } from './outbox/outbox.ts';
+import type { Reconciliation } from './reconcile/reconciliation.ts';
+import type { FunctionWithRole } from './resources/function-with-role.ts';
+import type { IssuedSecret } from './resources/issued-secret.ts';
+import type { Storage } from './resources/storage.ts';
+import type { Retries } from './worker/retries.ts';
 
 /** What a part is made with that has to do with the tables. */
 export interface PartProps {

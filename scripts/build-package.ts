@@ -60,9 +60,7 @@ for (const [file, text] of files) {
 }
 writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
 writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf([runtime, doors.metafile, program.metafile], root));
-mkdirSync(join(folder, 'scripts'));
-for (const file of ['LICENSE', 'NOTICE', 'scripts/require-node.cjs'])
-  copyFileSync(join(root, file), join(folder, file));
+for (const file of ['LICENSE', 'NOTICE', 'bin/require-node.cjs']) copyFileSync(join(root, file), join(folder, file));
 const start = readFileSync(join(root, 'bin/oncehook.cjs'), 'utf8').replace('./oncehook.ts', './oncehook.mjs');
 writeFileSync(join(folder, 'bin/oncehook.cjs'), start, { mode: 0o755 });
 cpSync(join(root, 'cli/init/project'), join(folder, 'cli/init/project'), { recursive: true });

@@ -2,7 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { isBuiltin } from 'node:module';
 import { join, resolve } from 'node:path';
 import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild';
-import { ENTRY_NAME, FUNCTIONS, ON_DEMAND_FILE } from '../lib/join-runtime.ts';
+import { ENTRY_NAME, FUNCTIONS, ON_DEMAND_FILE } from '../lib/bundling/bundle.ts';
 
 const root = resolve(import.meta.dirname, '..');
 

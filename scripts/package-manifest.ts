@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { OLDEST_CDK } from '../lib/oldest-cdk.ts';
+import { OLDEST_CDK } from '../lib/config/oldest-cdk.ts';
 
 interface RootManifest {
   readonly version: string;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { APP_SETTINGS, SETTINGS } from '../lib/known-settings.ts';
+import { APP_SETTINGS, SETTINGS } from '../lib/config/known-settings.ts';
 
 const INTRODUCTION = `# Settings
 
@@ -22,7 +22,7 @@ const ENTRY = /^ {2}\/\*\*\n(?<about>.+?)\n {3}\*\n {3}\* @default (?<fallback>.
 
 /** The page about every setting, as Markdown. */
 export function renderSettings(): string {
-  const table = readFileSync(resolve(import.meta.dirname, '../lib/known-settings.ts'), 'utf8');
+  const table = readFileSync(resolve(import.meta.dirname, '../lib/config/known-settings.ts'), 'utf8');
   const comments = new Map([...table.matchAll(ENTRY)].map(({ groups }) => [groups?.['name'], groups]));
   const textOf = (name: string, part: string) =>
     (comments.get(name)?.[part] ?? '').replace(/^ {3}\* /gm, '').replaceAll('\n', ' ');

@@ -1,5 +1,5 @@
 import { once } from '../../lambda/core/once.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { clientConfig, type Place } from './place.ts';
 import { type Resources, resourcesOfLocal, resourcesOfStack } from './resources.ts';
 

@@ -4,7 +4,7 @@
  */
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
-import { oneLine, Refusal } from '../../lambda/core/refusal.ts';
+import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
 import { type ServiceName, titleOf } from './place.ts';
 
 /** What was asked for. */

@@ -5,8 +5,8 @@ import { itemOf } from '../../lambda/adapters/dynamodb/send-commit.ts';
 import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import type { WireItem } from '../../lambda/adapters/dynamodb/wire-item.ts';
 import { ATTENTION_SHARDS, INBOX } from '../../lambda/contract.ts';
-import { encodeItem } from '../../lambda/core/attribute-value.ts';
-import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox-record.ts';
+import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
+import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 /** Rows read at once for a page of the index, which has their keys alone. */

@@ -2,8 +2,8 @@ import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { buildNextSending } from '../../lambda/adapters/dynamodb/outbox-store.ts';
 import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { fromWire } from '../../lambda/adapters/dynamodb/wire-item.ts';
-import { encodeItem } from '../../lambda/core/attribute-value.ts';
-import { decodeOutboxRow, type OutboxRow, type PendingMessage } from '../../lambda/core/outbox-row.ts';
+import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
+import { decodeOutboxRow, type OutboxRow, type PendingMessage } from '../../lambda/core/outbox/outbox-row.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 export type OperatorOutbox = ReturnType<typeof createOperatorOutbox>;

@@ -9,9 +9,9 @@ import {
 import { toMessageBody } from '../../lambda/adapters/sqs/message-body.ts';
 import { readDepth } from '../../lambda/adapters/sqs/queue-depth.ts';
 import { MAX_BATCH_MESSAGES } from '../../lambda/contract.ts';
-import type { QueueMessage } from '../../lambda/core/queue-message.ts';
-import { oneLine } from '../../lambda/core/refusal.ts';
+import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { type DurationMs, type EpochMs, epochMs } from '../../lambda/core/time.ts';
+import { oneLine } from '../../lambda/core/user-error.ts';
 import { explaining } from './explain-error.ts';
 
 /** A message as it is sent. */

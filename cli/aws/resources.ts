@@ -1,9 +1,9 @@
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import type { LocalState } from '../local-state.ts';
 
 /**
- * What a deployment's parts are called: by the stack's output of this id, a contract with `lib/outputs.ts`, and by the state
+ * What a deployment's parts are called: by the stack's output of this id, a contract with `lib/operator/outputs.ts`, and by the state
  * file of local AWS at this path.
  */
 export const PARTS = {

@@ -6,7 +6,7 @@ import {
   type SecretsManagerClient,
 } from '@aws-sdk/client-secrets-manager';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { explainError } from './explain-error.ts';
 
 /** The value of a secret that holds something for each source. */

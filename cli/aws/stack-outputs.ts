@@ -1,6 +1,6 @@
 import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
-import { oneLine, Refusal } from '../../lambda/core/refusal.ts';
+import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
 import { explainError } from './explain-error.ts';
 
 type Config = ConstructorParameters<typeof CloudFormationClient>[0];

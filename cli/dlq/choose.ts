@@ -4,8 +4,8 @@
  * through, so nothing is chosen before that.
  */
 
-import { inboxKey } from '../../lambda/core/inbox-key.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { withNextPart } from '../../lambda/providers/engine/event-name.ts';
 import type { PlaceOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';

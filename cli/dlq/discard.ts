@@ -3,8 +3,8 @@
  * them.
  */
 import type { Clock } from '../../lambda/core/ports.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { confirm, requireWhoAndWhy } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openPlace } from '../options.ts';

@@ -4,7 +4,7 @@
  * not removed are made visible again. A process that dies leaves them hidden until that time is over, and no longer.
  */
 
-import type { QueueMessage } from '../../lambda/core/queue-message.ts';
+import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import type { OperatorQueue } from '../aws/operator-queue.ts';
 import type { Context } from '../context.ts';

@@ -1,7 +1,7 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { isStored } from '../../lambda/core/envelope.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { isStored } from '../../lambda/core/queue/envelope.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openPlace, type PlaceOptions } from '../options.ts';
 import { printable } from '../printable.ts';

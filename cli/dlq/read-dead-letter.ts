@@ -1,10 +1,10 @@
 import { readMessage } from '../../lambda/consume/read-message.ts';
-import type { Envelope } from '../../lambda/core/envelope.ts';
-import { decodeEnvelope } from '../../lambda/core/envelope-codec.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
-import { inboxKey } from '../../lambda/core/inbox-key.ts';
-import type { MessageName } from '../../lambda/core/outbox-row.ts';
-import type { QueueMessage } from '../../lambda/core/queue-message.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import type { MessageName } from '../../lambda/core/outbox/outbox-row.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
+import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 
 /** Which DLQ, by the queue it belongs to. */

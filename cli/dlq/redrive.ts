@@ -10,12 +10,12 @@
  */
 
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { type DedupWindow, mayBeForgotten } from '../../lambda/core/dedup-window.ts';
-import { asReceived } from '../../lambda/core/envelope.ts';
-import { encodeEnvelope } from '../../lambda/core/envelope-codec.ts';
+import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { asReceived } from '../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import type { OperatorQueue, OutgoingMessage } from '../aws/operator-queue.ts';
 import { confirm } from '../confirm.ts';

@@ -1,5 +1,5 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { isStored } from '../../lambda/core/envelope.ts';
+import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { printable, shellWord } from '../printable.ts';
 import type { DeadLetter } from './read-dead-letter.ts';

@@ -1,4 +1,4 @@
-import { oneLine } from '../../lambda/core/refusal.ts';
+import { oneLine } from '../../lambda/core/user-error.ts';
 
 /** What one look at a deployment found. */
 export interface Finding {

@@ -1,9 +1,9 @@
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { INBOX } from '../../lambda/contract.ts';
 import { apiKeyNameOf } from '../../lambda/core/api-key-name.ts';
-import { type DedupWindow, dedupWindow } from '../../lambda/core/dedup-window.ts';
-import { oneLine, Refusal } from '../../lambda/core/refusal.ts';
+import { type DedupWindow, dedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
+import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
 import { readKnown } from '../../lambda/environment.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';

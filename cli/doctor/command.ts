@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { knownSource } from '../known-source.ts';
 import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';

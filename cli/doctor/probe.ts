@@ -12,10 +12,10 @@
  */
 
 import type { Source } from '../../lambda/authoring/define-sources.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { Post } from '../../lambda/core/http.ts';
-import { stringifyJson } from '../../lambda/core/json.ts';
 import type { Chance, Clock } from '../../lambda/core/ports.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import type { Answer } from '../send/answer.ts';

@@ -12,12 +12,12 @@
 
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { ALSO_SOURCE } from '../../lambda/core/change-name.ts';
-import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox-record.ts';
-import type { InboxRow } from '../../lambda/core/inbox-row.ts';
+import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
 import { toIso } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
 import { printable } from '../printable.ts';

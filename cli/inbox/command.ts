@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
-import { inboxKey } from '../../lambda/core/inbox-key.ts';
-import { INBOX_STATUSES, type InboxStatus } from '../../lambda/core/inbox-row.ts';
-import { stringifyJson } from '../../lambda/core/json.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { INBOX_STATUSES, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { confirm, requireWhoAndWhy } from '../confirm.ts';

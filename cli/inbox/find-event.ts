@@ -1,9 +1,9 @@
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
-import { ALSO_SOURCE } from '../../lambda/core/change-name.ts';
-import { inboxEventId, inboxKey } from '../../lambda/core/inbox-key.ts';
-import type { InboxRecord } from '../../lambda/core/inbox-record.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { isJoined, withNextPart } from '../../lambda/providers/engine/event-name.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { knownSource } from '../known-source.ts';

@@ -1,8 +1,8 @@
 import { ATTENTION_SHARDS } from '../../lambda/contract.ts';
-import type { InboxRecord, ListedRow } from '../../lambda/core/inbox-record.ts';
-import type { InboxStatus } from '../../lambda/core/inbox-row.ts';
-import { stringifyJson } from '../../lambda/core/json.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
+import type { InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
 
 /** What to list. */

@@ -1,5 +1,5 @@
-import type { InboxRecord, ListedRow } from '../../lambda/core/inbox-record.ts';
-import { stringifyJson } from '../../lambda/core/json.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
 import { printable, shellWord } from '../printable.ts';
 

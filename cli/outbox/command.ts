@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
-import type { OutboxRow, PendingState } from '../../lambda/core/outbox-row.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import type { OutboxRow, PendingState } from '../../lambda/core/outbox/outbox-row.ts';
 import { toIso } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';

@@ -4,8 +4,8 @@
  */
 
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import type { OutboxRow } from '../../lambda/core/outbox-row.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import type { OutboxRow } from '../../lambda/core/outbox/outbox-row.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { OperatorOutbox } from '../aws/operator-outbox.ts';
 
 /** What became of one stuck row. */

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { Source } from '../../lambda/authoring/define-sources.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { Endpoint, ProviderApi } from '../../lambda/providers/engine/provider-api.ts';
 import { chooseApi, knownApis, longestReach } from '../../lambda/reconcile/choose-api.ts';
 import { periodUntil } from '../../lambda/reconcile/period.ts';

@@ -1,5 +1,5 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
-import type { DedupWindow } from '../../lambda/core/dedup-window.ts';
+import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import type { OtherPlaces } from '../../lambda/reconcile/fate.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Context } from '../context.ts';

@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { ProviderApi } from '../../lambda/providers/engine/provider-api.ts';
 import type { Context } from '../context.ts';
 import { readSecret } from '../secret/new-secret.ts';

@@ -7,8 +7,8 @@
  * whoever runs it then.
  */
 import type { Source } from '../../lambda/authoring/define-sources.ts';
-import { inboxKey } from '../../lambda/core/inbox-key.ts';
-import { type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox-record.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { Endpoint, ProviderApi } from '../../lambda/providers/engine/provider-api.ts';
 import type { ProviderClient } from '../../lambda/reconcile/provider-client.ts';
 import type { Unapplied } from '../../lambda/reconcile/reconcile.ts';

@@ -1,7 +1,7 @@
 import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
-import { targetOfSecretName } from '../../lambda/core/target.ts';
+import { targetOfSecretName } from '../../lambda/core/outbox/target.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import type { SecretOwner } from '../known-source.ts';
 import { requireUsable } from './new-secret.ts';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { findSecretOwner, knownSecretOwner, type SecretOwner } from '../known-source.ts';

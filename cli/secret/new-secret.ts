@@ -1,5 +1,5 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { Terminal } from '../context.ts';

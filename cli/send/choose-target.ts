@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { LocalState } from '../local-state.ts';
 
 /** Where to send, and whose secret signs. */

@@ -1,6 +1,6 @@
 import { createHash, createHmac } from 'node:crypto';
-import { stringifyJson } from '../../lambda/core/json.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { adyenSignature, ITEM } from '../../lambda/providers/adyen.ts';
 import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';

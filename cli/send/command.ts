@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { ruleFor } from '../../lambda/process/rule-for.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';

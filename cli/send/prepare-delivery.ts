@@ -1,6 +1,6 @@
-import { stringifyJson } from '../../lambda/core/json.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-name.ts';
 import { formObject, looksLikeJson } from '../../lambda/providers/engine/form.ts';

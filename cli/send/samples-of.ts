@@ -1,17 +1,17 @@
-import { oneLine } from '../../lambda/core/refusal.ts';
+import { oneLine } from '../../lambda/core/user-error.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import type { ProviderSamples } from '../../lambda/providers/engine/sample.ts';
 
 type Samples = ProviderSamples & Required<Pick<ProviderSamples, 'newId'>>;
 
 /**
- * The samples of a preset, from the file of its name beside it; a preset without one has an empty set. A bundler takes
+ * The samples of a preset, from the file of its name in `samples/`; a preset without one has an empty set. A bundler takes
  * in every file that the import may mean.
  */
 export async function samplesOf({ name }: AnyPreset): Promise<Samples> {
   if (!/^[a-z0-9-]+$/.test(name)) return NO_SAMPLES;
   try {
-    const module: { readonly samples: ProviderSamples } = await import(`../../lambda/providers/${name}.sample.ts`);
+    const module: { readonly samples: ProviderSamples } = await import(`../../lambda/providers/samples/${name}.ts`);
     return { ...NO_SAMPLES, ...module.samples };
   } catch (error) {
     // The one is Node's, the other what esbuild puts into a bundle.

@@ -1,5 +1,5 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { whyUnsignable } from '../../lambda/providers/engine/sign.ts';
 import { codeSignerOf } from './code-signers.ts';
 import { createSchemeSigner, type Signer } from './signer.ts';

@@ -1,5 +1,5 @@
-import { stringifyJson } from '../../lambda/core/json.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { Scheme } from '../../lambda/providers/engine/scheme.ts';
 import { signBody, signDelivery, type UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';

@@ -1,6 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { type PackageName, tarballOf } from './tarball.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
-import { oneLine, Refusal } from '../../lambda/core/refusal.ts';
-import { compileEntry } from '../../lib/join-runtime.ts';
+import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
+import { compileEntry } from '../../lib/bundling/bundle.ts';
 import { decodeLocalState, type LocalState } from '../local-state.ts';
 
 /**

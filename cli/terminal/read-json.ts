@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { oneLine, Refusal } from '../../lambda/core/refusal.ts';
+import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
 
 /**
  * Reads a file that is not ours, and may just be written.

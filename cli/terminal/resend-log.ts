@@ -1,8 +1,8 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { oneLine, Refusal } from '../../lambda/core/refusal.ts';
 import { hours } from '../../lambda/core/time.ts';
+import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
 import type { ResendLog } from '../context.ts';
 import { makeFolderOf } from './make-folder-of.ts';
 

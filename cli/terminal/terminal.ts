@@ -2,8 +2,8 @@ import { userInfo } from 'node:os';
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { escapeControls } from '../../lambda/core/escape-controls.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { Terminal } from '../context.ts';
 
 /** The process's own standard streams. In a line, JSON too, nothing moves the cursor. */

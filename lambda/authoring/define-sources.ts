@@ -1,4 +1,4 @@
-import type { EventRule, Handler, SourceRule, WebhookEvent } from '../core/handler.ts';
+import type { EventRule, Handler, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
 import {
   anyThat,
   choiceOf,
@@ -9,9 +9,9 @@ import {
   textOf,
   wholeNumber,
 } from '../core/options.ts';
-import { Refusal } from '../core/refusal.ts';
-import { isName } from '../core/target.ts';
+import { isName } from '../core/outbox/target.ts';
 import { type DurationMs, days, hours, seconds } from '../core/time.ts';
+import { Refusal } from '../core/user-error.ts';
 import type { AnyPreset, KnownTypes } from '../providers/engine/preset.ts';
 import { ruleProblems } from './rule-problems.ts';
 

@@ -1,5 +1,5 @@
-import type { HandlerAnswer, JsonValue, Work } from '../core/handler.ts';
-import { Refusal } from '../core/refusal.ts';
+import type { HandlerAnswer, JsonValue, Work } from '../core/handler/handler.ts';
+import { Refusal } from '../core/user-error.ts';
 
 /** One outbox message as its consumer sees it. */
 export interface ConsumedMessage<Payload = JsonValue> {

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { anyThat, type OptionRules, optional, readOptions, textOf, wholeNumber, withDefault } from '../core/options.ts';
-import { isName, type Target } from '../core/target.ts';
+import { isName, type Target } from '../core/outbox/target.ts';
 import { seconds } from '../core/time.ts';
 import { isPublicAddress } from './public-address.ts';
 

@@ -1,4 +1,4 @@
-import { Refusal } from '../core/refusal.ts';
+import { Refusal } from '../core/user-error.ts';
 import { userTableVariable } from '../environment.ts';
 
 /**

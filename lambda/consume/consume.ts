@@ -23,7 +23,7 @@ import { assertNever } from '../core/assert-never.ts';
 import { retryWait } from '../core/backoff.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Chance, Clock, ConsumerTelemetry, Invocation } from '../core/ports.ts';
-import type { MessageFate, QueueMessage } from '../core/queue-message.ts';
+import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, type DurationMs, hours, milliseconds, plus, seconds } from '../core/time.ts';
 import { LEASE_MARGIN } from '../process/claim.ts';
 import type { EventContext } from '../process/event-context.ts';

@@ -1,7 +1,7 @@
 import type { ConsumerWork, MessageHandler } from '../authoring/once-consumer.ts';
-import type { EventRule, Work } from '../core/handler.ts';
-import { isRetryLater, RetryLater } from '../core/handler-errors.ts';
-import type { MessageName } from '../core/outbox-row.ts';
+import type { EventRule, Work } from '../core/handler/handler.ts';
+import { isRetryLater, RetryLater } from '../core/handler/handler-errors.ts';
+import type { MessageName } from '../core/outbox/outbox-row.ts';
 import { invalidWork } from '../process/writes.ts';
 
 /**

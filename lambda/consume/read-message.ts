@@ -1,8 +1,8 @@
+import { parseJson } from '../core/encoding/json.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { inboxEventId, inboxKey, sha256Hex } from '../core/inbox-key.ts';
-import { parseJson } from '../core/json.ts';
-import type { MessageName } from '../core/outbox-row.ts';
-import type { QueueMessage } from '../core/queue-message.ts';
+import { inboxEventId, inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
+import type { MessageName } from '../core/outbox/outbox-row.ts';
+import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
 
 /** What stands for the source in the inbox keys of messages. No source can be named so: a name has no colon. */

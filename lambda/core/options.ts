@@ -5,7 +5,7 @@
  * Presets make their rules when they are called: what is made when a module is loaded is in every bundle, used or not.
  */
 
-import { cutText } from './cut-text.ts';
+import { cutText } from './encoding/cut-text.ts';
 
 /** What one option may be. */
 export interface OptionRule<Value> {

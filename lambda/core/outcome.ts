@@ -1,5 +1,5 @@
 /** How one event ended, in this invocation. `respond.ts` turns it into HTTP. */
-import { cutText } from './cut-text.ts';
+import { cutText } from './encoding/cut-text.ts';
 
 /** What is safe to log of an error: never a body, a header or a secret of ours. */
 export interface FailureSummary {

@@ -3,10 +3,10 @@
  * else that the flows need has the type of its adapter.
  */
 
-import type { StoredBody } from './envelope.ts';
 import type { InboundRequest } from './event.ts';
-import type { MessageName, OutboxMessage, PendingMessage } from './outbox-row.ts';
+import type { MessageName, OutboxMessage, PendingMessage } from './outbox/outbox-row.ts';
 import type { EventOutcome, Rejection } from './outcome.ts';
+import type { StoredBody } from './queue/envelope.ts';
 import type { DurationMs, EpochMs } from './time.ts';
 
 export interface Clock {

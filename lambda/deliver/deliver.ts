@@ -12,10 +12,10 @@
 import type { SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import type { DeliveriesQueue } from '../adapters/sqs/deliveries-queue.ts';
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
-import type { OutboxMessage } from '../core/outbox-row.ts';
+import type { OutboxMessage } from '../core/outbox/outbox-row.ts';
+import type { Target } from '../core/outbox/target.ts';
 import type { Chance, Clock, DeliverTelemetry, HttpPost, Invocation } from '../core/ports.ts';
-import type { MessageFate, QueueMessage } from '../core/queue-message.ts';
-import type { Target } from '../core/target.ts';
+import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { postMessage } from './post-message.ts';
 import { splitMessage } from './split-message.ts';
 

@@ -1,8 +1,8 @@
 import type { SecretAnswer } from '../adapters/secrets/signing-secrets.ts';
 import type { AddressedMessage } from '../adapters/sqs/deliveries-queue.ts';
+import { secretNameOf } from '../core/outbox/target.ts';
 import { isDelivered } from '../core/ports.ts';
-import type { MessageFate, QueueMessage } from '../core/queue-message.ts';
-import { secretNameOf } from '../core/target.ts';
+import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, type DurationMs } from '../core/time.ts';
 import type { DeliverDeps } from './deliver.ts';
 import { readRetryAfter, waitBeforeNext } from './next-attempt.ts';

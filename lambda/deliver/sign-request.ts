@@ -1,4 +1,4 @@
-import { sha256Hex } from '../core/inbox-key.ts';
+import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import { type EpochMs, toEpochSeconds } from '../core/time.ts';
 import { decodeSecret } from '../providers/engine/secret-key.ts';
 import { signDelivery } from '../providers/engine/sign.ts';

@@ -1,5 +1,5 @@
-import type { OutboxMessage } from '../core/outbox-row.ts';
-import type { MessageFate } from '../core/queue-message.ts';
+import type { OutboxMessage } from '../core/outbox/outbox-row.ts';
+import type { MessageFate } from '../core/queue/queue-message.ts';
 import type { DeliverDeps } from './deliver.ts';
 
 /** Sends one message a target that wants it. The message is done when the queue has all of them. */

@@ -1,6 +1,6 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
-import { dedupWindow } from '../core/dedup-window.ts';
+import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
 import { createProcessEvent, type ProcessDeps, type ProcessEvent } from '../process/process-event.ts';
 import type { KeysOf } from '../process/writes.ts';

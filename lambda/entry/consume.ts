@@ -5,7 +5,7 @@ import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
 import { createConsumerTelemetry } from '../adapters/telemetry/consumer-telemetry.ts';
-import { Refusal } from '../core/refusal.ts';
+import { Refusal } from '../core/user-error.ts';
 import { readEnvironment } from '../environment.ts';
 import { consumer } from '../webhooks.ts';
 import { createConsumeFunction } from './consume-function.ts';

@@ -12,7 +12,7 @@ import { systemChance, systemClock } from '../adapters/system.ts';
 import { createDeliverTelemetry } from '../adapters/telemetry/deliver-telemetry.ts';
 import { isPublicAddress } from '../authoring/public-address.ts';
 import { readTargets } from '../authoring/read-targets.ts';
-import { Refusal } from '../core/refusal.ts';
+import { Refusal } from '../core/user-error.ts';
 import { createDeliver } from '../deliver/deliver.ts';
 import { readEnvironment } from '../environment.ts';
 import { readMessages } from '../work/read-messages.ts';

@@ -4,7 +4,7 @@
  */
 import { writeSync } from 'node:fs';
 import { describeEntry, type EntryDescription, type EntryProblem } from '../authoring/describe-entry.ts';
-import { Refusal } from '../core/refusal.ts';
+import { Refusal } from '../core/user-error.ts';
 import { checkReconcile } from '../reconcile/choose-api.ts';
 
 async function describe(): Promise<EntryDescription | EntryProblem> {

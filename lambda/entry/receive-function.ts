@@ -1,8 +1,8 @@
 import { GetItemCommand } from '@aws-sdk/client-dynamodb';
 import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import type { Exchange } from '../adapters/documents/https-request.ts';
-import { createKeptDocuments } from '../adapters/documents/kept-documents.ts';
-import { createProviderDocuments } from '../adapters/documents/provider-documents.ts';
+import type { Exchange } from '../adapters/provider-keys/https-request.ts';
+import { createKeptDocuments } from '../adapters/provider-keys/kept-documents.ts';
+import { createProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import { createSigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Environment } from '../environment.ts';

@@ -3,8 +3,8 @@
  */
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { clientLimits } from '../adapters/client-limits.ts';
-import { createHttpsExchange } from '../adapters/documents/https-request.ts';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
+import { createHttpsExchange } from '../adapters/provider-keys/https-request.ts';
 import { createBodyStore } from '../adapters/s3/body-store.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';

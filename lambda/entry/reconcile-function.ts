@@ -6,7 +6,7 @@ import { translateError } from '../adapters/dynamodb/translate-error.ts';
 import { queueUnavailable } from '../adapters/queue-unavailable.ts';
 import { createApiKeys } from '../adapters/secrets/api-keys.ts';
 import { readDepth } from '../adapters/sqs/queue-depth.ts';
-import { dedupWindow } from '../core/dedup-window.ts';
+import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
 import { createReconcileSource, type ReconcileSourceDeps } from '../reconcile/reconcile-source.ts';
 import type { Serve } from './serve.ts';

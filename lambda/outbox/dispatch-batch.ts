@@ -8,7 +8,7 @@
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-ddb-batchfailurereporting.html
  */
 
-import type { OutboxRow, PendingMessage } from '../core/outbox-row.ts';
+import type { OutboxRow, PendingMessage } from '../core/outbox/outbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
 import { plus } from '../core/time.ts';
 import type { BatchResponse } from '../work/work-through.ts';

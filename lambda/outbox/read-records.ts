@@ -1,5 +1,5 @@
-import type { AttributeValue, Item } from '../core/attribute-value.ts';
-import { decodeOutboxRow } from '../core/outbox-row.ts';
+import type { AttributeValue, Item } from '../core/encoding/attribute-value.ts';
+import { decodeOutboxRow } from '../core/outbox/outbox-row.ts';
 import type { StreamRecord } from './dispatch-batch.ts';
 
 /**

@@ -16,8 +16,8 @@ import type { OutboxStore } from '../adapters/dynamodb/outbox-store.ts';
 import type { OutboxQueue } from '../adapters/sqs/outbox-queue.ts';
 import type { SendResult } from '../adapters/sqs/send-batch.ts';
 import { assertNever } from '../core/assert-never.ts';
-import { numberOfMessage } from '../core/inbox-key.ts';
-import { MAX_SEND_ATTEMPTS, type PendingMessage } from '../core/outbox-row.ts';
+import { numberOfMessage } from '../core/inbox/inbox-key.ts';
+import { MAX_SEND_ATTEMPTS, type PendingMessage } from '../core/outbox/outbox-row.ts';
 import type { Clock, OutboxTelemetry } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, hours, milliseconds, plus, seconds } from '../core/time.ts';
 

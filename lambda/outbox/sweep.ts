@@ -6,7 +6,7 @@
  * cut short by its time has settled every row it came to; the next begins anew a minute later.
  */
 
-import type { OutboxRow, PendingMessage } from '../core/outbox-row.ts';
+import type { OutboxRow, PendingMessage } from '../core/outbox/outbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, milliseconds, plus } from '../core/time.ts';
 import { type SendDeps, sendPending } from './send-pending.ts';

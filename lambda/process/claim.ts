@@ -20,11 +20,11 @@
  */
 import type { InboxStore, WriteAnswer } from '../adapters/dynamodb/inbox-store.ts';
 import { assertNever } from '../core/assert-never.ts';
-import type { Claim, WantedClaim } from '../core/claim.ts';
-import { type ClaimDecision, decideClaim, type QueuedCopy } from '../core/claim-decision.ts';
-import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/dedup-window.ts';
 import type { InboundEvent } from '../core/event.ts';
-import type { InboxRow } from '../core/inbox-row.ts';
+import type { Claim, WantedClaim } from '../core/inbox/claim.ts';
+import { type ClaimDecision, decideClaim, type QueuedCopy } from '../core/inbox/claim-decision.ts';
+import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, epochMs, milliseconds, plus } from '../core/time.ts';
 import { retryWrite } from './retry-write.ts';

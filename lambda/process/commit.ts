@@ -16,17 +16,17 @@
 import type { CommitAnswer, SendCommit } from '../adapters/dynamodb/send-commit.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { fullJitter } from '../core/backoff.ts';
-import type { Claim } from '../core/claim.ts';
-import type { CommitRequest } from '../core/commit-request.ts';
-import { type DedupWindow, expiryOf } from '../core/dedup-window.ts';
 import { isOncehookError } from '../core/errors.ts';
-import { ConditionFailed } from '../core/handler-errors.ts';
+import { ConditionFailed } from '../core/handler/handler-errors.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import type { CommitRequest } from '../core/inbox/commit-request.ts';
+import { type DedupWindow, expiryOf } from '../core/inbox/dedup-window.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { AttemptMeasures, Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { between, milliseconds, seconds } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
-import { type Failure, type GiveBackDeps, giveBack, withdraw } from './give-back.ts';
 import { toFailure } from './handle.ts';
+import { type Failure, type GiveBackDeps, giveBack, withdraw } from './release.ts';
 import { RETRY_BASE, retryWrite } from './retry-write.ts';
 import type { UnitOfWork } from './unit-of-work.ts';
 

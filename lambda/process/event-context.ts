@@ -1,7 +1,7 @@
-import type { QueuedCopy } from '../core/claim-decision.ts';
-import type { Envelope } from '../core/envelope.ts';
-import type { SourceRule } from '../core/handler.ts';
+import type { SourceRule } from '../core/handler/handler.ts';
+import type { QueuedCopy } from '../core/inbox/claim-decision.ts';
 import type { FailureSummary, ParkReason } from '../core/outcome.ts';
+import type { Envelope } from '../core/queue/envelope.ts';
 import type { DurationMs, EpochMs } from '../core/time.ts';
 
 /** What a source wants done with an event that may be older than the dedup window. */

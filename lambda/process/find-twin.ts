@@ -5,9 +5,9 @@
  *   it proves nothing, and a name that is missing may have been forgotten.
  */
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
-import type { ChangeName } from '../core/change-name.ts';
-import type { Claim } from '../core/claim.ts';
-import { decideClaim } from '../core/claim-decision.ts';
+import type { ChangeName } from '../core/inbox/change-name.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import { decideClaim } from '../core/inbox/claim-decision.ts';
 import type { Clock } from '../core/ports.ts';
 
 /** Why the event is not to be applied. */

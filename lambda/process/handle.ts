@@ -2,12 +2,12 @@
  * Handle: runs the user's code for a claimed event and says how it ended.
  */
 
-import type { AttributeValue } from '../core/attribute-value.ts';
-import type { Claim } from '../core/claim.ts';
+import type { AttributeValue } from '../core/encoding/attribute-value.ts';
 import { isOncehookError } from '../core/errors.ts';
-import type { EventRule, SourceRule, WebhookEvent } from '../core/handler.ts';
-import { isPermanent, isRetryLater, Permanent } from '../core/handler-errors.ts';
-import { type EventOrder, readOrder } from '../core/order.ts';
+import type { EventRule, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
+import { isPermanent, isRetryLater, Permanent } from '../core/handler/handler-errors.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import { type EventOrder, readOrder } from '../core/inbox/order.ts';
 import { toIso } from '../core/time.ts';
 import { textAt } from '../providers/engine/read-location.ts';
 import { encodeResult, type UnitOfWork } from './unit-of-work.ts';

@@ -5,9 +5,9 @@
  * wait turns "try again" into a plain duplicate. The wait reads only; it never touches the claim.
  */
 import { assertNever } from '../core/assert-never.ts';
-import { decideClaim } from '../core/claim-decision.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { type InboxRow, isFinished } from '../core/inbox-row.ts';
+import { decideClaim } from '../core/inbox/claim-decision.ts';
+import { type InboxRow, isFinished } from '../core/inbox/inbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, milliseconds, plus } from '../core/time.ts';
 import { type ClaimDeps, type ClaimResult, claim } from './claim.ts';

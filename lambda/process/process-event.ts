@@ -15,7 +15,7 @@
  * - after it, in the handler or before the commit: a claimed row whose lease ends; recorded steps stay;
  * - after the commit was sent: committed or not, and the next copy finds out which;
  * - after the commit, before the answer: the next copy is a duplicate;
- * - after a failure: `give-back.ts` says.
+ * - after a failure: `release.ts` says.
  *
  * What kills its process throws nothing. Each attempt is counted when it is begun, so an event whose attempts
  * were all used up is parked before it can kill another one.
@@ -28,12 +28,12 @@
  * the condition `claimToken = :mine AND #status = :claimed`, so it changes nothing.
  */
 import { assertNever } from '../core/assert-never.ts';
-import type { ChangeName } from '../core/change-name.ts';
-import { mayBeForgotten } from '../core/dedup-window.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
-import type { SourceRule } from '../core/handler.ts';
-import type { InboxRow } from '../core/inbox-row.ts';
+import type { SourceRule } from '../core/handler/handler.ts';
+import type { ChangeName } from '../core/inbox/change-name.ts';
+import { mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { type EventOutcome, type FailureSummary, summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { between } from '../core/time.ts';
@@ -41,9 +41,9 @@ import { type ClaimResult, MIN_TIME_TO_CLAIM } from './claim.ts';
 import { type CommitDeps, commit, supersede } from './commit.ts';
 import type { EventContext } from './event-context.ts';
 import { findTwin } from './find-twin.ts';
-import { giveBack, park, usedUp, withdraw } from './give-back.ts';
 import { handle } from './handle.ts';
 import { claimOrJoin, type JoinDeps, secondsLeft } from './join.ts';
+import { giveBack, park, usedUp, withdraw } from './release.ts';
 import { retryWrite } from './retry-write.ts';
 import { createSteps } from './steps.ts';
 import { createUnitOfWork } from './unit-of-work.ts';

@@ -1,6 +1,6 @@
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
-import type { SourceRule } from '../core/handler.ts';
+import type { SourceRule } from '../core/handler/handler.ts';
 import { wholeDeliveryRule } from './whole-delivery.ts';
 
 /** What tells which rule an event has. */

@@ -15,13 +15,13 @@
  * beside the next attempt would be called twice.
  */
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
-import { sizeOfItem } from '../core/attribute-size.ts';
-import { type AttributeValue, decodeValue, encodeValue } from '../core/attribute-value.ts';
-import type { ChangeName } from '../core/change-name.ts';
-import type { Claim } from '../core/claim.ts';
+import { sizeOfItem } from '../core/encoding/attribute-size.ts';
+import { type AttributeValue, decodeValue, encodeValue } from '../core/encoding/attribute-value.ts';
 import { OncehookError } from '../core/errors.ts';
-import type { StepOptions } from '../core/handler.ts';
-import { sha256Hex } from '../core/inbox-key.ts';
+import type { StepOptions } from '../core/handler/handler.ts';
+import type { ChangeName } from '../core/inbox/change-name.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { Clock, Telemetry } from '../core/ports.ts';
 import { toIso } from '../core/time.ts';
 import type { TwinFound } from './find-twin.ts';

@@ -2,16 +2,16 @@
  * What a handler asks for, gathered until the commit. Nothing here is sent.
  */
 
-import { sizeOfValue } from '../core/attribute-size.ts';
-import { type AttributeValue, encodeValue } from '../core/attribute-value.ts';
-import { type ChangeName, changeNamed } from '../core/change-name.ts';
-import type { Claim } from '../core/claim.ts';
-import { placesOf } from '../core/commit-places.ts';
-import type { EncodedWrite } from '../core/commit-request.ts';
-import type { Work } from '../core/handler.ts';
-import { outboxId, sha256Hex } from '../core/inbox-key.ts';
-import { encodePayload } from '../core/json-payload.ts';
-import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../core/outbox-row.ts';
+import { sizeOfValue } from '../core/encoding/attribute-size.ts';
+import { type AttributeValue, encodeValue } from '../core/encoding/attribute-value.ts';
+import { encodePayload } from '../core/encoding/json-payload.ts';
+import type { Work } from '../core/handler/handler.ts';
+import { type ChangeName, changeNamed } from '../core/inbox/change-name.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import { placesOf } from '../core/inbox/commit-places.ts';
+import type { EncodedWrite } from '../core/inbox/commit-request.ts';
+import { outboxId, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../core/outbox/outbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
 import type { Steps } from './steps.ts';
 import { createWrites, invalidWork, type KeysOf } from './writes.ts';

@@ -5,9 +5,10 @@
  * are kept as any event is that was given up, in one dead letter, with a row that has the same states, the same fence
  * and the same crashes. Only the delivery's own redelivery is no new attempt: nobody has corrected anything by it.
  */
-import type { QueuedCopy } from '../core/claim-decision.ts';
-import type { EventRule } from '../core/handler.ts';
-import { Permanent } from '../core/handler-errors.ts';
+
+import type { EventRule } from '../core/handler/handler.ts';
+import { Permanent } from '../core/handler/handler-errors.ts';
+import type { QueuedCopy } from '../core/inbox/claim-decision.ts';
 import { days, type EpochMs, plus } from '../core/time.ts';
 
 /** Done when there are no such entries (any more). */

@@ -1,7 +1,7 @@
-import { type AttributeValue, encodeItem } from '../core/attribute-value.ts';
-import type { EncodedWrite } from '../core/commit-request.ts';
+import { type AttributeValue, encodeItem } from '../core/encoding/attribute-value.ts';
 import { OncehookError } from '../core/errors.ts';
-import type { TransactWriteItem } from '../core/handler.ts';
+import type { TransactWriteItem } from '../core/handler/handler.ts';
+import type { EncodedWrite } from '../core/inbox/commit-request.ts';
 
 /** The key attributes of a table, where they are known: the user's own tables are, imported ones are not. */
 export type KeysOf = (table: string) => readonly string[] | undefined;

@@ -12,7 +12,7 @@ import type { GithubEventType } from './event-types.ts';
  * - The id is the `x-github-delivery` header, the same when it is redelivered by hand (documented). The signature does not
  *   cover it: somebody who holds a genuine delivery can send it again under another id. The body cannot replace it: a
  *   `membership` or a `workflow_dispatch` says no time, and the next one has the same bytes (read in
- *   @octokit/webhooks-types 7.6.1). `docs/providers.md` shows an `id` for pushes.
+ *   @octokit/webhooks-types 7.6.1). `docs/reference/providers.md` shows an `id` for pushes.
  * - The type is `x-github-event`, with the body's `action` where there is one: `issues.opened`,
  *   then `issues` (documented). This header is not signed either.
  * - Body: JSON, or a form with one field `payload`, signed over the form's bytes (recalled, not

@@ -9,7 +9,7 @@
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import type { ProviderDocuments } from '../adapters/documents/provider-documents.ts';
+import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import type { SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';

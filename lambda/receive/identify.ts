@@ -10,7 +10,7 @@
  */
 import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
-import { bodyEventId, inboxEventId, inboxKey, sha256Hex } from '../core/inbox-key.ts';
+import { bodyEventId, inboxEventId, inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import { summarise } from '../core/outcome.ts';
 import type { EpochMs } from '../core/time.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';

@@ -1,4 +1,4 @@
-import { parseJson } from '../core/json.ts';
+import { parseJson } from '../core/encoding/json.ts';
 import { eventsAt } from '../providers/engine/batch.ts';
 import { formObject, looksLikeJson } from '../providers/engine/form.ts';
 import type { ProviderPreset } from '../providers/engine/preset.ts';

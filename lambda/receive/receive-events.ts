@@ -10,11 +10,11 @@
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
-import { toEnvelope } from '../core/envelope.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { EventOutcome, QueuedBecause } from '../core/outcome.ts';
 import type { Clock, Invocation, Telemetry } from '../core/ports.ts';
+import { toEnvelope } from '../core/queue/envelope.ts';
 import { between, type DurationMs, seconds } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
 import type { ProcessEvent } from '../process/process-event.ts';

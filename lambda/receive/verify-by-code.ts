@@ -2,7 +2,7 @@
  * Verify a delivery whose scheme is code. The scheme is a pure function that says which document it
  * lacks, a certificate or a key; this reads it and asks again.
  */
-import type { ProviderDocuments } from '../adapters/documents/provider-documents.ts';
+import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import type { DocumentAnswer, DocumentRequest } from '../core/document.ts';
 import type { InboundRequest } from '../core/event.ts';

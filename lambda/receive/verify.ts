@@ -5,7 +5,7 @@
  * matches, the secrets may just have been rotated, so they are asked for once more; the secret source
  * grants that only so often, and a flood of bad signatures never becomes a load.
  */
-import type { ProviderDocuments } from '../adapters/documents/provider-documents.ts';
+import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import type { SecretAnswer, SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundRequest } from '../core/event.ts';

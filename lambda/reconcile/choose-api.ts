@@ -1,10 +1,10 @@
 import type { Source } from '../authoring/define-sources.ts';
-import { Refusal } from '../core/refusal.ts';
 import { type DurationMs, days, milliseconds } from '../core/time.ts';
+import { Refusal } from '../core/user-error.ts';
+import { api as github } from '../providers/apis/github.ts';
+import { api as paypal } from '../providers/apis/paypal.ts';
+import { api as stripe } from '../providers/apis/stripe.ts';
 import type { ProviderApi } from '../providers/engine/provider-api.ts';
-import { api as github } from '../providers/github.api.ts';
-import { api as paypal } from '../providers/paypal.api.ts';
-import { api as stripe } from '../providers/stripe.api.ts';
 import { endpointFinder, type FindEndpoint } from './endpoint.ts';
 
 /** By the name of the preset. */

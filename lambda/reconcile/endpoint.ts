@@ -1,5 +1,5 @@
-import { escapeControls } from '../core/escape-controls.ts';
-import { Refusal } from '../core/refusal.ts';
+import { escapeControls } from '../core/encoding/escape-controls.ts';
+import { Refusal } from '../core/user-error.ts';
 import type { Endpoint, ProviderApi } from '../providers/engine/provider-api.ts';
 import type { ProviderClient } from './provider-client.ts';
 

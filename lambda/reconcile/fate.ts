@@ -5,9 +5,9 @@
  */
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
-import { type DedupWindow, mayBeForgotten } from '../core/dedup-window.ts';
 import type { InboundEvent } from '../core/event.ts';
-import type { ListedRow } from '../core/inbox-record.ts';
+import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import type { ListedRow } from '../core/inbox/inbox-record.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
 import { isKeptWithoutRule, isWanted } from '../process/rule-for.ts';
 

@@ -7,8 +7,8 @@
  */
 import type { Get, HttpAnswer, Post } from '../core/http.ts';
 import type { Clock } from '../core/ports.ts';
-import { Refusal } from '../core/refusal.ts';
 import { type DurationMs, epochMs, seconds } from '../core/time.ts';
+import { Refusal } from '../core/user-error.ts';
 import type { ApiPage, ProviderApi, ResendRequest } from '../providers/engine/provider-api.ts';
 import { nameAt } from '../providers/engine/read-answer.ts';
 

@@ -10,11 +10,11 @@
 import type { ApiKeys } from '../adapters/secrets/api-keys.ts';
 import type { ReconcileTelemetry } from '../adapters/telemetry/reconcile-telemetry.ts';
 import type { Source, Sources } from '../authoring/define-sources.ts';
-import type { DedupWindow } from '../core/dedup-window.ts';
 import { isOncehookError } from '../core/errors.ts';
+import type { DedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Invocation } from '../core/ports.ts';
-import { oneLine, Refusal } from '../core/refusal.ts';
 import { between, hours } from '../core/time.ts';
+import { oneLine, Refusal } from '../core/user-error.ts';
 import { isKeptWithoutRule } from '../process/rule-for.ts';
 import { chooseApi, lookBackOf } from './choose-api.ts';
 import type { OtherPlaces } from './fate.ts';

@@ -7,9 +7,9 @@
  */
 import type { ReadRecords } from '../adapters/dynamodb/read-records.ts';
 import type { Source } from '../authoring/define-sources.ts';
+import { stringifyJson } from '../core/encoding/json.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { MAX_KEYS_AT_ONCE } from '../core/inbox-record.ts';
-import { stringifyJson } from '../core/json.ts';
+import { MAX_KEYS_AT_ONCE } from '../core/inbox/inbox-record.ts';
 import type { Clock } from '../core/ports.ts';
 import type { EpochMs } from '../core/time.ts';
 import type { Endpoint, Period, ProviderApi, SentEvent } from '../providers/engine/provider-api.ts';

@@ -7,10 +7,10 @@
  */
 
 import type { Source } from '../authoring/define-sources.ts';
-import { type Envelope, fromEnvelope, isStored } from '../core/envelope.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { sha256Hex } from '../core/inbox-key.ts';
+import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { BodyStore } from '../core/ports.ts';
+import { type Envelope, fromEnvelope, isStored } from '../core/queue/envelope.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
 import { type IdentifiedDelivery, identify } from '../receive/identify.ts';
 import { inflate } from '../receive/inflate.ts';

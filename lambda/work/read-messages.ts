@@ -1,4 +1,4 @@
-import type { QueueMessage } from '../core/queue-message.ts';
+import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Source } from '../authoring/define-sources.ts';
-import { type Envelope, toEnvelope } from '../core/envelope.ts';
 import type { Telemetry } from '../core/ports.ts';
+import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { milliseconds } from '../core/time.ts';
 import { isWanted } from '../process/rule-for.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';

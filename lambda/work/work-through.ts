@@ -1,4 +1,4 @@
-import type { MessageFate, QueueMessage } from '../core/queue-message.ts';
+import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 
 /** The answer for a batch of a queue or a stream: what is named here comes again. */
 export interface BatchResponse {

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 
 /** Of the folder that keeps data between runs. It may hold secrets, so that nothing of it is repeated. */
 export const damagedFile = (file: string): Refusal =>

@@ -1,4 +1,4 @@
-import { oneLine } from '../../lambda/core/refusal.ts';
+import { oneLine } from '../../lambda/core/user-error.ts';
 import type { BuiltStack, StackSource } from './synth/stack-source.ts';
 
 /** Something to tell the person who started it. */

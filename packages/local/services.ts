@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { Cleanup } from './cleanup.ts';
 import { type EmbeddedDynamoDb, startEmbeddedDynamoDb } from './dynamodb/embedded/embedded-dynamodb.ts';
 import { type DynamoDbAccess, isAnswering } from './dynamodb/is-answering.ts';

@@ -2,7 +2,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { resolve } from 'node:path';
 import { makeFolderOf } from '../../cli/terminal/make-folder-of.ts';
-import { Refusal } from '../../lambda/core/refusal.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { LocalAws } from './local-aws.ts';
 
 /** Where the CLI looks for the running local AWS, unless `ONCEHOOK_STATE_FILE` names another place. */

@@ -1,15 +1,15 @@
 import { createInboxStore, type InboxStore } from '../../lambda/adapters/dynamodb/inbox-store.ts';
-import { encodeValue } from '../../lambda/core/attribute-value.ts';
-import type { Claim, WantedClaim } from '../../lambda/core/claim.ts';
-import type { CommitRequest, EncodedWrite } from '../../lambda/core/commit-request.ts';
-import type { TransactWriteItem } from '../../lambda/core/handler.ts';
+import { encodeValue } from '../../lambda/core/encoding/attribute-value.ts';
+import type { TransactWriteItem } from '../../lambda/core/handler/handler.ts';
+import type { Claim, WantedClaim } from '../../lambda/core/inbox/claim.ts';
+import type { CommitRequest, EncodedWrite } from '../../lambda/core/inbox/commit-request.ts';
 import { type EpochSeconds, plus } from '../../lambda/core/time.ts';
 import { encodeResult } from '../../lambda/process/unit-of-work.ts';
 import { createWrites } from '../../lambda/process/writes.ts';
+import { TABLES } from '../support/config.ts';
 import type { DynamoStage } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
 import { T0 } from '../support/manual-clock.ts';
-import { TABLES } from '../support/told.ts';
 
 export const EXPIRES = 1_900_000_000 as EpochSeconds;
 export const LEASE = plus(T0, 11_000);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { InboxStore } from '../../lambda/adapters/dynamodb/inbox-store.ts';
+import { TABLES } from '../support/config.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
 import { T0 } from '../support/manual-clock.ts';
 import { lostAnswer, sdkError } from '../support/protocol.ts';
-import { TABLES } from '../support/told.ts';
 import { aMessage, creditWrite, EXPIRES, error, FAILED_ONCE, heldBy, makeInbox, request, wanted } from './an-inbox.ts';
 
 describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStage) => {

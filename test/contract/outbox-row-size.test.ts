@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { createOutboxStore } from '../../lambda/adapters/dynamodb/outbox-store.ts';
-import type { Work } from '../../lambda/core/handler.ts';
+import type { Work } from '../../lambda/core/handler/handler.ts';
 import {
   largestRowBytes,
   MAX_ROW_BYTES,
   MAX_SEND_ATTEMPTS,
   type PendingMessage,
-} from '../../lambda/core/outbox-row.ts';
+} from '../../lambda/core/outbox/outbox-row.ts';
 import { epochMs, plus } from '../../lambda/core/time.ts';
+import { TABLES } from '../support/config.ts';
 import { type DynamoStage, dynamoStages } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
 import { createManualClock } from '../support/manual-clock.ts';
 import { aMessage, rowOf } from '../support/outbox.ts';
 import { createProtocol } from '../support/protocol.ts';
-import { TABLES } from '../support/told.ts';
 
 const ID = 'bazaar#evt_1#1';
 const TOPIC = 'receipt.requested';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { createOutboxStore } from '../../lambda/adapters/dynamodb/outbox-store.ts';
 import { plus } from '../../lambda/core/time.ts';
+import { TABLES } from '../support/config.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { T0 } from '../support/manual-clock.ts';
 import { aMessage, rowOf } from '../support/outbox.ts';
 import { lostAnswer } from '../support/protocol.ts';
-import { TABLES } from '../support/told.ts';
 
 const next = { state: 'retry', attempts: 1, dueAt: plus(T0, 5000) } as const;
 

@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { OUTCOME_HEADER } from '../../lambda/contract.ts';
-import { inboxKey, sha256Hex } from '../../lambda/core/inbox-key.ts';
+import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
-import { audit } from '../../packages/proof/demo/audit.ts';
-import { type Books, readBooks } from '../../packages/proof/demo/books.ts';
-import { createChance } from '../../packages/proof/demo/chance.ts';
-import { createClients } from '../../packages/proof/demo/clients.ts';
-import { CRASH_ROWS, type CrashRow, NEEDS_FAILURE } from '../../packages/proof/demo/crash-rows.ts';
-import { drain } from '../../packages/proof/demo/drain.ts';
-import { createMisfortune } from '../../packages/proof/demo/misfortune.ts';
-import { type Outside, startOutside } from '../../packages/proof/demo/outside.ts';
-import type { PlannedEvent } from '../../packages/proof/demo/plan.ts';
-import { noteSentMessages } from '../../packages/proof/demo/sent-messages.ts';
-import { signEvent } from '../../packages/proof/demo/sign-event.ts';
-import { startDemoAws } from '../../packages/proof/demo/start.ts';
+import { audit } from '../chaos/audit.ts';
+import { createChance } from '../chaos/chance.ts';
+import { createClients } from '../chaos/clients.ts';
+import { CRASH_ROWS, type CrashRow, NEEDS_FAILURE } from '../chaos/crash-rows.ts';
+import { drain } from '../chaos/drain.ts';
+import { createMisfortune } from '../chaos/faults.ts';
+import { type Outside, startOutside } from '../chaos/outside.ts';
+import type { PlannedEvent } from '../chaos/plan.ts';
+import { noteSentMessages } from '../chaos/sent-messages.ts';
+import { signEvent } from '../chaos/sign-event.ts';
+import { startDemoAws } from '../chaos/start.ts';
+import { type Books, readBooks } from '../chaos/totals.ts';
 import { onDynamoDbLocal } from '../support/start-test-aws.ts';
 
 /** One event a row, with an account of its own. */

@@ -14,14 +14,14 @@ import { DynamoDBDocumentClient, PutCommand, ScanCommand } from '@aws-sdk/lib-dy
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
 import { DOCUMENTS_KEY } from '../../lambda/contract.ts';
-import type { Envelope } from '../../lambda/core/envelope.ts';
-import { encodeEnvelope } from '../../lambda/core/envelope-codec.ts';
-import { inboxKey } from '../../lambda/core/inbox-key.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import type { Access } from '../../packages/local/iam/function-role.ts';
 import { covers } from '../../packages/local/iam/grants.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
-import { API_KEY, type ProviderApiServer, startProviderApi } from '../../packages/proof/providers/provider-api.ts';
+import { API_KEY, type ProviderApiServer, startProviderApi } from '../support/provider-api.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 import { type Answer, type SignedDelivery, send, standardDelivery } from './official-senders.ts';
 

@@ -1,5 +1,5 @@
-import type { Envelope } from '../../lambda/core/envelope.ts';
-import { encodeEnvelope } from '../../lambda/core/envelope-codec.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import { covers, grantsOf } from '../../packages/local/iam/grants.ts';
 import { aws, deliver, hub, ofShop, operatorPolicy, owe, owedAttributes, put } from './operator-scene.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { DeleteCommand, GetCommand, UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { METRICS } from '../../lambda/contract.ts';
-import { inboxKey } from '../../lambda/core/inbox-key.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { faultRule } from '../../packages/local/faults/rule.ts';
 import { emittedIn, isRinging, valuesIn } from '../support/shown-metrics.ts';
 import type { CliRun } from '../unit/cli/cli-process.ts';
@@ -114,7 +114,7 @@ describe('a parked event', () => {
 
   /** A command as the runbook has it under an alarm, for this event and this stack. */
   async function asInRunbook(section: string, command: string, ...options: readonly string[]): Promise<CliRun> {
-    const runbook = await readFile(join(import.meta.dirname, '../../docs/runbook.md'), 'utf8');
+    const runbook = await readFile(join(import.meta.dirname, '../../docs/operations/runbook.md'), 'utf8');
     const text = runbook.split(/^## /m).find((each) => each.startsWith(`${section}\n`)) ?? '';
     const written = text
       .split('\n')

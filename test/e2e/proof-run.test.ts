@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type ProofOptions, prove } from '../../packages/proof/demo/prove.ts';
-import { summarise } from '../../packages/proof/demo/report.ts';
+import { type ProofOptions, prove } from '../chaos/prove.ts';
+import { summarise } from '../chaos/report.ts';
 import { onDynamoDbLocal } from '../support/start-test-aws.ts';
 
 /** Small enough for a test; `npm run demo` is the real one. */

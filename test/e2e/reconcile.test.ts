@@ -6,7 +6,7 @@ import { systemClock } from '../../lambda/adapters/system.ts';
 import { hours, plus } from '../../lambda/core/time.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { stateOf, writeStateFile } from '../../packages/local/state-file.ts';
-import { API_KEY, type ProviderApiServer, startProviderApi } from '../../packages/proof/providers/provider-api.ts';
+import { API_KEY, type ProviderApiServer, startProviderApi } from '../support/provider-api.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 import { runCli } from '../unit/cli/cli-process.ts';
 import { send, stripeDelivery } from './official-senders.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { encodeEnvelope } from '../../lambda/core/envelope-codec.ts';
+import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import type { BuiltStack } from '../../packages/local/synth/stack-source.ts';

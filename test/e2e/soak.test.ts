@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { endure } from '../../packages/proof/demo/endure.ts';
+import { endure } from '../chaos/endure.ts';
 
 describe('killing functions, pollers and DynamoDB at random moments', () => {
   it('loses nothing and applies nothing twice', async () => {

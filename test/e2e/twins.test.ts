@@ -13,7 +13,7 @@ import { send, stripeDelivery, stripeThinDelivery } from './official-senders.ts'
 
 const LAMBDA = join(import.meta.dirname, '../../lambda');
 
-/** The handlers of docs/providers.md: one change, told by Stripe in both of its forms. */
+/** The handlers of docs/reference/providers.md: one change, told by Stripe in both of its forms. */
 const sourcesModule = (port: number) => `
   import Stripe from ${JSON.stringify(fileURLToPath(import.meta.resolve('stripe')))};
   import { defineSources, Permanent, stripe } from 'oncehook';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { Refusal } from '../../lambda/core/refusal.ts';
 import { toEpochSeconds } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import type { UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
 import type { Alteration } from './alterations.ts';
 import type { Delivery, Judge } from './delivery.ts';

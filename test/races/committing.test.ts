@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Handler, TransactWriteItem } from '../../lambda/core/handler.ts';
+import type { Handler, TransactWriteItem } from '../../lambda/core/handler/handler.ts';
+import { TABLES } from '../support/config.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
 import {
@@ -11,7 +12,6 @@ import {
   type ProtocolOptions,
   sdkError,
 } from '../support/protocol.ts';
-import { TABLES } from '../support/told.ts';
 
 const isTransaction = ({ name }: { readonly name: string }): boolean => name === 'TransactWriteItemsCommand';
 const conflict = (): Error =>

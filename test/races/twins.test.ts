@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Handler } from '../../lambda/core/handler.ts';
-import { Permanent } from '../../lambda/core/handler-errors.ts';
+import type { Handler } from '../../lambda/core/handler/handler.ts';
+import { Permanent } from '../../lambda/core/handler/handler-errors.ts';
+import { TABLES } from '../support/config.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
 import {
@@ -11,7 +12,6 @@ import {
   type ProtocolOptions,
   sdkError,
 } from '../support/protocol.ts';
-import { TABLES } from '../support/told.ts';
 
 const DAY_MS = 86_400_000;
 const isTransaction = ({ name }: { readonly name: string }): boolean => name === 'TransactWriteItemsCommand';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Refusal } from '../../lambda/core/refusal.ts';
 import { milliseconds } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
 import { waitBeforeNext } from '../../lambda/deliver/next-attempt.ts';
-import { readSettings } from '../../lib/settings.ts';
+import { readSettings } from '../../lib/config/settings.ts';
 import { aStack, DELIVERING } from './a-stack.ts';
 import { lambda, queue, resourcesOf, resourcesOfType } from './template.ts';
 

@@ -332,7 +332,7 @@ describe('every alarm', () => {
 });
 
 describe('the runbook', () => {
-  const runbook = readFileSync(resolve(import.meta.dirname, '../../docs/runbook.md'), 'utf8');
+  const runbook = readFileSync(resolve(import.meta.dirname, '../../docs/operations/runbook.md'), 'utf8');
 
   // The one with every alarm that there can be.
   const full = aStack({ ...DELIVERING, ...RECONCILING }).template;

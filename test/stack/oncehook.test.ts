@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { App, type AppProps, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { describe, expect, it } from 'vitest';
-import { cdkProblems, cdkVersion, OLDEST_CDK } from '../../lib/oldest-cdk.ts';
+import { cdkProblems, cdkVersion, OLDEST_CDK } from '../../lib/config/oldest-cdk.ts';
 import { Oncehook } from '../../lib/oncehook.ts';
 import { aFolder } from './a-folder.ts';
 import { aTable } from './a-stack.ts';

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { describeSources } from '../../lambda/authoring/describe-entry.ts';
-import { APP_SETTINGS, SETTINGS, type Setting } from '../../lib/known-settings.ts';
+import { APP_SETTINGS, SETTINGS, type Setting } from '../../lib/config/known-settings.ts';
 import { renderSettings } from '../../scripts/render-settings.ts';
 import { aPreset, someSources } from './a-stack.ts';
 
-it('docs/settings.md is what `node scripts/generate-settings-doc.ts` writes', () => {
-  const page = readFileSync(resolve(import.meta.dirname, '../../docs/settings.md'), 'utf8');
+it('docs/reference/settings.md is what `node scripts/generate-settings-doc.ts` writes', () => {
+  const page = readFileSync(resolve(import.meta.dirname, '../../docs/reference/settings.md'), 'utf8');
 
   expect(page).toBe(renderSettings());
 });

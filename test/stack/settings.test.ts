@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { describeSources } from '../../lambda/authoring/describe-entry.ts';
 import { days, hours } from '../../lambda/core/time.ts';
-import { SETTINGS } from '../../lib/known-settings.ts';
-import { readContext, readSettings } from '../../lib/settings.ts';
+import { SETTINGS } from '../../lib/config/known-settings.ts';
+import { readContext, readSettings } from '../../lib/config/settings.ts';
 import { aPreset, someSources } from './a-stack.ts';
 
 const describedSources = (presets: Parameters<typeof someSources>[0]) => describeSources(someSources(presets));
@@ -21,7 +21,7 @@ it('settings that were read are read as themselves, so that one may set them in 
   expect(read(settings)).toEqual(settings);
 });
 
-/** Of each setting that is a number, what docs/settings.md says of its least and its most. */
+/** Of each setting that is a number, what docs/reference/settings.md says of its least and its most. */
 const limits = Object.entries(SETTINGS).flatMap(([name, { rule }]) => {
   const [, least, most] = /^a whole number from (\d+) to (\d+)/.exec(rule.allowed) ?? [];
   return least === undefined ? [] : [[name, Number(least), Number(most)] as const];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../lambda/authoring/define-sources.ts';
-import type { OrderRule, WebhookEvent } from '../../lambda/core/handler.ts';
+import type { OrderRule, WebhookEvent } from '../../lambda/core/handler/handler.ts';
 import type { EventTime } from '../../lambda/providers/engine/preset.ts';
 import { stripe } from '../../lambda/providers/stripe.ts';
 import { aPreset, aStack, someSources } from './a-stack.ts';

@@ -1,7 +1,7 @@
 import type { TestProject } from 'vitest/node';
 import { startGuardian } from '../../packages/local/processes/guardian.ts';
-import { NO_JAVA, startDynamoDbLocal } from '../../packages/proof/dynamodb-local/dynamodb-local.ts';
-import { findJava } from '../../packages/proof/dynamodb-local/find-java.ts';
+import { NO_JAVA, startDynamoDbLocal } from './dynamodb-local/dynamodb-local.ts';
+import { findJava } from './dynamodb-local/find-java.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {

@@ -10,9 +10,9 @@ import {
 import { marshall, unmarshall } from '@aws-sdk/util-dynamodb';
 import { inject } from 'vitest';
 import { INBOX, OUTBOX, SEQUENCES } from '../../lambda/contract.ts';
+import { TABLES } from './config.ts';
 import type { Call, CommandName, Interceptor } from './memory-dynamodb/interception.ts';
 import { createMemoryDynamoDB } from './memory-dynamodb/memory-dynamodb.ts';
-import { TABLES } from './told.ts';
 
 type TableKey = keyof typeof TABLES;
 

@@ -1,5 +1,5 @@
 import type { InboundEvent } from '../../lambda/core/event.ts';
-import { inboxKey, sha256Hex } from '../../lambda/core/inbox-key.ts';
+import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { T0 } from './manual-clock.ts';
 
 /** An event of the source `bazaar`; what a test does not name does not matter to it. */

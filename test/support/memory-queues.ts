@@ -1,7 +1,7 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import type { Clock } from '../../lambda/core/ports.ts';
-import { createSqs, messagesIn, receive, remove, toRecord } from '../../packages/proof/schedules/sqs.ts';
-import { change, EMPTY, type Message, type World } from '../../packages/proof/schedules/state.ts';
+import { createSqs, messagesIn, receive, remove, toRecord } from '../model-check/sqs.ts';
+import { change, EMPTY, type Message, type World } from '../model-check/state.ts';
 
 /** The queues of the schedules, which keep time by the test's clock and let it have a hand on each request. */
 export interface MemoryQueues {

@@ -1,10 +1,10 @@
 import type { SendMessageBatchCommand, SendMessageBatchRequestEntry } from '@aws-sdk/client-sqs';
-import type { PendingMessage } from '../../lambda/core/outbox-row.ts';
+import type { PendingMessage } from '../../lambda/core/outbox/outbox-row.ts';
 import type { OutboxTelemetry } from '../../lambda/core/ports.ts';
 import { createSendDeps } from '../../lambda/entry/outbox-functions.ts';
+import { TOLD } from './config.ts';
 import type { DynamoStage } from './dynamodb-stage.ts';
 import { createManualClock, T0 } from './manual-clock.ts';
-import { TOLD } from './told.ts';
 
 export const aMessage = (changes: Partial<PendingMessage> = {}): PendingMessage => ({
   id: 'stripe#evt_1#1',

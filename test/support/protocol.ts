@@ -1,16 +1,16 @@
 import { createInboxStore, type InboxStore } from '../../lambda/adapters/dynamodb/inbox-store.ts';
-import type { QueuedCopy } from '../../lambda/core/claim-decision.ts';
 import type { InboundEvent } from '../../lambda/core/event.ts';
-import type { EventRule, Handler } from '../../lambda/core/handler.ts';
+import type { EventRule, Handler } from '../../lambda/core/handler/handler.ts';
+import type { QueuedCopy } from '../../lambda/core/inbox/claim-decision.ts';
 import type { EventOutcome, FailureSummary, ParkReason } from '../../lambda/core/outcome.ts';
 import type { AttemptMeasures, Invocation } from '../../lambda/core/ports.ts';
 import { type DurationMs, type EpochMs, plus } from '../../lambda/core/time.ts';
 import { createApply } from '../../lambda/entry/apply.ts';
 import type { EventContext } from '../../lambda/process/event-context.ts';
+import { TABLES, TOLD } from './config.ts';
 import type { DynamoStage } from './dynamodb-stage.ts';
 import { anEvent } from './events.ts';
 import { createManualClock, type ManualClock } from './manual-clock.ts';
-import { TABLES, TOLD } from './told.ts';
 
 export interface Warning {
   readonly message: string;

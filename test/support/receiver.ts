@@ -1,24 +1,24 @@
 import { readDeadLetter } from '../../cli/dlq/read-dead-letter.ts';
 import { toOutgoing } from '../../cli/dlq/redrive.ts';
 import { requireSignable } from '../../cli/send/signable-source.ts';
-import type { Exchange } from '../../lambda/adapters/documents/https-request.ts';
+import type { Exchange } from '../../lambda/adapters/provider-keys/https-request.ts';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
-import type { Envelope } from '../../lambda/core/envelope.ts';
-import { decodeEnvelope } from '../../lambda/core/envelope-codec.ts';
 import type { EventOutcome, Rejection } from '../../lambda/core/outcome.ts';
 import type { EndedEvent } from '../../lambda/core/ports.ts';
-import type { MessageFate } from '../../lambda/core/queue-message.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
+import type { MessageFate } from '../../lambda/core/queue/queue-message.ts';
 import { epochMs, plus } from '../../lambda/core/time.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import type { HttpAnswer } from '../../lambda/receive/respond.ts';
-import type { Message } from '../../packages/proof/schedules/state.ts';
+import type { Message } from '../model-check/state.ts';
 import { type Delivery, toApiEvent } from './api-event.ts';
+import { TOLD } from './config.ts';
 import { createMemoryStage, type DynamoStage } from './dynamodb-stage.ts';
 import { createManualClock, type ManualClock } from './manual-clock.ts';
 import { createMemoryBodies } from './memory-bodies.ts';
 import { createMemoryQueues, type MemoryQueues } from './memory-queues.ts';
-import { TOLD } from './told.ts';
 
 /** Queues of every test. */
 export const { eventsQueueUrl: EVENTS, eventsDlqUrl: DEAD_LETTERS } = TOLD;

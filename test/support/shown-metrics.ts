@@ -7,7 +7,7 @@ import { listOf, recordOf, type Template } from '../../packages/local/template/t
 
 /** An alarm of a template, as CloudWatch evaluates it: on one period at a time. */
 export interface TemplateAlarm {
-  /** As in `docs/runbook.md`: without the stack's name. */
+  /** As in `docs/operations/runbook.md`: without the stack's name. */
   readonly name: string;
   readonly metric: Metric;
   readonly statistic: string;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readEnvironment, readKnown, writeEnvironment } from '../../lambda/environment.ts';
-import { TOLD } from '../support/told.ts';
+import { TOLD } from '../support/config.ts';
 
 const VALUES = { ...TOLD, deliverTo: { billing: { url: 'https://billing.example.com/?key=hunter2' } } };
 

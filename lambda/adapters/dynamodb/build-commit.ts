@@ -12,14 +12,14 @@ import type {
   TransactWriteItemsCommandInput,
   Update,
 } from '@aws-sdk/client-dynamodb';
-import { encodeItem } from '../../core/attribute-value.ts';
-import type { ChangeName } from '../../core/change-name.ts';
-import { placesOf } from '../../core/commit-places.ts';
-import type { CommitRequest } from '../../core/commit-request.ts';
+import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
-import { sequenceKey } from '../../core/inbox-key.ts';
-import type { EventOrder } from '../../core/order.ts';
-import { encodeOutboxRow } from '../../core/outbox-row.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
+import { placesOf } from '../../core/inbox/commit-places.ts';
+import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import { sequenceKey } from '../../core/inbox/inbox-key.ts';
+import type { EventOrder } from '../../core/inbox/order.ts';
+import { encodeOutboxRow } from '../../core/outbox/outbox-row.ts';
 import { buildProcessed } from './build-inbox-writes.ts';
 import { encodeNameRow } from './inbox-item.ts';
 

@@ -4,11 +4,11 @@
  */
 
 import type { PutItemCommandInput, Update, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
-import { type AttributeValue, encodeItem } from '../../core/attribute-value.ts';
-import type { AttemptCounts, Claim, WantedClaim } from '../../core/claim.ts';
-import { isNewRedrive } from '../../core/claim-decision.ts';
-import type { CommitRequest } from '../../core/commit-request.ts';
-import type { InboxRow } from '../../core/inbox-row.ts';
+import { type AttributeValue, encodeItem } from '../../core/encoding/attribute-value.ts';
+import type { AttemptCounts, Claim, WantedClaim } from '../../core/inbox/claim.ts';
+import { isNewRedrive } from '../../core/inbox/claim-decision.ts';
+import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import { type EpochMs, type EpochSeconds, toIso } from '../../core/time.ts';
 import { attentionOf, encodeFreshRow } from './inbox-item.ts';

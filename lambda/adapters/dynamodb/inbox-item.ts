@@ -5,15 +5,15 @@
 
 import { createHash } from 'node:crypto';
 import { ATTENTION_SHARDS } from '../../contract.ts';
-import { decodeItem, encodeItem, type Item } from '../../core/attribute-value.ts';
-import type { ChangeName } from '../../core/change-name.ts';
-import type { WantedClaim } from '../../core/claim.ts';
-import type { CommitRequest } from '../../core/commit-request.ts';
-import { cutText } from '../../core/cut-text.ts';
+import { decodeItem, encodeItem, type Item } from '../../core/encoding/attribute-value.ts';
+import { cutText } from '../../core/encoding/cut-text.ts';
+import { createFieldReader, type Fields } from '../../core/encoding/fields.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { InboundEvent } from '../../core/event.ts';
-import { createFieldReader, type Fields } from '../../core/fields.ts';
-import { INBOX_STATUSES, type InboxRow, type StepRecord } from '../../core/inbox-row.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
+import type { WantedClaim } from '../../core/inbox/claim.ts';
+import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import { INBOX_STATUSES, type InboxRow, type StepRecord } from '../../core/inbox/inbox-row.ts';
 import { type EpochMs, type EpochSeconds, epochMs, toIso } from '../../core/time.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 

@@ -1,7 +1,7 @@
-import { decodeItem } from '../../core/attribute-value.ts';
+import { decodeItem } from '../../core/encoding/attribute-value.ts';
 import { isOncehookError } from '../../core/errors.ts';
-import type { HistoryEntry, InboxRecord, ListedRow } from '../../core/inbox-record.ts';
-import { INBOX_STATUSES } from '../../core/inbox-row.ts';
+import type { HistoryEntry, InboxRecord, ListedRow } from '../../core/inbox/inbox-record.ts';
+import { INBOX_STATUSES } from '../../core/inbox/inbox-row.ts';
 import { decodeRow } from './inbox-item.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 

@@ -6,11 +6,11 @@ import {
   UpdateItemCommand,
   type UpdateItemCommandInput,
 } from '@aws-sdk/client-dynamodb';
-import { type AttributeValue, encodeItem } from '../../core/attribute-value.ts';
-import type { AttemptCounts, Claim, WantedClaim } from '../../core/claim.ts';
-import type { CommitRequest } from '../../core/commit-request.ts';
+import { type AttributeValue, encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
-import type { InboxRow } from '../../core/inbox-row.ts';
+import type { AttemptCounts, Claim, WantedClaim } from '../../core/inbox/claim.ts';
+import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import type { EpochMs, EpochSeconds } from '../../core/time.ts';
 import { buildCommit, hasOnlyInboxRow, type TableNames } from './build-commit.ts';

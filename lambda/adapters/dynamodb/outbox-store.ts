@@ -5,8 +5,8 @@ import {
   UpdateItemCommand,
   type UpdateItemCommandInput,
 } from '@aws-sdk/client-dynamodb';
-import { encodeItem } from '../../core/attribute-value.ts';
-import { decodeOutboxRow, type OutboxRow, type PendingMessage } from '../../core/outbox-row.ts';
+import { encodeItem } from '../../core/encoding/attribute-value.ts';
+import { decodeOutboxRow, type OutboxRow, type PendingMessage } from '../../core/outbox/outbox-row.ts';
 import { isConditionFailed, translateError } from './translate-error.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 

@@ -1,6 +1,6 @@
 import { BatchGetItemCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb';
-import { encodeItem } from '../../core/attribute-value.ts';
-import type { ListedRow } from '../../core/inbox-record.ts';
+import { encodeItem } from '../../core/encoding/attribute-value.ts';
+import type { ListedRow } from '../../core/inbox/inbox-record.ts';
 import { decodeListed } from './inbox-record.ts';
 import type { WireItem } from './wire-item.ts';
 

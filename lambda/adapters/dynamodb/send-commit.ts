@@ -9,12 +9,12 @@ import {
   UpdateItemCommand,
   type UpdateItemCommandInput,
 } from '@aws-sdk/client-dynamodb';
-import { decodeItem } from '../../core/attribute-value.ts';
-import type { ChangeName } from '../../core/change-name.ts';
-import { placesOf } from '../../core/commit-places.ts';
-import type { CommitRequest } from '../../core/commit-request.ts';
-import { type CommitVerdict, readCancellation, readInboxRow } from '../../core/commit-verdict.ts';
-import type { InboxRow } from '../../core/inbox-row.ts';
+import { decodeItem } from '../../core/encoding/attribute-value.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
+import { placesOf } from '../../core/inbox/commit-places.ts';
+import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import { type CommitVerdict, readCancellation, readInboxRow } from '../../core/inbox/commit-verdict.ts';
+import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import { decodeRow } from './inbox-item.ts';
 import {
   isConditionFailed,

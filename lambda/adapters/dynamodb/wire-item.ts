@@ -1,5 +1,5 @@
 import type { AttributeValue } from '@aws-sdk/client-dynamodb';
-import type { Item } from '../../core/attribute-value.ts';
+import type { Item } from '../../core/encoding/attribute-value.ts';
 
 /** An item as the SDK types it: it allows for kinds of values that do not exist yet. */
 export type WireItem = Record<string, AttributeValue>;

@@ -1,6 +1,6 @@
 import { GetSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { apiKeyNameOf } from '../../core/api-key-name.ts';
-import { Refusal } from '../../core/refusal.ts';
+import { Refusal } from '../../core/user-error.ts';
 import { nameOf } from '../dynamodb/translate-error.ts';
 import { decodeSecrets } from './signing-secrets.ts';
 

@@ -1,4 +1,4 @@
-import { Refusal } from '../../core/refusal.ts';
+import { Refusal } from '../../core/user-error.ts';
 import { userSecretVariable } from '../../environment.ts';
 import { clientLimits } from '../client-limits.ts';
 import { loadSecretsManager } from './secrets-manager.ts';

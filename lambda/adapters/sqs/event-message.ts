@@ -1,8 +1,8 @@
 import { MAX_MESSAGE_BYTES } from '../../contract.ts';
-import { asReceived, type Envelope, isStored, type StoredBody } from '../../core/envelope.ts';
-import { encodeEnvelope } from '../../core/envelope-codec.ts';
-import { sha256Hex } from '../../core/inbox-key.ts';
+import { sha256Hex } from '../../core/inbox/inbox-key.ts';
 import type { BodyStore } from '../../core/ports.ts';
+import { asReceived, type Envelope, isStored, type StoredBody } from '../../core/queue/envelope.ts';
+import { encodeEnvelope } from '../../core/queue/envelope-codec.ts';
 import { toMessageBody } from './message-body.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import type { Envelope } from '../../core/envelope.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { BodyStore } from '../../core/ports.ts';
+import type { Envelope } from '../../core/queue/envelope.ts';
 import type { DurationMs } from '../../core/time.ts';
 import { createEventMessages } from './event-message.ts';
 import { sendBatch, toBatches } from './send-batch.ts';

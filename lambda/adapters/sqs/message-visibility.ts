@@ -1,6 +1,6 @@
 import { ChangeMessageVisibilityCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import type { Telemetry } from '../../core/ports.ts';
-import type { QueueMessage } from '../../core/queue-message.ts';
+import type { QueueMessage } from '../../core/queue/queue-message.ts';
 import type { DurationMs } from '../../core/time.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import type { ParkReason } from '../../core/outcome.ts';
-import type { QueueMessage } from '../../core/queue-message.ts';
+import type { QueueMessage } from '../../core/queue/queue-message.ts';
 import { textAttributes } from './send-batch.ts';
 import { sendMessage } from './send-message.ts';
 

@@ -1,6 +1,6 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import { sha256Hex } from '../../core/inbox-key.ts';
-import type { PendingMessage } from '../../core/outbox-row.ts';
+import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import type { PendingMessage } from '../../core/outbox/outbox-row.ts';
 import { toIso } from '../../core/time.ts';
 import { toMessageBody } from './message-body.ts';
 import { type BatchMessage, type SendResult, sendBatch, sizeOf, textAttributes, toBatches } from './send-batch.ts';

@@ -1,6 +1,6 @@
 import { LOG_FIELDS, METRICS } from '../../contract.ts';
-import { cutText } from '../../core/cut-text.ts';
-import { sourceOfMessage } from '../../core/inbox-key.ts';
+import { cutText } from '../../core/encoding/cut-text.ts';
+import { sourceOfMessage } from '../../core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../../core/outcome.ts';
 import type { ConsumerTelemetry } from '../../core/ports.ts';
 import { createLog, type MetricValue } from './log.ts';

@@ -1,5 +1,5 @@
 import { LOG_FIELDS, METRICS } from '../../contract.ts';
-import { sourceOfMessage } from '../../core/inbox-key.ts';
+import { sourceOfMessage } from '../../core/inbox/inbox-key.ts';
 import { type DeliverTelemetry, isDelivered } from '../../core/ports.ts';
 import { createLog } from './log.ts';
 

@@ -1,5 +1,5 @@
 import { type MetricName, SOURCE_DIMENSION, TOTALS_ONLY } from '../../contract.ts';
-import { escapeControls } from '../../core/escape-controls.ts';
+import { escapeControls } from '../../core/encoding/escape-controls.ts';
 
 /** One value of one metric. */
 export interface MetricValue {

@@ -4,7 +4,7 @@
  */
 import { LOG_FIELDS, METRICS, type MetricName, OUTCOME_MESSAGE } from '../../contract.ts';
 import { assertNever } from '../../core/assert-never.ts';
-import { cutText } from '../../core/cut-text.ts';
+import { cutText } from '../../core/encoding/cut-text.ts';
 import { type EventOutcome, MAX_ERROR_CHARACTERS, type QueuedBecause } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
 import { createLog, type MetricValue } from './log.ts';

@@ -2,8 +2,8 @@
  * What presets are made with. Each says what is particular about its provider, and what is usual is said here.
  */
 import { type OptionRules, type OptionValues, readOptions } from '../../core/options.ts';
-import { Refusal } from '../../core/refusal.ts';
 import { hours, seconds } from '../../core/time.ts';
+import { Refusal } from '../../core/user-error.ts';
 import type { CodeScheme } from './code-scheme.ts';
 import type { ProviderPreset } from './preset.ts';
 import type { HmacScheme, Scheme, SecretFormat, SignatureFields, SignaturePlace } from './scheme.ts';

@@ -1,6 +1,6 @@
 /**
  * The name that a provider gives an event. Two different things that happened never share one, and one thing keeps its name
- * over every retry; `docs/providers.md` says for each preset why that holds.
+ * over every retry; `docs/reference/providers.md` says for each preset why that holds.
  */
 import type { IdLocation, Location, ProviderPreset } from './preset.ts';
 import { textAt, valueAt } from './read-location.ts';

@@ -1,4 +1,4 @@
-import type { BodyVersion } from '../../core/handler.ts';
+import type { BodyVersion } from '../../core/handler/handler.ts';
 import type { DurationMs } from '../../core/time.ts';
 import type { CodeScheme } from './code-scheme.ts';
 import type { Handshake } from './handshake.ts';

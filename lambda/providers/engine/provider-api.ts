@@ -1,6 +1,6 @@
 /**
  * How a provider is asked what it sent, and to send one of it again. A preset whose provider has such an API has it beside
- * itself, in `<name>.api.ts`. The command line and the `reconcile` function use it. No other function has it in its bundle, so
+ * itself, in `apis/<name>.ts`. The command line and the `reconcile` function use it. No other function has it in its bundle, so
  * it must not be imported by a preset.
  *
  * Here are paths and how answers are read. Who asks, how often and with which key is not known here.

@@ -1,5 +1,5 @@
-import { Refusal } from '../../core/refusal.ts';
 import { type EpochMs, epochMs } from '../../core/time.ts';
+import { Refusal } from '../../core/user-error.ts';
 import { textAt, valueAt } from './read-location.ts';
 
 /** The list at a path of an API's answer. @throws Refusal when there is none: then it is no answer that we know. */

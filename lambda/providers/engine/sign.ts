@@ -1,6 +1,6 @@
 import { assertNever } from '../../core/assert-never.ts';
-import { Refusal } from '../../core/refusal.ts';
 import type { EpochSeconds } from '../../core/time.ts';
+import { Refusal } from '../../core/user-error.ts';
 import { computeSignature, type DigestScheme } from './digest.ts';
 import type { Scheme, SignatureFormat, SignedTimestamp } from './scheme.ts';
 import { decodeSecret } from './secret-key.ts';

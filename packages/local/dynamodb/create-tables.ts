@@ -6,7 +6,7 @@ import {
   type TableDescription,
   UpdateTimeToLiveCommand,
 } from '@aws-sdk/client-dynamodb';
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { TableSpec } from '../template/table-specs.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { escapeControls } from '../../../lambda/core/escape-controls.ts';
+import { escapeControls } from '../../../lambda/core/encoding/escape-controls.ts';
 import type { LogEntry } from './log-feed.ts';
 import { type OutcomeLine, readOutcomeLine } from './outcome-line.ts';
 

@@ -8,7 +8,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { oneLine } from '../../../lambda/core/refusal.ts';
+import { oneLine } from '../../../lambda/core/user-error.ts';
 import { applyFault } from '../faults/apply-fault.ts';
 import type { Call, Wait } from '../faults/fault.ts';
 import { createFaults, type Faults } from '../faults/faults.ts';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 
 /** Loopback, so that nothing here can be reached from another machine. */
 export const LOOPBACK = '127.0.0.1';

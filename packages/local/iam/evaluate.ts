@@ -4,7 +4,7 @@
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
  */
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { Place } from '../template/physical-names.ts';
 import { recordOf } from '../template/template.ts';
 import { type Context, holds } from './condition.ts';

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import { listOf, recordOf } from '../template/template.ts';
 
 /** Whether a function gets a record. */

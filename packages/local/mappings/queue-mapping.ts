@@ -7,7 +7,7 @@
  * batches of a FIFO queue hold messages of one group is the queue's doing.
  */
 import type { Message } from '@aws-sdk/client-sqs';
-import { oneLine } from '../../../lambda/core/refusal.ts';
+import { oneLine } from '../../../lambda/core/user-error.ts';
 import type { InvocationResult } from '../functions/invocation.ts';
 import type { Timers } from '../functions/timers.ts';
 import type { Mapping } from './mapping.ts';

@@ -5,7 +5,7 @@
  * What has been passed is remembered, so that a mapping that is started again goes on where it was.
  */
 
-import { oneLine } from '../../../lambda/core/refusal.ts';
+import { oneLine } from '../../../lambda/core/user-error.ts';
 import type { InvocationResult } from '../functions/invocation.ts';
 import type { Timers } from '../functions/timers.ts';
 import { deliverBatch } from './deliver-batch.ts';

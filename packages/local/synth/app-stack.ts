@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import { oneLine } from '../../../lambda/core/refusal.ts';
+import { oneLine } from '../../../lambda/core/user-error.ts';
 import type { Guardian } from '../processes/guardian.ts';
 import { findReceiver } from '../template/receiver.ts';
 import { resourcesOf } from '../template/resource-types.ts';

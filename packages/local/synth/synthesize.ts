@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { Guardian } from '../processes/guardian.ts';
 import { readAssembly, readJson, type SynthesizedStack } from '../template/assembly.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../template/physical-names.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { oneLine, Refusal } from '../../../lambda/core/refusal.ts';
+import { oneLine, Refusal } from '../../../lambda/core/user-error.ts';
 import { isNestedStack, listOf, nestedStackName, parseTemplate, recordOf, type Template } from './template.ts';
 
 /** What a construct says of itself in the manifest. */

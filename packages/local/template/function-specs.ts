@@ -1,5 +1,5 @@
 import { basename, resolve } from 'node:path';
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import { type Place, physicalAttribute, physicalId } from './physical-names.ts';
 import type { Resolver } from './resolver.ts';

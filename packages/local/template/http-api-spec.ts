@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { HttpApiSpec, RouteTarget } from '../http/http-front.ts';
 import type { Route } from '../http/routes.ts';
 import type { Place } from './physical-names.ts';

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { Resource, Template } from './template.ts';
 
 /** Where the stack is deployed, as its pseudo parameters say it. */

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../../lambda/providers/engine/scheme.ts';
 import type { SynthesizedStack } from './assembly.ts';
 import { listOf, recordOf } from './template.ts';

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import { type Place, physicalAttribute, physicalId } from './physical-names.ts';
 import { stackIdOf } from './stack-id.ts';
 import type { Template } from './template.ts';

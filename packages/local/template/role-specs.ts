@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import type { FunctionRole, Policy } from '../iam/function-role.ts';
 import type { Resolver } from './resolver.ts';

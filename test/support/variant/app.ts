@@ -4,9 +4,9 @@
 import { join } from 'node:path';
 import { App, Stack } from 'aws-cdk-lib';
 import { AttributeType, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
-import { joinRuntime } from '../../../lib/join-runtime.ts';
+import { joinRuntime } from '../../../lib/bundling/bundle.ts';
+import { readContext } from '../../../lib/config/settings.ts';
 import { Receiver } from '../../../lib/receiver.ts';
-import { readContext } from '../../../lib/settings.ts';
 
 const app = new App();
 const { stage, region, ...settings } = readContext(app.node.getAllContext());

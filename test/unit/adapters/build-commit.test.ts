@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildCommit } from '../../../lambda/adapters/dynamodb/build-commit.ts';
-import type { CommitRequest } from '../../../lambda/core/commit-request.ts';
+import type { CommitRequest } from '../../../lambda/core/inbox/commit-request.ts';
 import { anEvent } from '../../support/events.ts';
 import { T0 } from '../../support/manual-clock.ts';
 

@@ -6,7 +6,7 @@ import {
   createHttpsExchange,
   type HttpsSurroundings,
   MAX_DOCUMENT_BYTES,
-} from '../../../lambda/adapters/documents/https-request.ts';
+} from '../../../lambda/adapters/provider-keys/https-request.ts';
 import type { DocumentRequest } from '../../../lambda/core/document.ts';
 import { type SelfSigned, selfSigned } from '../../support/self-signed.ts';
 

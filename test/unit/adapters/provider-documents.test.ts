@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { KNOWN, UNKNOWN, UNKNOWN_OF_SENDER } from '../../../lambda/adapters/documents/allowance.ts';
-import type { Exchange } from '../../../lambda/adapters/documents/https-request.ts';
-import { createKeptDocuments } from '../../../lambda/adapters/documents/kept-documents.ts';
-import { createProviderDocuments } from '../../../lambda/adapters/documents/provider-documents.ts';
+import { KNOWN, UNKNOWN, UNKNOWN_OF_SENDER } from '../../../lambda/adapters/provider-keys/allowance.ts';
+import type { Exchange } from '../../../lambda/adapters/provider-keys/https-request.ts';
+import { createKeptDocuments } from '../../../lambda/adapters/provider-keys/kept-documents.ts';
+import { createProviderDocuments } from '../../../lambda/adapters/provider-keys/provider-documents.ts';
 import type { DocumentAnswer } from '../../../lambda/core/document.ts';
 import { hours, seconds } from '../../../lambda/core/time.ts';
 import { createManualClock } from '../../support/manual-clock.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ALSO_SOURCE } from '../../../lambda/core/change-name.ts';
+import { ALSO_SOURCE } from '../../../lambda/core/inbox/change-name.ts';
 import {
   defineSources,
   github,

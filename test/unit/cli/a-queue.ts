@@ -1,5 +1,5 @@
 import type { OperatorQueue, OutgoingMessage } from '../../../cli/aws/operator-queue.ts';
-import type { QueueMessage } from '../../../lambda/core/queue-message.ts';
+import type { QueueMessage } from '../../../lambda/core/queue/queue-message.ts';
 import { type EpochMs, plus } from '../../../lambda/core/time.ts';
 import type { ManualClock } from '../../support/manual-clock.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { METRICS } from '../../../lambda/contract.ts';
-import { toEnvelope } from '../../../lambda/core/envelope.ts';
-import { encodeEnvelope } from '../../../lambda/core/envelope-codec.ts';
-import { Permanent } from '../../../lambda/core/handler-errors.ts';
+import { Permanent } from '../../../lambda/core/handler/handler-errors.ts';
+import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { anEvent } from '../../support/events.ts';
 import { aMessage, rowOf } from '../../support/outbox.ts';
 import { credit } from '../../support/protocol.ts';

@@ -1,13 +1,13 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { type MessageHandler, onceConsumer } from '../../../lambda/authoring/once-consumer.ts';
-import type { MessageName } from '../../../lambda/core/outbox-row.ts';
+import type { MessageName } from '../../../lambda/core/outbox/outbox-row.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry } from '../../../lambda/core/ports.ts';
 import { plus, toIso } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
+import { TABLES, TOLD } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { createManualClock, type ManualClock } from '../../support/manual-clock.ts';
-import { TABLES, TOLD } from '../../support/told.ts';
 import { anOutboxQueue } from './an-outbox-queue.ts';
 
 export const ID = 'stripe#evt_1#1';

@@ -1,6 +1,6 @@
 import { ChangeMessageVisibilityCommand, SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import type { Clock } from '../../../lambda/core/ports.ts';
-import { TOLD } from '../../support/told.ts';
+import { TOLD } from '../../support/config.ts';
 
 const { outboxQueueUrl: QUEUE_URL, outboxDlqUrl: DLQ_URL } = TOLD;
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { MessageHandler } from '../../../lambda/authoring/once-consumer.ts';
-import type { Work } from '../../../lambda/core/handler.ts';
-import { inboxKey, sha256Hex } from '../../../lambda/core/inbox-key.ts';
+import type { Work } from '../../../lambda/core/handler/handler.ts';
+import { inboxKey, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { toIso } from '../../../lambda/core/time.ts';
 import { Permanent } from '../../../lambda/oncehook.ts';
+import { TABLES } from '../../support/config.ts';
 import { T0 } from '../../support/manual-clock.ts';
-import { TABLES } from '../../support/told.ts';
 import { aConsumer, addAmount, ID } from './a-consumer.ts';
 
 const MINUTE = 60_000;

@@ -1,8 +1,8 @@
 import { marshall, NumberValueImpl, unmarshall } from '@aws-sdk/util-dynamodb';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { sizeOfItem } from '../../../lambda/core/attribute-size.ts';
-import { decodeItem, decodeValue, encodeItem, encodeValue } from '../../../lambda/core/attribute-value.ts';
+import { sizeOfItem } from '../../../lambda/core/encoding/attribute-size.ts';
+import { decodeItem, decodeValue, encodeItem, encodeValue } from '../../../lambda/core/encoding/attribute-value.ts';
 import { itemSize } from '../../../packages/local/dynamodb/embedded/item-size.ts';
 
 const nested = (levels: number): unknown =>

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { placesOf } from '../../../lambda/core/commit-places.ts';
-import { type CancellationReason, readCancellation, readInboxRow } from '../../../lambda/core/commit-verdict.ts';
-import type { InboxRow, InboxStatus } from '../../../lambda/core/inbox-row.ts';
+import { placesOf } from '../../../lambda/core/inbox/commit-places.ts';
+import { type CancellationReason, readCancellation, readInboxRow } from '../../../lambda/core/inbox/commit-verdict.ts';
+import type { InboxRow, InboxStatus } from '../../../lambda/core/inbox/inbox-row.ts';
 import { T0 } from '../../support/manual-clock.ts';
 
 const row = (status: InboxStatus, claimToken: string, appliedAs?: string): InboxRow => ({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cutText } from '../../../lambda/core/cut-text.ts';
+import { cutText } from '../../../lambda/core/encoding/cut-text.ts';
 
 describe('a text that is cut', () => {
   it.each([

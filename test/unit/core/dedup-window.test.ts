@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { expiryOf } from '../../../lambda/core/dedup-window.ts';
+import { expiryOf } from '../../../lambda/core/inbox/dedup-window.ts';
 import { epochMs, milliseconds } from '../../../lambda/core/time.ts';
 
 describe('the expiry of a row', () => {

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Envelope } from '../../../lambda/core/envelope.ts';
-import { decodeEnvelope, encodeEnvelope } from '../../../lambda/core/envelope-codec.ts';
+import type { Envelope } from '../../../lambda/core/queue/envelope.ts';
+import { decodeEnvelope, encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 
 const golden = (name: string): string =>
   readFileSync(resolve(import.meta.dirname, '../../golden/messages', name), 'utf8').trim();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { escapeControls } from '../../../lambda/core/escape-controls.ts';
+import { escapeControls } from '../../../lambda/core/encoding/escape-controls.ts';
 
 describe('text that others wrote', () => {
   it.each([

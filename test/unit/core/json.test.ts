@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseJson, stringifyJson } from '../../../lambda/core/json.ts';
+import { parseJson, stringifyJson } from '../../../lambda/core/encoding/json.ts';
 
 describe('JSON that keeps digits', () => {
   it.each([

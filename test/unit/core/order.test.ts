@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { WebhookEvent } from '../../../lambda/core/handler.ts';
-import { isPermanent } from '../../../lambda/core/handler-errors.ts';
-import { type EventOrder, readOrder } from '../../../lambda/core/order.ts';
+import type { WebhookEvent } from '../../../lambda/core/handler/handler.ts';
+import { isPermanent } from '../../../lambda/core/handler/handler-errors.ts';
+import { type EventOrder, readOrder } from '../../../lambda/core/inbox/order.ts';
 
 const event: WebhookEvent = {
   source: 'bazaar',

@@ -1,9 +1,9 @@
 import type { SecretAnswer } from '../../../lambda/adapters/secrets/signing-secrets.ts';
 import type { AddressedMessage } from '../../../lambda/adapters/sqs/deliveries-queue.ts';
 import type { SendResult } from '../../../lambda/adapters/sqs/send-batch.ts';
+import type { Target } from '../../../lambda/core/outbox/target.ts';
 import type { Invocation, PostAnswer, PostRequest } from '../../../lambda/core/ports.ts';
-import type { QueueMessage } from '../../../lambda/core/queue-message.ts';
-import type { Target } from '../../../lambda/core/target.ts';
+import type { QueueMessage } from '../../../lambda/core/queue/queue-message.ts';
 import { plus, seconds } from '../../../lambda/core/time.ts';
 import { createDeliver, type DeliverDeps } from '../../../lambda/deliver/deliver.ts';
 import { createManualClock, T0 } from '../../support/manual-clock.ts';

@@ -1,6 +1,6 @@
 import { Webhook } from 'standardwebhooks';
 import { describe, expect, it } from 'vitest';
-import { sha256Hex } from '../../../lambda/core/inbox-key.ts';
+import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { PostAnswer } from '../../../lambda/core/ports.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { aDeliverer, aMessage, anInvocation, aTarget, SECRET } from './a-deliverer.ts';

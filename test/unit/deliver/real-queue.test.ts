@@ -3,7 +3,7 @@ import { DeleteMessageCommand, ReceiveMessageCommand } from '@aws-sdk/client-sqs
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createDeliveriesQueue } from '../../../lambda/adapters/sqs/deliveries-queue.ts';
 import { createMessageVisibility } from '../../../lambda/adapters/sqs/message-visibility.ts';
-import type { QueueMessage } from '../../../lambda/core/queue-message.ts';
+import type { QueueMessage } from '../../../lambda/core/queue/queue-message.ts';
 import { createDeliver } from '../../../lambda/deliver/deliver.ts';
 import { aQueue, type RunningSqs, startSqs } from '../../../packages/local/test/sqs/running-sqs.ts';
 import { aDeliverer, aMessage, anInvocation, aTarget } from './a-deliverer.ts';

@@ -38,7 +38,7 @@ describe.each(pages)('%s', (page) => {
       [...code.matchAll(/(?:^| )-c ([a-z]\w*)=/g)].map(([, name = '']) => name),
     );
 
-    for (const name of names) expect(anchorsOf('docs/settings.md')).toContain(anchorOf(name));
+    for (const name of names) expect(anchorsOf('docs/reference/settings.md')).toContain(anchorOf(name));
   });
 });
 
@@ -51,18 +51,18 @@ describe('a command in a document', () => {
   );
 
   it('is found where it stands', () => {
-    expect(commandsOf('docs/operate.md').length).toBeGreaterThan(15);
+    expect(commandsOf('docs/operations/operate.md').length).toBeGreaterThan(15);
     expect(commandsOf('README.md').length).toBeGreaterThan(2);
   });
 });
 
-describe('docs/operate.md', () => {
+describe('docs/operations/operate.md', () => {
   it('lists every verb of the command line', () => {
     const verbs = globSync('test/golden/cli/help-*.txt', { cwd: root })
       .map((file) => /help-(.+)\.txt$/.exec(file)?.[1]?.replace('-', ' ') ?? '')
       .filter((verb) => !isGroup(verb));
 
     expect(verbs.length).toBeGreaterThan(10);
-    expect(verbs.filter((verb) => !textOf('docs/operate.md').includes(`\`${verb}\``))).toEqual([]);
+    expect(verbs.filter((verb) => !textOf('docs/operations/operate.md').includes(`\`${verb}\``))).toEqual([]);
   });
 });

@@ -41,18 +41,18 @@ describe.each(pages)('%s', (page) => {
   });
 });
 
-describe('docs/operate.md', () => {
+describe('docs/operations/operate.md', () => {
   it('explains every widget of the dashboard under its title', () => {
-    const titles = [...textOf('lib/widgets.ts').matchAll(/(?:title: |graph\(\d+, )'([^']+)'/g)].map(
+    const titles = [...textOf('lib/monitoring/widgets.ts').matchAll(/(?:title: |graph\(\d+, )'([^']+)'/g)].map(
       ([, title = '']) => title,
     );
 
     expect(titles.length).toBeGreaterThan(20);
-    expect(titles.filter((title) => !textOf('docs/operate.md').includes(`*${title}*`))).toEqual([]);
+    expect(titles.filter((title) => !textOf('docs/operations/operate.md').includes(`*${title}*`))).toEqual([]);
   });
 });
 
-describe('docs/data.md', () => {
+describe('docs/reference/data.md', () => {
   it('has the retention of everything that holds data', () => {
     const kept = ['inbox', 'sequences', 'outbox', 'events queue', 'events DLQ', 'bucket of bodies', 'outbox queue'];
     const others = [
@@ -64,7 +64,7 @@ describe('docs/data.md', () => {
       'signing secret',
       'metrics',
     ];
-    const rows = textOf('docs/data.md')
+    const rows = textOf('docs/reference/data.md')
       .split('\n')
       .filter((line) => line.startsWith('| '));
     const places = rows.map((row) => row.split('|')[1] ?? '').join('\n');
@@ -73,10 +73,10 @@ describe('docs/data.md', () => {
   });
 });
 
-describe('docs/deploy-ci.md', () => {
+describe('docs/guides/deploy-ci.md', () => {
   it('stops at a change that would replace or remove what holds data, and at no other', () => {
-    const [, data = ''] = /data='([^']+)'/.exec(textOf('docs/deploy-ci.md')) ?? [];
-    const [, pattern = ''] = /grep -E "([^"]+)" diff\.txt/.exec(textOf('docs/deploy-ci.md')) ?? [];
+    const [, data = ''] = /data='([^']+)'/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
+    const [, pattern = ''] = /grep -E "([^"]+)" diff\.txt/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
     const guard = new RegExp(pattern.replace('$data', data));
     const table = 'AWS::DynamoDB::GlobalTable Storage/Inbox StorageInbox618003E1';
 
@@ -91,16 +91,16 @@ describe('docs/deploy-ci.md', () => {
   });
 
   it('names no stored key and no signing secret', () => {
-    const [, workflow = ''] = /```yaml\n([\s\S]+?)\n```\n/.exec(textOf('docs/deploy-ci.md')) ?? [];
+    const [, workflow = ''] = /```yaml\n([\s\S]+?)\n```\n/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
 
     expect(workflow).toContain('id-token: write');
     expect(workflow).not.toMatch(/secrets\.|aws-access-key-id|oncehook secret/);
   });
 });
 
-describe('docs/sources.md', () => {
+describe('docs/guides/sources.md', () => {
   it('shows an hmac() source as it can be written', () => {
-    const example = /orders: \{\n\s+provider: hmac\((\{[^}]+\})\)/.exec(textOf('docs/sources.md'))?.[1] ?? '';
+    const example = /orders: \{\n\s+provider: hmac\((\{[^}]+\})\)/.exec(textOf('docs/guides/sources.md'))?.[1] ?? '';
     const options = new Function(`return ${example}`)();
 
     const sources = defineSources({
@@ -111,14 +111,14 @@ describe('docs/sources.md', () => {
   });
 });
 
-describe('docs/answers.md', () => {
+describe('docs/reference/responses.md', () => {
   it('lists every outcome', () => {
     const respond = textOf('lambda/receive/respond.ts');
     const named = [...respond.matchAll(/outcome: '([a-z-]+)'|case '([a-z-]+)'/g)].map(([, word, kind]) => word ?? kind);
     const words = new Set(named.filter((word) => word !== 'store-down'));
 
     expect(words.size).toBeGreaterThan(20);
-    for (const word of words) expect(textOf('docs/answers.md')).toContain(`\`${word}\``);
+    for (const word of words) expect(textOf('docs/reference/responses.md')).toContain(`\`${word}\``);
   });
 });
 

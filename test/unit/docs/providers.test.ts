@@ -6,7 +6,7 @@ import { eventsIn } from '../providers/contract/delivery.ts';
 import { factories } from '../providers/factories.ts';
 import { textOf } from './pages.ts';
 
-const page = textOf('docs/providers.md');
+const page = textOf('docs/reference/providers.md');
 /** The cells of the row of a preset without options. */
 const rowOf = (factory: string): readonly string[] =>
   (new RegExp(`^\\| \`${factory}\\((?:\\{…\\})?\\)\`.*`, 'm').exec(page)?.[0] ?? '').split(' | ');
@@ -22,7 +22,7 @@ const longestIn = (cell = ''): number | undefined => {
 
 describe('every preset that authors can import', () => {
   it.each([...factories])(
-    '%s has its test, its row in docs/providers.md and its place in the changelog',
+    '%s has its test, its row in docs/reference/providers.md and its place in the changelog',
     (file, { name }) => {
       expect(textOf(`test/unit/providers/${file}.test.ts`)).toMatch(new RegExp(`testPreset\\(\\s*${name},`));
       expect(rowOf(name)).toHaveLength(7);
@@ -44,7 +44,7 @@ describe('every preset that authors can import', () => {
   });
 });
 
-describe('an `id` of docs/providers.md', () => {
+describe('an `id` of docs/reference/providers.md', () => {
   const [, shown = ''] = /```ts\n(github: \{[^`]+)```/.exec(page) ?? [];
   const { code } = transformSync(`const shown = {\n${shown}};`, { loader: 'ts' });
   const names = ['github', 'shopify', 'deploy', 'creditOrder'];

@@ -5,14 +5,9 @@ import { defineSources, type SourceDefinition } from '../../../lambda/authoring/
 import { hours, plus, seconds } from '../../../lambda/core/time.ts';
 import { createReconcileFunction } from '../../../lambda/entry/reconcile-function.ts';
 import { github, stripe } from '../../../lambda/oncehook.ts';
-import {
-  API_KEY,
-  type ProviderApiServer,
-  type Remembered,
-  startProviderApi,
-} from '../../../packages/proof/providers/provider-api.ts';
+import { TOLD } from '../../support/config.ts';
+import { API_KEY, type ProviderApiServer, type Remembered, startProviderApi } from '../../support/provider-api.ts';
 import { createReceiver, DEAD_LETTERS } from '../../support/receiver.ts';
-import { TOLD } from '../../support/told.ts';
 import { collectWrittenLines } from '../../support/written-lines.ts';
 
 const HANDLED = 'invoice.paid';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { samplesOf } from '../../../cli/send/samples-of.ts';
-import type { WebhookEvent } from '../../../lambda/core/handler.ts';
+import type { WebhookEvent } from '../../../lambda/core/handler/handler.ts';
 import { toIso } from '../../../lambda/core/time.ts';
 import { countCommits, type Push } from '../../../lambda/handlers/count-commits.ts';
 import { creditInvoice, type InvoicePaid } from '../../../lambda/handlers/credit-invoice.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_SEND_ATTEMPTS, type PendingMessage } from '../../../lambda/core/outbox-row.ts';
+import { MAX_SEND_ATTEMPTS, type PendingMessage } from '../../../lambda/core/outbox/outbox-row.ts';
 import { plus, seconds } from '../../../lambda/core/time.ts';
 import { dispatchBatch, type StreamRecord } from '../../../lambda/outbox/dispatch-batch.ts';
 import { readRecords } from '../../../lambda/outbox/read-records.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PendingMessage } from '../../../lambda/core/outbox-row.ts';
+import type { PendingMessage } from '../../../lambda/core/outbox/outbox-row.ts';
 import { plus, seconds } from '../../../lambda/core/time.ts';
 import { sweep } from '../../../lambda/outbox/sweep.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';

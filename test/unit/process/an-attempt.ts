@@ -1,8 +1,8 @@
-import type { TransactWriteItem, Work } from '../../../lambda/core/handler.ts';
+import type { TransactWriteItem, Work } from '../../../lambda/core/handler/handler.ts';
+import { TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
-import { TABLES } from '../../support/told.ts';
 
 /** How an event ends whose handler does this with its work. */
 export async function outcomeOf(use: (work: Work) => void) {

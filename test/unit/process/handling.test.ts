@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import { RetryLater } from '../../../lambda/core/handler-errors.ts';
+import { RetryLater } from '../../../lambda/core/handler/handler-errors.ts';
 import { plus } from '../../../lambda/core/time.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { Handler } from '../../../lambda/core/handler.ts';
+import type { Handler } from '../../../lambda/core/handler/handler.ts';
+import { TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol, freezeInHandler, lostAnswer } from '../../support/protocol.ts';
-import { TABLES } from '../../support/told.ts';
 
 const make = async () => createProtocol(await createMemoryStage());
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Handler, Work } from '../../../lambda/core/handler.ts';
+import type { Handler, Work } from '../../../lambda/core/handler/handler.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Handler, TransactWriteItem, Work } from '../../../lambda/core/handler.ts';
+import type { Handler, TransactWriteItem, Work } from '../../../lambda/core/handler/handler.ts';
+import { TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
-import { TABLES } from '../../support/told.ts';
 import { outcomeOf, putAccount } from './an-attempt.ts';
 
 const make = async () => createProtocol(await createMemoryStage());

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
-import { sha256Hex } from '../../../lambda/core/inbox-key.ts';
+import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { MAX_EVENTS } from '../../../lambda/providers/engine/batch.ts';
+import { TABLES } from '../../support/config.ts';
 import { createReceiver } from '../../support/receiver.ts';
-import { TABLES } from '../../support/told.ts';
 import { bodyOf, make, SHOP } from './a-receiver.ts';
 
 const BATCH = { ...SHOP, batch: '$' } as const;

@@ -1,6 +1,6 @@
 import { createHash, createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import type { Exchange } from '../../../lambda/adapters/documents/https-request.ts';
+import type { Exchange } from '../../../lambda/adapters/provider-keys/https-request.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import type { DocumentAnswer, DocumentRequest } from '../../../lambda/core/document.ts';
 import { epochMs } from '../../../lambda/core/time.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sha256Hex } from '../../../lambda/core/inbox-key.ts';
+import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { bodyOf, event, handled, make } from './a-receiver.ts';
 
 describe('identity', () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import { epochMs, toIso } from '../../../lambda/core/time.ts';
 import { type Handler, stripe } from '../../../lambda/oncehook.ts';
-import { samples } from '../../../lambda/providers/stripe.sample.ts';
+import { samples } from '../../../lambda/providers/samples/stripe.ts';
 import { createReceiver, type Receiver } from '../../support/receiver.ts';
 
 const DAY_MS = 86_400_000;

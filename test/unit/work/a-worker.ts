@@ -1,6 +1,6 @@
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
-import type { Envelope } from '../../../lambda/core/envelope.ts';
-import { encodeEnvelope } from '../../../lambda/core/envelope-codec.ts';
+import type { Envelope } from '../../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
 import { type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { createReceiver, EVENTS } from '../../support/receiver.ts';
 

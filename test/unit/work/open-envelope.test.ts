@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
-import { type Envelope, toEnvelope } from '../../../lambda/core/envelope.ts';
+import { type Envelope, toEnvelope } from '../../../lambda/core/queue/envelope.ts';
 import { hmac } from '../../../lambda/oncehook.ts';
 import { createOpenEnvelope } from '../../../lambda/work/open-envelope.ts';
 import { anEvent } from '../../support/events.ts';

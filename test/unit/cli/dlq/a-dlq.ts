@@ -1,5 +1,5 @@
-import { type Envelope, toEnvelope } from '../../../../lambda/core/envelope.ts';
-import { encodeEnvelope } from '../../../../lambda/core/envelope-codec.ts';
+import { type Envelope, toEnvelope } from '../../../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
 import { anEvent } from '../../../support/events.ts';
 import type { anOperatorOfADeployment } from '../a-deployment.ts';
 

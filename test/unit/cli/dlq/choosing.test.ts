@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { decodeEnvelope } from '../../../../lambda/core/envelope-codec.ts';
+import { decodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { dlqOf, parked } from './a-dlq.ts';
 

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { HIDDEN_WHILE_ASKING } from '../../../../cli/dlq/discard.ts';
-import { Refusal } from '../../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { dlqOf, parked } from './a-dlq.ts';
 

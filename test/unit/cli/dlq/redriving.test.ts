@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { decodeEnvelope } from '../../../../lambda/core/envelope-codec.ts';
-import { Refusal } from '../../../../lambda/core/refusal.ts';
+import { decodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
 import { days, epochMs, plus } from '../../../../lambda/core/time.ts';
+import { Refusal } from '../../../../lambda/core/user-error.ts';
 import { anEvent } from '../../../support/events.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { credit } from '../../../support/protocol.ts';

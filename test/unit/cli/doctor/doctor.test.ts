@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Finding } from '../../../../cli/doctor/check.ts';
 import type { HttpAnswer, Post } from '../../../../lambda/core/http.ts';
-import { Refusal } from '../../../../lambda/core/refusal.ts';
+import { Refusal } from '../../../../lambda/core/user-error.ts';
 import {
   adyen,
   defineSources,

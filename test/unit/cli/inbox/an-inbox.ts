@@ -1,5 +1,5 @@
 import { decodeRow } from '../../../../lambda/adapters/dynamodb/inbox-item.ts';
-import { Permanent } from '../../../../lambda/core/handler-errors.ts';
+import { Permanent } from '../../../../lambda/core/handler/handler-errors.ts';
 import type { anOperatorOfADeployment } from '../a-deployment.ts';
 
 export const failing = async (): Promise<never> => {

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Handler } from '../../../../lambda/core/handler.ts';
-import { Permanent } from '../../../../lambda/core/handler-errors.ts';
+import type { Handler } from '../../../../lambda/core/handler/handler.ts';
+import { Permanent } from '../../../../lambda/core/handler/handler-errors.ts';
 import { days, seconds } from '../../../../lambda/core/time.ts';
 import { anEvent } from '../../../support/events.ts';
 import { credit, freezeInHandler, sdkError } from '../../../support/protocol.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { inboxEventId } from '../../../../lambda/core/inbox-key.ts';
+import { inboxEventId } from '../../../../lambda/core/inbox/inbox-key.ts';
 import { days } from '../../../../lambda/core/time.ts';
 import { defineSources, shopify } from '../../../../lambda/oncehook.ts';
 import { anEvent } from '../../../support/events.ts';

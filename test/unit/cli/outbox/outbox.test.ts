@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createOutboxStore } from '../../../../lambda/adapters/dynamodb/outbox-store.ts';
-import type { PendingMessage } from '../../../../lambda/core/outbox-row.ts';
+import type { PendingMessage } from '../../../../lambda/core/outbox/outbox-row.ts';
 import { hours, plus, seconds } from '../../../../lambda/core/time.ts';
 import { sweep } from '../../../../lambda/outbox/sweep.ts';
+import { TABLES } from '../../../support/config.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { aMessage, rowOf } from '../../../support/outbox.ts';
-import { TABLES } from '../../../support/told.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 
 let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;

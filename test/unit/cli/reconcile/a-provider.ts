@@ -1,15 +1,10 @@
 import { createGet, createPost } from '../../../../lambda/adapters/http/request.ts';
 import { hours, plus, seconds } from '../../../../lambda/core/time.ts';
 import { defineSources, github, paypal, stripe } from '../../../../lambda/oncehook.ts';
-import {
-  API_KEY,
-  type ApiName,
-  type Remembered,
-  startProviderApi,
-} from '../../../../packages/proof/providers/provider-api.ts';
 import { anEvent } from '../../../support/events.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { credit } from '../../../support/protocol.ts';
+import { API_KEY, type ApiName, type Remembered, startProviderApi } from '../../../support/provider-api.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import type { anOperator } from '../an-operator.ts';
 

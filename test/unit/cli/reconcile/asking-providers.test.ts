@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { seconds } from '../../../../lambda/core/time.ts';
-import { API_KEY } from '../../../../packages/proof/providers/provider-api.ts';
+import { API_KEY } from '../../../support/provider-api.ts';
 import { type AProvider, aProvider } from './a-provider.ts';
 
 let scene: AProvider;

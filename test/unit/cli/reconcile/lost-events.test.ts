@@ -2,10 +2,10 @@ import { afterEach, expect, it } from 'vitest';
 import { createOperatorInbox } from '../../../../cli/aws/operator-inbox.ts';
 import { defineSources } from '../../../../lambda/authoring/define-sources.ts';
 import { github, stripe } from '../../../../lambda/oncehook.ts';
-import type { Remembered } from '../../../../packages/proof/providers/provider-api.ts';
+import { TABLES } from '../../../support/config.ts';
 import { credit } from '../../../support/protocol.ts';
+import type { Remembered } from '../../../support/provider-api.ts';
 import { createReceiver } from '../../../support/receiver.ts';
-import { TABLES } from '../../../support/told.ts';
 import { type AProvider, aProvider, HANDLED } from './a-provider.ts';
 
 let scene: AProvider;

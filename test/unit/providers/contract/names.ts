@@ -6,7 +6,7 @@ import { type Delivery, eventsIn, sourceOf } from './delivery.ts';
 
 /**
  * One genuine delivery of a provider, the name that is stored for it, and what else its provider sends: the same event again,
- * and other events that look almost like it. `docs/providers.md` says where each of these is from.
+ * and other events that look almost like it. `docs/reference/providers.md` says where each of these is from.
  */
 export interface Names {
   readonly first: Delivery;

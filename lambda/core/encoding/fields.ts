@@ -1,0 +1,26 @@
+import type { OncehookError } from '../errors.ts';
+import { type EpochMs, epochMs } from '../time.ts';
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Reads fields of what was stored or sent.
+ *
+ * @param unreadable Makes the error of what is wrong, which names the field and never a value.
+ */
+export function createFieldReader(unreadable: (what: string) => OncehookError) {
+  function text(fields: Fields, name: string): string {
+    const value = fields[name];
+    if (typeof value !== 'string') throw unreadable(`no text in ${name}`);
+    return value;
+  }
+  function count(fields: Fields, name: string): number {
+    const value = fields[name];
+    if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
+    throw unreadable(`no whole number in ${name}`);
+  }
+  const time = (fields: Fields, name: string): EpochMs => epochMs(count(fields, name));
+  const optional = <Value>(fields: Fields, name: string, read: (fields: Fields, name: string) => Value) =>
+    fields[name] === undefined ? undefined : read(fields, name);
+  return { text, count, time, optional };
+}

@@ -1,0 +1,36 @@
+import type { InboundEvent } from '../event.ts';
+import type { FailureSummary } from '../outcome.ts';
+import type { EpochMs, EpochSeconds } from '../time.ts';
+import type { StepRecord } from './inbox-row.ts';
+
+/**
+ * The right to work on one event, proven by `token`. Every write after the claim demands it and
+ * has the condition that the row still carries it.
+ */
+export interface Claim {
+  readonly event: InboundEvent;
+  readonly token: string;
+  readonly attempts: number;
+  readonly failures: number;
+  /** Of the attempts before. */
+  readonly lastError: FailureSummary | undefined;
+  /** Receipt of the first copy. */
+  readonly receivedAt: EpochMs;
+  readonly steps: Readonly<Record<string, StepRecord>>;
+}
+
+/** A claim that has yet to be written. */
+export interface WantedClaim {
+  readonly event: InboundEvent;
+  readonly token: string;
+  readonly leaseUntil: EpochMs;
+  readonly expiresAt: EpochSeconds | undefined;
+  /** When the redrive was sent that it is for. */
+  readonly redrivenAt: EpochMs | undefined;
+}
+
+/** What a row counts: attempts begun, and those of them that ended in an error. */
+export interface AttemptCounts {
+  readonly attempts: number;
+  readonly failures: number;
+}

@@ -1,0 +1,31 @@
+import type { AttributeValue, Item } from '../encoding/attribute-value.ts';
+import type { OutboxMessage } from '../outbox/outbox-row.ts';
+import type { EpochMs, EpochSeconds } from '../time.ts';
+import type { ChangeName } from './change-name.ts';
+import type { Claim } from './claim.ts';
+import type { EventOrder } from './order.ts';
+
+/** One of the handler's writes, as it will be sent. */
+export interface EncodedWrite {
+  readonly operation: 'Put' | 'Update' | 'Delete' | 'ConditionCheck';
+  /** As the handler named it: a name or an ARN. */
+  readonly table: string;
+  /** A `Put`'s whole item, or the key of the others. */
+  readonly attributes: Item;
+  /** The operation's whole input. */
+  readonly input: Readonly<Record<string, unknown>>;
+}
+
+/** Everything that one commit writes besides the inbox row. */
+export interface CommitRequest {
+  readonly claim: Claim;
+  readonly committedAt: EpochMs;
+  readonly expiresAt: EpochSeconds | undefined;
+  /** What the handler returned, as the row keeps it. */
+  readonly result: AttributeValue | undefined;
+  readonly order: EventOrder | undefined;
+  /** The name that the handler gave the change. */
+  readonly alsoOnce: ChangeName | undefined;
+  readonly writes: readonly EncodedWrite[];
+  readonly messages: readonly OutboxMessage[];
+}

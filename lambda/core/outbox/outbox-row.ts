@@ -1,0 +1,115 @@
+/**
+ * Outbox messages, and the one codec of their rows. A row exists until a queue has its message.
+ */
+import { sizeOfItem } from '../encoding/attribute-size.ts';
+import { decodeItem, encodeItem, type Item } from '../encoding/attribute-value.ts';
+import { createFieldReader, type Fields } from '../encoding/fields.ts';
+import { isOncehookError, OncehookError } from '../errors.ts';
+import { type EpochMs, epochMs } from '../time.ts';
+
+/** Something to tell the outside, written by the commit. */
+export interface OutboxMessage {
+  /** `<source>#<event id>#<n>`; consumers deduplicate by it. */
+  readonly id: string;
+  readonly topic: string;
+  /** JSON text. */
+  readonly payload: string;
+  readonly group: string | undefined;
+}
+
+/** What names an outbox message. */
+export type MessageName = Omit<OutboxMessage, 'payload'>;
+
+/** A message that no queue has yet, as its row says. */
+export interface PendingMessage extends OutboxMessage {
+  /** The time of the commit. */
+  readonly createdAt: EpochMs;
+  readonly dueAt: EpochMs;
+  readonly state: PendingState;
+  /** Sendings that failed. */
+  readonly attempts: number;
+}
+
+/**
+ * - `new`: as the commit wrote it; the stream tells `dispatch`.
+ * - `retry`: could not be sent; `sweep` tries again when it is due.
+ * - `stuck`: will not be tried again by itself.
+ */
+export type PendingState = 'new' | 'retry' | 'stuck';
+
+const STATES: readonly PendingState[] = ['new', 'retry', 'stuck'];
+
+/** A row, read; one that nobody can read has its id alone. */
+export type OutboxRow =
+  | { readonly kind: 'pending'; readonly message: PendingMessage }
+  | { readonly kind: 'unreadable'; readonly id: string; readonly isStuck: boolean; readonly reason: string };
+
+/** After so many failed sendings a message is `stuck`: more than half a day with the longest waits. */
+export const MAX_SEND_ATTEMPTS = 20;
+
+export const encodeOutboxRow = ({ createdAt, dueAt, group, ...message }: PendingMessage): Item =>
+  encodeItem({ ...message, ...(group === undefined ? {} : { group }), createdAtMs: createdAt, dueAtMs: dueAt });
+
+/**
+ * Longest item in bytes, names and values.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ */
+export const MAX_ROW_BYTES = 400 * 1024;
+
+/** As long as any time of the next two centuries. */
+const ANY_TIME = epochMs(9_999_999_999_999);
+
+/**
+ * Bytes of a message's row in the longest form that it can take until it is sent: a row that the commit can write and
+ * nobody could put off would stop the sweep.
+ */
+export const largestRowBytes = (message: OutboxMessage): number =>
+  sizeOfItem(
+    encodeOutboxRow({
+      ...message,
+      createdAt: ANY_TIME,
+      dueAt: ANY_TIME,
+      state: 'retry',
+      attempts: MAX_SEND_ATTEMPTS,
+    }),
+  );
+
+/** A row of the table, or the image of a stream's record. Nothing is thrown for one that is odd. */
+export function decodeOutboxRow(item: Item): OutboxRow {
+  try {
+    return { kind: 'pending', message: decodeMessage(decodeItem(item)) };
+  } catch (error) {
+    if (!isOncehookError(error)) throw error;
+    return {
+      kind: 'unreadable',
+      id: textIn(item, 'id'),
+      isStuck: textIn(item, 'state') === 'stuck',
+      reason: error.message,
+    };
+  }
+}
+
+function textIn(item: Item, name: string): string {
+  const value = item[name];
+  return value !== undefined && 'S' in value ? value.S : '';
+}
+
+const unreadable = (what: string): OncehookError =>
+  new OncehookError('ROW_UNREADABLE', `the row has ${what}`, { retryable: false });
+
+const { text, count, time, optional } = createFieldReader(unreadable);
+
+function decodeMessage(row: Fields): PendingMessage {
+  const state = STATES.find((known) => known === row['state']);
+  if (state === undefined) throw unreadable('an unknown state');
+  return {
+    createdAt: time(row, 'createdAtMs'),
+    id: text(row, 'id'),
+    topic: text(row, 'topic'),
+    payload: text(row, 'payload'),
+    group: optional(row, 'group', text),
+    dueAt: time(row, 'dueAtMs'),
+    state,
+    attempts: count(row, 'attempts'),
+  };
+}

@@ -1,0 +1,64 @@
+import { days } from '../../core/time.ts';
+import type { ProviderApi } from '../engine/provider-api.ts';
+import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
+import { valueAt } from '../engine/read-location.ts';
+
+/**
+ * GitHub's list of deliveries of one webhook, of a repository, an organisation or an App.
+ *
+ * - `GET …/deliveries` has 100 a page at most and no limit of time; the next page's `cursor` is in the `link` header
+ *   (documented). The newest come first (recalled, not confirmed), so a page that is older than the period is the last one.
+ * - It has an entry for each attempt. `guid` is the `x-github-delivery` of all of them, `redelivery` marks the later ones,
+ *   `status_code` is what was answered; `id` names the attempt, as an integer of 64 bits (documented), which JavaScript
+ *   rounds (seen since 2026 in an issue of its SDK). There is no body.
+ * - `POST …/deliveries/<id>/attempts` sends it again and answers 202 (documented), for the deliveries of the last 3 days
+ *   (documented).
+ * - A key needs the repository permission "Webhooks" to read, and to write for a redelivery; a classic one needs
+ *   `admin:repo_hook` or `admin:org_hook` (documented for reading and for organisations, else recalled). An App's webhook
+ *   needs the App's own JWT, which lives 10 minutes at most (both documented).
+ *
+ * @see https://docs.github.com/en/rest/repos/webhooks
+ * @see https://docs.github.com/en/rest/orgs/webhooks
+ * @see https://docs.github.com/en/rest/apps/webhooks
+ * @see https://docs.github.com/en/apps/creating-github-apps/authenticating-with-a-github-app/generating-a-json-web-token-jwt-for-a-github-app
+ * @see https://github.com/octokit/request.js/issues/797
+ * @see https://docs.github.com/en/webhooks/testing-and-troubleshooting-webhooks/redelivering-webhooks
+ */
+export const api: ProviderApi = {
+  title: 'GitHub',
+  url: { live: 'https://api.github.com', test: 'https://api.github.com' },
+  headers: { accept: 'application/vnd.github+json', 'x-github-api-version': '2022-11-28' },
+  rights: 'the permission Webhooks to read; for --resend, to write',
+  reach: days(3),
+  blindSpot: "GitHub's list goes back 3 days, and has no event that GitHub never sent, such as one over 25 MB",
+  listsBodies: false,
+  endpoint: {
+    kind: 'named',
+    form: /^(repos\/[\w.-]+\/[\w.-]+\/hooks\/\d+|orgs\/[\w.-]+\/hooks\/\d+|app\/hook)$/,
+    example: 'repos/OWNER/REPOSITORY/hooks/ID, orgs/ORGANISATION/hooks/ID or app/hook',
+    unscheduled: 'app/hook',
+  },
+  firstPage: ({ id }) => `/${id}/deliveries?per_page=100`,
+  readPage({ path, body, headers }, { from, to }) {
+    const attempts = listAt(body).map((attempt) => ({
+      headers: { 'x-github-delivery': nameAt(attempt, 'guid'), 'x-github-event': nameAt(attempt, 'event') },
+      body: attempt,
+      sentAt: momentAt(attempt, 'delivered_at'),
+      handle: nameAt(attempt, 'id'),
+      isAcknowledged: /^2/.test(nameAt(attempt, 'status_code')),
+    }));
+    const events = attempts.filter(
+      ({ body: attempt, sentAt }) => valueAt(attempt, ['redelivery']) !== true && sentAt >= from && sentAt < to,
+    );
+    const isBefore = attempts.length > 0 && attempts.every(({ sentAt }) => sentAt < from);
+    const cursor = /[?&]cursor=([^&>]+)[^>]*>; *rel="next"/.exec(headers['link'] ?? '')?.[1];
+    const next = `${path.replace(/&cursor=.*$/, '')}&cursor=${cursor}`;
+    return { events, next: isBefore || cursor === undefined ? undefined : next };
+  },
+  resend: ({ id }, { handle }) => ({
+    path: `/${id}/deliveries/${handle}/attempts`,
+    contentType: 'application/json',
+    body: '',
+  }),
+  isGone: (status) => status === 404,
+};

@@ -1,0 +1,82 @@
+import { days, type EpochMs } from '../../core/time.ts';
+import type { ProviderApi } from '../engine/provider-api.ts';
+import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
+import { valueAt } from '../engine/read-location.ts';
+
+/** Most types that one request may name (documented). */
+const MAX_TYPES = 20;
+
+/**
+ * Stripe's list of events, and the request with which its command line has one sent again.
+ *
+ * - `GET /v1/events` goes back 30 days, 100 events a page at most, the newest first; `created` limits it to a period,
+ *   `types` to 20 types (documented). An event has the body that its endpoint gets. `pending_webhooks` does not
+ *   tell whether ours has it: it counts all endpoints, and is 0 as well where there was none (the first documented).
+ * - `GET /v1/webhook_endpoints` has each endpoint's URL, types, when it was created and whether it is enabled (types read in the official SDK,
+ *   stripe 23.1.0). The events of thin event destinations and of connected accounts are in neither list.
+ * - `POST /v1/events/<id>/retry` with `webhook_endpoint` is what `stripe events resend` sends (read in its source). It is
+ *   in no reference and in no SDK, so it may end without a word. Only an endpoint that was subscribed to the type when the
+ *   event happened gets it again (an open issue there says so). An event that Stripe has no more is answered with the code
+ *   `resource_missing` (seen in another issue there).
+ * - A restricted key needs a right for each kind of request; the answer 403 names the missing one, such as `webhook_read`
+ *   (seen in issues). Which one `retry` needs is not published: as a POST, one to write (second-hand).
+ *
+ * @see https://docs.stripe.com/api/events/list
+ * @see https://docs.stripe.com/webhooks/process-undelivered-events
+ * @see https://github.com/stripe/stripe-cli/blob/master/pkg/cmd/resource/events_resend.go
+ * @see https://github.com/stripe/stripe-cli/issues/675
+ * @see https://github.com/stripe/stripe-cli/issues/923
+ */
+export const api: ProviderApi = {
+  title: 'Stripe',
+  url: { live: 'https://api.stripe.com', test: 'https://api.stripe.com' },
+  headers: {},
+  rights: 'Read on Events and on Webhook Endpoints; for --resend, Write on Events',
+  reach: days(30),
+  blindSpot:
+    "Stripe's list has no thin events, none of connected accounts, and none that the endpoint was not subscribed to",
+  listsBodies: true,
+  endpoint: {
+    kind: 'listed',
+    path: '/v1/webhook_endpoints?limit=100',
+    read: (body) =>
+      listAt(body, 'data').map((endpoint) => ({
+        id: nameAt(endpoint, 'id'),
+        url: nameAt(endpoint, 'url'),
+        types: listAt(endpoint, 'enabled_events').map(String),
+        madeAt: momentAt(endpoint, 'created'),
+        isOff: valueAt(endpoint, ['status']) === 'disabled',
+      })),
+  },
+  firstPage({ types = [] }, { from, to }) {
+    const query = new URLSearchParams({
+      limit: '100',
+      'created[gte]': inSeconds(from),
+      'created[lt]': inSeconds(to),
+    });
+    if (types.length <= MAX_TYPES && !types.includes('*')) for (const type of types) query.append('types[]', type);
+    return `/v1/events?${query}`;
+  },
+  readPage({ path, body }) {
+    const events = listAt(body, 'data').map((event) => ({
+      headers: {},
+      body: event,
+      sentAt: momentAt(event, 'created'),
+      handle: nameAt(event, 'id'),
+    }));
+    const last = events.at(-1);
+    if (last === undefined || valueAt(body, ['has_more']) !== true) return { events, next: undefined };
+    const [resource, query] = path.split('?');
+    const next = new URLSearchParams(query);
+    next.set('starting_after', last.handle);
+    return { events, next: `${resource}?${next}` };
+  },
+  resend: ({ id }, { handle }) => ({
+    path: `/v1/events/${encodeURIComponent(handle)}/retry`,
+    contentType: 'application/x-www-form-urlencoded',
+    body: new URLSearchParams({ webhook_endpoint: id }).toString(),
+  }),
+  isGone: (_status, body) => valueAt(body, ['error', 'code']) === 'resource_missing',
+};
+
+const inSeconds = (at: EpochMs): string => String(at / 1000);

@@ -1,0 +1,19 @@
+import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
+
+const order: BuildSample = ({ iso }) => ({
+  id: 6_200_000_000_123,
+  admin_graphql_api_id: 'gid://shopify/Order/6200000000123',
+  created_at: iso,
+  updated_at: iso,
+  currency: 'EUR',
+  financial_status: 'paid',
+  name: '#1078',
+  total_price: '49.00',
+  customer: { id: 7_300_000_000_456, email: 'lighthouse@harbour-tools.example' },
+  line_items: [{ id: 13_500_000_000_789, title: 'Tide table', quantity: 1, price: '49.00' }],
+});
+
+export const samples: ProviderSamples = {
+  types: { 'orders/create': order, 'orders/paid': order },
+  generic: ({ iso }) => ({ id: 6_200_000_000_123, updated_at: iso }),
+};

@@ -1,0 +1,28 @@
+import { type DeliverTo, readTargets } from '../../lambda/authoring/read-targets.ts';
+import type { SettingRule } from './setting-rules.ts';
+
+const ALLOWED =
+  'an object by target, `{ "<name>": { "url": "https://…", "topics": ["…"], "timeoutSeconds": 10 } }`, or its JSON text';
+
+/** What the setting `deliverTo` takes. A URL may have a key in it, so nothing that is refused is repeated. */
+export const deliverTo: SettingRule<DeliverTo> = {
+  allowed: ALLOWED,
+  parse: (given) => (problemsOf(given).length === 0 ? (parsed(given) as DeliverTo) : undefined),
+  problemsOf,
+};
+
+function problemsOf(given: unknown): readonly string[] {
+  const value = parsed(given);
+  return isRecord(value) ? readTargets(value).problems : [`must be ${ALLOWED}`];
+}
+
+function parsed(given: unknown): unknown {
+  try {
+    return typeof given === 'string' ? JSON.parse(given) : given;
+  } catch {
+    return undefined;
+  }
+}
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,0 +1,37 @@
+import { Duration } from 'aws-cdk-lib';
+import type { Construct } from 'constructs';
+import { writeEnvironment } from '../../lambda/environment.ts';
+import type { FunctionProps } from '../parts.ts';
+import { acknowledgeObjects } from '../resources/bodies.ts';
+import { FunctionWithRole } from '../resources/function-with-role.ts';
+import { receiveGrants } from '../resources/grants.ts';
+import type { IssuedSecret } from '../resources/issued-secret.ts';
+import type { EventsQueues } from '../worker/events-queues.ts';
+
+export interface ReceiveFunctionProps extends FunctionProps<EventsQueues> {
+  readonly secret: IssuedSecret;
+}
+
+/** The function behind the webhook URLs. */
+export class ReceiveFunction extends FunctionWithRole {
+  constructor(scope: Construct, id: string, props: ReceiveFunctionProps) {
+    const { settings, storage, queues, secret } = props;
+    super(scope, id, {
+      settings,
+      bundle: 'receive',
+      description: 'Oncehook: verifies a webhook and applies each of its events once',
+      timeout: Duration.seconds(settings.receiveTimeoutSeconds),
+      memoryMb: settings.receiveMemoryMb,
+      reservedConcurrency: settings.receiveReservedConcurrency,
+      runsHandlers: true,
+      environment: writeEnvironment('receive', {
+        ...settings,
+        ...storage.environment,
+        ...queues.environment,
+        signingSecretId: secret.arn,
+      }),
+      grants: receiveGrants(storage, secret, queues),
+    });
+    acknowledgeObjects(this.role, queues.bodies);
+  }
+}

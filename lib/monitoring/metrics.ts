@@ -1,0 +1,39 @@
+import { type IMetric, MathExpression, Metric, type MetricOptions, Stats } from 'aws-cdk-lib/aws-cloudwatch';
+import { METRICS, type MetricName, SOURCE_DIMENSION } from '../../lambda/contract.ts';
+
+/** The metrics that the functions of a receiver write. */
+export type OwnMetrics = ReturnType<typeof metricsIn>;
+
+/** In periods of five minutes, as all metrics that the CDK makes. A label is for widgets: it makes an alarm's metric an expression. */
+export function metricsIn(namespace: string) {
+  /** A count over all sources: the metric as it is emitted without a dimension. */
+  const total = (metricName: MetricName, options?: MetricOptions): Metric =>
+    new Metric({ namespace, metricName, statistic: Stats.SUM, ...options });
+  /** A count of one source. */
+  const ofSource = (metricName: MetricName, source: string, options?: MetricOptions): Metric =>
+    total(metricName, { dimensionsMap: { [SOURCE_DIMENSION]: source }, label: source, ...options });
+
+  return {
+    total,
+    ofSource,
+    /** The highest value over all sources in a period. */
+    highest: (metricName: MetricName, label?: string): Metric =>
+      total(metricName, { statistic: Stats.MAXIMUM, ...(label !== undefined && { label }) }),
+    /** The value that so many percent of the measurements over all sources do not exceed. */
+    percentile: (metricName: MetricName, percent: number, label: string): Metric =>
+      total(metricName, { statistic: Stats.percentile(percent), label }),
+    /** Copies in percent of the received events: over all sources, or of one. 0 where nothing was received. */
+    duplicateRate(source?: string): IMetric {
+      const of = (metricName: MetricName) => (source === undefined ? total(metricName) : ofSource(metricName, source));
+      // Ids are unique within a widget, of a-z, 0-9 and _; a source's name has no _.
+      const suffix = source === undefined ? '' : `_${source.replaceAll('-', '_')}`;
+      const [duplicates, received] = [`duplicates${suffix}`, `received${suffix}`];
+
+      return new MathExpression({
+        label: source ?? 'Duplicates, % of received',
+        expression: `IF(${received} > 0, 100 * ${duplicates} / ${received}, 0)`,
+        usingMetrics: { [duplicates]: of(METRICS.duplicates), [received]: of(METRICS.received) },
+      });
+    },
+  };
+}

@@ -1,0 +1,50 @@
+import { Aws, Duration, Fn } from 'aws-cdk-lib';
+import { Alarm, type AlarmProps, Dashboard } from 'aws-cdk-lib/aws-cloudwatch';
+import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
+import { Construct } from 'constructs';
+import type { Parts } from '../parts.ts';
+import { besideStackName } from '../resources/unique-name.ts';
+import { alarmsOf, missingAlarm, quietAlarm, ringing } from './alarms.ts';
+import { metricsIn } from './metrics.ts';
+import { widgetsOf } from './widgets.ts';
+
+/** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_PutMetricAlarm.html */
+const MAX_ALARM_NAME = 255;
+
+/** The dashboard, which opens on dedup hits, and the alarms. */
+export class Observability extends Construct {
+  readonly dashboardUrl: string;
+  readonly alarms: readonly Alarm[];
+
+  constructor(scope: Construct, id: string, parts: Parts) {
+    super(scope, id);
+    const { settings, sources, alarmTopic } = parts;
+    const metrics = metricsIn(settings.metricNamespace);
+    // Without a name of ours: dashboards share one list in all Regions of an account.
+    const dashboard = new Dashboard(this, 'Dashboard', { defaultInterval: Duration.days(1) });
+    for (const row of widgetsOf(parts, metrics)) dashboard.addWidgets(...row);
+    this.dashboardUrl = Fn.join('', [
+      'https://console.aws.amazon.com/cloudwatch/home?region=',
+      Aws.REGION,
+      '#dashboards/dashboard/',
+      dashboard.dashboardName,
+    ]);
+
+    const add = (name: string, alarmProps: AlarmProps): Alarm => {
+      const ownPart = besideStackName(this, settings.ownPart, MAX_ALARM_NAME - `--${name}`.length);
+      const alarmName = [Aws.STACK_NAME, ownPart, name].filter((part) => part !== '').join('-');
+      const alarm = new Alarm(this, name, { ...alarmProps, alarmName });
+      if (alarmTopic !== undefined) alarm.addAlarmAction(new SnsAction(alarmTopic));
+      return alarm;
+    };
+    this.alarms = [
+      ...alarmsOf(parts, metrics).map((definition) => add(definition.name, ringing(definition))),
+      ...sources.flatMap(({ name, quietAfterHours: hours }) =>
+        hours === undefined ? [] : [add(`Quiet-${name}`, quietAlarm(metrics, name, hours))],
+      ),
+      ...sources.flatMap(({ name, reconcileEveryHours: hours }) =>
+        hours === undefined ? [] : [add(`Missing-${name}`, missingAlarm(metrics, name))],
+      ),
+    ];
+  }
+}

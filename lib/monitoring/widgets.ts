@@ -1,0 +1,207 @@
+import {
+  GraphWidget,
+  type GraphWidgetProps,
+  type IWidget,
+  LogQueryWidget,
+  SingleValueWidget,
+  Stats,
+} from 'aws-cdk-lib/aws-cloudwatch';
+import { LOG_FIELDS, METRICS, OUTCOME_MESSAGE } from '../../lambda/contract.ts';
+import type { Parts } from '../parts.ts';
+import type { OwnMetrics } from './metrics.ts';
+
+const HEIGHT = 6;
+
+const FROM_0 = { min: 0 };
+const MS = { min: 0, label: 'ms', showUnits: false };
+const SECONDS = { min: 0, label: 's', showUnits: false };
+const PERCENT = { min: 0, max: 100, label: '%', showUnits: false };
+
+/** Of the 24 columns of a dashboard it takes `width`. */
+const graph = (width: number, title: string, props: GraphWidgetProps): IWidget =>
+  new GraphWidget({
+    title,
+    width,
+    height: HEIGHT,
+    leftYAxis: FROM_0,
+    ...(props.right !== undefined && { rightYAxis: FROM_0 }),
+    ...props,
+  });
+
+/** The rows of the dashboard. */
+export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly IWidget[])[] {
+  const { ingress, receive, retries, outbox, consume, deliveries, reconciliation } = parts;
+  const { ownApi: api } = ingress;
+  const { total, ofSource, highest, percentile, duplicateRate } = metrics;
+  const { events, deadLetters } = retries.queues;
+  const sources = parts.sources.map(({ name }) => name);
+  const functions = [
+    ...[receive, retries.work, outbox.dispatch, outbox.sweep, consume],
+    ...[deliveries?.deliver, reconciliation?.reconcile],
+  ].filter((each) => each !== undefined);
+
+  return [
+    // How many copies came and were not applied again: as numbers, in time, and source by source.
+    [
+      new SingleValueWidget({
+        title: 'Dedup hits',
+        width: 6,
+        height: HEIGHT,
+        setPeriodToTimeRange: true,
+        metrics: [total(METRICS.duplicates), duplicateRate()],
+      }),
+      graph(18, 'Dedup hits, and their share of the received events', {
+        left: [total(METRICS.duplicates)],
+        right: [duplicateRate()],
+        rightYAxis: PERCENT,
+      }),
+    ],
+    [
+      graph(12, 'Dedup hits by source', { left: sources.map((source) => ofSource(METRICS.duplicates, source)) }),
+      graph(12, 'Dedup hits by source, % of received', {
+        left: sources.map((source) => duplicateRate(source)),
+        leftYAxis: PERCENT,
+      }),
+    ],
+
+    // What came in and what became of it.
+    [
+      graph(8, 'Received, processed, and ignored for want of a handler', {
+        left: [total(METRICS.received), total(METRICS.processed), total(METRICS.ignored)],
+      }),
+      graph(8, 'Copies that met their event in progress, and take-overs of a claim that ended', {
+        left: [total(METRICS.inProgress), total(METRICS.takeovers)],
+      }),
+      graph(8, 'Deliveries rejected, and not acknowledged; all answers of 4xx and 5xx', {
+        left: [
+          total(METRICS.rejected),
+          total(METRICS.notAcknowledged),
+          ...(api === undefined
+            ? []
+            : [api.metricClientError({ label: '4xx' }), api.metricServerError({ label: '5xx' })]),
+        ],
+      }),
+    ],
+
+    // How long it takes to apply an event, and what got in its way.
+    [
+      graph(6, 'Handler: time of an attempt', {
+        left: [percentile(METRICS.handlerMs, 50, '50 %'), percentile(METRICS.handlerMs, 99, '99 %')],
+        leftYAxis: MS,
+      }),
+      graph(6, 'Commit: time of the transaction', {
+        left: [percentile(METRICS.commitMs, 50, '50 %'), percentile(METRICS.commitMs, 99, '99 %')],
+        leftYAxis: MS,
+      }),
+      graph(6, 'Commits sent again after a conflict', { left: [total(METRICS.commitConflicts)] }),
+      graph(6, 'Events overtaken by a newer one, or older than the window; copies with another body', {
+        left: [total(METRICS.superseded), total(METRICS.expired), total(METRICS.bodyMismatch)],
+      }),
+    ],
+
+    // What was not applied at once: how much of it there is, how long it waits, and what was given up.
+    [
+      graph(8, 'Events queued, failed attempts, and events parked', {
+        left: [total(METRICS.queued), total(METRICS.failed), total(METRICS.parked)],
+      }),
+      graph(8, 'Events queue: the oldest event that waits', {
+        left: [events.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
+        leftYAxis: SECONDS,
+      }),
+      graph(8, 'Events DLQ: events, and the oldest one', {
+        left: [deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
+        right: [deadLetters.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
+        rightYAxis: SECONDS,
+      }),
+    ],
+
+    // How soon messages leave the outbox, how many, and what did not arrive.
+    [
+      graph(8, 'Outbox: from commit to queue, and the oldest message that waits', {
+        left: [
+          percentile(METRICS.outboxLagMs, 99, 'Lag, 99 %'),
+          highest(METRICS.outboxLagMs, 'Lag, longest'),
+          highest(METRICS.outboxOldestMs, 'Oldest that waits'),
+        ],
+        leftYAxis: MS,
+      }),
+      graph(8, 'Outbox: messages sent, and stuck', {
+        left: [total(METRICS.outboxDispatched)],
+        right: [highest(METRICS.outboxStuck)],
+      }),
+      graph(8, 'Outbox: messages in the DLQ, and batches the stream gave up', {
+        left: [
+          outbox.queues.deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' }),
+          outbox.queues.streamFailures.metricApproximateNumberOfMessagesVisible({ label: 'Stream failures' }),
+        ],
+      }),
+    ],
+    ...(consume === undefined
+      ? []
+      : [
+          [
+            graph(24, 'Consumer: messages applied, and copies that were not applied again', {
+              left: [total(METRICS.consumed), total(METRICS.consumerDuplicates)],
+            }),
+          ],
+        ]),
+    ...(deliveries === undefined
+      ? []
+      : [
+          [
+            graph(16, 'Targets: messages delivered, and failed attempts', {
+              left: [total(METRICS.delivered)],
+              right: [total(METRICS.deliveryFailed)],
+            }),
+            graph(8, 'Targets: the oldest message that waits, and messages in the DLQ', {
+              left: [deliveries.queues.deliveries.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
+              right: [deliveries.queues.deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
+              leftYAxis: SECONDS,
+            }),
+          ],
+        ]),
+
+    // What providers sent and never arrived, as each run found it.
+    ...(reconciliation === undefined
+      ? []
+      : [
+          [
+            graph(24, 'Events that were sent and never arrived, by source', {
+              left: parts.sources.flatMap(({ name, reconcileEveryHours: hours }) =>
+                hours === undefined ? [] : [ofSource(METRICS.missing, name, { statistic: Stats.MAXIMUM })],
+              ),
+            }),
+          ],
+        ]),
+
+    // How the functions do, a line each: what Lambda itself sees of them.
+    [
+      graph(8, 'Functions: errors', {
+        left: functions.map(({ lambda, name }) => lambda.metricErrors({ label: name })),
+      }),
+      graph(8, 'Functions: throttled invocations', {
+        left: functions.map(({ lambda, name }) => lambda.metricThrottles({ label: name })),
+      }),
+      graph(8, 'Functions: duration, 99 %', {
+        left: functions.map(({ lambda, name }) => lambda.metricDuration({ label: name, statistic: 'p99' })),
+        leftYAxis: MS,
+      }),
+    ],
+
+    // The last copies by name, out of the functions that write a line for each event.
+    [
+      new LogQueryWidget({
+        title: 'Latest dedup hits',
+        width: 24,
+        height: HEIGHT,
+        logGroupNames: [receive.logGroup, retries.work.logGroup].map(({ logGroupName }) => logGroupName),
+        queryLines: [
+          `fields @timestamp, ${[LOG_FIELDS.source, LOG_FIELDS.eventId, LOG_FIELDS.eventType].join(', ')}`,
+          `filter ${LOG_FIELDS.message} = "${OUTCOME_MESSAGE}" and ${LOG_FIELDS.outcome} = "duplicate"`,
+          'sort @timestamp desc',
+          'limit 50',
+        ],
+      }),
+    ],
+  ];
+}

@@ -1,0 +1,28 @@
+import { Construct } from 'constructs';
+import type { PartProps } from '../parts.ts';
+import { acknowledge } from '../resources/acknowledge.ts';
+import { DispatchFunction } from './dispatch.ts';
+import { OutboxQueues } from './outbox-queues.ts';
+import { SweepFunction } from './sweep.ts';
+
+/** The way of a message from its row to its queue: at once by the stream, or a little later by the sweep. */
+export class Outbox extends Construct {
+  readonly queues: OutboxQueues;
+  readonly dispatch: DispatchFunction;
+  readonly sweep: SweepFunction;
+
+  constructor(scope: Construct, id: string, props: PartProps) {
+    super(scope, id);
+
+    this.queues = new OutboxQueues(this, 'Queues', props);
+    this.dispatch = new DispatchFunction(this, 'Dispatch', { ...props, queues: this.queues });
+    this.sweep = new SweepFunction(this, 'Sweep', { ...props, queues: this.queues });
+
+    acknowledge(this.queues.streamFailures, {
+      id: 'AwsSolutions-SQS3',
+      reason:
+        'It is itself where failures end: Lambda sends to it what it gave up of the stream, and people read it. ' +
+        'The check knows DLQs of queues and functions, not those of event source mappings.',
+    });
+  }
+}

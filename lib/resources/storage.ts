@@ -1,0 +1,109 @@
+import { Stack } from 'aws-cdk-lib';
+import {
+  AttributeType,
+  CfnGlobalTable,
+  CfnTable,
+  type ITable,
+  ProjectionType,
+  StreamViewType,
+  TableEncryptionV2,
+  type TablePropsV2,
+  TableV2,
+} from 'aws-cdk-lib/aws-dynamodb';
+import { type IKey, Key } from 'aws-cdk-lib/aws-kms';
+import { Construct } from 'constructs';
+import { INBOX, OUTBOX, SEQUENCES } from '../../lambda/contract.ts';
+import type { Settings } from '../config/settings.ts';
+import { durabilityOf } from './durability.ts';
+
+export interface StorageProps {
+  readonly settings: Settings;
+  /** The user's, by the keys that handlers know. */
+  readonly tables: Readonly<Record<string, ITable>>;
+}
+
+/** One of the user's tables. */
+export interface UserTable {
+  readonly key: string;
+  readonly table: ITable;
+}
+
+/**
+ * The tables. Their names are CloudFormation's, so a replacement never meets a name in use. None has
+ * a replica: a global table checks conditions per Region, and two Regions would each apply an event.
+ */
+export class Storage extends Construct {
+  readonly inbox: ITable;
+  readonly outbox: ITable;
+  readonly outboxStreamArn: string;
+  readonly sequences: ITable;
+  readonly userTables: readonly UserTable[];
+  /** The customer's key of our tables, if there is one. */
+  readonly key: IKey | undefined;
+
+  constructor(scope: Construct, id: string, props: StorageProps) {
+    super(scope, id);
+    const { settings } = props;
+    const { customerKeyArn } = settings;
+    this.key = customerKeyArn === undefined ? undefined : Key.fromKeyArn(this, 'CustomerKey', customerKeyArn);
+
+    const everyTable = {
+      ...durabilityOf(settings).tables,
+      pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true },
+      encryption:
+        this.key === undefined ? TableEncryptionV2.dynamoOwnedKey() : TableEncryptionV2.customerManagedKey(this.key),
+    } satisfies Partial<TablePropsV2>;
+
+    this.inbox = new TableV2(this, 'Inbox', {
+      ...everyTable,
+      partitionKey: { name: INBOX.partitionKey, type: AttributeType.STRING },
+      timeToLiveAttribute: INBOX.ttlAttribute,
+      globalSecondaryIndexes: [
+        {
+          indexName: INBOX.attentionIndex,
+          partitionKey: { name: INBOX.attentionAttribute, type: AttributeType.STRING },
+          projectionType: ProjectionType.KEYS_ONLY,
+        },
+      ],
+    });
+    // No TTL: a row of the outbox is owed, one of sequences is the memory of what was applied last.
+    const outbox = new TableV2(this, 'Outbox', {
+      ...everyTable,
+      partitionKey: { name: OUTBOX.partitionKey, type: AttributeType.STRING },
+      dynamoStream: StreamViewType.NEW_IMAGE,
+    });
+    if (outbox.tableStreamArn === undefined) throw new Error('the outbox was made without a stream');
+    this.outbox = outbox;
+    this.outboxStreamArn = outbox.tableStreamArn;
+    this.sequences = new TableV2(this, 'Sequences', {
+      ...everyTable,
+      partitionKey: { name: SEQUENCES.partitionKey, type: AttributeType.STRING },
+    });
+
+    this.userTables = Object.entries(props.tables).map(([key, table]) => ({ key, table }));
+  }
+
+  /** What the functions are told of the tables. */
+  get environment() {
+    return {
+      inboxTable: this.inbox.tableName,
+      outboxTable: this.outbox.tableName,
+      sequencesTable: this.sequences.tableName,
+      tables: Object.fromEntries(this.userTables.map(({ key, table }) => [key, table.tableName])),
+      keyAttributes: Object.fromEntries(
+        this.userTables.flatMap(({ key, table }) => {
+          const names = keyAttributesOf(table);
+          return names === undefined ? [] : [[key, names] as const];
+        }),
+      ),
+    };
+  }
+}
+
+/** Names of a table's key attributes, partition key first; `undefined` for one that is not made in this app. */
+function keyAttributesOf(table: ITable): readonly string[] | undefined {
+  const made = table.node.defaultChild;
+  if (!(made instanceof CfnTable || made instanceof CfnGlobalTable)) return undefined;
+  const schema: readonly CfnTable.KeySchemaProperty[] | undefined = Stack.of(made).resolve(made.keySchema);
+  return schema?.map(({ attributeName }) => attributeName);
+}

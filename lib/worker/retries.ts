@@ -1,0 +1,17 @@
+import { Construct } from 'constructs';
+import type { PartProps } from '../parts.ts';
+import { EventsQueues } from './events-queues.ts';
+import { WorkFunction } from './work.ts';
+
+/** The way of an event that was verified and not applied at once: it waits, is tried again, and is parked at last. */
+export class Retries extends Construct {
+  readonly queues: EventsQueues;
+  readonly work: WorkFunction;
+
+  constructor(scope: Construct, id: string, props: PartProps) {
+    super(scope, id);
+
+    this.queues = new EventsQueues(this, 'Queues', props);
+    this.work = new WorkFunction(this, 'Work', { ...props, queues: this.queues });
+  }
+}

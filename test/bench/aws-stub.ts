@@ -1,0 +1,99 @@
+import { createHash } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { DynamoDbError } from '../../packages/local/dynamodb/embedded/errors.ts';
+import { readJson } from '../../packages/local/dynamodb/embedded/read-json.ts';
+import { createStore } from '../../packages/local/dynamodb/embedded/store.ts';
+import { writeJson } from '../../packages/local/gateway/json-answer.ts';
+import { selfSigned } from '../support/self-signed.ts';
+import { tables } from './tables.ts';
+
+/** A request to DynamoDB as it was sent. */
+export interface Sent {
+  readonly action: string;
+  readonly input: Record<string, unknown>;
+}
+
+/** AWS as far as the sides call it: over TLS as in a Region, in the process of the benchmark, so that its work counts for nobody. */
+export interface AwsStub {
+  readonly url: string;
+  /** What a client has to trust. */
+  readonly certificate: string;
+  /** All that was asked of DynamoDB since the last call. */
+  takeSent(): readonly Sent[];
+  /** The bodies of all messages that came since the last call. */
+  takeMessages(): readonly string[];
+  close(): void;
+}
+
+/** @param secret What Secrets Manager has. */
+export async function startAwsStub(secret: string): Promise<AwsStub> {
+  const store = createStore();
+  for (const table of tables) store.run('CreateTable', table);
+  let sent: Sent[] = [];
+  let messages: string[] = [];
+  const objects = new Map<string, Uint8Array>();
+
+  function take({ MessageBody: body }: { readonly MessageBody: string }) {
+    messages.push(body);
+    return { MessageId: `message-${messages.length}`, MD5OfMessageBody: createHash('md5').update(body).digest('hex') };
+  }
+
+  function answer({ method, url = '', headers }: IncomingMessage, body: Buffer): object {
+    const [service = '', action = ''] = String(headers['x-amz-target']).split('.');
+    if (service.startsWith('DynamoDB')) {
+      const input = readJson(body.toString()) as Sent['input'];
+      sent.push({ action, input });
+      return store.run(action, input);
+    }
+    if (service === 'secretsmanager') return { SecretString: secret };
+    if (service === 'AmazonSQS') {
+      const { Entries: entries, ...message } = JSON.parse(body.toString());
+      if (entries === undefined) return take(message);
+      return {
+        Successful: entries.map((entry: { Id: string; MessageBody: string }) => ({ Id: entry.Id, ...take(entry) })),
+      };
+    }
+    const [path = ''] = url.split('?');
+    if (method === 'PUT') objects.set(path, body);
+    return objects.get(path) ?? body;
+  }
+
+  const from = new Date(Date.now() - 86_400_000);
+  const { certificate, privateKey } = selfSigned('127.0.0.1', from, new Date(Date.now() + 86_400_000));
+  const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
+  const server = createServer({ cert: certificate, key }, async (request, response) => {
+    const body = await buffer(request);
+    try {
+      const answered = answer(request, body);
+      response.end(answered instanceof Uint8Array ? answered : writeJson(answered));
+    } catch (error) {
+      if (!(error instanceof DynamoDbError)) throw error;
+      const { name: __type, message, ...fields } = error;
+      response.writeHead(400).end(writeJson({ __type, message, ...fields }));
+    }
+  });
+  server.keepAliveTimeout = 600_000;
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+
+  return {
+    url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    certificate,
+    takeSent() {
+      const taken = sent;
+      sent = [];
+      return taken;
+    },
+    takeMessages() {
+      const taken = messages;
+      messages = [];
+      return taken;
+    },
+    close() {
+      server.closeAllConnections();
+      server.close();
+    },
+  };
+}

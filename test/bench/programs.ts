@@ -1,0 +1,63 @@
+/** Builds what is measured. Each side is one minified file, as it would be deployed. */
+import { writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { build } from 'esbuild';
+import { writeEnvironment } from '../../lambda/environment.ts';
+import { joinRuntime } from '../../lib/bundling/bundle.ts';
+import { buildRuntime } from '../../scripts/build-runtime.ts';
+import { TOLD } from '../support/config.ts';
+import type { AwsStub } from './aws-stub.ts';
+import type { Program } from './side.ts';
+
+const PEERS = {
+  bare: 'sides/bare.ts',
+  powertools: 'peers/powertools.ts',
+  checkThenAct: 'sides/check-then-act.ts',
+} as const;
+
+export type Programs = Readonly<Record<'oncehook' | 'work' | keyof typeof PEERS, Program>>;
+
+/** @param secret What a slip is signed with, in base64. */
+export async function buildPrograms(folder: string, aws: AwsStub, secret: string): Promise<Programs> {
+  const certificate = join(folder, 'aws.pem');
+  await writeFile(certificate, aws.certificate);
+  const env = {
+    AWS_ENDPOINT_URL: aws.url,
+    AWS_REGION: 'us-east-1',
+    AWS_ACCESS_KEY_ID: 'bench',
+    AWS_SECRET_ACCESS_KEY: 'bench',
+    AWS_LAMBDA_FUNCTION_NAME: 'bench',
+    NODE_EXTRA_CA_CERTS: certificate,
+    SIGNING_SECRET: secret,
+  };
+  const queues = { eventsQueueUrl: `${aws.url}/events`, eventsDlqUrl: `${aws.url}/dead` };
+  const told = { ...TOLD, ...queues, maxBodyBytes: 4 * 1024 * 1024 };
+
+  const runtime = join(folder, 'runtime');
+  await buildRuntime({ outdir: runtime });
+  const entry = resolve(import.meta.dirname, '../support/slips-and-lists.ts');
+  const { bundles } = joinRuntime({ entry, runtime, outdir: join(folder, 'oncehook') });
+
+  const { dirname } = import.meta;
+  await build({
+    absWorkingDir: dirname,
+    entryPoints: PEERS,
+    outdir: folder,
+    outExtension: { '.js': '.mjs' },
+    bundle: true,
+    platform: 'node',
+    target: 'node24',
+    format: 'esm',
+    minify: true,
+    mainFields: ['module', 'main'],
+    banner: { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" },
+  });
+  const peer = (name: keyof typeof PEERS): Program => ({ file: join(folder, `${name}.mjs`), env });
+  return {
+    oncehook: { file: join(bundles, 'receive/index.mjs'), env: { ...env, ...writeEnvironment('receive', told) } },
+    work: { file: join(bundles, 'work/index.mjs'), env: { ...env, ...writeEnvironment('work', told) } },
+    bare: peer('bare'),
+    powertools: peer('powertools'),
+    checkThenAct: peer('checkThenAct'),
+  };
+}

@@ -1,0 +1,31 @@
+import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
+import { holdMessages } from '../../cli/dlq/hold-messages.ts';
+import { redriveDeadLetters } from '../../cli/dlq/redrive.ts';
+import { epochMs, seconds } from '../../lambda/core/time.ts';
+import type { LocalAws } from '../../packages/local/local-aws.ts';
+import type { Clients } from './clients.ts';
+
+/** What `oncehook dlq redrive --all` does. @returns how many events it put back to work. */
+export async function redriveAll({ queues }: LocalAws, { sqs }: Clients, signal: AbortSignal): Promise<number> {
+  const queueOf = (name: string) => createOperatorQueue({ client: sqs, url: queues[name] ?? '', isLocal: true });
+  const queue = queueOf('events');
+  let redriven = 0;
+  await holdMessages(queueOf('eventsDlq'), { hide: seconds(30), interruption: signal, onHidden: () => {} }, (held) =>
+    redriveDeadLetters(
+      {
+        queue,
+        // Nothing in a run is as old as the window.
+        window: undefined,
+        inbox: { read: async () => undefined },
+        clock: { now: () => epochMs(Date.now()) },
+        interruption: signal,
+        onEnding: (_letter, { kind }) => {
+          if (kind === 'redriven') redriven += 1;
+        },
+      },
+      held,
+      { queue: 'events' },
+    ),
+  );
+  return redriven;
+}

@@ -1,0 +1,250 @@
+/** Somebody who acts in a history: real code that waits for each of its answers. */
+import { isOncehookError } from '../../lambda/core/errors.ts';
+import type { BodyStore, Chance, Clock, Invocation } from '../../lambda/core/ports.ts';
+import { epochMs } from '../../lambda/core/time.ts';
+import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
+import { outcomeOf } from './faults.ts';
+import { change, type State, type World } from './state.ts';
+
+/** What a role has to act with. */
+export interface Hands extends World {
+  readonly clock: Clock;
+  readonly chance: Chance;
+  readonly dynamodb: never;
+  readonly sqs: never;
+  readonly bodies: BodyStore;
+  /** An invocation that Lambda ends after so long. */
+  invoke(ms: number): Invocation;
+  /** Ends the process; what comes after it never runs. */
+  die(): Promise<never>;
+}
+
+export interface Role {
+  readonly name: string;
+  /** How far its clock is ahead of AWS's. */
+  readonly aheadMs?: number;
+  /** Whether there is anything for it to do yet. @default there is */
+  readonly canBegin?: (world: World) => boolean;
+  readonly act: (hands: Hands) => Promise<void>;
+}
+
+export interface Answer {
+  readonly value?: unknown;
+  readonly error?: unknown;
+}
+
+export interface Request {
+  readonly action: string;
+  /** For people. */
+  readonly about: string;
+  readonly apply: () => unknown;
+  readonly settle: (answer: Answer) => void;
+}
+
+/** How a guard is taken out, where the requests are sent. */
+export interface Without {
+  /** Gives a request without its condition. */
+  readonly condition?: (input: object) => object;
+  /** Whether a request is applied only after the next one of the same function, which takes it for done. */
+  readonly order?: (action: string, input: object) => boolean;
+}
+
+/** What an actor acts upon. */
+export interface Services {
+  readonly world: World;
+  readonly dynamodb: (action: string, input: object) => object;
+  readonly sqs: (action: string, input: object) => object;
+  readonly without: Without | undefined;
+}
+
+/** A moment at which an actor went on: it began, a sleep was over, or it was given an answer. */
+interface Turn {
+  readonly state: State;
+  readonly answer: Answer | undefined;
+}
+
+/** All that it takes to bring an actor back to where it was. */
+export interface Life {
+  readonly role: Role;
+  readonly name: string;
+  readonly phase: 'waiting' | 'acting' | 'over';
+  /** What its code does next depends on nothing else. */
+  readonly turns: readonly Turn[];
+  /** The same as text. */
+  readonly heard: string;
+  /** When Lambda ends it, by AWS's clock. */
+  readonly endsAt: number;
+  readonly frozenUntil: number;
+  /** An answer that it has, and has not looked at. */
+  readonly held: Answer | undefined;
+}
+
+export type Actor = ReturnType<typeof createActor>;
+
+export const unborn = (role: Role, name: string): Life => ({
+  role,
+  name,
+  phase: 'waiting',
+  turns: [],
+  heard: '',
+  endsAt: Number.POSITIVE_INFINITY,
+  frozenUntil: 0,
+  held: undefined,
+});
+
+let current: Hands | undefined;
+
+/** Whose code runs at this moment: one at a time does, up to its next request. */
+export function acting(): Hands {
+  if (current === undefined) throw new Error('nobody acts');
+  return current;
+}
+
+/** @returns when no code runs any more that does not wait for an answer or a time. */
+const quiet = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
+
+const NEVER_ABORTED = new AbortController().signal;
+
+export function createActor(services: Services, life: Life, onProblem: (problem: string) => void) {
+  const { world } = services;
+  const { role, name } = life;
+  const { aheadMs = 0 } = role;
+  const requests: Request[] = [];
+  /** Taken for done, and not yet on their way. */
+  const delayed: Request[] = [];
+  const sleeps: { readonly until: number; readonly wake: () => void }[] = [];
+  let tokens = 0;
+
+  const ask = (action: string, about: string, apply: () => unknown): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      const settle = ({ value, error }: Answer): void => (error === undefined ? resolve(value) : reject(error));
+      requests.push({ action, about, apply, settle }, ...delayed.splice(0));
+    });
+
+  const clientOf = (service: Services['sqs']) =>
+    ({
+      send(command: { readonly input: object }) {
+        const action = command.constructor.name.slice(0, -'Command'.length);
+        const input = services.without?.condition?.(command.input) ?? command.input;
+        const apply = (): object => service(action, input);
+        if (services.without?.order?.(action, input) !== true) return ask(action, aboutOf(input), apply);
+        delayed.push({ action, about: `${aboutOf(input)} (out of order)`, apply, settle: () => {} });
+        const { Entries: entries = [] } = input as { readonly Entries?: readonly object[] };
+        return Promise.resolve({ Successful: entries });
+      },
+    }) as never;
+
+  const hands: Hands = {
+    get state() {
+      return world.state;
+    },
+    set state(state) {
+      world.state = state;
+    },
+    clock: {
+      now: () => epochMs(world.state.now + aheadMs),
+      sleep: (ms) =>
+        new Promise((wake) => {
+          sleeps.push({ until: world.state.now + ms, wake });
+        }),
+    },
+    chance: { token: () => `${name}/${++tokens}`, random: () => 0.5 },
+    dynamodb: clientOf(services.dynamodb),
+    sqs: clientOf(services.sqs),
+    bodies: {
+      put: (key, bytes) =>
+        ask('PutObject', key, () => {
+          change(world, { bodies: new Map([...world.state.bodies, [key, bytes]]) });
+          return { bucket: 'bodies', key };
+        }) as ReturnType<BodyStore['put']>,
+      get: ({ key }) => ask('GetObject', key, () => world.state.bodies.get(key)) as ReturnType<BodyStore['get']>,
+    },
+    invoke(ms) {
+      actor.endsAt = world.state.now + ms;
+      return { endsAt: epochMs(world.state.now + aheadMs + ms), signal: NEVER_ABORTED };
+    },
+    die() {
+      actor.phase = 'over';
+      return new Promise(() => {});
+    },
+  };
+
+  const end = (): void => {
+    actor.phase = 'over';
+    // Nobody waits for what is still under way, nor hears that it was refused.
+    for (const request of [...requests, ...delayed]) outcomeOf(request, 'none');
+  };
+
+  /** Lets its code run until it waits again. */
+  async function goOn(answer: Answer | undefined): Promise<void> {
+    current = hands;
+    if (actor.phase === 'waiting') {
+      actor.phase = 'acting';
+      role.act(hands).then(end, (error: unknown) => {
+        // An invocation that failed: Lambda gives the same to the next one, and a sender sends again.
+        if (!isOncehookError(error)) onProblem(`${name} threw ${error instanceof Error ? error.stack : error}`);
+        end();
+      });
+    } else if (answer !== undefined) requests.shift()?.settle(answer);
+    else sleeps.shift()?.wake();
+    await quiet();
+  }
+
+  const actor = {
+    ...unborn(role, name),
+    turns: [] as Turn[],
+    phase: 'waiting' as Life['phase'],
+    /** What it waits for, the oldest first. */
+    requests,
+    /** Begins, wakes up, or is given the answer to its oldest request. @param said The answer as text. */
+    async turn(answer?: Answer, said = ''): Promise<void> {
+      actor.turns.push({ state: world.state, answer });
+      actor.heard += ` ${world.state.now} ${said}`;
+      await goOn(answer);
+    },
+    /** Sleeps until its next request, or its end. */
+    async untilRequest(): Promise<void> {
+      if (actor.phase === 'waiting') await actor.turn();
+      while (actor.phase === 'acting' && requests.length === 0) {
+        sleeps.sort((one, other) => one.until - other.until);
+        const [next] = sleeps;
+        if (next === undefined) throw new Error(`${name} waits for something that is not of this world`);
+        change(world, { now: Math.max(world.state.now, next.until) });
+        await actor.turn();
+      }
+    },
+    /** Lives again up to where the given life was. The world is anywhere after it. */
+    async live(): Promise<void> {
+      if (life.phase === 'acting') {
+        for (const { state, answer } of life.turns) {
+          world.state = state;
+          if (answer === undefined) sleeps.sort((one, other) => one.until - other.until);
+          await goOn(answer);
+        }
+      }
+      Object.assign(actor, life, { turns: [...life.turns] });
+    },
+  };
+  return actor;
+}
+
+/** The table or queue, and the key, as far as a request names them. */
+function aboutOf(input: object): string {
+  const {
+    TableName: table,
+    QueueUrl: url,
+    Key: key,
+    Item: item,
+    TransactItems: items,
+  } = input as {
+    readonly TableName?: string;
+    readonly QueueUrl?: string;
+    readonly Key?: Item;
+    readonly Item?: Item;
+    readonly TransactItems?: readonly Readonly<Record<string, object>>[];
+  };
+  if (items !== undefined) return items.flatMap((write) => Object.values(write).map(aboutOf)).join(', ');
+  if (url !== undefined) return url.slice(url.lastIndexOf('/') + 1);
+  const [first] = Object.values(key ?? (item?.['id'] === undefined ? {} : { id: item['id'] }));
+  return `${table} ${first?.S ?? ''}`.trimEnd();
+}

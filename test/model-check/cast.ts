@@ -1,0 +1,347 @@
+/** Who acts in the histories: the functions as Lambda runs them, and what AWS, senders and operators do around them. */
+import { DeleteItemCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb';
+import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
+import { createOperatorOutbox } from '../../cli/aws/operator-outbox.ts';
+import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
+import { discardDeadLetters } from '../../cli/dlq/discard.ts';
+import { type HeldMessages, HIDDEN_WHILE_LOOKING, holdMessages } from '../../cli/dlq/hold-messages.ts';
+import { redriveDeadLetters } from '../../cli/dlq/redrive.ts';
+import { clearEvent } from '../../cli/inbox/clear.ts';
+import { redriveAll } from '../../cli/outbox/redrive.ts';
+import { MAX_ATTEMPTS } from '../../lambda/consume/consume.ts';
+import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { days, toEpochSeconds } from '../../lambda/core/time.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
+import { createConsumeFunction } from '../../lambda/entry/consume-function.ts';
+import { createDispatchFunction, createSweepFunction } from '../../lambda/entry/outbox-functions.ts';
+import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
+import { createWorkFunction } from '../../lambda/entry/work-function.ts';
+import { signDelivery } from '../../lambda/providers/engine/sign.ts';
+import { toApiEvent } from '../support/api-event.ts';
+import { TOLD } from '../support/config.ts';
+import type { Hands, Role } from './actor.ts';
+import { consumer, PROVIDERS, SECRET, sources } from './handlers.ts';
+import type { Cue } from './play.ts';
+import { messagesIn, nextVisibleAt, receive, remove, toRecord } from './sqs.ts';
+import { change, type Message, type Owed, type World } from './state.ts';
+
+/** What the functions of a scenario are told; few attempts make short histories. */
+export type Told = Omit<
+  typeof TOLD,
+  'maxAttempts' | 'joinMs' | 'outboxFifo' | 'outboxQueueUrl' | 'outboxDlqUrl' | 'maxBodyBytes'
+> & {
+  readonly maxAttempts: number;
+  readonly joinMs: number;
+  readonly maxBodyBytes: number;
+  readonly outboxFifo: boolean;
+  readonly outboxQueueUrl: string;
+  readonly outboxDlqUrl: string;
+};
+
+export const told: Told = { ...TOLD, maxAttempts: 3, maxBodyBytes: 4_000_000 };
+
+export const toldFifo: Told = {
+  ...told,
+  outboxFifo: true,
+  outboxQueueUrl: `${TOLD.outboxQueueUrl}.fifo`,
+  outboxDlqUrl: `${TOLD.outboxDlqUrl}.fifo`,
+};
+
+const SILENT = {
+  eventEnded: () => {},
+  deliveryRejected: () => {},
+  attemptMeasured: () => {},
+  messageEnded: () => {},
+  messageSent: () => {},
+  messageNotSent: () => {},
+  swept: () => {},
+  warn: () => {},
+};
+const secretsManager = {
+  send: async () => ({
+    SecretString: JSON.stringify(Object.fromEntries([...sources.keys()].map((name) => [name, [SECRET]]))),
+  }),
+} as never;
+const exchange = async () => ({ kind: 'unavailable', reason: 'nothing is fetched here' }) as const;
+
+const partsOf = (hands: Hands) => ({
+  sources,
+  consumer,
+  exchange,
+  secretsManager,
+  telemetry: SILENT,
+  clock: hands.clock,
+  chance: hands.chance,
+  dynamodb: hands.dynamodb,
+  sqs: hands.sqs,
+  bodies: hands.bodies,
+});
+
+const signed = new Map<string, object>();
+
+/** The same event for every delivery of a body. */
+function deliveryOf({ source, body }: Pick<Owed, 'source' | 'body'>): object {
+  const known = signed.get(`${source} ${body}`);
+  if (known !== undefined) return known;
+  const provider = PROVIDERS[source];
+  if (provider === undefined) throw new Error(`no source ${source}`);
+  const delivery = { id: '', timestamp: toEpochSeconds(0 as never), body: Buffer.from(body) };
+  const event = toApiEvent(source, { body, headers: signDelivery(provider.scheme, SECRET, delivery) });
+  signed.set(`${source} ${body}`, event);
+  return event;
+}
+
+const RECEIVE_MS = 10_000;
+const WORK_MS = 120_000;
+const WORK_HIDDEN_MS = 720_000;
+const CONSUME_MS = 30_000;
+const CONSUME_HIDDEN_MS = 180_000;
+/** A sender waits so long before it sends again. */
+const SENT_AGAIN_MS = 60_000;
+
+/** A sender's request, made again until one of its kind is answered with success. */
+export const delivery = (source: string, body: string, aheadMs = 0): Role => ({
+  name: 'receive',
+  aheadMs,
+  async act(hands) {
+    const isThis = (owed: Owed): boolean => owed.source === source && owed.body === body;
+    const others = hands.state.owed.filter((owed) => !isThis(owed));
+    change(hands, { owed: [...others, { source, body, dueAt: hands.state.now + SENT_AGAIN_MS }] });
+    const answer = await createReceiveFunction(told, partsOf(hands))(
+      deliveryOf({ source, body }),
+      hands.invoke(RECEIVE_MS),
+    );
+    if (answer.statusCode < 300) change(hands, { owed: hands.state.owed.filter((owed) => !isThis(owed)) });
+  },
+});
+
+/** What Lambda does for a queue: what the answer does not name is deleted. */
+async function deliverMessages(
+  hands: Hands,
+  url: string,
+  received: readonly Message[],
+  answer: (event: object) => Promise<{ readonly batchItemFailures: readonly { readonly itemIdentifier: string }[] }>,
+): Promise<void> {
+  if (received.length === 0) return;
+  const { batchItemFailures } = await answer({ Records: received.map(toRecord(url)) });
+  const kept = new Set(batchItemFailures.map(({ itemIdentifier }) => itemIdentifier));
+  remove(
+    hands,
+    url,
+    received.filter(({ id }) => !kept.has(id)).map(({ id }) => id),
+  );
+}
+
+const isVisible = (url: string) => (world: World) =>
+  (nextVisibleAt(world, url) ?? Number.POSITIVE_INFINITY) <= world.state.now;
+
+export const worker: Role = {
+  name: 'work',
+  canBegin: isVisible(told.eventsQueueUrl),
+  act: (hands) =>
+    deliverMessages(hands, told.eventsQueueUrl, receive(hands, told.eventsQueueUrl, 1, WORK_HIDDEN_MS), (event) =>
+      createWorkFunction(told, partsOf(hands))(event, hands.invoke(WORK_MS)),
+    ),
+};
+
+/** One that comes to its messages late: the queue has a backlog. */
+export const lateWorker: Role = {
+  ...worker,
+  act(hands) {
+    change(hands, { now: hands.state.now + 30_000 });
+    return worker.act(hands);
+  },
+};
+
+/** SQS gives out a message a second time while somebody has it. */
+export const secondWorker: Role = {
+  name: 'work again',
+  canBegin: ({ state }) => messagesIn({ state }, told.eventsQueueUrl).some(({ receives }) => receives > 0),
+  act(hands) {
+    const again = messagesIn(hands, told.eventsQueueUrl).filter(({ receives }) => receives > 0);
+    return deliverMessages(hands, told.eventsQueueUrl, again.slice(0, 1), (event) =>
+      createWorkFunction(told, partsOf(hands))(event, hands.invoke(WORK_MS)),
+    );
+  },
+};
+
+export const consumerOf = (told: Told, most = 10): Role => ({
+  name: 'consume',
+  canBegin: isVisible(told.outboxQueueUrl),
+  act: (hands) =>
+    deliverMessages(
+      hands,
+      told.outboxQueueUrl,
+      receive(hands, told.outboxQueueUrl, most, CONSUME_HIDDEN_MS, {
+        maxReceives: MAX_ATTEMPTS,
+        dlq: told.outboxDlqUrl,
+      }),
+      (event) => createConsumeFunction(told, partsOf(hands))(event, hands.invoke(CONSUME_MS)),
+    ),
+});
+
+export const dispatcherOf = (told: Told): Role => ({
+  name: 'dispatch',
+  canBegin: ({ state }) => state.stream.length > 0,
+  async act(hands) {
+    const { stream } = hands.state;
+    const Records = stream.map(([n, NewImage]) => ({ dynamodb: { SequenceNumber: String(n), NewImage } }));
+    const { batchItemFailures: failures } = await createDispatchFunction(told, partsOf(hands))(
+      { Records },
+      hands.invoke(CONSUME_MS),
+    );
+    const from = Number(failures[0]?.itemIdentifier ?? Number.POSITIVE_INFINITY);
+    const isDone = (n: number): boolean => n < from && stream.some(([known]) => known === n);
+    change(hands, { stream: hands.state.stream.filter(([n]) => !isDone(n)) });
+  },
+});
+
+export const sweeperOf = (told: Told): Role => ({
+  name: 'sweep',
+  act: async (hands) => void (await createSweepFunction(told, partsOf(hands))({}, hands.invoke(60_000))),
+});
+
+const operator = (verb: string, act: Role['act'], canBegin?: Role['canBegin']): Role => ({
+  name: `operator ${verb}`,
+  ...(canBegin === undefined ? {} : { canBegin }),
+  async act(hands) {
+    // A person takes a moment.
+    change(hands, { now: hands.state.now + 1000 });
+    try {
+      await act(hands);
+    } catch (error) {
+      // What a person is told; they look again.
+      if (!(error instanceof Refusal)) throw error;
+    }
+  },
+});
+
+const lettersIn = (hands: Hands, url: string, work: (held: HeldMessages) => Promise<unknown>): Promise<unknown> =>
+  holdMessages(
+    createOperatorQueue({ client: hands.sqs, url, isLocal: false }),
+    { hide: HIDDEN_WHILE_LOOKING, interruption: NEVER_ABORTED, onHidden: () => {} },
+    work,
+  );
+
+const inboxOf = ({ dynamodb: client }: Hands) =>
+  createOperatorInbox({ client, table: told.inboxTable, isLocal: false });
+
+/** `oncehook dlq redrive --all`, after the cause was mended. */
+export const redrive = (told: Told, name: 'events' | 'outbox', processExpired = false): Role => {
+  const [url, dlq] =
+    name === 'events' ? [told.eventsQueueUrl, told.eventsDlqUrl] : [told.outboxQueueUrl, told.outboxDlqUrl];
+  return operator(
+    'redrive',
+    async (hands) => {
+      change(hands, { isMended: true });
+      const queue = createOperatorQueue({ client: hands.sqs, url, isLocal: false });
+      const deps = { queue, inbox: inboxOf(hands), clock: hands.clock, window: days(told.dedupWindowDays) };
+      await lettersIn(hands, dlq, (held) =>
+        redriveDeadLetters({ ...deps, interruption: NEVER_ABORTED, onEnding: () => {} }, held, {
+          queue: name,
+          ...(processExpired && { processExpired }),
+        }),
+      );
+    },
+    isVisible(dlq),
+  );
+};
+
+/** `oncehook dlq discard --all`. */
+export const discard: Role = operator(
+  'discard',
+  (hands) =>
+    lettersIn(hands, told.eventsDlqUrl, (held) =>
+      discardDeadLetters(
+        { clock: hands.clock, interruption: NEVER_ABORTED, confirm: async () => {}, onDiscarded: () => {} },
+        held,
+        { queue: 'events' },
+      ),
+    ) as Promise<void>,
+  isVisible(told.eventsDlqUrl),
+);
+
+/** `oncehook inbox clear`, after which the provider is asked to send the event again. */
+export const clear = (source: string, body: string, eventId: string): Role => {
+  const sender = source === ALSO_SOURCE ? 'shop' : source;
+  const key = inboxKey(source, eventId);
+  return operator(
+    'clear',
+    async (hands) => {
+      const inbox = inboxOf(hands);
+      const seen = await inbox.read(key);
+      change(hands, { owed: [...hands.state.owed, { source: sender, body, dueAt: hands.state.now + SENT_AGAIN_MS }] });
+      if (seen !== undefined) await clearEvent(inbox, hands.clock, seen, { by: 'ops', reason: 'again' });
+    },
+    ({ state }) => {
+      const row = [...(state.tables[told.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === key);
+      if (row === undefined || row['status']?.S === 'cleared') return false;
+      return row['status']?.S !== 'claimed' || Number(row['leaseUntilMs']?.N) < state.now;
+    },
+  );
+};
+
+/** `oncehook outbox redrive --all`. */
+export const redriveStuck: Role = operator('outbox', async ({ dynamodb: client }) => {
+  const outbox = createOperatorOutbox({ client, table: told.outboxTable, isLocal: false });
+  for await (const _ of redriveAll(outbox, NEVER_ABORTED));
+});
+
+/** Every outbox row becomes one that nobody sends: given up by the sweep, or written by another version. */
+export const stuck = (changes: Readonly<Record<string, object | undefined>>): Role => ({
+  name: 'stuck',
+  async act(hands) {
+    const { outbox = new Map(), ...others } = hands.state.tables;
+    const rows = [...outbox].map(([key, row]) => [key, JSON.parse(JSON.stringify({ ...row, ...changes }))] as const);
+    change(hands, { tables: { ...others, outbox: new Map(rows) }, stream: [] });
+  },
+});
+
+/** The version that wrote a row sends its message, and removes it. */
+export const otherVersion: Role = {
+  name: 'other version',
+  async act({ dynamodb, state }) {
+    const client: Pick<DynamoDBClient, 'send'> = dynamodb;
+    const [row] = state.tables[told.outboxTable]?.values() ?? [];
+    const Key = { id: row?.['id'] ?? { S: '' } };
+    const remove = () => client.send(new DeleteItemCommand({ TableName: told.outboxTable, Key }));
+    await remove().catch(remove);
+  },
+};
+
+/** Nothing happens for so long. */
+export const pause = (ms: number): Role => ({
+  name: 'time',
+  act: async (hands) => change(hands, { now: hands.state.now + ms }),
+});
+
+const NEVER_ABORTED = new AbortController().signal;
+
+/** The next thing that happens by itself: what is due first. */
+export const cueOf =
+  (told: Told, rings = true) =>
+  (world: World): Cue | undefined => {
+    const { now, owed, stream, tables } = world.state;
+    const cues: Cue[] = [];
+    const add = (at: number | undefined, role: Role): void => {
+      if (at !== undefined) cues.push({ at: Math.max(now, at), role });
+    };
+    const [unanswered] = owed.toSorted((one, other) => one.dueAt - other.dueAt);
+    if (rings && stream.length > 0) add(now, dispatcherOf(told));
+    add(nextVisibleAt(world, told.eventsQueueUrl), worker);
+    add(nextVisibleAt(world, told.outboxQueueUrl), consumerOf(told));
+    if (unanswered !== undefined) add(unanswered.dueAt, delivery(unanswered.source, unanswered.body));
+    const rows = [...(tables[told.outboxTable]?.values() ?? [])].filter(({ state }) => state?.S !== 'stuck');
+    const dueAt = rows.map((row) => Number(row['dueAtMs']?.N) + told.sweepAfterSeconds * 1000);
+    if (rows.length > 0) add(Math.min(...dueAt), sweeperOf(told));
+    if (cues.length === 0) {
+      // Nothing moves any more: somebody looks at what was given up.
+      add(nextVisibleAt(world, told.eventsDlqUrl), redrive(told, 'events'));
+      add(nextVisibleAt(world, told.outboxDlqUrl), redrive(told, 'outbox'));
+    }
+    return cues.reduce<Cue | undefined>(
+      (first, cue) => (first === undefined || cue.at < first.at ? cue : first),
+      undefined,
+    );
+  };

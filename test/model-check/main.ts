@@ -1,0 +1,59 @@
+/**
+ * Plays every history of every scenario: `--more` with one fault more, `--only` those whose name has a text in it, `--most`
+ * so many of each; or `--random` so many long ones by a `--seed`. What goes wrong is told, with what to `--replay`.
+ */
+import { parseArgs } from 'node:util';
+import { explore, replay, type Scenario, wander } from './explore.ts';
+import { CROWD, SCENARIOS } from './scenarios.ts';
+
+const { values } = parseArgs({
+  options: {
+    more: { type: 'boolean', default: false },
+    only: { type: 'string', default: '' },
+    most: { type: 'string', default: 'Infinity' },
+    replay: { type: 'string' },
+    random: { type: 'string' },
+    seed: { type: 'string', default: String(Date.now()) },
+  },
+});
+
+const say = (line: string): void => console.log(line);
+
+async function tell(scenario: Scenario, path: readonly number[]): Promise<void> {
+  const problems = await replay(scenario, path, say);
+  for (const problem of problems) say(problem);
+  if (problems.length > 0) process.exitCode = 1;
+}
+
+async function playAll(): Promise<void> {
+  // Thousands of refusals are part of it, and nobody reads where they came from.
+  Error.stackTraceLimit = 0;
+  let sum = 0;
+  for (const scenario of SCENARIOS.filter(({ name }) => name.includes(values.only))) {
+    const given = { ...scenario, faults: scenario.faults + Number(values.more) };
+    const { histories, played, found } = await explore(given, { most: Number(values.most) });
+    sum += histories;
+    say(`${String(histories).padStart(9)}  ${given.name} (${given.faults} faults, ${played} played)`);
+    if (found === undefined) continue;
+    say(`\nnode test/model-check/main.ts --replay '${given.name}/${given.faults}/${found.path.join('.')}'`);
+    await tell(given, found.path);
+  }
+  say(`${String(sum).padStart(9)}  in all, ${(process.cpuUsage().user / 1e6).toFixed(0)} s of processor time`);
+}
+
+if (values.replay !== undefined) {
+  const [name, faults, path = ''] = values.replay.split('/');
+  const scenario = SCENARIOS.find((known) => known.name === name);
+  if (scenario === undefined) throw new Error(`no scenario is named ${name}`);
+  await tell({ ...scenario, faults: Number(faults) }, path.split('.').map(Number));
+} else if (values.random !== undefined) {
+  say(`--seed ${values.seed}`);
+  for (let n = 0; n < Number(values.random) && process.exitCode === undefined; n += 1) {
+    const seed = n === 0 ? values.seed : `${values.seed}+${n}`;
+    const problems = await wander(CROWD, seed);
+    if (problems.length === 0) continue;
+    await wander(CROWD, seed, say);
+    say(`${problems.join('\n')}\nnode test/model-check/main.ts --random 1 --seed '${seed}'`);
+    process.exitCode = 1;
+  }
+} else await playAll();

@@ -1,0 +1,206 @@
+/** What the histories are about: who acts, how much may go wrong, and what the books must say at the end. */
+
+import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import { days } from '../../lambda/core/time.ts';
+import { TABLES } from '../support/config.ts';
+import type { Role } from './actor.ts';
+import {
+  clear,
+  consumerOf,
+  cueOf,
+  delivery,
+  discard,
+  dispatcherOf,
+  lateWorker,
+  otherVersion,
+  pause,
+  redrive,
+  redriveStuck,
+  secondWorker,
+  stuck,
+  sweeperOf,
+  told,
+  toldFifo,
+  worker,
+} from './cast.ts';
+import type { Scenario } from './explore.ts';
+import { EMPTY, type State } from './state.ts';
+
+const event = (type: string, id = 'e1', more: object = {}): string => JSON.stringify({ id, type, ...more });
+
+/** How often an event was credited, or its receipt counted. */
+function booked({ tables }: State, id: string, field: 'credits' | 'receipts'): number {
+  const rows = [...(tables[TABLES.accounts]?.values() ?? [])];
+  return Number(rows.find(({ accountId }) => accountId?.S === id)?.[field]?.N ?? 0);
+}
+
+/** Every event was applied once, and so was its message. */
+const once =
+  (...ids: readonly string[]) =>
+  (state: State): readonly string[] =>
+    ids.flatMap((id) =>
+      (['credits', 'receipts'] as const).flatMap((field) => {
+        const times = booked(state, id, field);
+        if (times === 1) return [];
+        return [
+          times === 0 ? `I2: the ${field} of ${id} are lost` : `I1: the ${field} of ${id} were made ${times} times`,
+        ];
+      }),
+    );
+
+/** It was applied so often at least, and so often at most. */
+const times =
+  (least: number, most: number) =>
+  (state: State): readonly string[] => {
+    const made = booked(state, 'e1', 'credits');
+    return made >= least && made <= most ? [] : [`I1: e1 was applied ${made} times, and not ${least} to ${most}`];
+  };
+
+/** Exactly one of two events that are one change. */
+const oneOf =
+  (...ids: readonly string[]) =>
+  (state: State): readonly string[] => {
+    const times = ids.reduce((sum, id) => sum + booked(state, id, 'credits'), 0);
+    return times === 1 ? [] : [`I1: one change was applied ${times} times`];
+  };
+
+/** The newest version is what is there, and no event was applied twice. */
+const newest =
+  (last: string, ...ids: readonly string[]) =>
+  (state: State): readonly string[] => {
+    const rows = [...(state.tables[TABLES.accounts]?.values() ?? [])];
+    const value = rows.find(({ accountId }) => accountId?.S === 'version')?.['value']?.S;
+    return [
+      ...(value === last ? [] : [`order: ${value} is there, and ${last} is newer`]),
+      ...ids.filter((id) => booked(state, id, 'credits') > 1).map((id) => `I1: ${id} was applied more than once`),
+    ];
+  };
+
+/** Once, and at most once more each time that it was cleared after it had been applied. */
+function onceAndWhenCleared(state: State): readonly string[] {
+  const row = [...(state.tables[TABLES.inbox]?.values() ?? [])].find(({ id }) => id?.S?.endsWith('#e1'));
+  const cleared = row?.['history']?.L?.filter(({ M: entry }) => entry?.['was']?.S === 'processed') ?? [];
+  // Two who look at the same application decide about one.
+  return times(1, 1 + new Set(cleared.map(({ M: entry }) => entry?.['processedAt']?.S)).size)(state);
+}
+
+/** It was applied, and again after it was cleared, unless the clearing failed. */
+const cleared =
+  (id: string) =>
+  (state: State): readonly string[] => {
+    const isCleared = [...(state.tables[TABLES.inbox]?.values() ?? [])].some(({ history }) => history !== undefined);
+    const made = booked(state, id, 'credits');
+    return made === (isCleared ? 2 : 1) ? [] : [`I2: ${id} was cleared, and applied ${made} times in all`];
+  };
+
+/** What nobody will ever look at again. */
+function leftOver({ tables, owed, queues }: State): readonly string[] {
+  const rows = [...(tables[TABLES.outbox]?.values() ?? [])].map(({ id }) => `the outbox row ${id?.S}`);
+  const messages = Object.entries(queues).flatMap(([url, list]) => list.map(({ id }) => `${id} in ${url}`));
+  return [...rows, ...messages, ...owed.map(({ body }) => body)].map((what) => `I4: left over is ${what}`);
+}
+
+const scenario = (
+  name: string,
+  faults: number,
+  roles: readonly Role[],
+  judge: Scenario['judge'] = once('e1'),
+  more: Partial<Scenario> = {},
+): Scenario => ({
+  name,
+  faults,
+  roles,
+  before: [],
+  begin: EMPTY,
+  cue: cueOf(told),
+  judge: (state) => [...judge(state), ...leftOver(state)],
+  ...more,
+});
+
+const send = (type: string, id = 'e1', source = 'shop'): Role => delivery(source, event(type, id));
+const one = send('credit');
+const stumbling = send('stumble');
+const broken = send('broken');
+const asking = send('credit', 'e1', 'asking');
+const early = send('early');
+const stepping = send('step');
+const [snapshot, thin] = [send('twin'), send('twin', 'e2')];
+const [older, newer] = [send('version', 'v1'), send('version', 'v2')];
+const list = (source: string): Role => delivery(source, `[${['e1', 'e2'].map((id) => event('credit', id)).join()}]`);
+const mixed = delivery('list', `[${event('stumble', 'e1')},${event('credit', 'e2')}]`);
+/** Over what each event of a list has in its message. */
+const large = delivery('queuedlist', `[${event('credit', 'e1', { filler: 'x'.repeat(10_240) })}]`);
+const clearOne = clear('shop', event('credit'), 'e1');
+const WINDOW = days(told.dedupWindowDays);
+const settled = (role: Role): readonly Role[] => [role, dispatcherOf(told), consumerOf(told)];
+
+export const SCENARIOS: readonly Scenario[] = [
+  scenario('two deliveries', 1, [one, one]),
+  scenario('three deliveries', 1, [one, one, one]),
+  scenario('two deliveries, clocks apart', 1, [one, delivery('shop', event('credit'), 5000)]),
+  scenario('two deliveries that write nothing', 1, [send('nothing'), send('nothing')], () => []),
+  scenario('the provider is asked to send again', 1, [asking, asking]),
+  scenario('a failed attempt and its copy', 1, [stumbling, stumbling, worker]),
+  scenario('a queued event that SQS gives out twice', 1, [send('credit', 'e1', 'queued'), worker, secondWorker]),
+  scenario('later, says the handler', 1, [early, early, worker]),
+  scenario('a step before a failure', 1, [stepping, stepping]),
+  scenario('two events of one change', 1, [snapshot, thin], oneOf('e1', 'e2')),
+  scenario('two versions of one thing', 1, [older, newer], newest('v2', 'v1', 'v2')),
+  scenario('a list', 1, [list('list'), list('list')], once('e1', 'e2')),
+  scenario('a list of which one fails', 1, [mixed, worker], once('e1', 'e2')),
+  scenario('a queued list', 1, [list('queuedlist'), worker, worker], once('e1', 'e2')),
+  scenario('a body that is kept in S3', 1, [large, worker]),
+  scenario('dispatcher, sweep and consumer', 1, [one, dispatcherOf(told), sweeperOf(told), consumerOf(told)]),
+  scenario('a FIFO queue', 1, [one, dispatcherOf(toldFifo), consumerOf(toldFifo), consumerOf(toldFifo)], once('e1'), {
+    cue: cueOf(toldFifo),
+  }),
+  scenario('a redrive while it is parked', 1, [broken, redrive(told, 'events'), worker]),
+  scenario('a redrive and a redelivery', 1, [broken, redrive(told, 'events'), broken, worker]),
+  scenario('parked by the worker, after a while', 1, [lateWorker, redrive(told, 'events')], once('e1'), {
+    before: [],
+    roles: [send('broken', 'e1', 'queued'), lateWorker, redrive(told, 'events')],
+  }),
+  scenario('an event that kills its process', 1, [send('deadly')]),
+  scenario('a message that kills its process', 1, [send('credit', 'deadly')], once('deadly')),
+  scenario('a discard while it is parked', 1, [broken, discard, broken], times(0, 1)),
+  scenario('a clear against two deliveries', 1, [one, clearOne, one], onceAndWhenCleared),
+  scenario('a clear while the message is sent', 1, [one, dispatcherOf(told), clearOne, one], onceAndWhenCleared),
+  scenario('two clears of one event', 1, [clearOne, one, clearOne], onceAndWhenCleared, { before: [one] }),
+  scenario('a cleared version', 0, [clear('shop', event('version', 'v1'), 'v1')], cleared('v1'), { before: [older] }),
+  scenario('a cleared twin', 0, [clear('shop', event('twin'), 'e1')], cleared('e1'), { before: [snapshot] }),
+  scenario('a cleared name', 0, [clear(ALSO_SOURCE, event('twin', 'e2'), 'change')], once('e1', 'e2'), {
+    before: [snapshot],
+  }),
+  scenario('a twin after the window', 0, [thin], once('e1', 'e2'), { before: [...settled(snapshot), pause(WINDOW)] }),
+  scenario('two deliveries after the window', 1, [one, one], times(2, 2), { before: [...settled(one), pause(WINDOW)] }),
+  scenario('two redrives of a stuck message', 1, [redriveStuck, redriveStuck, sweeperOf(told)], once('e1'), {
+    before: [one, stuck({ state: { S: 'stuck' } }), pause(130_000)],
+  }),
+  scenario('a message of another version', 0, [sweeperOf(told), otherVersion], times(1, 1), {
+    before: [one, stuck({ createdAtMs: undefined })],
+  }),
+  scenario('a message that is late', 1, [dispatcherOf(told), sweeperOf(told)], once('e1'), {
+    before: [one, pause(130_000)],
+  }),
+];
+
+const CROWDED = ['credit', 'stumble', 'broken', 'early', 'step', 'credit'].map((type, n) => send(type, `e${n + 1}`));
+
+/** For long random histories: many events, each sent twice, and everybody at once. */
+export const CROWD: Scenario = scenario(
+  'a crowd',
+  5,
+  [
+    ...CROWDED,
+    ...CROWDED,
+    older,
+    newer,
+    ...Array.from({ length: 4 }, () => worker),
+    ...Array.from({ length: 2 }, () => dispatcherOf(told)),
+    ...Array.from({ length: 3 }, () => consumerOf(told)),
+    sweeperOf(told),
+    redrive(told, 'events'),
+    redrive(told, 'events'),
+  ],
+  (state) => [...once('e1', 'e2', 'e3', 'e4', 'e5', 'e6')(state), ...newest('v2', 'v1', 'v2')(state)],
+);

@@ -1,0 +1,79 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { explore, wander } from './explore.ts';
+import { eachWrite, GUARDS, type Write } from './guards.ts';
+import { CROWD, SCENARIOS } from './scenarios.ts';
+
+/** Histories of one scenario that are played here; `npm run schedules` plays them all. */
+const MOST_PLAYED = 800;
+
+const { stackTraceLimit } = Error;
+
+describe('every schedule', () => {
+  // Thousands of refusals are part of it, and nobody reads where they came from.
+  beforeAll(() => {
+    Error.stackTraceLimit = 0;
+  });
+  afterAll(() => {
+    Error.stackTraceLimit = stackTraceLimit;
+  });
+
+  let sum = 0;
+  it.each(SCENARIOS.map((scenario) => [scenario.name, scenario] as const))(
+    'keeps every promise: %s',
+    async (_name, scenario) => {
+      const { found, histories } = await explore(scenario, { most: MOST_PLAYED });
+
+      expect(found).toBeUndefined();
+      sum += histories;
+    },
+  );
+
+  it('is one of 50,000', () => {
+    expect(sum).toBeGreaterThan(50_000);
+  });
+
+  it('is counted as often as it would be played', async () => {
+    const scenario = SCENARIOS.find(({ name }) => name === 'three deliveries');
+    if (scenario === undefined) throw new Error('no such scenario');
+
+    const [counted, played] = [await explore(scenario), await explore(scenario, { remember: false })];
+
+    expect(played.histories).toBe(played.played);
+    expect(counted.histories).toBe(played.histories);
+    expect(counted.played).toBeLessThan(played.played);
+  });
+
+  it('of a crowd ends as well, by chance', async () => {
+    const seed = String(Date.now());
+    for (let n = 0; n < 20; n += 1) expect(await wander(CROWD, `${seed}+${n}`), `--seed ${seed}+${n}`).toEqual([]);
+  });
+
+  it.each(Object.entries(GUARDS))(
+    'breaks a promise without its guard (%s)',
+    async (_name, { without, scenario: name, fault, found: expected }) => {
+      const scenario = SCENARIOS.find((known) => known.name === name);
+      if (scenario === undefined) throw new Error(`no scenario is named ${name}`);
+
+      const { found } = await explore({ ...scenario, without, faults: fault === 'none' ? 0 : 1, kinds: [fault] });
+
+      expect(found?.problems.join()).toContain(expected);
+    },
+  );
+
+  it('is stopped by no condition that has no guard in the table', async () => {
+    const bare = new Set<string>();
+    const look = (write: Write): Write => {
+      const left = Object.values(GUARDS).reduce(
+        (text, { without: { part, isMeant } }) =>
+          part !== undefined && isMeant?.(write) === true ? text.replace(part, '') : text,
+        write.ConditionExpression ?? '',
+      );
+      if (/\w/.test(left.replaceAll(/\b(AND|OR)\b/g, ''))) bare.add(`${write.TableName}: ${write.ConditionExpression}`);
+      return write;
+    };
+    const without = { condition: (input: object) => eachWrite(input, look) };
+    for (const scenario of SCENARIOS) await explore({ ...scenario, without, faults: 0 }, { most: 20 });
+
+    expect([...bare]).toEqual([]);
+  });
+});

@@ -1,0 +1,24 @@
+import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
+
+/** A lease may be taken from its holder so much too early, where clocks differ. */
+const CLOCK_DIFFERENCE_MS = 10_000;
+
+/** What is wrong with a change of an inbox row: only who holds the claim may change it, and only while it is one. */
+export function zombieIn(
+  nowMs: number,
+  writer: string,
+  old: Item | undefined,
+  now: Item | undefined,
+): readonly string[] {
+  if (old === undefined || now === undefined || writer.startsWith('operator')) return [];
+  const id = old['id']?.S ?? '';
+  const [before = '', after = ''] = [old['claimToken']?.S, now['claimToken']?.S];
+  if (id.startsWith('also:')) return [];
+  const wasClaimed = old['status']?.S === 'claimed';
+  if (before !== after) {
+    const isHeld = wasClaimed && Number(old['leaseUntilMs']?.N) > nowMs + CLOCK_DIFFERENCE_MS;
+    return isHeld ? [`I3: ${writer} took ${id} from ${before}, which still held it`] : [];
+  }
+  if (!wasClaimed) return [`I3: ${writer} changed ${id} after it had ended`];
+  return before.startsWith(`${writer}/`) ? [] : [`I3: ${writer} changed ${id}, which ${before} holds`];
+}

@@ -1,0 +1,108 @@
+import { RemovalPolicy } from 'aws-cdk-lib';
+import { Template } from 'aws-cdk-lib/assertions';
+import { HttpApi } from 'aws-cdk-lib/aws-apigatewayv2';
+import { Table, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
+import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
+import { describe, expect, it } from 'vitest';
+import { describeSources } from '../../lambda/authoring/describe-entry.ts';
+import { Refusal } from '../../lambda/core/user-error.ts';
+import type { ReceiverProps } from '../../lib/receiver.ts';
+import { aPreset, someSources } from './a-stack.ts';
+import { lambda } from './template.ts';
+import { receiver, theirStack } from './their-app.ts';
+
+it('whatever is wrong with the props is told at once, in the words of the props', () => {
+  const stack = theirStack();
+  const elsewhere = (region: string, account: string) =>
+    Table.fromTableArn(stack, `${region}${account}`, `arn:aws:dynamodb:${region}:${account}:table/t`);
+
+  const build = () =>
+    receiver(stack, 'Webhooks', {
+      tables: {
+        'my-orders': TableV2.fromTableName(stack, 'Orders', 'orders'),
+        abroad: elsewhere('us-east-1', '111122223333'),
+        theirs: elsewhere('eu-central-1', '444455556666'),
+      },
+      secrets: {
+        mail: Secret.fromSecretCompleteArn(
+          stack,
+          'Mail',
+          `arn:aws:secretsmanager:us-east-1:111122223333:secret:mail-AbCdEf`,
+        ),
+      },
+      environment: { ONCEHOOK_JOIN_MS: '1', 'MAIL-URL': 'x' },
+      path: 'webhooks/',
+      removalPolicy: RemovalPolicy.SNAPSHOT,
+      customerKeyArn: 'arn:aws:kms:us-east-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e',
+      joinMs: -1,
+    });
+
+  expect(linesOf(build)).toEqual([
+    'tables: the key "my-orders" must be a letter and then up to 39 letters or digits',
+    expect.stringMatching(/^tables\.abroad is in the Region us-east-1 and the receiver in eu-central-1/),
+    expect.stringMatching(/^tables\.theirs is in the account 444455556666 and the receiver in 111122223333/),
+    'secrets.mail is in us-east-1 and the receiver in eu-central-1',
+    'customerKeyArn is in us-east-1 and the receiver in eu-central-1',
+    expect.stringMatching(/^environment\.ONCEHOOK_JOIN_MS: names with ONCEHOOK_/),
+    expect.stringMatching(/^environment\.MAIL-URL: a name is a letter/),
+    expect.stringMatching(/^path must begin with a slash/),
+    'removalPolicy must be RETAIN or DESTROY: queues have no snapshots',
+    expect.stringMatching(/^joinMs must be/),
+  ]);
+});
+
+describe.each([
+  {
+    name: 'WebhooksReceive',
+    // Quotes are measured with the backslash that JSON gives them, and characters in UTF-8.
+    propsWith: (text: string): Partial<ReceiverProps> => ({ environment: { TERMS: `"é"${text}` } }),
+    problem:
+      'environment, tables and secrets: the variables of a function take 4097 bytes or more, and Lambda has 4096 for them: ' +
+      'what is long belongs into a secret, or into a module of yours',
+  },
+  {
+    name: 'WebhooksDeliveriesDeliver',
+    propsWith: (text: string): Partial<ReceiverProps> => ({
+      declarations: { sources: describeSources(someSources({ patient: aPreset() })), consumer: false },
+      deliverTo: { billing: { url: `https://example.com/${text}` } },
+    }),
+    problem: 'deliverTo: the variables of a function take 4097 bytes or more, and Lambda has 4096 for them',
+  },
+])("what $name is told has to fit Lambda's room for variables", ({ name, propsWith, problem }) => {
+  const build = (length: number) => {
+    const stack = theirStack();
+    receiver(stack, 'Webhooks', propsWith('x'.repeat(length)));
+    return lambda(Template.fromStack(stack), name).Properties.Environment.Variables;
+  };
+  // Of a name that CloudFormation gives, no length is known; of one that it joins, that of what is between.
+  const known = Object.entries<string | { 'Fn::Join'?: [string, unknown[]] }>(build(0)).map(([variable, value]) => {
+    const parts = typeof value === 'string' ? [value] : (value['Fn::Join']?.[1] ?? []);
+    return [variable, parts.filter((part) => typeof part === 'string').join('')];
+  });
+  const rest = Buffer.byteLength(JSON.stringify(Object.fromEntries(known)));
+
+  it.each([
+    [4096, []],
+    [4097, [problem]],
+  ])('%d bytes', (bytes, problems) => {
+    expect(linesOf(() => build(bytes - rest))).toEqual(problems);
+  });
+});
+
+/** The lines of what is thrown. */
+function linesOf(build: () => unknown): readonly string[] {
+  try {
+    build();
+  } catch (error) {
+    if (error instanceof Refusal) return error.message.split('\n');
+  }
+  return [];
+}
+
+it('settings of an API are refused beside an API of the user', () => {
+  const stack = theirStack();
+
+  expect(() => receiver(stack, 'Webhooks', { api: new HttpApi(stack, 'Api'), throttleBurst: 5 })).toThrow(
+    'throttleBurst is for an API that the receiver makes',
+  );
+});

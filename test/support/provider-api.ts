@@ -1,0 +1,219 @@
+import { createServer, type IncomingMessage } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import { closeServer, LOOPBACK, listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
+
+/** An event as its provider remembers it. */
+export interface Remembered {
+  readonly id: string;
+  readonly type: string;
+  readonly at: EpochMs;
+  /** Whether the provider saw a success. @default true */
+  readonly isAcknowledged?: boolean;
+  /** More of its body. */
+  readonly body?: Readonly<Record<string, unknown>>;
+}
+
+export interface ApiAnswer {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body: unknown;
+}
+
+interface ApiRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly query: URLSearchParams;
+  readonly body: string;
+}
+
+/** What a provider has: all its events, the newest first, and the endpoint that they go to. */
+interface Memory {
+  readonly events: Remembered[];
+  readonly webhookUrl: string;
+  /** Sends an event to the endpoint once more. */
+  readonly resend: (event: Remembered) => Promise<void>;
+}
+
+/** Answers as the provider's documents say; `undefined` for what they do not know. */
+type Api = (request: ApiRequest, memory: Memory) => ApiAnswer | undefined | Promise<ApiAnswer>;
+
+export const API_KEY = 'client-1:rk_test_a_key_that_nobody_may_see';
+
+/** Sends the event and says so, or says that there is none. */
+async function resendOr(
+  notFound: ApiAnswer,
+  status: number,
+  event: Remembered | undefined,
+  { resend }: Memory,
+): Promise<ApiAnswer> {
+  if (event === undefined) return notFound;
+  await resend(event);
+  return answer({}, status);
+}
+
+const answer = (body: unknown, status = 200, headers: Readonly<Record<string, string>> = {}): ApiAnswer => ({
+  status,
+  headers,
+  body,
+});
+
+/**
+ * @see https://docs.stripe.com/api/events/list
+ * @see https://docs.stripe.com/api/webhook_endpoints/list
+ */
+const stripe: Api = ({ method, path, query }, memory) => {
+  const { events, webhookUrl } = memory;
+  if (path === '/v1/webhook_endpoints') {
+    const endpoint = {
+      id: 'we_1',
+      object: 'webhook_endpoint',
+      url: webhookUrl,
+      created: 0,
+      status: 'enabled',
+      enabled_events: ['*'],
+    };
+    return answer({ object: 'list', has_more: false, data: [endpoint] });
+  }
+  const [, id] = /^\/v1\/events\/([^/]+)\/retry$/.exec(path) ?? [];
+  if (method === 'POST' && id !== undefined) {
+    const gone = { code: 'resource_missing', message: `No such notification: '${id}'` };
+    const event = events.find((each) => each.id === id);
+    return resendOr(answer({ error: gone }, 404), 200, event, memory);
+  }
+  if (path !== '/v1/events') return undefined;
+  const [from, to] = ['created[gte]', 'created[lt]'].map((name) => Number(query.get(name)) * 1000);
+  const types = query.getAll('types[]');
+  const found = events.filter(
+    ({ at, type }) => at >= Number(from) && at < Number(to) && (types.length === 0 || types.includes(type)),
+  );
+  const first = found.findIndex((event) => event.id === query.get('starting_after')) + 1;
+  const page = found.slice(first, first + Number(query.get('limit') ?? 10));
+  const data = page.map((event) => ({
+    id: event.id,
+    object: 'event',
+    type: event.type,
+    created: Math.floor(event.at / 1000),
+    livemode: false,
+    pending_webhooks: event.isAcknowledged === false ? 1 : 0,
+    ...event.body,
+  }));
+  return answer({ object: 'list', url: '/v1/events', has_more: first + page.length < found.length, data });
+};
+
+/** An id beyond 2^53, as GitHub gives them. */
+const attemptId = (n: number): string => String(9_007_199_254_740_993n + BigInt(n));
+
+/** @see https://docs.github.com/en/rest/repos/webhooks */
+const github: Api = ({ method, path, query }, memory) => {
+  const { events } = memory;
+  const hook = '/repos/octo/shop/hooks/42/deliveries';
+  const [, attempt] = new RegExp(`^${hook}/(\\d+)/attempts$`).exec(path) ?? [];
+  if (method === 'POST' && attempt !== undefined) {
+    const event = events.find((_event, n) => attemptId(n) === attempt);
+    return resendOr(answer({ message: 'Not Found' }, 404), 202, event, memory);
+  }
+  if (path !== hook) return undefined;
+  const size = Number(query.get('per_page') ?? 30);
+  const first = Number(query.get('cursor')?.slice(2) ?? 0);
+  const page = events.slice(first, first + size).flatMap((event, n) => {
+    const [, name, action = null] = /^(\w+)(?:\.(\w+))?$/.exec(event.type) ?? [];
+    const one = {
+      id: `#${attemptId(first + n)}#`,
+      guid: event.id,
+      delivered_at: toIso(event.at),
+      redelivery: false,
+      status_code: event.isAcknowledged === false ? 502 : 200,
+      event: name,
+      action,
+    };
+    // One that failed was tried again by somebody.
+    return event.isAcknowledged === false ? [{ ...one, redelivery: true }, one] : [one];
+  });
+  const next = `<https://api.github.com/repositories/7/hooks/42/deliveries?per_page=${size}&cursor=v1${first + size}>; rel="next"`;
+  return answer(page, 200, first + size < events.length ? { link: next } : {});
+};
+
+/** PayPal may answer fewer than were asked for. */
+const PAYPAL_PAGE = 30;
+
+/** @see https://github.com/paypal/paypal-rest-api-specifications/blob/main/openapi/notifications_webhooks_v1.json */
+const paypal: Api = ({ method, path, query, body }, memory) => {
+  const { events, webhookUrl } = memory;
+  if (path === '/v1/oauth2/token') return answer({ access_token: 'a-token', token_type: 'Bearer', expires_in: 32_400 });
+  if (path === '/v1/notifications/webhooks') {
+    return answer({ webhooks: [{ id: '0EH40505U7160970P', url: webhookUrl, event_types: [{ name: '*' }] }] });
+  }
+  const list = '/v1/notifications/webhooks-events';
+  if (method === 'POST') {
+    if (body !== '{"webhook_ids":["0EH40505U7160970P"]}') return answer({ name: 'INVALID_REQUEST' }, 400);
+    const event = events.find(({ id }) => path === `${list}/${id}/resend`);
+    return resendOr(answer({ name: 'RESOURCE_NOT_FOUND' }, 404), 202, event, memory);
+  }
+  if (path !== list) return undefined;
+  const [from = 0, to = 0] = ['start_time', 'end_time'].map((name) => Date.parse(query.get(name) ?? ''));
+  const found = events.filter(({ at }) => at >= from && at <= to);
+  const first = Number(query.get('offset') ?? 0);
+  const page = found.slice(first, first + PAYPAL_PAGE).map((event) => ({
+    id: event.id,
+    create_time: toIso(event.at),
+    event_type: event.type,
+    resource: {},
+    ...event.body,
+  }));
+  query.set('offset', String(first + PAYPAL_PAGE));
+  const next = { rel: 'next', method: 'GET', href: `https://api.sandbox.paypal.com${list}?${query}` };
+  return answer({ events: page, count: page.length, links: first + PAYPAL_PAGE < found.length ? [next] : [] });
+};
+
+const APIS = { stripe, github, paypal };
+export type ApiName = keyof typeof APIS;
+
+/** The API of one provider on loopback. It takes {@link API_KEY} alone. */
+export async function startProviderApi(name: ApiName, webhookUrl: string) {
+  const memory: Memory = {
+    events: [],
+    get webhookUrl() {
+      return running.webhookUrl;
+    },
+    resend: (event) => running.onResend(event),
+  };
+  const authorizations = [
+    `Bearer ${name === 'paypal' ? 'a-token' : API_KEY}`,
+    `Basic ${Buffer.from(API_KEY).toString('base64')}`,
+  ];
+  const running = {
+    url: '',
+    /** Where its events go. */
+    webhookUrl,
+    events: memory.events,
+    /** Method and path of every request. */
+    requests: [] as string[],
+    /** Answers instead; the text of a body is sent as it is. */
+    interfere: (_request: ApiRequest, _nth: number): ApiAnswer | undefined => undefined,
+    /** Sends an event to the endpoint once more. */
+    onResend: async (_event: Remembered): Promise<void> => {},
+    close: () => closeServer(server),
+  };
+  const server = createServer(async (incoming, response) => {
+    const request = await read(incoming);
+    running.requests.push(`${request.method} ${request.path}`);
+    const isAllowed = authorizations.includes(incoming.headers.authorization ?? '');
+    const given =
+      running.interfere(request, running.requests.length) ??
+      (isAllowed ? await APIS[name](request, memory) : answer({ message: 'Bad credentials' }, 401)) ??
+      answer({ message: 'Not Found' }, 404);
+    const body = typeof given.body === 'string' ? given.body : JSON.stringify(given.body);
+    // JSON has no number of 64 bits to write from.
+    response.writeHead(given.status, given.headers ?? {}).end(body.replaceAll(/"#(\d+)#"/g, '$1'));
+  });
+  running.url = `http://${LOOPBACK}:${await listenOnLoopback(server, 0)}`;
+  return running;
+}
+
+export type ProviderApiServer = Awaited<ReturnType<typeof startProviderApi>>;
+
+async function read(incoming: IncomingMessage): Promise<ApiRequest> {
+  const { pathname, searchParams } = new URL(incoming.url ?? '', 'http://localhost');
+  return { method: incoming.method ?? '', path: pathname, query: searchParams, body: await text(incoming) };
+}

@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { aCall } from '../../../packages/local/test/faults/a-call.ts';
+import { createBlackouts } from '../../chaos/blackout.ts';
+
+const send = (functionKey: string, reason?: string) =>
+  aCall({
+    functionKey,
+    service: 'sqs',
+    action: 'SendMessage',
+    input: { MessageBody: JSON.stringify({ source: 'bazaar', eventId: 'slip_1', reason }) },
+  });
+const read = (functionKey: string) => aCall({ functionKey, service: 'dynamodb', action: 'GetItem', input: {} });
+
+describe('a time without DynamoDB', () => {
+  it('begins when work parks an event, is told of at once, and comes as often as planned', () => {
+    let now = 0;
+    let told = 0;
+    const { source, begun } = createBlackouts(
+      1,
+      () => {
+        told += 1;
+      },
+      () => now,
+    );
+
+    expect([source(send('receive', 'permanent')), source(send('work')), source(read('work'))]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
+    expect(source(send('work', 'permanent'))).toEqual({ kind: 'delay-after', wait: 2500 });
+    now = 500;
+    expect([source(read('work')), source(read('receive')), source(read('consume'))]).toEqual([
+      { kind: 'cut', wait: 10_000 },
+      { kind: 'cut', wait: 10_000 },
+      undefined,
+    ]);
+    now = 10_500;
+    expect([source(read('work')), source(send('work', 'permanent'))]).toEqual([undefined, undefined]);
+    expect([told, begun()]).toEqual([1, 1]);
+  });
+});

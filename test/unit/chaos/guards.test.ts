@@ -1,0 +1,13 @@
+import { readFile } from 'node:fs/promises';
+import { describe, expect, it } from 'vitest';
+import { GUARDS, PLACES } from '../../chaos/guards.ts';
+
+describe('a guard that the proof run takes out', () => {
+  it.each(GUARDS)('is where it says: %s', async (guard) => {
+    const { file, code } = PLACES[guard];
+
+    const source = await readFile(`${import.meta.dirname}/../../../${file}`, 'utf8');
+
+    expect(source.split(code)).toHaveLength(2);
+  });
+});
