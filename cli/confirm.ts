@@ -1,18 +1,18 @@
-import { Refusal } from '../lambda/core/user-error.ts';
+import { UserError } from '../lambda/core/user-error.ts';
 import type { Terminal } from './context.ts';
 
 /**
  * Asks a person before something is done that cannot be taken back.
  *
  * @param isSure They said so already, with `--yes`.
- * @throws Refusal when they say no, or when nobody is there to ask.
+ * @throws UserError when they say no, or when nobody is there to ask.
  */
 export async function confirm(terminal: Terminal, question: string, isSure: boolean): Promise<void> {
   if (isSure) return;
-  if (!terminal.isInteractive) throw new Refusal(`${question} Nobody is here to ask: add --yes. Nothing was done`);
+  if (!terminal.isInteractive) throw new UserError(`${question} Nobody is here to ask: add --yes. Nothing was done`);
   const answer = await terminal.ask(`${question} [y/N] `);
   if (/^y(es)?$/i.test(answer.trim())) return;
-  throw new Refusal('not confirmed, so nothing was done');
+  throw new UserError('not confirmed, so nothing was done');
 }
 
 /** What is kept of a decision. */
@@ -25,13 +25,13 @@ export interface WhoAndWhy {
 const MAX_REASON_CHARACTERS = 300;
 const MAX_NAME_CHARACTERS = 100;
 
-/** @throws Refusal for a reason or a name that is blank, or too long to be kept. */
+/** @throws UserError for a reason or a name that is blank, or too long to be kept. */
 export function requireWhoAndWhy({ by, reason }: WhoAndWhy): void {
   requireText('--reason', reason, MAX_REASON_CHARACTERS);
   requireText('--by', by, MAX_NAME_CHARACTERS);
 }
 
 function requireText(option: string, text: string, most: number): void {
-  if (text.trim() === '') throw new Refusal(`${option} must not be blank: it is kept with what was done`);
-  if (text.length > most) throw new Refusal(`${option} has ${text.length} characters; at most ${most} are kept`);
+  if (text.trim() === '') throw new UserError(`${option} must not be blank: it is kept with what was done`);
+  if (text.length > most) throw new UserError(`${option} has ${text.length} characters; at most ${most} are kept`);
 }

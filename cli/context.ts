@@ -16,28 +16,28 @@ export interface Context {
   readonly get: Get;
   /** Whether there is a CDK app in the working directory, or around it. */
   readonly hasApp: boolean;
-  /** Writes a new project. @throws Refusal naming what is in the way. */
+  /** Writes a new project. @throws UserError naming what is in the way. */
   createProject(folder: string): void;
-  /** Becomes the program that runs the receiver of the app here. @throws Refusal when it is not installed. */
+  /** Becomes the program that runs the receiver of the app here. @throws UserError when it is not installed. */
   startLocalAws(options: readonly string[]): Promise<void>;
   /**
    * @param entry The module that exports them. @default what the app's construct was given, else `lambda/webhooks.ts`
-   * @throws Refusal
+   * @throws UserError
    */
   loadSources(entry?: string): Promise<Sources>;
-  /** `undefined` when no local AWS runs. @throws Refusal */
+  /** `undefined` when no local AWS runs. @throws UserError */
   readLocalState(): LocalState | undefined;
-  /** @throws Refusal */
+  /** @throws UserError */
   readFile(path: string): Promise<Uint8Array>;
-  /** @throws Refusal when there is such a file, or it cannot be written. */
+  /** @throws UserError when there is such a file, or it cannot be written. */
   writeNewFile(path: string, bytes: Uint8Array): Promise<void>;
-  /** @throws Refusal when there is no such stack, or it is none of Oncehook's. */
+  /** @throws UserError when there is no such stack, or it is none of Oncehook's. */
   openDeployment(place: Place): Promise<Deployment>;
   /** Who works here, for the history of what they change. */
   operatorName(): string;
   /** A provider's API key from the environment. */
   apiKey(): string | undefined;
-  /** What this machine has asked providers to send again lately. @throws Refusal when it cannot be read. */
+  /** What this machine has asked providers to send again lately. @throws UserError when it cannot be read. */
   openResendLog(): ResendLog;
   /** Runs `work` with a signal that the first Ctrl-C aborts; a second one ends the process at once. */
   untilInterrupted<T>(work: (interruption: AbortSignal) => Promise<T>): Promise<T>;
@@ -66,7 +66,7 @@ export interface Terminal {
   readonly isInteractive: boolean;
   /** All of standard input. */
   readInput(): Promise<Uint8Array>;
-  /** One line typed by a person. @throws Refusal when it is broken off. */
+  /** One line typed by a person. @throws UserError when it is broken off. */
   ask(question: string): Promise<string>;
   /** The same, not shown while it is typed. */
   askHidden(question: string): Promise<string>;
@@ -74,7 +74,7 @@ export interface Terminal {
 
 /**
  * Remembers for an hour, so that a run which goes on where another was broken off asks for nothing twice. A change is durable when
- * it returns, and throws a Refusal when it cannot be written.
+ * it returns, and throws a UserError when it cannot be written.
  */
 export interface ResendLog {
   has(name: string): boolean;

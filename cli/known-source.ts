@@ -1,14 +1,14 @@
 import type { Source, Sources } from '../lambda/authoring/define-sources.ts';
 import { sourceOfApiKeyName } from '../lambda/core/api-key-name.ts';
 import { isName, targetOfSecretName } from '../lambda/core/outbox/target.ts';
-import { Refusal } from '../lambda/core/user-error.ts';
+import { UserError } from '../lambda/core/user-error.ts';
 import type { SecretFormat } from '../lambda/providers/engine/scheme.ts';
 import { standardWebhooks } from '../lambda/providers/standard-webhooks.ts';
 
-/** @throws Refusal naming the sources there are. It does not repeat `name`, which may be a secret in the wrong place. */
+/** @throws UserError naming the sources there are. It does not repeat `name`, which may be a secret in the wrong place. */
 export function knownSource(sources: Sources, name: string): Source {
   const source = sources.get(name);
-  if (source === undefined) throw new Refusal(`no such source: there ${listOf([...sources.keys()])}`);
+  if (source === undefined) throw new UserError(`no such source: there ${listOf([...sources.keys()])}`);
   return source;
 }
 
@@ -24,7 +24,7 @@ export interface SecretOwner {
 /**
  * A target is known by its form alone: the settings of the stack, which name it, are not here.
  *
- * @throws Refusal as {@link knownSource}.
+ * @throws UserError as {@link knownSource}.
  */
 export const knownSecretOwner = (sources: Sources, name: string): SecretOwner =>
   findSecretOwner(sources, name) ?? ownerOf(knownSource(sources, name));

@@ -1,4 +1,4 @@
-import { Refusal } from '../lambda/core/user-error.ts';
+import { UserError } from '../lambda/core/user-error.ts';
 import { valueAt } from '../lambda/providers/engine/read-location.ts';
 
 /** What the file says in which a running local AWS tells how to reach it. `cli/aws/resources.ts` reads more of it. */
@@ -17,7 +17,7 @@ export interface LocalState {
   readonly secrets: Readonly<Record<string, readonly string[]>>;
 }
 
-/** @throws Refusal when the text is not such a file's. */
+/** @throws UserError when the text is not such a file's. */
 export function decodeLocalState(text: string): LocalState {
   try {
     const state = JSON.parse(text);
@@ -25,7 +25,7 @@ export function decodeLocalState(text: string): LocalState {
   } catch {
     // Said below.
   }
-  throw new Refusal('.oncehook/local.json cannot be read: end local AWS and start it again with npx oncehook start');
+  throw new UserError('.oncehook/local.json cannot be read: end local AWS and start it again with npx oncehook start');
 }
 
 const NEEDED = [

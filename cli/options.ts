@@ -17,7 +17,7 @@ export const withPlaceOptions = (command: Command, json: string): Command =>
     .option('--region <region>', 'AWS Region of --stack (default: as for the aws command)')
     .option('--json', json);
 
-/** Says on standard error where it works. @throws Refusal when there is no such place. */
+/** Says on standard error where it works. @throws UserError when there is no such place. */
 export async function openPlace(
   { stack, region }: PlaceOptions,
   context: Pick<Context, 'terminal' | 'readLocalState' | 'openDeployment'>,

@@ -100,7 +100,7 @@ Examples:
   npx oncehook doctor --stack Webhooks`;
 
 const isForTheOperator = (error: unknown): error is Error =>
-  error instanceof Error && /^(Refusal|OncehookError|CommanderError|InvalidArgumentError)$/.test(error.name);
+  error instanceof Error && /^(UserError|OncehookError|CommanderError|InvalidArgumentError)$/.test(error.name);
 
 /** What is wrong with the arguments, without what may be a secret in the wrong place. */
 function misuse({ code, message }: CommanderError, program: Command, args: readonly string[]): string {

@@ -3,7 +3,7 @@
  * variable is a line of {@link VARIABLES}, and its place in {@link NEEDS} says which function gets it. One that is made of
  * a setting has the setting's name, so that the stack hands it on by itself.
  */
-import { Refusal } from './core/user-error.ts';
+import { UserError } from './core/user-error.ts';
 
 /** Environment variables by their names. */
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -112,13 +112,13 @@ export function writeEnvironment<Name extends FunctionName>(
   return Object.assign({}, ...NEEDS[name].map((key) => VARIABLES[key].write(given[key] as never)));
 }
 
-/** @throws Refusal naming everything that is missing or wrong at once. */
+/** @throws UserError naming everything that is missing or wrong at once. */
 export function readEnvironment<Name extends FunctionName>(name: Name, variables: Variables): Environment<Name> {
   const known = readKnown(variables);
   const problems = NEEDS[name].flatMap((key) =>
     known[key] === undefined ? [`${VARIABLES[key].name} must be ${VARIABLES[key].allowed}`] : [],
   );
-  if (problems.length > 0) throw new Refusal(problems.join('\n'));
+  if (problems.length > 0) throw new UserError(problems.join('\n'));
   return Object.fromEntries(NEEDS[name].map((key) => [key, known[key]])) as Environment<Name>;
 }
 

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Stage } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
-import { Refusal } from '../lambda/core/user-error.ts';
-import { type JoinedRuntime, joinRuntime } from './bundling/bundle.ts';
+import { UserError } from '../lambda/core/user-error.ts';
+import { type BundledFunctions, bundleFunctions } from './bundling/bundle.ts';
 import { checkProps } from './config/validate-props.ts';
 import { Receiver, type ReceiverOptions } from './receiver.ts';
 
@@ -28,7 +28,7 @@ export interface OncehookProps extends ReceiverOptions {
  * });
  * bucket.grantRead(hooks);
  *
- * @throws Refusal with a line for everything that is wrong with the props.
+ * @throws UserError with a line for everything that is wrong with the props.
  */
 export class Oncehook extends Receiver {
   constructor(scope: Construct, id: string, props: OncehookProps) {
@@ -36,14 +36,14 @@ export class Oncehook extends Receiver {
   }
 }
 
-/** @throws Refusal with what is wrong with the entry, and with all the other props. */
-function makeFunctions(scope: Construct, id: string, { entry, ...options }: OncehookProps): JoinedRuntime {
+/** @throws UserError with what is wrong with the entry, and with all the other props. */
+function makeFunctions(scope: Construct, id: string, { entry, ...options }: OncehookProps): BundledFunctions {
   try {
-    if (typeof entry !== 'string') throw new Refusal('entry is missing: the module that exports `sources`');
-    if (!existsSync(RUNTIME)) throw new Refusal(`there is no ${RUNTIME}: npm run build`);
-    return joinRuntime({ entry, runtime: RUNTIME, outdir: outdirOf(scope, id) });
+    if (typeof entry !== 'string') throw new UserError('entry is missing: the module that exports `sources`');
+    if (!existsSync(RUNTIME)) throw new UserError(`there is no ${RUNTIME}: npm run build`);
+    return bundleFunctions({ entry, runtime: RUNTIME, outdir: outdirOf(scope, id) });
   } catch (error) {
-    if (error instanceof Refusal) {
+    if (error instanceof UserError) {
       checkProps(scope, { ...options, entry, declarations: { sources: [], consumer: false } }, [error.message]);
     }
     throw error;

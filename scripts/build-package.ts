@@ -10,7 +10,7 @@ import { type BuildOptions, build } from 'esbuild';
 import { buildRuntime } from './build-runtime.ts';
 import { declarationsOf } from './declarations.ts';
 import { noticesOf } from './notices.ts';
-import { DOORS, packageManifest } from './package-manifest.ts';
+import { ENTRY_POINTS, packageManifest } from './package-manifest.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const folder = join(root, 'dist/package');
@@ -32,7 +32,7 @@ const common = {
 } satisfies BuildOptions;
 const doors = await build({
   ...common,
-  entryPoints: Object.values(DOORS),
+  entryPoints: Object.values(ENTRY_POINTS),
   outExtension: { '.js': '.cjs' },
   format: 'cjs',
   external: Object.keys(manifest.peerDependencies),
@@ -50,7 +50,7 @@ const program = await build({
   minifyWhitespace: true,
   minifySyntax: true,
 });
-const { files, packages } = declarationsOf(Object.values(DOORS));
+const { files, packages } = declarationsOf(Object.values(ENTRY_POINTS));
 const strange = [...packages].filter((name) => !((name.split('/')[0] ?? '') in manifest.peerDependencies));
 if (strange.length > 0) throw new Error(`our types are made of those of ${strange.join(', ')}`);
 

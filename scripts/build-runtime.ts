@@ -14,7 +14,7 @@ export interface BuildRuntimeOptions {
 }
 
 /**
- * Builds all of the functions but the user's module, which `joinRuntime` adds: a module for each function, the `oncehook`
+ * Builds all of the functions but the user's module, which `bundleFunctions` adds: a module for each function, the `oncehook`
  * that handlers import, the program that reads what is declared, and what these share. The AWS SDK is inside.
  *
  * @returns what the modules are made of.

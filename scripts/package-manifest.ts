@@ -9,7 +9,7 @@ interface RootManifest {
 }
 
 /** What can be imported, and the module behind it. The package has the same tree as this repository. */
-export const DOORS = {
+export const ENTRY_POINTS = {
   '.': 'lambda/oncehook.ts',
   './cdk': 'lib/oncehook.ts',
   './testing': 'lambda/testing.ts',
@@ -34,7 +34,7 @@ export function packageManifest() {
   const { version, description, license }: RootManifest = JSON.parse(
     readFileSync(resolve(import.meta.dirname, '../package.json'), 'utf8'),
   );
-  const doors = Object.entries(DOORS);
+  const doors = Object.entries(ENTRY_POINTS);
   return {
     name: 'oncehook',
     version,
@@ -58,8 +58,8 @@ export function packageManifest() {
     engines: { node: '>=20' },
     // No "type": an ES module could not be required by Jest, and `.d.ts` would count as one.
     bin: { oncehook: 'bin/oncehook.cjs' },
-    main: codeOf(DOORS['.']),
-    types: typesOf(DOORS['.']),
+    main: codeOf(ENTRY_POINTS['.']),
+    types: typesOf(ENTRY_POINTS['.']),
     exports: {
       ...Object.fromEntries(doors.map(([door, module]) => [door, { types: typesOf(module), default: codeOf(module) }])),
       './package.json': './package.json',

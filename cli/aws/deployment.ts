@@ -1,5 +1,5 @@
 import { once } from '../../lambda/core/once.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { clientConfig, type Place } from './place.ts';
 import { type Resources, resourcesOfLocal, resourcesOfStack } from './resources.ts';
 
@@ -12,7 +12,7 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  * A deployment in AWS or in local AWS, as the verbs reach it. Each part is opened when it is asked for: a verb needs two of
  * them, the credentials may allow no more, and the SDK is large.
  *
- * @throws Refusal when there is no such stack, or it is none of Oncehook's.
+ * @throws UserError when there is no such stack, or it is none of Oncehook's.
  */
 export async function openDeployment(place: Place) {
   const isLocal = place.kind === 'local';
@@ -54,7 +54,7 @@ export async function openDeployment(place: Place) {
       const { createOperatorOutbox } = await import('./operator-outbox.ts');
       return createOperatorOutbox({ client: await dynamodb(), table: resources.outboxTable, isLocal });
     }),
-    /** @throws Refusal for a queue that it does not have. */
+    /** @throws UserError for a queue that it does not have. */
     async queue(name: QueueName) {
       const { createOperatorQueue } = await import('./operator-queue.ts');
       return createOperatorQueue({ client: await sqs(), url: urlOf(resources, name), isLocal });
@@ -83,10 +83,10 @@ export async function openDeployment(place: Place) {
     }),
     /** The signing secrets. */
     secrets: once(() => openSecrets(resources.signingSecretId)),
-    /** With which providers are asked what they sent. @throws Refusal where none is. */
+    /** With which providers are asked what they sent. @throws UserError where none is. */
     apiKeys: once(async () => {
       if (resources.apiKeysId !== undefined) return openSecrets(resources.apiKeysId);
-      throw new Refusal('it has no API keys: only with reconcileEvery on a source, and after a deploy, it has');
+      throw new UserError('it has no API keys: only with reconcileEvery on a source, and after a deploy, it has');
     }),
   };
 }
@@ -101,5 +101,5 @@ async function resourcesOf(place: Place): Promise<Resources> {
 function urlOf(resources: Resources, name: QueueName): string {
   const url = resources[`${name}Url`];
   if (url !== undefined) return url;
-  throw new Refusal('it has no deliveries queue: only a stack with the setting deliverTo has one');
+  throw new UserError('it has no deliveries queue: only a stack with the setting deliverTo has one');
 }

@@ -4,7 +4,7 @@
  */
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
-import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { type ServiceName, titleOf } from './place.ts';
 
 /** What was asked for. */
@@ -17,8 +17,8 @@ export interface Asked {
   readonly isLocal: boolean;
 }
 
-export function explainError(asked: Asked, error: unknown): Refusal {
-  return new Refusal(explain(asked, error));
+export function explainError(asked: Asked, error: unknown): UserError {
+  return new UserError(explain(asked, error));
 }
 
 /** Runs a call and explains what it throws. Errors of our own pass. */
@@ -26,7 +26,7 @@ export async function explaining<T>(asked: Asked, call: () => Promise<T>): Promi
   try {
     return await call();
   } catch (error) {
-    if (isOncehookError(error) || error instanceof Refusal) throw error;
+    if (isOncehookError(error) || error instanceof UserError) throw error;
     throw explainError(asked, error);
   }
 }

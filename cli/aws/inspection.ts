@@ -33,7 +33,7 @@ export interface InspectionDeps {
   readonly isLocal: boolean;
 }
 
-/** What DynamoDB and Lambda say of the deployed parts. Every method throws a Refusal when they cannot be asked. */
+/** What DynamoDB and Lambda say of the deployed parts. Every method throws a UserError when they cannot be asked. */
 export function createInspection({ dynamodb, lambda, resources, isLocal }: InspectionDeps) {
   const nameOf = (table: OwnTable): string => resources[`${table}Table`];
   const askTable = <T>(action: string, table: OwnTable, call: () => Promise<T>): Promise<T> =>

@@ -31,7 +31,7 @@ export const createCloudWatchMetrics = (
    * Data points in no order, in the order of the wishes; none where nothing was measured.
    *
    * @param source Absent for the total over all sources.
-   * @throws Refusal when CloudWatch cannot be asked.
+   * @throws UserError when CloudWatch cannot be asked.
    */
   read: (
     wishes: readonly MetricWish[],

@@ -20,7 +20,7 @@ export type AttentionStatus = 'failed' | 'parked';
 
 export type OperatorInbox = ReturnType<typeof createOperatorInbox>;
 
-/** The inbox, as an operator reaches it. Every method throws a Refusal when it cannot be reached. */
+/** The inbox, as an operator reaches it. Every method throws a UserError when it cannot be reached. */
 export function createOperatorInbox(place: DynamoTable) {
   const { client, table } = place;
   const { ask, get, scan, size } = createOperatorTable(place);

@@ -8,7 +8,7 @@ import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 export type OperatorOutbox = ReturnType<typeof createOperatorOutbox>;
 
-/** The outbox, as an operator reaches it. Every method throws a Refusal when it cannot be reached. */
+/** The outbox, as an operator reaches it. Every method throws a UserError when it cannot be reached. */
 export function createOperatorOutbox(place: DynamoTable) {
   const { client, table } = place;
   const { ask, get, scan, size } = createOperatorTable(place);

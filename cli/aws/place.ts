@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalState } from '../local-state.ts';
 
 /** Which deployment a verb works on. */
@@ -14,7 +14,7 @@ export type Place =
 
 /**
  * @param stack `<stack>`, its ARN, or `<stack>/<receiver>`.
- * @throws Refusal when neither a stack nor a running local AWS can be meant.
+ * @throws UserError when neither a stack nor a running local AWS can be meant.
  */
 export function choosePlace(
   stack: string | undefined,
@@ -25,9 +25,9 @@ export function choosePlace(
     const [, name = stack, receiver] = /^([A-Za-z0-9-]+)\/([A-Za-z0-9]*)$/.exec(stack) ?? [];
     return { kind: 'stack', stack: name, receiver, region };
   }
-  if (region !== undefined) throw new Refusal('--region is of a stack in AWS: name it with --stack NAME');
+  if (region !== undefined) throw new UserError('--region is of a stack in AWS: name it with --stack NAME');
   if (state !== undefined) return { kind: 'local', state };
-  throw new Refusal('nothing runs here: start it with npx oncehook start, or name a stack in AWS with --stack NAME');
+  throw new UserError('nothing runs here: start it with npx oncehook start, or name a stack in AWS with --stack NAME');
 }
 
 export const describePlace = (place: Place): string =>
@@ -57,7 +57,7 @@ export const titleOf = (service: ServiceName): string => TITLES[service];
  * How a client reaches its service. In AWS it looks where every AWS tool looks: environment, profile, role, and
  * `AWS_ENDPOINT_URL_…` too.
  *
- * @throws Refusal when the local AWS that runs has no such service.
+ * @throws UserError when the local AWS that runs has no such service.
  */
 export function clientConfig(place: Place, service: ServiceName) {
   const timeouts = {
@@ -68,7 +68,7 @@ export function clientConfig(place: Place, service: ServiceName) {
   const { endpoints, region, credentials } = place.state;
   // Among the endpoints CloudWatch has the name of its host.
   const endpoint = endpoints[service === 'cloudwatch' ? 'monitoring' : service];
-  if (endpoint === undefined) throw new Refusal(`the local AWS that runs has no ${TITLES[service]}`);
+  if (endpoint === undefined) throw new UserError(`the local AWS that runs has no ${TITLES[service]}`);
   // A copy, because the client adds a field to those it is given.
   return { ...timeouts, endpoint, region, credentials: { ...credentials } };
 }

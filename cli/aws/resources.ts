@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import type { LocalState } from '../local-state.ts';
 
@@ -39,7 +39,7 @@ export type Resources = { readonly [Name in Exclude<Part, OptionalPart>]: string
  * stack is all its own.
  *
  * @param named Which one, where it has several.
- * @throws Refusal when the stack has no such receiver, or several and none is named, or one of an older version.
+ * @throws UserError when the stack has no such receiver, or several and none is named, or one of an older version.
  */
 export function resourcesOfStack(stack: string, outputs: Readonly<Record<string, string>>, named?: string): Resources {
   const receivers = Object.keys(outputs).flatMap((id) =>
@@ -49,7 +49,7 @@ export function resourcesOfStack(stack: string, outputs: Readonly<Record<string,
   if (!isOne && receivers.length > 0) {
     const has = named === undefined ? `${receivers.length} receivers` : `no receiver ${named}`;
     const options = receivers.map((name) => `--stack ${stack}/${name}`).join(' or ');
-    throw new Refusal(`stack ${stack} has ${has}: say ${options}`);
+    throw new UserError(`stack ${stack} has ${has}: say ${options}`);
   }
   const receiver = named ?? receivers[0] ?? '';
   const [, webhook] = Object.entries(outputs).find(([id]) => id.startsWith(`${receiver}${PARTS.webhooksUrl[0]}`)) ?? [];
@@ -57,17 +57,19 @@ export function resourcesOfStack(stack: string, outputs: Readonly<Record<string,
     (part) =>
       part === 'webhooksUrl' ? webhook?.slice(0, webhook.lastIndexOf('/')) : outputs[`${receiver}${PARTS[part][0]}`],
     (part) => {
-      throw new Refusal(`stack ${stack} has no output ${PARTS[part][0]}: it is none of Oncehook's, or needs a deploy`);
+      throw new UserError(
+        `stack ${stack} has no output ${PARTS[part][0]}: it is none of Oncehook's, or needs a deploy`,
+      );
     },
   );
 }
 
-/** @throws Refusal when the running one does not say what a part is called. */
+/** @throws UserError when the running one does not say what a part is called. */
 export const resourcesOfLocal = (state: LocalState): Resources =>
   read(
     (part) => valueAt(state, PARTS[part].slice(1)),
     () => {
-      throw new Refusal(
+      throw new UserError(
         '.oncehook/local.json does not say all that is needed: end local AWS and start it with npx oncehook start',
       );
     },

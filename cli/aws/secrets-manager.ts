@@ -6,7 +6,7 @@ import {
   type SecretsManagerClient,
 } from '@aws-sdk/client-secrets-manager';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { explainError } from './explain-error.ts';
 
 /** The value of a secret that holds something for each source. */
@@ -36,9 +36,9 @@ export function createSecretsManagerStore(
   secretId: string,
   isLocal: boolean,
 ) {
-  const refusal = (action: string, error: unknown): Refusal =>
+  const refusal = (action: string, error: unknown): UserError =>
     nameOf(error) === 'ResourceNotFoundException'
-      ? new Refusal(`there is no secret ${secretId} in this account and Region`)
+      ? new UserError(`there is no secret ${secretId} in this account and Region`)
       : explainError({ service: 'secretsmanager', action, resource: secretId, isLocal }, error);
 
   async function describeStages(): Promise<Readonly<Record<string, readonly string[]>>> {
@@ -46,7 +46,7 @@ export function createSecretsManagerStore(
     return stages ?? {};
   }
 
-  /** @throws Refusal when it cannot be read. */
+  /** @throws UserError when it cannot be read. */
   async function read(): Promise<StoredValue> {
     try {
       const answer = await client.send(new GetSecretValueCommand({ SecretId: secretId }));
@@ -67,7 +67,7 @@ export function createSecretsManagerStore(
    * Replaces the value. There is no compare-and-swap, so the last writer wins; the ending tells when that overwrote another
    * than `seen`.
    *
-   * @throws Refusal when nothing was stored.
+   * @throws UserError when nothing was stored.
    */
   async function write(text: string, seen: StoredValue): Promise<WriteEnding> {
     // The token becomes the version's id, so the SDK's own retry writes nothing twice.

@@ -1,6 +1,6 @@
 import { CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
-import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { explainError } from './explain-error.ts';
 
 type Config = ConstructorParameters<typeof CloudFormationClient>[0];
@@ -8,7 +8,7 @@ type Config = ConstructorParameters<typeof CloudFormationClient>[0];
 /**
  * What a stack says of itself, by its outputs' ids.
  *
- * @throws Refusal when there is no such stack, or it cannot be asked.
+ * @throws UserError when there is no such stack, or it cannot be asked.
  * @see https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_DescribeStacks.html
  */
 export async function readStackOutputs(config: Config, stack: string): Promise<Readonly<Record<string, string>>> {
@@ -20,7 +20,7 @@ export async function readStackOutputs(config: Config, stack: string): Promise<R
       (found.Outputs ?? []).map(({ OutputKey: id = '', OutputValue: value = '' }) => [id, value]),
     );
   } catch (error) {
-    if (error instanceof Refusal) throw error;
+    if (error instanceof UserError) throw error;
     // Also for a name that can be none; there is no error of its own for a stack that is not there.
     if (nameOf(error) === 'ValidationError' && /does not exist/.test(oneLine(error))) throw noSuchStack(stack);
     throw explainError(
@@ -30,5 +30,5 @@ export async function readStackOutputs(config: Config, stack: string): Promise<R
   }
 }
 
-const noSuchStack = (stack: string): Refusal =>
-  new Refusal(`there is no stack ${stack} in this account and Region: is --region right?`);
+const noSuchStack = (stack: string): UserError =>
+  new UserError(`there is no stack ${stack} in this account and Region: is --region right?`);

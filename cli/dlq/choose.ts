@@ -5,7 +5,7 @@
  */
 
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { withNextPart } from '../../lambda/providers/engine/event-name.ts';
 import type { PlaceOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
@@ -40,11 +40,11 @@ export interface ChoiceOptions extends DlqChoice, PlaceOptions {
 
 export const isFiltered = ({ source, type, because }: DlqFilter): boolean => (source ?? type ?? because) !== undefined;
 
-/** @throws Refusal when all would be meant, and that was not said. */
+/** @throws UserError when all would be meant, and that was not said. */
 export function requireChoice(options: ChoiceOptions): void {
   const { id, all } = options;
   if (id === undefined ? all === undefined && !isFiltered(options) : all !== undefined) {
-    throw new Refusal(
+    throw new UserError(
       'say which: --id ID for one message, --all, or those of a --source, a --type or --because REASON',
     );
   }
@@ -65,7 +65,7 @@ export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): A
 /**
  * All messages that `id` means, copies of one event included; none when it was interrupted before all were seen.
  *
- * @throws Refusal when it means more than one event.
+ * @throws UserError when it means more than one event.
  */
 export async function findDeadLetters(
   held: HeldMessages,
@@ -84,7 +84,7 @@ export async function findDeadLetters(
   const identities = [...new Set(bare.map(({ identity }) => identity))];
   if (identities.length <= 1) return bare;
   const shown = identities.map((identity) => printable(shellWord(identity))).join(', ');
-  throw new Refusal(`${printable(id)} means more than one event: ${shown}. Say which; nothing was changed`);
+  throw new UserError(`${printable(id)} means more than one event: ${shown}. Say which; nothing was changed`);
 }
 
 /** By `<source>#<event id>`, an outbox id or a message id. */
@@ -98,7 +98,7 @@ const beginsWith = (deadLetter: DeadLetter, id: string): boolean =>
     withNextPart(name).startsWith(withNextPart(id)),
   );
 
-export const noSuchMessage = (id: string): Refusal =>
-  new Refusal(
+export const noSuchMessage = (id: string): UserError =>
+  new UserError(
     `no such message can be seen in the DLQ: ${printable(id)}. It is not there, or hidden because somebody looks at it`,
   );

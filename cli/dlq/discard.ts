@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { confirm, requireWhoAndWhy } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openPlace } from '../options.ts';
@@ -31,14 +31,14 @@ const MARGIN = seconds(60);
 export interface DiscardDeps {
   readonly clock: Pick<Clock, 'now'>;
   readonly interruption: AbortSignal;
-  /** Asks, given all that would be deleted. @throws Refusal when they are to be kept. */
+  /** Asks, given all that would be deleted. @throws UserError when they are to be kept. */
   readonly confirm: (deadLetters: readonly DeadLetter[]) => Promise<void>;
   readonly onDiscarded: (deadLetter: DeadLetter) => void;
 }
 
 /**
  * @returns what was to be deleted; all of it was, unless it was interrupted.
- * @throws Refusal when an id means more than one event, the messages are hidden no longer, or one could not be deleted;
+ * @throws UserError when an id means more than one event, the messages are hidden no longer, or one could not be deleted;
  * it says how many were.
  */
 export async function discardDeadLetters(
@@ -48,19 +48,19 @@ export async function discardDeadLetters(
 ): Promise<readonly DeadLetter[]> {
   const begun = clock.now();
   const chosen = await choose(held, choice, interruption);
-  if (interruption.aborted) throw new Refusal('interrupted, so nothing was deleted');
+  if (interruption.aborted) throw new UserError('interrupted, so nothing was deleted');
   if (chosen.length === 0) return [];
 
   await confirm(chosen);
   const end = plus(begun, HIDDEN_WHILE_ASKING - MARGIN);
   if (between(clock.now(), end) < 0) {
-    throw new Refusal('the answer came too late: the messages may be visible to others again. Nothing was deleted');
+    throw new UserError('the answer came too late: the messages may be visible to others again. Nothing was deleted');
   }
   for (const [discarded, deadLetter] of chosen.entries()) {
     if (interruption.aborted) break;
     const done = `${discarded} of ${chosen.length} discarded`;
     if (between(clock.now(), end) < 0) {
-      throw new Refusal(`it took too long: the rest may be visible to others again, so it was left. ${done}`);
+      throw new UserError(`it took too long: the rest may be visible to others again, so it was left. ${done}`);
     }
     await remove(held, deadLetter, done);
     onDiscarded(deadLetter);
@@ -87,8 +87,8 @@ async function remove(held: HeldMessages, deadLetter: DeadLetter, done: string):
   try {
     await held.remove(deadLetter.message);
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
-    throw new Refusal(`${done}, and ${printable(deadLetter.identity)} may still be in the DLQ: ${error.message}`);
+    if (!(error instanceof UserError)) throw error;
+    throw new UserError(`${done}, and ${printable(deadLetter.identity)} may still be in the DLQ: ${error.message}`);
   }
 }
 

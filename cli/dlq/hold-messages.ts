@@ -15,7 +15,7 @@ export const HIDDEN_WHILE_LOOKING: DurationMs = seconds(300);
 export interface HeldMessages {
   /** The next messages, at most ten; none at the end, or when it was interrupted. */
   next(): Promise<readonly QueueMessage[]>;
-  /** Removes a message that was met. @throws Refusal when it may still be there. */
+  /** Removes a message that was met. @throws UserError when it may still be there. */
   remove(message: QueueMessage): Promise<void>;
 }
 
@@ -26,7 +26,7 @@ export interface HoldOptions {
   readonly onHidden: (count: number, reason: string) => void;
 }
 
-/** @throws what `work` throws, and Refusal when the queue cannot be reached. */
+/** @throws what `work` throws, and UserError when the queue cannot be reached. */
 export async function holdMessages<T>(
   queue: OperatorQueue,
   { hide, interruption, onHidden }: HoldOptions,
@@ -54,7 +54,7 @@ export async function holdMessages<T>(
     });
   } finally {
     const left = [...held.values()];
-    const reason = left.length === 0 ? undefined : await queue.giveBack(left);
+    const reason = left.length === 0 ? undefined : await queue.releaseClaim(left);
     if (reason !== undefined) onHidden(left.length, reason);
   }
 }

@@ -1,7 +1,7 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openPlace, type PlaceOptions } from '../options.ts';
 import { printable } from '../printable.ts';
@@ -54,12 +54,12 @@ export interface ShowOptions extends DlqFilter, PlaceOptions {
 export async function show(id: string, options: ShowOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const { output } = options;
-  if (output !== undefined && options.body !== true) throw new Refusal('--output is for the body: add --body');
+  if (output !== undefined && options.body !== true) throw new UserError('--output is for the body: add --body');
   const deployment = await openPlace(options, context);
   const dlq = await deployment.queue(`${options.queue}Dlq`);
   const deadLetter = await holdDeadLetters(dlq, HIDDEN_WHILE_LOOKING, context, async (held, interruption) => {
     const [found] = await findDeadLetters(held, options, id, interruption);
-    if (interruption.aborted) throw new Refusal('interrupted before all of the DLQ was looked through');
+    if (interruption.aborted) throw new UserError('interrupted before all of the DLQ was looked through');
     return found;
   });
   if (deadLetter === undefined) throw noSuchMessage(id);
@@ -84,7 +84,7 @@ export async function show(id: string, options: ShowOptions, context: Context): 
 /**
  * The bytes that a message brings: of an event those of its delivery, exactly as they were received.
  *
- * @throws Refusal when they are not where the message says.
+ * @throws UserError when they are not where the message says.
  */
 export async function bodyOf(
   deadLetter: DeadLetter,
@@ -96,7 +96,7 @@ export async function bodyOf(
       if (!isStored(body)) return body.bytes;
       const bytes = await (await bodies()).get(body);
       if (bytes !== undefined) return bytes;
-      throw new Refusal(`the body is not in ${body.bucket} any more: it is kept there for 30 days`);
+      throw new UserError(`the body is not in ${body.bucket} any more: it is kept there for 30 days`);
     }
     case 'outbox':
     case 'unreadable':

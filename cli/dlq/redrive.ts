@@ -15,7 +15,7 @@ import type { ParkReason } from '../../lambda/core/outcome.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { asReceived } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import type { OperatorQueue, OutgoingMessage } from '../aws/operator-queue.ts';
 import { confirm } from '../confirm.ts';
@@ -60,7 +60,7 @@ export interface RedriveDeps {
 }
 
 /**
- * @throws Refusal when a queue cannot be reached, and what was not sent stays in the DLQ; or when an id means more than
+ * @throws UserError when a queue cannot be reached, and what was not sent stays in the DLQ; or when an id means more than
  * one event, and nothing was sent.
  */
 export async function redriveDeadLetters(deps: RedriveDeps, held: HeldMessages, wish: RedriveWish): Promise<void> {
@@ -114,8 +114,8 @@ async function removeSent(held: HeldMessages, deadLetter: DeadLetter): Promise<v
   try {
     await held.remove(deadLetter.message);
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
-    throw new Refusal(`${deadLetter.identity} was put back to work and is still in the DLQ: ${error.message}`);
+    if (!(error instanceof UserError)) throw error;
+    throw new UserError(`${deadLetter.identity} was put back to work and is still in the DLQ: ${error.message}`);
   }
 }
 

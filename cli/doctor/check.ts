@@ -21,7 +21,7 @@ export async function look(
   try {
     return await find(check);
   } catch (error) {
-    if (!(error instanceof Error) || !/^(Refusal|OncehookError)$/.test(error.name)) throw error;
+    if (!(error instanceof Error) || !/^(UserError|OncehookError)$/.test(error.name)) throw error;
     return [whenRefused(check, oneLine(error))];
   }
 }

@@ -3,7 +3,7 @@ import { INBOX } from '../../lambda/contract.ts';
 import { apiKeyNameOf } from '../../lambda/core/api-key-name.ts';
 import { type DedupWindow, dedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
-import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { readKnown } from '../../lambda/environment.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';
@@ -143,7 +143,7 @@ const inDays = (duration: DurationMs): string => `${Number((duration / days(1)).
  * The dedup window as it is deployed.
  *
  * @returns `undefined` where no function shows it.
- * @throws Refusal when it cannot be looked at.
+ * @throws UserError when it cannot be looked at.
  */
 export async function deployedWindow(
   inspection: Pick<Inspection, 'workEnvironment'>,
@@ -167,7 +167,7 @@ export async function visibleWindow(
     if (window === undefined) terminal.note(`note: the dedup window cannot be seen, so ${otherwise}`);
     return window;
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof UserError)) throw error;
     terminal.note(`note: ${otherwise}: ${oneLine(error)}`);
     return undefined;
   }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { knownSource } from '../known-source.ts';
 import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
@@ -43,8 +43,8 @@ async function runDoctor(options: DoctorOptions, context: Context): Promise<Exit
   const { terminal } = context;
   const sources = await context.loadSources();
   const { probe, probeType: type, probes } = options;
-  if ((probe === undefined) !== (type === undefined)) throw new Refusal('--probe and --probe-type go together');
-  if (probe !== undefined && !probes) throw new Refusal('--probe sends a delivery, and --no-probes forbids it');
+  if ((probe === undefined) !== (type === undefined)) throw new UserError('--probe and --probe-type go together');
+  if (probe !== undefined && !probes) throw new UserError('--probe sends a delivery, and --no-probes forbids it');
   const handled = probe === undefined || type === undefined ? undefined : { source: knownSource(sources, probe), type };
   const deployment = await openPlace(options, context);
 

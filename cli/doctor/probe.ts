@@ -15,7 +15,7 @@ import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { Post } from '../../lambda/core/http.ts';
 import type { Chance, Clock } from '../../lambda/core/ports.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import type { Answer } from '../send/answer.ts';
@@ -40,19 +40,19 @@ const NO_TYPE = 'oncehook.doctor';
 export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Promise<readonly Finding[]> {
   const headers = { 'content-type': 'application/json' };
   const answered = await post({ url: `${webhooksUrl}/${NO_SOURCE}`, headers, body: Buffer.from('{}') });
-  if (answered.kind === 'unreachable') throw new Refusal(answered.reason);
+  if (answered.kind === 'unreachable') throw new UserError(answered.reason);
   const check = 'probe of an unknown source';
   return [answered.status === 404 ? ok(check, '404') : fail(check, `answered ${answered.status}; 404 is wanted`)];
 }
 
-/** With a wrong and with a true signature. @throws Refusal when no answer comes. */
+/** With a wrong and with a true signature. @throws UserError when no answer comes. */
 export async function probeSource(deps: ProbeDeps, source: Source, secret: string): Promise<readonly Finding[]> {
   const check = `probe of ${source.name}`;
   let signable: SignableSource;
   try {
     signable = requireSignable(source);
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof UserError)) throw error;
     return [warn(check, `not made: ${error.message}`)];
   }
   const delivery = await unhandled(deps, signable);
@@ -126,7 +126,7 @@ async function sendOnce(
     { post, clock, onAnswer: (answer) => answers.push(answer) },
   );
   const [answer] = answers;
-  if (answer === undefined) throw new Refusal(unreachable ?? 'no answer came');
+  if (answer === undefined) throw new UserError(unreachable ?? 'no answer came');
   return answer;
 }
 

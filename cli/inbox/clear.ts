@@ -17,18 +17,18 @@ import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-re
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { toIso } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
 import { printable } from '../printable.ts';
 
-/** @throws Refusal for a row that must be left as it is. */
+/** @throws UserError for a row that must be left as it is. */
 export function requireClearable({ row }: InboxRecord, now: number): void {
   if (row.status === 'cleared') {
-    throw new Refusal('it is cleared already: the next delivery of it is applied, so nothing was changed');
+    throw new UserError('it is cleared already: the next delivery of it is applied, so nothing was changed');
   }
   if (row.status === 'claimed' && row.leaseUntil !== undefined && row.leaseUntil > now) {
-    throw new Refusal(
+    throw new UserError(
       `an attempt of it may still run, until ${toIso(row.leaseUntil)} at the latest: wait for it, then look again. Nothing was changed`,
     );
   }
@@ -83,7 +83,7 @@ function statusConsequence(
  * Clears an event as it was shown.
  *
  * @returns what its row keeps of it.
- * @throws Refusal when the row has changed since, or must be left as it is; nothing was changed.
+ * @throws UserError when the row has changed since, or must be left as it is; nothing was changed.
  */
 export async function clearEvent(
   inbox: Pick<OperatorInbox, 'clear'>,
@@ -99,7 +99,7 @@ export async function clearEvent(
     case 'cleared':
       return entry;
     case 'changed':
-      throw new Refusal('the event has changed since it was shown, so nothing was done: look again and decide anew');
+      throw new UserError('the event has changed since it was shown, so nothing was done: look again and decide anew');
     default:
       return assertNever(ending);
   }

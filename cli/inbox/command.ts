@@ -135,7 +135,7 @@ interface ScanOptions extends PlaceOptions {
   readonly yes?: true;
 }
 
-/** @throws Refusal when the table is not to be read. */
+/** @throws UserError when the table is not to be read. */
 async function agreeToScan(deployment: Deployment, { yes }: ScanOptions, { terminal }: Context): Promise<void> {
   terminal.note(describeScan('inbox', await (await deployment.inbox()).size()));
   await confirm(terminal, 'scan it?', yes === true || deployment.isLocal);

@@ -3,7 +3,7 @@ import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { isJoined, withNextPart } from '../../lambda/providers/engine/event-name.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { knownSource } from '../known-source.ts';
@@ -20,8 +20,8 @@ export const isOwnSource = (name: string): boolean => name === OUTBOX_SOURCE || 
  * That first part is no key. It is looked for among the events that failed or were parked, which have an index, and only
  * then in the whole table.
  *
- * @param agreeToScan Called before the whole table is read. @throws Refusal when it is not to be.
- * @throws Refusal when the inbox has none or several, or no source is called so.
+ * @param agreeToScan Called before the whole table is read. @throws UserError when it is not to be.
+ * @throws UserError when the inbox has none or several, or no source is called so.
  */
 export async function findEvent(
   inbox: OperatorInbox,
@@ -43,7 +43,7 @@ export async function findEvent(
     const finished = await findOne(inbox, prefix, true);
     if (finished !== undefined) return finished;
   }
-  throw new Refusal(
+  throw new UserError(
     `the inbox has no such event of ${source}: it was never claimed, or its dedup window is over (ids are case-sensitive)`,
   );
 }
@@ -63,5 +63,5 @@ async function findOne(inbox: OperatorInbox, prefix: string, all: boolean): Prom
   if (keys.length === 1) return inbox.read(key);
   const ids = keys.map((each) => shellWord(each.slice(each.indexOf('#') + 1)));
   const shown = ids.slice(0, MOST_NAMED).map(printable).join(', ');
-  throw new Refusal(`several events begin so: ${shown}${ids.length > MOST_NAMED ? ', …' : ''}. Say which`);
+  throw new UserError(`several events begin so: ${shown}${ids.length > MOST_NAMED ? ', …' : ''}. Say which`);
 }

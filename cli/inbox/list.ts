@@ -2,7 +2,7 @@ import { ATTENTION_SHARDS } from '../../lambda/contract.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
 
 /** What to list. */
@@ -23,7 +23,7 @@ const ATTENTION: readonly AttentionStatus[] = ['failed', 'parked'];
  * Rows of the inbox, a page at a time. Without `all`, those that wait for somebody, by their sparse index: a page
  * for each of its shards at least.
  *
- * @throws Refusal for a status that only a scan can find.
+ * @throws UserError for a status that only a scan can find.
  */
 export function listInbox(
   inbox: OperatorInbox,
@@ -41,7 +41,7 @@ export function listInbox(
   if (all) return filtered([inbox.scan()], isWanted);
   const statuses = ATTENTION.filter((each) => status === undefined || each === status);
   if (statuses.length === 0) {
-    throw new Refusal(
+    throw new UserError(
       `only failed and parked events have an index (of ${ATTENTION_SHARDS} shards each): add --all to look for ${status} ones in the whole table`,
     );
   }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 
 export function addInitCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
@@ -13,7 +13,7 @@ export function addInitCommand(program: Command, context: Context, end: (code: E
     .addHelpText('after', HELP)
     .action((folder: string) => {
       if (program.getOptionValueSource('entry') === 'cli') {
-        throw new Refusal('init takes no --entry: it writes lambda/webhooks.ts');
+        throw new UserError('init takes no --entry: it writes lambda/webhooks.ts');
       }
       context.createProject(folder);
       context.terminal.print('A project with one source is there. To run it:');

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { OutboxRow, PendingState } from '../../lambda/core/outbox/outbox-row.ts';
 import { toIso } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
@@ -114,7 +114,7 @@ async function redrive(options: RedriveOptions, context: Context): Promise<ExitC
   const { terminal } = context;
   const { id } = options;
   if ((id === undefined) === (options.all === undefined)) {
-    throw new Refusal('say which: --id OUTBOX-ID for one message, or --all for all stuck ones');
+    throw new UserError('say which: --id OUTBOX-ID for one message, or --all for all stuck ones');
   }
   const outbox = await (await openPlace(options, context)).outbox();
   let due = 0;

@@ -5,7 +5,7 @@
 
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { OutboxRow } from '../../lambda/core/outbox/outbox-row.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorOutbox } from '../aws/operator-outbox.ts';
 
 /** What became of one stuck row. */
@@ -14,12 +14,12 @@ export interface RedrivenRow {
   readonly ending: 'due' | 'changed' | 'unreadable';
 }
 
-/** One row by its outbox id. @throws Refusal when it is not owed, or not stuck; nothing was changed. */
+/** One row by its outbox id. @throws UserError when it is not owed, or not stuck; nothing was changed. */
 export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<RedrivenRow> {
   const row = await outbox.read(id);
-  if (row === undefined) throw new Refusal('no such message is owed: it was sent, or its id is another');
+  if (row === undefined) throw new UserError('no such message is owed: it was sent, or its id is another');
   if (row.kind === 'pending' && row.message.state !== 'stuck') {
-    throw new Refusal(`it is not stuck: its state is ${row.message.state}, and the sweep tries it by itself`);
+    throw new UserError(`it is not stuck: its state is ${row.message.state}, and the sweep tries it by itself`);
   }
   return makeDue(outbox, row);
 }

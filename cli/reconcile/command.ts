@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { Endpoint, ProviderApi } from '../../lambda/providers/engine/provider-api.ts';
 import { chooseApi, knownApis, longestReach } from '../../lambda/reconcile/choose-api.ts';
 import { periodUntil } from '../../lambda/reconcile/period.ts';
@@ -102,7 +102,7 @@ export async function runReconcile(
   const reconciled = await context.untilInterrupted((interruption) =>
     reconcile({ source, api, endpoint, client, inbox, places, clock, interruption, onProgress }, span),
   );
-  if (reconciled === undefined) throw new Refusal('interrupted, so nothing can be told');
+  if (reconciled === undefined) throw new UserError('interrupted, so nothing can be told');
 
   const subject = { source: source.name, period: span, sender: `${api.title} for ${endpoint.id}` };
   const report = options.json === true ? reconciledAsJson : reconciledAsText;

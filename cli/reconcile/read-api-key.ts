@@ -1,14 +1,14 @@
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { ProviderApi } from '../../lambda/providers/engine/provider-api.ts';
 import type { Context } from '../context.ts';
 import { readSecret } from '../secret/new-secret.ts';
 
-/** From the environment, else as the command line takes every secret. @throws Refusal when there is none. */
+/** From the environment, else as the command line takes every secret. @throws UserError when there is none. */
 export async function readApiKey(
   { title }: ProviderApi,
   { terminal, apiKey }: Pick<Context, 'terminal' | 'apiKey'>,
 ): Promise<string> {
   const key = apiKey() ?? (await readSecret(terminal, `API key of ${title}`));
-  if (key === '') throw new Refusal('there is no API key: set ONCEHOOK_API_KEY, or pipe it in');
+  if (key === '') throw new UserError('there is no API key: set ONCEHOOK_API_KEY, or pipe it in');
   return key;
 }

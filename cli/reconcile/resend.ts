@@ -30,7 +30,7 @@ export const isOwed = ({ fate }: Unapplied): boolean => fate.is === 'missing' ||
 
 /**
  * @param isSure They said so already, with `--yes`.
- * @throws Refusal when somebody says no, or the provider does; what was sent before stays sent.
+ * @throws UserError when somebody says no, or the provider does; what was sent before stays sent.
  */
 export async function resend(
   deps: ResendDeps,

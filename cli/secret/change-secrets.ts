@@ -1,7 +1,7 @@
 import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { targetOfSecretName } from '../../lambda/core/outbox/target.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import type { SecretOwner } from '../known-source.ts';
 import { requireUsable } from './new-secret.ts';
@@ -17,9 +17,9 @@ export interface SecretChange {
 /**
  * Reads, changes one source's list and writes all of it back.
  *
- * @param change Gives the new list; throws a Refusal to leave everything as it is.
+ * @param change Gives the new list; throws a UserError to leave everything as it is.
  * @param replaceBroken Starts from nothing when the stored value cannot be decoded.
- * @throws Refusal when nothing was changed, or when another writer's change may be lost.
+ * @throws UserError when nothing was changed, or when another writer's change may be lost.
  */
 export async function changeSecrets(
   store: SigningSecretStore,
@@ -37,7 +37,7 @@ export async function changeSecrets(
     case 'unchecked':
       return { secrets, warning: `stored, but not checked for a change at the same moment: ${ending.reason}` };
     case 'raced':
-      throw new Refusal(
+      throw new UserError(
         `somebody else changed the secrets at the same moment, and one change may be lost: look with oncehook secret show ${source}, and repeat what is missing`,
       );
     default:
@@ -53,10 +53,10 @@ function decodeOrEmpty(seen: Parameters<typeof decodeSecretLists>[0]) {
   }
 }
 
-/** @throws Refusal for an entry that only `set` may replace. */
+/** @throws UserError for an entry that only `set` may replace. */
 export function requireList(secrets: SourceSecrets, source: string): readonly string[] {
   if (secrets !== 'broken') return secrets;
-  throw new Refusal(
+  throw new UserError(
     `what is stored for ${source} is not a list of texts: replace it with oncehook secret set ${source}`,
   );
 }
@@ -64,7 +64,7 @@ export function requireList(secrets: SourceSecrets, source: string): readonly st
 /**
  * Makes `secret` the only one of its owner.
  *
- * @throws Refusal when the secret is not usable or the store refuses; nothing was changed.
+ * @throws UserError when the secret is not usable or the store refuses; nothing was changed.
  */
 export async function setSecret(
   store: SigningSecretStore,
@@ -85,16 +85,16 @@ const MAX_SECRETS = 2;
 /**
  * Makes `secret` the current one and keeps the one before it, so that deliveries signed with either pass.
  *
- * @throws Refusal when the secret is not usable or there, when there are two, or the store refuses;
+ * @throws UserError when the secret is not usable or there, when there are two, or the store refuses;
  * nothing was changed.
  */
 export async function addSecret(store: SigningSecretStore, owner: SecretOwner, secret: string): Promise<SecretChange> {
   requireUsable(owner.format, secret);
   return changeSecrets(store, owner.name, (stored) => {
     const before = requireList(stored, owner.name);
-    if (before.includes(secret)) throw new Refusal(`${owner.name} has this secret already, so nothing was changed`);
+    if (before.includes(secret)) throw new UserError(`${owner.name} has this secret already, so nothing was changed`);
     if (before.length >= MAX_SECRETS) {
-      throw new Refusal(
+      throw new UserError(
         `${owner.name} has ${before.length} secrets already: remove the previous one with oncehook secret drop ${owner.name}, then add`,
       );
     }
@@ -106,7 +106,7 @@ export async function addSecret(store: SigningSecretStore, owner: SecretOwner, s
  * Removes the oldest secret of a source, or the one at `index`. The last one goes only when it is named.
  *
  * @param index Counts from 1, as `show` does.
- * @throws Refusal when there is no such secret, or it is the only one; nothing was changed.
+ * @throws UserError when there is no such secret, or it is the only one; nothing was changed.
  */
 export async function dropSecret(
   store: SigningSecretStore,
@@ -115,15 +115,15 @@ export async function dropSecret(
 ): Promise<SecretChange> {
   return changeSecrets(store, source, (stored) => {
     const before = requireList(stored, source);
-    if (before.length === 0) throw new Refusal('this source has no secret to drop');
+    if (before.length === 0) throw new UserError('this source has no secret to drop');
     if (index === undefined && before.length === 1) {
-      throw new Refusal(
+      throw new UserError(
         `${source} has only one secret, and without it ${withoutSecret(source)}: add --index 1 if that is meant`,
       );
     }
     const position = (index ?? before.length) - 1;
     if (position >= before.length)
-      throw new Refusal(`${source} has only ${before.length}: there is no --index ${index}`);
+      throw new UserError(`${source} has only ${before.length}: there is no --index ${index}`);
     return before.filter((_secret, at) => at !== position);
   });
 }
@@ -139,7 +139,7 @@ export function withoutSecret(name: string): string {
 /**
  * The secrets of a source, the current first; what prints them masks them.
  *
- * @throws Refusal when they cannot be read.
+ * @throws UserError when they cannot be read.
  */
 export async function readSecrets(store: SigningSecretStore, source: string): Promise<readonly string[]> {
   return requireList(secretsOf(decodeSecretLists(await store.read()), source), source);

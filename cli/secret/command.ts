@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { findSecretOwner, knownSecretOwner, type SecretOwner } from '../known-source.ts';
@@ -32,7 +32,7 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
       .allowExcessArguments()
       .addHelpText('after', EXIT_CODES)
       .action(async (source: string, options: PlaceOptions & Options, { args }: Command) => {
-        if (args.length > 1) throw new Refusal(NEVER_AN_ARGUMENT);
+        if (args.length > 1) throw new UserError(NEVER_AN_ARGUMENT);
         const sources = await context.loadSources();
         const deployment = await openPlace(options, context);
         const isApiKey = sourceOfApiKeyName(source) !== undefined;
@@ -70,7 +70,7 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
     'drop',
     'remove the previous secret, or the one with an index',
     async ({ store, source }, { index }) => {
-      if (index !== undefined && !/^[1-9]\d{0,2}$/.test(index)) throw new Refusal('--index counts from 1');
+      if (index !== undefined && !/^[1-9]\d{0,2}$/.test(index)) throw new UserError('--index counts from 1');
       const left = changed(await dropSecret(store, source, index === undefined ? undefined : Number(index)));
       if (left.length === 0) terminal.note(`note: ${withoutSecret(source)} until it has a secret`);
       return left;

@@ -1,5 +1,5 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { Terminal } from '../context.ts';
@@ -9,7 +9,7 @@ import type { Terminal } from '../context.ts';
  * not part of it; everything else is.
  *
  * @param what It is called so when it is asked for.
- * @throws Refusal when it is no text of one line, or has control characters.
+ * @throws UserError when it is no text of one line, or has control characters.
  */
 export async function readSecret(terminal: Terminal, what: string): Promise<string> {
   const text = terminal.isInteractive
@@ -18,7 +18,7 @@ export async function readSecret(terminal: Terminal, what: string): Promise<stri
   const secret = text.replace(/\r?\n$/, '');
   // A terminal with TERM=dumb takes Backspace for a character.
   if (/\p{Cc}/u.test(secret)) {
-    throw new Refusal('the secret has a line break or another control character in it: give one plain line');
+    throw new UserError('the secret has a line break or another control character in it: give one plain line');
   }
   return secret;
 }
@@ -26,11 +26,11 @@ export async function readSecret(terminal: Terminal, what: string): Promise<stri
 /**
  * Refuses what no delivery could be verified with, or what is easily guessed.
  *
- * @throws Refusal that says nothing of the secret.
+ * @throws UserError that says nothing of the secret.
  */
 export function requireUsable(format: SecretFormat, secret: string): void {
   const problem = describeProblem(format, secret);
-  if (problem !== undefined) throw new Refusal(`the secret ${problem}, so nothing was changed`);
+  if (problem !== undefined) throw new UserError(`the secret ${problem}, so nothing was changed`);
 }
 
 /** What is wrong with a secret, in words that follow its name; `undefined` when nothing is. */
@@ -59,6 +59,6 @@ function decode(bytes: Uint8Array): string {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
-    throw new Refusal('the secret is not UTF-8 text');
+    throw new UserError('the secret is not UTF-8 text');
   }
 }

@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredValue } from '../aws/secrets-manager.ts';
 
 /**
@@ -13,22 +13,22 @@ export type SecretLists = Readonly<Record<string, unknown>>;
  */
 export type SourceSecrets = readonly string[] | 'broken';
 
-/** @throws Refusal when the value is not a JSON object: it may hold more than is understood here. */
+/** @throws UserError when the value is not a JSON object: it may hold more than is understood here. */
 export function decodeSecretLists(stored: StoredValue): SecretLists {
   const value = stored.kind === 'none' ? {} : parse(stored.text);
   if (isRecord(value)) return value;
-  throw new Refusal('the stored value is not a JSON object of lists, so it was left as it is');
+  throw new UserError('the stored value is not a JSON object of lists, so it was left as it is');
 }
 
 /** Secrets Manager's limit on a value, in bytes of UTF-8.
  * @see https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html */
 export const MAX_VALUE_BYTES = 65_536;
 
-/** @throws Refusal when the value would be larger than Secrets Manager takes. */
+/** @throws UserError when the value would be larger than Secrets Manager takes. */
 export function encodeSecretLists(lists: SecretLists): string {
   const text = JSON.stringify(lists);
   if (Buffer.byteLength(text) <= MAX_VALUE_BYTES) return text;
-  throw new Refusal(`all signing secrets together would be over ${MAX_VALUE_BYTES} bytes, so nothing was changed`);
+  throw new UserError(`all signing secrets together would be over ${MAX_VALUE_BYTES} bytes, so nothing was changed`);
 }
 
 /** @returns an empty list for a source without an entry. */

@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalState } from '../local-state.ts';
 
 /** Where to send, and whose secret signs. */
@@ -15,7 +15,7 @@ export interface Target {
  *
  * @param url As typed; absent for local AWS.
  * @param asksSecret Whether another secret than the known one is wanted.
- * @throws Refusal when there is nothing to send to, or the URL is none that can be sent to.
+ * @throws UserError when there is nothing to send to, or the URL is none that can be sent to.
  */
 export function chooseTarget(
   source: string,
@@ -28,21 +28,21 @@ export function chooseTarget(
   if (!isLocal || asksSecret) return { url: target.href, isLocal, secret: 'ask' };
 
   const secret = local.secrets[source]?.[0];
-  if (secret === undefined) throw new Refusal(`local AWS has no secret for ${source}: it runs with other sources`);
+  if (secret === undefined) throw new UserError(`local AWS has no secret for ${source}: it runs with other sources`);
   return { url: target.href, isLocal, secret };
 }
 
 function localUrl(source: string, local: LocalState | undefined): URL {
   if (local !== undefined) return new URL(`${local.webhooksUrl}/${source}`);
-  throw new Refusal('nothing runs here: start it with npx oncehook start, or name another receiver with --url URL');
+  throw new UserError('nothing runs here: start it with npx oncehook start, or name another receiver with --url URL');
 }
 
 function checkedUrl(text: string): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || (url.protocol !== 'http:' && url.protocol !== 'https:')) {
-    throw new Refusal('--url must be an http:// or https:// URL');
+    throw new UserError('--url must be an http:// or https:// URL');
   }
   if (url.username !== '' || url.password !== '')
-    throw new Refusal('--url must not have a user name or password in it');
+    throw new UserError('--url must not have a user name or password in it');
   return url;
 }

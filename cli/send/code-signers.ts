@@ -1,6 +1,6 @@
 import { createHash, createHmac } from 'node:crypto';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { adyenSignature, ITEM } from '../../lambda/providers/adyen.ts';
 import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';
@@ -23,7 +23,7 @@ export function codeSignerOf({ name, scheme }: ProviderPreset<CodeScheme>): Sign
     sign(secret, delivery) {
       const key = decodeSecret(scheme.secret, secret);
       if (key !== undefined) return signer.sign(key, delivery);
-      throw new Refusal(`the secret is empty or not ${scheme.secret.encoding}`);
+      throw new UserError(`the secret is empty or not ${scheme.secret.encoding}`);
     },
   };
 }
@@ -35,7 +35,7 @@ export function codeSignerOf({ name, scheme }: ProviderPreset<CodeScheme>): Sign
 interface CodeSigner extends Omit<Signer, 'sign'> {
   /**
    * @param key The secret, decoded.
-   * @throws Refusal for a body that has no place for the proof.
+   * @throws UserError for a body that has no place for the proof.
    */
   sign(key: Uint8Array, delivery: UnsignedDelivery): SignedDelivery;
 }
@@ -79,7 +79,7 @@ const sslcommerz: CodeSigner = {
     for (const name of PROOF) form.delete(name);
     const fields = new Map(form);
     if (looksLikeJson(text) || fields.size !== form.size || !fields.has('tran_id') || !fields.has('status')) {
-      throw new Refusal('the body cannot be signed: it must be a form with tran_id and status, and no field twice');
+      throw new UserError('the body cannot be signed: it must be a form with tran_id and status, and no field twice');
     }
     form.set('verify_sign', sslcommerzSignature(fields, password));
     form.set('verify_key', [...fields.keys()].sort().join(','));
@@ -99,7 +99,7 @@ const twilio: CodeSigner = {
     const bodyHash = `bodySHA256=${createHash('sha256').update(body).digest('hex')}`;
     const query = [ownQuery, isJson ? bodyHash : ''].filter((part) => part !== '').join('&');
     const parameters = isJson ? '' : signedParameters(body);
-    if (parameters === undefined) throw new Refusal('the body cannot be signed: it has too many parameters');
+    if (parameters === undefined) throw new UserError('the body cannot be signed: it has too many parameters');
 
     const url = query === '' ? base : `${base}?${query}`;
     const signature = createHmac('sha1', token).update(url).update(parameters).digest('base64');
@@ -111,7 +111,7 @@ const twilio: CodeSigner = {
  * Writes a proof into each item of the list that a JSON body has at `list`.
  *
  * @param field Where in an item the proof goes.
- * @throws Refusal for a body without such a list, or with something else in it.
+ * @throws UserError for a body without such a list, or with something else in it.
  */
 function signItems(
   body: Uint8Array,
@@ -122,7 +122,7 @@ function signItems(
   const value = jsonBody(body);
   const items = valueAt(value, [list]);
   if (!Array.isArray(items) || items.length === 0 || !items.every(isRecord)) {
-    throw new Refusal(`the body cannot be signed: each item of ${list} has its own proof, and there is no such list`);
+    throw new UserError(`the body cannot be signed: each item of ${list} has its own proof, and there is no such list`);
   }
   for (const item of items) setAt(item, field, proofOf(item));
   return Buffer.from(stringifyJson(value));

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { ruleFor } from '../../lambda/process/rule-for.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
@@ -21,7 +21,7 @@ const MAX_CONCURRENCY = 256;
 /** With the longest pause, half an hour and more. */
 const MAX_RETRIES = 20;
 
-interface SendOptions {
+interface SendFlags {
   readonly times: number;
   readonly concurrency: number;
   readonly id?: string;
@@ -53,7 +53,7 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
     .option('--retry <n>', 'send a copy again, up to n times, until it succeeds', wholeNumber(0, MAX_RETRIES), 0)
     .option('--json', 'one JSON object a line: the answers, then a summary')
     .addHelpText('after', HELP)
-    .action(async (source: string, type: string, options: SendOptions) =>
+    .action(async (source: string, type: string, options: SendFlags) =>
       end(await runSend(source, type, options, context)),
     );
 }
@@ -76,7 +76,7 @@ Examples:
   npx oncehook send stripe invoice.paid --tamper
   npx oncehook send stripe invoice.paid --secret-stdin --url https://….amazonaws.com/webhooks/stripe < secret.txt`;
 
-async function runSend(sourceName: string, type: string, options: SendOptions, context: Context): Promise<ExitCode> {
+async function runSend(sourceName: string, type: string, options: SendFlags, context: Context): Promise<ExitCode> {
   const { terminal, clock, chance, post } = context;
   const source = requireSignable(knownSource(await context.loadSources(), sourceName));
   const target = chooseTarget(source.name, options.url, options.secretStdin === true, context.readLocalState());
@@ -89,10 +89,10 @@ async function runSend(sourceName: string, type: string, options: SendOptions, c
     uuid: chance.token(),
   });
   if (options.tamper === true && delivery.body.length === 0) {
-    throw new Refusal('--tamper changes a byte, and the body is empty');
+    throw new UserError('--tamper changes a byte, and the body is empty');
   }
   if (options.tamper === true && !source.signer.provesBody) {
-    throw new Refusal(
+    throw new UserError(
       `--tamper shows nothing: ${source.name} sends its secret as it is, which no change of the body breaks`,
     );
   }
@@ -105,7 +105,7 @@ async function runSend(sourceName: string, type: string, options: SendOptions, c
   const { unwanted, unreachable } = await send(plan, { post, clock, onAnswer: report.answer });
   report.end();
   if (unreachable !== undefined) {
-    throw new Refusal(target.isLocal ? `${unreachable}; start local AWS with npx oncehook start` : unreachable);
+    throw new UserError(target.isLocal ? `${unreachable}; start local AWS with npx oncehook start` : unreachable);
   }
   return unwanted === 0 ? EXIT.done : EXIT.unexpected;
 }
@@ -119,26 +119,26 @@ function handlerNotes(source: SignableSource, types: readonly string[]): readonl
 }
 
 async function readBody(
-  { file }: SendOptions,
+  { file }: SendFlags,
   target: Target,
   { terminal, readFile }: Context,
 ): Promise<Uint8Array | undefined> {
   if (file !== '-') return file === undefined ? undefined : readFile(file);
   if (target.secret !== 'ask') return terminal.readInput();
-  throw new Refusal('standard input cannot be both the body and the secret: give --file a file name');
+  throw new UserError('standard input cannot be both the body and the secret: give --file a file name');
 }
 
 async function secretFor(
   target: Target,
   { name, provider }: SignableSource,
-  { secretStdin }: SendOptions,
+  { secretStdin }: SendFlags,
   { terminal }: Context,
 ): Promise<string> {
   if (target.secret === 'ask' && secretStdin !== true && !terminal.isInteractive) {
-    throw new Refusal(`the secret of ${name} is not known here: add --secret-stdin and pipe it in`);
+    throw new UserError(`the secret of ${name} is not known here: add --secret-stdin and pipe it in`);
   }
   const secret = target.secret === 'ask' ? await readSecret(terminal, `secret of ${name}`) : target.secret;
   // However short: it is the receiver that was given it.
   if (decodeSecret(provider.scheme.secret, secret) !== undefined) return secret;
-  throw new Refusal(`the secret ${describeProblem(provider.scheme.secret, secret)}, so nothing was sent`);
+  throw new UserError(`the secret ${describeProblem(provider.scheme.secret, secret)}, so nothing was sent`);
 }

@@ -1,6 +1,6 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-name.ts';
 import { formObject, looksLikeJson } from '../../lambda/providers/engine/form.ts';
@@ -27,7 +27,7 @@ export interface PreparedDelivery {
   readonly notes: readonly string[];
 }
 
-export interface DeliveryWish {
+export interface SendOptions {
   readonly source: SignableSource;
   readonly type: string;
   /** Absent for a fresh one. */
@@ -42,9 +42,9 @@ export interface DeliveryWish {
  * Makes the delivery that the source's provider would send: of a sample, or of the bytes of a file as
  * they are.
  *
- * @throws Refusal when there is no sample, or the id cannot be sent.
+ * @throws UserError when there is no sample, or the id cannot be sent.
  */
-export async function prepareDelivery(wish: DeliveryWish): Promise<PreparedDelivery> {
+export async function prepareDelivery(wish: SendOptions): Promise<PreparedDelivery> {
   const { source, type, file } = wish;
   const { provider, signer } = source;
   const samples = await samplesOf(provider);
@@ -60,10 +60,10 @@ export async function prepareDelivery(wish: DeliveryWish): Promise<PreparedDeliv
   return { ...delivery, notes };
 }
 
-function sampleBody({ source, type, now }: DeliveryWish, samples: ProviderSamples, id: string): Uint8Array {
+function sampleBody({ source, type, now }: SendOptions, samples: ProviderSamples, id: string): Uint8Array {
   const { types, generic, form } = samples;
   const build = Object.hasOwn(types, type) ? types[type] : generic;
-  if (build === undefined) throw new Refusal(noSample(source, type, Object.keys(types)));
+  if (build === undefined) throw new UserError(noSample(source, type, Object.keys(types)));
   const value = build({ id, type, now, iso: toIso(now) }, source.provider);
   return Buffer.from(form === true ? writeForm(value) : stringifyJson(value));
 }
@@ -118,19 +118,19 @@ function typeNotes(type: string, types: readonly string[]): readonly string[] {
 
 /** What a header cannot hold, a receiver must refuse, or nobody would send. */
 function refuseUnsendable(type: string, provider: AnyPreset, id: string): void {
-  if (type.trim() === '' || !isHeaderText(type)) throw new Refusal('the event type must be visible ASCII characters');
-  if (id.trim() === '') throw new Refusal('--id must not be blank');
+  if (type.trim() === '' || !isHeaderText(type)) throw new UserError('the event type must be visible ASCII characters');
+  if (id.trim() === '') throw new UserError('--id must not be blank');
   const { scheme } = provider;
   const isSignature = scheme.kind !== 'token' && scheme.kind !== 'code';
   const idHeader = isSignature ? scheme.idHeader : undefined;
   const inHeader = idHeader !== undefined || provider.id.flat().some((location) => 'header' in location);
   if (inHeader && !isHeaderText(id))
-    throw new Refusal('--id goes into a header, so it must be visible ASCII characters');
+    throw new UserError('--id goes into a header, so it must be visible ASCII characters');
 
   const signed = isSignature ? scheme.signed : [];
   const next = signed.includes('id') ? signed[signed.indexOf('id') + 1] : undefined;
   if (typeof next === 'object' && 'text' in next && id.includes(next.text)) {
-    throw new Refusal(`--id must not contain ${JSON.stringify(next.text)}, which ends the id in what is signed`);
+    throw new UserError(`--id must not contain ${JSON.stringify(next.text)}, which ends the id in what is signed`);
   }
 }
 

@@ -41,8 +41,8 @@ export interface SendEnding {
  * Sends until every copy has its answer, or until one gets none: no further copy is begun then,
  * and those under way are waited for.
  *
- * @throws Refusal for a body that has no place for the proof.
- * @throws Refusal for a secret that cannot be decoded.
+ * @throws UserError for a body that has no place for the proof.
+ * @throws UserError for a secret that cannot be decoded.
  */
 export async function send(plan: SendPlan, { post, clock, onAnswer }: SendDeps): Promise<SendEnding> {
   let begun = 0;

@@ -1,5 +1,5 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { Scheme } from '../../lambda/providers/engine/scheme.ts';
 import { signBody, signDelivery, type UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
@@ -21,8 +21,8 @@ export interface Signer {
   /** Whether a change of the body breaks the proof. A secret that is sent as it is proves nothing about the rest. */
   readonly provesBody: boolean;
   /**
-   * @throws Refusal for a body that has no place for the proof.
-   * @throws Refusal for a secret that is empty or cannot be decoded.
+   * @throws UserError for a body that has no place for the proof.
+   * @throws UserError for a secret that is empty or cannot be decoded.
    */
   sign(secret: string, delivery: UnsignedDelivery): SignedDelivery;
 }
@@ -41,14 +41,14 @@ export const createSchemeSigner = (scheme: Scheme): Signer => ({
  * The body with the time, and where no header has it the signature, that its scheme wants inside; the
  * same bytes for a scheme that wants neither.
  *
- * @throws Refusal for a body that has no place for them.
+ * @throws UserError for a body that has no place for them.
  */
 export function stampBody(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Uint8Array {
   if (!wantsStamp(scheme)) return delivery.body;
   const stamps = signedStamps(scheme, secret, delivery);
   const value = jsonBody(delivery.body);
   if (!isRecord(value)) {
-    throw new Refusal('the time of sending goes into the body, so the body must be a JSON object');
+    throw new UserError('the time of sending goes into the body, so the body must be a JSON object');
   }
   for (const { path, value: stamp } of stamps) setAt(value, path, stamp);
   return Buffer.from(stringifyJson(value));
@@ -63,7 +63,7 @@ function signedStamps(scheme: Scheme, secret: string, delivery: UnsignedDelivery
   try {
     return signBody(scheme, secret, delivery);
   } catch (error) {
-    if (error instanceof RangeError) throw new Refusal(`the body cannot be signed: ${error.message}`);
+    if (error instanceof RangeError) throw new UserError(`the body cannot be signed: ${error.message}`);
     throw error;
   }
 }

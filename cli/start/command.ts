@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 
 export function addStartCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
@@ -12,7 +12,7 @@ export function addStartCommand(program: Command, context: Context, end: (code: 
     .helpOption(false)
     .action(async (options: readonly string[]) => {
       if (program.getOptionValueSource('entry') === 'cli') {
-        throw new Refusal(
+        throw new UserError(
           'start takes no --entry: it runs the app, whose construct names one; --receiver chooses among several',
         );
       }

@@ -7,7 +7,7 @@ import type { MetricPeriod, Metrics, MetricWish } from '../aws/metrics.ts';
  * highest is given, if there is one.
  *
  * @param source Absent for the total.
- * @throws Refusal when CloudWatch cannot be asked.
+ * @throws UserError when CloudWatch cannot be asked.
  */
 export async function readStats(metrics: Metrics, now: EpochMs, source: string | undefined, last: DurationMs) {
   const period = periodOf(now, last);

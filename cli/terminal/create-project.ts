@@ -1,13 +1,13 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { type PackageName, tarballOf } from './tarball.ts';
 
 /**
  * Writes the project of `cli/init/project` into a folder. Its packages come from where this one came from.
  *
  * @param root The folder of this package.
- * @throws Refusal naming what is in the way; nothing was written then.
+ * @throws UserError naming what is in the way; nothing was written then.
  */
 export function createProject(folder: string, root: string, version: string): void {
   const template = join(root, 'cli/init/project');
@@ -19,7 +19,7 @@ export function createProject(folder: string, root: string, version: string): vo
 
   const inTheWay = [...targets.keys()].flatMap((target) => obstacleOf(target) ?? []);
   if (inTheWay.length > 0) {
-    throw new Refusal(
+    throw new UserError(
       `nothing was written: there is ${[...new Set(inTheWay)].join(', ')} already; name another folder`,
     );
   }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
-import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { compileEntry } from '../../lib/bundling/bundle.ts';
 import { decodeLocalState, type LocalState } from '../local-state.ts';
 
@@ -9,7 +9,7 @@ import { decodeLocalState, type LocalState } from '../local-state.ts';
  * Imports the user's sources, by the app's own esbuild: they may be written in all that a deploy takes.
  *
  * @param file A relative path counts from the working directory.
- * @throws Refusal with the module's own reason when it cannot be used.
+ * @throws UserError with the module's own reason when it cannot be used.
  */
 export async function loadSources(file: string): Promise<Sources> {
   const code = compileEntry(file, import.meta.resolve('oncehook'));
@@ -18,17 +18,17 @@ export async function loadSources(file: string): Promise<Sources> {
   try {
     module = await import(url);
   } catch (error) {
-    throw new Refusal(`${file} cannot be loaded: ${oneLine(error).replace(url, file)}`);
+    throw new UserError(`${file} cannot be loaded: ${oneLine(error).replace(url, file)}`);
   }
   if (isSources(module.sources)) return module.sources;
-  throw new Refusal(`${file} must export \`sources\`, made by defineSources(...)`);
+  throw new UserError(`${file} must export \`sources\`, made by defineSources(...)`);
 }
 
 /**
  * What the running local AWS says of itself.
  *
  * @returns `undefined` when there is no such file: nothing runs.
- * @throws Refusal when it cannot be read.
+ * @throws UserError when it cannot be read.
  */
 export function readLocalState(file: string): LocalState | undefined {
   let text: string;
@@ -36,26 +36,26 @@ export function readLocalState(file: string): LocalState | undefined {
     text = readFileSync(file, 'utf8');
   } catch (error) {
     if (codeOf(error) === 'ENOENT') return undefined;
-    throw new Refusal(`${file} cannot be read: ${codeOf(error)}`);
+    throw new UserError(`${file} cannot be read: ${codeOf(error)}`);
   }
   return decodeLocalState(text);
 }
 
-/** The bytes of a file as they are. @throws Refusal when it cannot be read. */
+/** The bytes of a file as they are. @throws UserError when it cannot be read. */
 export async function readBody(file: string): Promise<Uint8Array> {
   try {
     return await readFile(file);
   } catch (error) {
-    throw new Refusal(`${file} cannot be read: ${codeOf(error)}`);
+    throw new UserError(`${file} cannot be read: ${codeOf(error)}`);
   }
 }
 
-/** Writes a file that is not there yet, readable by its owner only. @throws Refusal when it is there, or cannot be. */
+/** Writes a file that is not there yet, readable by its owner only. @throws UserError when it is there, or cannot be. */
 export async function writeNewFile(file: string, bytes: Uint8Array): Promise<void> {
   try {
     await writeFile(file, bytes, { flag: 'wx', mode: 0o600 });
   } catch (error) {
-    throw new Refusal(
+    throw new UserError(
       codeOf(error) === 'EEXIST'
         ? `${file} is there already: name another`
         : `${file} cannot be written: ${codeOf(error)}`,

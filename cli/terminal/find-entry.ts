@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { readJson } from './read-json.ts';
 
@@ -18,7 +18,7 @@ export function findProject(start: string): string {
 /**
  * The module of the user's sources, as the construct was told in the project's last synth.
  *
- * @throws Refusal when two receivers have two, and when there is none.
+ * @throws UserError when two receivers have two, and when there is none.
  */
 export function findEntry(project: string): string {
   // The project may have been moved since.
@@ -26,12 +26,12 @@ export function findEntry(project: string): string {
   const [entry = join(project, USUAL_ENTRY), ...others] = synthesized;
   if (others.length > 0) {
     const options = [entry, ...others].map((each) => `--entry ${relative(process.cwd(), each)}`);
-    throw new Refusal(
+    throw new UserError(
       `the app has ${options.length} receivers: say whose sources are meant by ${options.join(' or ')}`,
     );
   }
   if (existsSync(entry)) return entry;
-  throw new Refusal(
+  throw new UserError(
     `there is no ${relative(process.cwd(), entry)}, which should export \`sources\`: name yours with --entry FILE, or begin a project with npx oncehook init FOLDER`,
   );
 }

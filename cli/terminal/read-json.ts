@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
-import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 
 /**
  * Reads a file that is not ours, and may just be written.
  *
  * @param onValue is called for each value in it, as by `JSON.parse`.
- * @throws Refusal in one line.
+ * @throws UserError in one line.
  */
 export function readJson(file: string, onValue?: (key: string, value: unknown) => unknown): unknown {
   try {
     return JSON.parse(readFileSync(file, 'utf8'), onValue);
   } catch (error) {
-    throw new Refusal(`${file} cannot be read: ${oneLine(error)}`);
+    throw new UserError(`${file} cannot be read: ${oneLine(error)}`);
   }
 }

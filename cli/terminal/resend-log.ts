@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'no
 import { join } from 'node:path';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { hours } from '../../lambda/core/time.ts';
-import { oneLine, Refusal } from '../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import type { ResendLog } from '../context.ts';
 import { makeFolderOf } from './make-folder-of.ts';
 
@@ -16,7 +16,7 @@ const REMEMBERED = hours(1);
  * Each hour has a file of its own in the folder. Lines are only ever appended, and a file is removed when nobody writes to it any
  * more, so that runs at the same time lose nothing of each other's.
  *
- * @throws Refusal when it cannot be read or written.
+ * @throws UserError when it cannot be read or written.
  */
 export function openResendLog(folder: string, clock: Pick<Clock, 'now'>): ResendLog {
   const asked = new Map<string, number>();
@@ -24,7 +24,7 @@ export function openResendLog(folder: string, clock: Pick<Clock, 'now'>): Resend
     try {
       return action();
     } catch (error) {
-      throw new Refusal(`${folder}, which has what was sent again, cannot be used: ${oneLine(error)}`);
+      throw new UserError(`${folder}, which has what was sent again, cannot be used: ${oneLine(error)}`);
     }
   };
   const append = (now: number, line: string) =>

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { tarballOf } from './tarball.ts';
 
 /**
@@ -9,7 +9,7 @@ import { tarballOf } from './tarball.ts';
  * production does without it.
  *
  * @param root The folder of this package.
- * @throws Refusal with the command that installs it.
+ * @throws UserError with the command that installs it.
  */
 export async function startLocalAws(project: string, options: readonly string[], root: string): Promise<void> {
   let program: string;
@@ -17,7 +17,7 @@ export async function startLocalAws(project: string, options: readonly string[],
     program = createRequire(join(project, 'package.json')).resolve('oncehook-local');
   } catch {
     const spec = tarballOf('oncehook-local', root) ?? 'oncehook-local';
-    throw new Refusal(`this needs one more package: npm install --save-dev ${spec}`);
+    throw new UserError(`this needs one more package: npm install --save-dev ${spec}`);
   }
   process.chdir(project);
   process.argv = [process.execPath, program, ...options];

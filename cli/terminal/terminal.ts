@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { Terminal } from '../context.ts';
 
 /** The process's own standard streams. In a line, JSON too, nothing moves the cursor. */
@@ -23,7 +23,7 @@ export const createProcessTerminal = (): Terminal => ({
 /**
  * One line typed by a person. Of a hidden one the terminal shows nothing, whether it is typed or pasted.
  *
- * @throws Refusal for Ctrl-C, Ctrl-D and an input that ends.
+ * @throws UserError for Ctrl-C, Ctrl-D and an input that ends.
  */
 export const askLine = (
   question: string,
@@ -42,7 +42,7 @@ export const askLine = (
     const breakOff = () => {
       // Behind the question.
       output.write('\n');
-      reject(new Refusal('broken off, so nothing was done'));
+      reject(new UserError('broken off, so nothing was done'));
     };
     lines.once('close', breakOff);
     // After Ctrl-Z the input is paused, until something is written. Nobody knows how much of a hidden line was typed before.

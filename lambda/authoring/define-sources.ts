@@ -11,7 +11,7 @@ import {
 } from '../core/options.ts';
 import { isName } from '../core/outbox/target.ts';
 import { type DurationMs, days, hours, seconds } from '../core/time.ts';
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 import type { AnyPreset, KnownTypes } from '../providers/engine/preset.ts';
 import { ruleProblems } from './rule-problems.ts';
 
@@ -174,7 +174,7 @@ const SHORT_DEADLINE = seconds(5);
  * export const sources = defineSources({
  *   stripe: { provider: stripe(), on: { 'invoice.paid': creditInvoice } },
  * });
- * @throws Refusal naming every definition that is wrong.
+ * @throws UserError naming every definition that is wrong.
  */
 export function defineSources<
   const Bodies extends Readonly<Record<string, Readonly<Record<string, unknown>>>>,
@@ -206,7 +206,7 @@ export function defineSources(
     }
     problems.push(...found.map((problem) => `source ${JSON.stringify(name)}: ${problem}`));
   }
-  if (problems.length > 0) throw new Refusal(problems.join('; '));
+  if (problems.length > 0) throw new UserError(problems.join('; '));
   return defined;
 }
 

@@ -1,5 +1,5 @@
 import type { HandlerAnswer, JsonValue, Work } from '../core/handler/handler.ts';
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 
 /** One outbox message as its consumer sees it. */
 export interface ConsumedMessage<Payload = JsonValue> {
@@ -37,11 +37,11 @@ export interface Consumer<Payload = never> {
  * export const consumer = onceConsumer<Receipt>(async (message, work) => {
  *   await work.step('receipt-mail', (key) => mailer.sendReceipt({ ...message.payload, idempotencyKey: key }));
  * });
- * @throws Refusal unless `handle` is a function.
+ * @throws UserError unless `handle` is a function.
  */
 export function onceConsumer<Payload = JsonValue>(handle: MessageHandler<Payload>): Consumer<Payload> {
   if (typeof handle !== 'function') {
-    throw new Refusal('onceConsumer takes a function of a message');
+    throw new UserError('onceConsumer takes a function of a message');
   }
   return { handle };
 }

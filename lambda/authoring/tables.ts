@@ -1,4 +1,4 @@
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 import { userTableVariable } from '../environment.ts';
 
 /**
@@ -20,7 +20,7 @@ export interface Tables {
  * The tables that the construct was given: `tables: { orders: this.orders }` there is `TableName: tables.orders` here. In a
  * deployed function that is the table's real name; outside of Lambda, in a test of a handler, it is the key.
  *
- * @throws Refusal in a deployed function that has no such table.
+ * @throws UserError in a deployed function that has no such table.
  */
 export const tables: Tables = new Proxy(Object.create(null), { get: (_none, key) => nameOf(String(key)) });
 
@@ -28,5 +28,5 @@ function nameOf(key: string): string {
   const name = process.env[userTableVariable(key)];
   if (name !== undefined) return name;
   if (process.env['AWS_LAMBDA_FUNCTION_NAME'] === undefined) return key;
-  throw new Refusal(`there is no table ${key}: give it to the construct, in \`tables\``);
+  throw new UserError(`there is no table ${key}: give it to the construct, in \`tables\``);
 }

@@ -1,6 +1,6 @@
 /**
  * Why Oncehook could not do its job. Endings we expect (a duplicate, a bad signature,
- * a lost claim) are results, not errors; what a person has to put right is a `Refusal`.
+ * a lost claim) are results, not errors; what a person has to put right is a `UserError`.
  */
 export type OncehookErrorCode =
   /** The handler asked for something no commit can do; the message says what. */

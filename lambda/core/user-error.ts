@@ -2,9 +2,10 @@
  * What was asked for cannot be done, and a person can put it right. The message says what is wrong and what to do, a
  * line for each problem; it is printed without a stack trace and never holds a secret.
  */
-export class Refusal extends Error {
+export class UserError extends Error {
   static {
-    Refusal.prototype.name = 'Refusal';
+    // Released programs and log queries match on this name.
+    UserError.prototype.name = 'Refusal';
   }
 
   constructor(message: string) {

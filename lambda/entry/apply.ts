@@ -10,7 +10,7 @@ export interface ApplyParts extends Pick<ProcessDeps, 'clock' | 'chance' | 'tele
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
 }
 
-type Told = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
+type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
   Partial<Pick<Environment<'work'>, 'outboxTable' | 'sequencesTable'>> &
   Pick<ProcessDeps, 'joinMs' | 'maxAttempts' | 'retryAfterSeconds'>;
 
@@ -18,17 +18,17 @@ type Told = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
  * Joins the protocol to its tables, for every function that applies something once. The limits that a function is told reach it
  * by their own names.
  */
-export function createApply(told: Told, { dynamodb, clock, chance, telemetry }: ApplyParts): ProcessEvent {
-  const tables = { inbox: told.inboxTable, outbox: told.outboxTable, sequences: told.sequencesTable };
+export function createApply(config: Config, { dynamodb, clock, chance, telemetry }: ApplyParts): ProcessEvent {
+  const tables = { inbox: config.inboxTable, outbox: config.outboxTable, sequences: config.sequencesTable };
   return createProcessEvent({
-    ...told,
+    ...config,
     clock,
     chance,
     telemetry,
     inbox: createInboxStore(dynamodb, tables),
-    window: dedupWindow(told.dedupWindowDays),
+    window: dedupWindow(config.dedupWindowDays),
     reservedTables: Object.values(tables).filter((name) => name !== undefined),
-    keysOf: keyAttributesIn(told),
+    keysOf: keyAttributesIn(config),
   });
 }
 
@@ -36,7 +36,7 @@ export function createApply(told: Told, { dynamodb, clock, chance, telemetry }: 
  * The key attributes of the user's tables by the tables' real names, as far as the stack knew them. With them two writes to
  * one item are refused before anything is sent.
  */
-export function keyAttributesIn({ tables, keyAttributes }: Pick<Told, 'tables' | 'keyAttributes'>): KeysOf {
+export function keyAttributesIn({ tables, keyAttributes }: Pick<Config, 'tables' | 'keyAttributes'>): KeysOf {
   const byName = new Map(Object.entries(keyAttributes).map(([key, names]) => [tables[key], names]));
   return (name) => byName.get(name);
 }

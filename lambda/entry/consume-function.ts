@@ -20,17 +20,17 @@ export interface ConsumeParts extends ApplyParts {
 }
 
 /** The outbox queue's messages, each applied once. */
-export function createConsumeFunction(told: Environment<'consume'>, parts: ConsumeParts): Serve<BatchResponse> {
+export function createConsumeFunction(config: Environment<'consume'>, parts: ConsumeParts): Serve<BatchResponse> {
   const { consumer, telemetry, clock, chance, sqs } = parts;
   const deps = {
     consumer,
     telemetry,
     clock,
     chance,
-    deadLetters: createOutboxDeadLetters(sqs, { url: told.outboxDlqUrl, isFifo: told.outboxFifo }),
-    visibility: createMessageVisibility(sqs, told.outboxQueueUrl, telemetry),
+    deadLetters: createOutboxDeadLetters(sqs, { url: config.outboxDlqUrl, isFifo: config.outboxFifo }),
+    visibility: createMessageVisibility(sqs, config.outboxQueueUrl, telemetry),
     processEvent: createApply(
-      { ...told, joinMs: JOIN_MS, maxAttempts: MAX_ATTEMPTS, retryAfterSeconds: RETRY_AFTER_SECONDS },
+      { ...config, joinMs: JOIN_MS, maxAttempts: MAX_ATTEMPTS, retryAfterSeconds: RETRY_AFTER_SECONDS },
       parts,
     ),
   };

@@ -5,7 +5,7 @@ import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
 import { createConsumerTelemetry } from '../adapters/telemetry/consumer-telemetry.ts';
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 import { readEnvironment } from '../environment.ts';
 import { consumer } from '../webhooks.ts';
 import { createConsumeFunction } from './consume-function.ts';
@@ -13,12 +13,12 @@ import { serve } from './serve.ts';
 
 // The stack deploys no consumer then.
 if (consumer === undefined) {
-  throw new Refusal('there is no `consumer`');
+  throw new UserError('there is no `consumer`');
 }
 
-const told = readEnvironment('consume', process.env);
-const telemetry = createConsumerTelemetry(told.metricNamespace);
-const consume = createConsumeFunction(told, {
+const config = readEnvironment('consume', process.env);
+const telemetry = createConsumerTelemetry(config.metricNamespace);
+const consume = createConsumeFunction(config, {
   consumer,
   telemetry,
   clock: systemClock,

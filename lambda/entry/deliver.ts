@@ -12,7 +12,7 @@ import { systemChance, systemClock } from '../adapters/system.ts';
 import { createDeliverTelemetry } from '../adapters/telemetry/deliver-telemetry.ts';
 import { isPublicAddress } from '../authoring/public-address.ts';
 import { readTargets } from '../authoring/read-targets.ts';
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 import { createDeliver } from '../deliver/deliver.ts';
 import { readEnvironment } from '../environment.ts';
 import { readMessages } from '../work/read-messages.ts';
@@ -22,7 +22,7 @@ import { serve } from './serve.ts';
 const config = readEnvironment('deliver', process.env);
 // The stack held the same rules; nothing is called that one of them refuses, whoever changed the function since.
 const { targets, problems } = readTargets(config.deliverTo);
-if (problems.length > 0) throw new Refusal(problems.join('\n'));
+if (problems.length > 0) throw new UserError(problems.join('\n'));
 
 const deliveries = { url: config.deliveriesQueueUrl, isFifo: config.outboxFifo };
 const telemetry = createDeliverTelemetry(config.metricNamespace);

@@ -4,7 +4,7 @@
  */
 import { writeSync } from 'node:fs';
 import { describeEntry, type EntryDescription, type EntryProblem } from '../authoring/describe-entry.ts';
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 import { checkReconcile } from '../reconcile/choose-api.ts';
 
 async function describe(): Promise<EntryDescription | EntryProblem> {
@@ -22,7 +22,7 @@ async function describe(): Promise<EntryDescription | EntryProblem> {
 /** What was thrown, and where, unless it is a definition that says for itself what is wrong with it. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if (error instanceof Refusal) return error.message;
+  if (error instanceof UserError) return error.message;
   const [, place] = /([^\s()]+:\d+:\d+)\)?$/m.exec(error.stack ?? '') ?? [];
   return `${error.name}: ${error.message}${place === undefined ? '' : ` (${place})`}`;
 }

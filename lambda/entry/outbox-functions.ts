@@ -18,23 +18,23 @@ export interface OutboxParts extends Pick<SendDeps, 'clock' | 'telemetry'> {
 
 /** Joins the sending to its table and its queue. */
 export const createSendDeps = (
-  told: Environment<'dispatch'>,
+  config: Environment<'dispatch'>,
   { dynamodb, sqs, clock, telemetry }: OutboxParts,
 ): SendDeps => ({
   clock,
   telemetry,
-  store: createOutboxStore(dynamodb, told.outboxTable),
-  queue: createOutboxQueue(sqs, { url: told.outboxQueueUrl, isFifo: told.outboxFifo }),
+  store: createOutboxStore(dynamodb, config.outboxTable),
+  queue: createOutboxQueue(sqs, { url: config.outboxQueueUrl, isFifo: config.outboxFifo }),
 });
 
 /** The outbox table's stream to the outbox queue. */
-export function createDispatchFunction(told: Environment<'dispatch'>, parts: OutboxParts): Serve<BatchResponse> {
-  const deps = createSendDeps(told, parts);
+export function createDispatchFunction(config: Environment<'dispatch'>, parts: OutboxParts): Serve<BatchResponse> {
+  const deps = createSendDeps(config, parts);
   return (event, invocation) => dispatchBatch(deps, readRecords(event), invocation);
 }
 
 /** Every minute, the messages that the stream did not bring to the outbox queue. */
-export function createSweepFunction(told: Environment<'sweep'>, parts: OutboxParts): Serve<Swept> {
-  const deps = { ...createSendDeps(told, parts), after: seconds(told.sweepAfterSeconds) };
+export function createSweepFunction(config: Environment<'sweep'>, parts: OutboxParts): Serve<Swept> {
+  const deps = { ...createSendDeps(config, parts), after: seconds(config.sweepAfterSeconds) };
   return (_event, invocation) => sweep(deps, invocation);
 }

@@ -28,19 +28,19 @@ export interface ReceiveFunction extends Serve<HttpAnswer> {
 }
 
 /** From API Gateway's event to its answer; the steps of the work are in `receive/receive.ts`. */
-export function createReceiveFunction(told: Environment<'receive'>, parts: ReceiveParts): ReceiveFunction {
+export function createReceiveFunction(config: Environment<'receive'>, parts: ReceiveParts): ReceiveFunction {
   const { sources, telemetry, clock, sqs, bodies, dynamodb } = parts;
-  const secrets = createSigningSecrets(parts.secretsManager, told.signingSecretId, clock);
+  const secrets = createSigningSecrets(parts.secretsManager, config.signingSecretId, clock);
   const receive = createReceive({
     sources,
     telemetry,
     clock,
-    maxBodyBytes: told.maxBodyBytes,
-    events: createEventsQueue(sqs, told.eventsQueueUrl, bodies),
-    deadLetters: createDeadLetters(sqs, told.eventsDlqUrl, bodies),
+    maxBodyBytes: config.maxBodyBytes,
+    events: createEventsQueue(sqs, config.eventsQueueUrl, bodies),
+    deadLetters: createDeadLetters(sqs, config.eventsDlqUrl, bodies),
     secrets,
-    documents: createProviderDocuments(parts.exchange, createKeptDocuments(told.bodiesBucket, bodies), clock),
-    processEvent: createApply(told, parts),
+    documents: createProviderDocuments(parts.exchange, createKeptDocuments(config.bodiesBucket, bodies), clock),
+    processEvent: createApply(config, parts),
   });
   const answer: Serve<HttpAnswer> = async (event, invocation) => {
     const request = readRequest(event, clock.now());
@@ -51,7 +51,7 @@ export function createReceiveFunction(told: Environment<'receive'>, parts: Recei
   return Object.assign(answer, {
     async makeReady() {
       const all = [...sources.values()];
-      const nobodys = new GetItemCommand({ TableName: told.inboxTable, Key: { id: { S: 'nobody' } } });
+      const nobodys = new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } });
       await Promise.allSettled([
         ...all.slice(0, 1).map(({ name }) => secrets.secretsOf(name, 'start')),
         ...(all.some(({ process }) => process === 'inline') ? [dynamodb.send(nobodys)] : []),

@@ -16,11 +16,11 @@ import { sources } from '../webhooks.ts';
 import { createReceiveFunction } from './receive-function.ts';
 import { serve } from './serve.ts';
 
-const told = readEnvironment('receive', process.env);
-const telemetry = createTelemetry(told.metricNamespace);
+const config = readEnvironment('receive', process.env);
+const telemetry = createTelemetry(config.metricNamespace);
 /** Less than the providers wait that wait least. */
 const TIMEOUT_MS = 1500;
-const receive = createReceiveFunction(told, {
+const receive = createReceiveFunction(config, {
   sources,
   telemetry,
   clock: systemClock,
@@ -28,7 +28,7 @@ const receive = createReceiveFunction(told, {
   dynamodb: createDynamoClient(),
   sqs: createSqsClient(TIMEOUT_MS),
   secretsManager: new SecretsManagerClient(clientLimits(TIMEOUT_MS)),
-  bodies: createBodyStore(told.bodiesBucket, TIMEOUT_MS),
+  bodies: createBodyStore(config.bodiesBucket, TIMEOUT_MS),
   exchange: createHttpsExchange(),
 });
 

@@ -18,14 +18,14 @@ export interface ReconcileParts extends Pick<ReconcileSourceDeps, 'sources' | 't
 }
 
 /** What a provider sent against the inbox. The event is the name of the source. */
-export function createReconcileFunction(told: Environment<'reconcile'>, parts: ReconcileParts): Serve<void> {
+export function createReconcileFunction(config: Environment<'reconcile'>, parts: ReconcileParts): Serve<void> {
   const { dynamodb, sqs, secrets } = parts;
-  const readRecords = createReadRecords(dynamodb, told.inboxTable);
+  const readRecords = createReadRecords(dynamodb, config.inboxTable);
   const reconcileSource = createReconcileSource({
     ...parts,
-    webhooksUrl: told.webhooksUrl,
-    window: dedupWindow(told.dedupWindowDays),
-    apiKeys: createApiKeys(secrets, told.apiKeysId),
+    webhooksUrl: config.webhooksUrl,
+    window: dedupWindow(config.dedupWindowDays),
+    apiKeys: createApiKeys(secrets, config.apiKeysId),
     inbox: {
       readMany: (keys) =>
         readRecords(keys).catch((error) => {
@@ -33,7 +33,7 @@ export function createReconcileFunction(told: Environment<'reconcile'>, parts: R
         }),
     },
     depthOfDlq: () =>
-      readDepth(sqs, told.eventsDlqUrl).catch((error) => {
+      readDepth(sqs, config.eventsDlqUrl).catch((error) => {
         throw queueUnavailable('look', error);
       }),
   });

@@ -17,9 +17,9 @@ import { serve } from './serve.ts';
 /** For a page of a provider's list. */
 const ANSWER_TIMEOUT = seconds(30);
 
-const told = readEnvironment('reconcile', process.env);
-const telemetry = createReconcileTelemetry(told.metricNamespace);
-const reconcile = createReconcileFunction(told, {
+const config = readEnvironment('reconcile', process.env);
+const telemetry = createReconcileTelemetry(config.metricNamespace);
+const reconcile = createReconcileFunction(config, {
   sources,
   telemetry,
   clock: systemClock,

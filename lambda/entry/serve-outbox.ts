@@ -7,11 +7,11 @@ import type { OutboxParts } from './outbox-functions.ts';
 import { type Serve, serve } from './serve.ts';
 
 /** The handler of a function that sends messages of the outbox table to their queue. */
-export function serveOutbox<Told extends Environment<'dispatch'>, Answer>(
-  told: Told,
-  create: (told: Told, parts: OutboxParts) => Serve<Answer>,
+export function serveOutbox<Config extends Environment<'dispatch'>, Answer>(
+  config: Config,
+  create: (config: Config, parts: OutboxParts) => Serve<Answer>,
 ) {
-  const telemetry = createOutboxTelemetry(told.metricNamespace);
+  const telemetry = createOutboxTelemetry(config.metricNamespace);
   const parts = { telemetry, clock: systemClock, dynamodb: createDynamoClient(), sqs: createSqsClient() };
-  return serve(create(told, parts), telemetry);
+  return serve(create(config, parts), telemetry);
 }

@@ -19,20 +19,20 @@ export interface WorkParts extends ApplyParts {
 }
 
 /** The events queue's messages, each to its end. */
-export function createWorkFunction(told: Environment<'work'>, parts: WorkParts): Serve<BatchResponse> {
+export function createWorkFunction(config: Environment<'work'>, parts: WorkParts): Serve<BatchResponse> {
   const { sources, telemetry, clock, chance, sqs } = parts;
   const work = createWork({
     sources,
     telemetry,
     clock,
     chance,
-    retryAfterSeconds: told.retryAfterSeconds,
-    events: createEventsQueue(sqs, told.eventsQueueUrl),
-    deadLetters: createDeadLetters(sqs, told.eventsDlqUrl),
+    retryAfterSeconds: config.retryAfterSeconds,
+    events: createEventsQueue(sqs, config.eventsQueueUrl),
+    deadLetters: createDeadLetters(sqs, config.eventsDlqUrl),
     open: createOpenEnvelope(parts.bodies),
-    visibility: createMessageVisibility(sqs, told.eventsQueueUrl, telemetry),
+    visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
     // Nobody waits for the answer, and a message comes again by itself.
-    processEvent: createApply({ ...told, joinMs: 0 }, parts),
+    processEvent: createApply({ ...config, joinMs: 0 }, parts),
   });
   return (event, invocation) => workThrough(readMessages(event), (message) => work(message, invocation));
 }

@@ -11,16 +11,16 @@ import { sources } from '../webhooks.ts';
 import { serve } from './serve.ts';
 import { createWorkFunction } from './work-function.ts';
 
-const told = readEnvironment('work', process.env);
-const telemetry = createTelemetry(told.metricNamespace, 'events-queue');
-const work = createWorkFunction(told, {
+const config = readEnvironment('work', process.env);
+const telemetry = createTelemetry(config.metricNamespace, 'events-queue');
+const work = createWorkFunction(config, {
   sources,
   telemetry,
   clock: systemClock,
   chance: systemChance,
   dynamodb: createDynamoClient(),
   sqs: createSqsClient(),
-  bodies: createBodyStore(told.bodiesBucket),
+  bodies: createBodyStore(config.bodiesBucket),
 });
 
 export const handler = serve(work, telemetry);

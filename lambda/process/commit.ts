@@ -26,7 +26,7 @@ import type { AttemptMeasures, Chance, Clock, Invocation, Telemetry } from '../c
 import { between, milliseconds, seconds } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
 import { toFailure } from './handle.ts';
-import { type Failure, type GiveBackDeps, giveBack, withdraw } from './release.ts';
+import { type Failure, type ReleaseDeps, releaseClaim, withdraw } from './release.ts';
 import { RETRY_BASE, retryWrite } from './retry-write.ts';
 import type { UnitOfWork } from './unit-of-work.ts';
 
@@ -44,7 +44,7 @@ const PARTS_OF_THE_REST = 5;
 /** An answer that stays away this often will not come: the release finds out what happened. */
 const MAX_UNKNOWN = 3;
 
-export interface CommitDeps extends GiveBackDeps {
+export interface CommitDeps extends ReleaseDeps {
   readonly telemetry: Pick<Telemetry, 'warn' | 'attemptMeasured'>;
   readonly window: DedupWindow;
 }
@@ -63,7 +63,7 @@ export async function commit(
   { result, order, unit }: FinishedWork,
   measures: Pick<AttemptMeasures, 'fromLapsed' | 'handler'>,
 ): Promise<EventOutcome> {
-  const fail = (failure: Failure): Promise<EventOutcome> => giveBack(deps, claim, context, invocation, failure);
+  const fail = (failure: Failure): Promise<EventOutcome> => releaseClaim(deps, claim, context, invocation, failure);
   const committedAt = deps.clock.now();
   const expiresAt = expiryOf(committedAt, deps.window);
   const { alsoOnce, writes, messages } = unit;

@@ -43,7 +43,7 @@ import type { EventContext } from './event-context.ts';
 import { findTwin } from './find-twin.ts';
 import { handle } from './handle.ts';
 import { claimOrJoin, type JoinDeps, secondsLeft } from './join.ts';
-import { giveBack, park, usedUp, withdraw } from './release.ts';
+import { park, releaseClaim, usedUp, withdraw } from './release.ts';
 import { retryWrite } from './retry-write.ts';
 import { createSteps } from './steps.ts';
 import { createUnitOfWork } from './unit-of-work.ts';
@@ -135,7 +135,7 @@ async function attempt(
 
   return handled.kind === 'done'
     ? await commit(deps, claim, context, invocation, { ...handled, unit }, measures)
-    : await giveBack(deps, claim, context, invocation, handled);
+    : await releaseClaim(deps, claim, context, invocation, handled);
 }
 
 const TWIN_FORGOTTEN: FailureSummary = {

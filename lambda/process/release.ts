@@ -26,7 +26,7 @@ import type { EventContext } from './event-context.ts';
 import type { AttemptFailure } from './handle.ts';
 import { retryWrite } from './retry-write.ts';
 
-export interface GiveBackDeps extends Pick<ClaimDeps, 'inbox' | 'clock' | 'chance'> {
+export interface ReleaseDeps extends Pick<ClaimDeps, 'inbox' | 'clock' | 'chance'> {
   readonly telemetry: Pick<Telemetry, 'warn'>;
   /** Attempts after which an event is parked. */
   readonly maxAttempts: number;
@@ -43,8 +43,8 @@ export type Failure =
 /** How long a handler may ask for later, all times together. */
 const LONGEST_POSTPONEMENT = hours(24);
 
-export async function giveBack(
-  deps: GiveBackDeps,
+export async function releaseClaim(
+  deps: ReleaseDeps,
   claim: Claim,
   context: EventContext,
   invocation: Invocation,
@@ -81,7 +81,7 @@ export async function giveBack(
  * is given back, and the next attempt tries to park it again.
  */
 export async function park(
-  deps: GiveBackDeps,
+  deps: ReleaseDeps,
   claim: Claim,
   context: EventContext,
   invocation: Invocation,
@@ -112,7 +112,7 @@ export async function park(
 }
 
 /** It is not the event that is to blame: the attempt does not count, or an outage would park it. */
-export async function withdraw(deps: GiveBackDeps, claim: Claim, invocation: Invocation, error: Error): Promise<void> {
+export async function withdraw(deps: ReleaseDeps, claim: Claim, invocation: Invocation, error: Error): Promise<void> {
   const release = () => deps.inbox.release(claim, deps.clock.now(), summarise(error), uncounted(claim));
   try {
     await retryWrite(deps, invocation, release);
@@ -147,7 +147,7 @@ const uncounted = (claim: Claim): AttemptCounts => ({ attempts: claim.attempts -
 const countedAsFailure = (claim: Claim): AttemptCounts => ({ attempts: claim.attempts, failures: claim.failures + 1 });
 
 /** Why this failure was the last one; `undefined` when the event may be tried again. */
-function parkReason(deps: GiveBackDeps, claim: Claim, context: EventContext, failure: Failure): ParkReason | undefined {
+function parkReason(deps: ReleaseDeps, claim: Claim, context: EventContext, failure: Failure): ParkReason | undefined {
   switch (failure.kind) {
     case 'permanent':
       return 'permanent';
@@ -167,7 +167,7 @@ function parkReason(deps: GiveBackDeps, claim: Claim, context: EventContext, fai
 }
 
 /** Whether the events queue has a copy now; without one the answer must ask the sender. */
-async function queue(deps: GiveBackDeps, claim: Claim, context: EventContext, failure: Failure): Promise<boolean> {
+async function queue(deps: ReleaseDeps, claim: Claim, context: EventContext, failure: Failure): Promise<boolean> {
   if (context.queue === undefined) return false;
   try {
     if (failure.kind === 'retry-later') {
@@ -188,7 +188,7 @@ async function queue(deps: GiveBackDeps, claim: Claim, context: EventContext, fa
 const because = (failure: Failure): 'failed' | 'retry-later' =>
   failure.kind === 'retry-later' ? 'retry-later' : 'failed';
 
-const warnOfLoss = (deps: GiveBackDeps, claim: Claim, error: FailureSummary, message: string): void =>
+const warnOfLoss = (deps: ReleaseDeps, claim: Claim, error: FailureSummary, message: string): void =>
   deps.telemetry.warn(message, {
     source: claim.event.source,
     eventId: claim.event.eventId,

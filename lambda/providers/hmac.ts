@@ -29,7 +29,7 @@ const AUTHENTICATING = ['authorization', 'proxy-authorization', 'cookie', 'set-c
  *   on: { 'order.paid': creditOrder },
  * }
  *
- * @throws Refusal that names the options it does not know, or all that are missing or wrong.
+ * @throws UserError that names the options it does not know, or all that are missing or wrong.
  */
 export function hmac(options: HmacOptions): ProviderPreset {
   const given = optionsOf('hmac', options, rules());

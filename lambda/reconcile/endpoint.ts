@@ -1,5 +1,5 @@
 import { escapeControls } from '../core/encoding/escape-controls.ts';
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 import type { Endpoint, ProviderApi } from '../providers/engine/provider-api.ts';
 import type { ProviderClient } from './provider-client.ts';
 
@@ -8,7 +8,7 @@ import type { ProviderClient } from './provider-client.ts';
  *
  * @param url The source's, as the provider should have it.
  * @param tell What a refusal says of each endpoint that there is. URLs may have keys in them, and belong into no log.
- * @throws Refusal that says how to name it.
+ * @throws UserError that says how to name it.
  */
 export type FindEndpoint = (
   client: Pick<ProviderClient, 'get'>,
@@ -20,7 +20,7 @@ export type FindEndpoint = (
  * Looks at what is known before anything is asked.
  *
  * @param named How somebody calls it.
- * @throws Refusal where they must say more.
+ * @throws UserError where they must say more.
  */
 export function endpointFinder({ title, endpoint }: ProviderApi, named: string | undefined): FindEndpoint {
   if (endpoint.kind === 'listed') {
@@ -30,11 +30,11 @@ export function endpointFinder({ title, endpoint }: ProviderApi, named: string |
       const found = endpoints.find((each) => (named === undefined ? each.url === url : each.id === named));
       if (found !== undefined) return found;
       const known = endpoints.length === 0 ? 'It has none' : `Say which ${BY_NAME}: ${endpoints.map(tell).join(', ')}`;
-      throw new Refusal(escapeControls(`${title} has no endpoint ${named ?? `with the URL ${url}`}. ${known}`));
+      throw new UserError(escapeControls(`${title} has no endpoint ${named ?? `with the URL ${url}`}. ${known}`));
     };
   }
   if (named === undefined || !endpoint.form.test(named)) {
-    throw new Refusal(`${title} has a list for each webhook: say which ${BY_NAME}, as ${endpoint.example}`);
+    throw new UserError(`${title} has a list for each webhook: say which ${BY_NAME}, as ${endpoint.example}`);
   }
   return async () => ({ id: named });
 }

@@ -8,14 +8,14 @@
 import type { Get, HttpAnswer, Post } from '../core/http.ts';
 import type { Clock } from '../core/ports.ts';
 import { type DurationMs, epochMs, seconds } from '../core/time.ts';
-import { Refusal } from '../core/user-error.ts';
+import { UserError } from '../core/user-error.ts';
 import type { ApiPage, ProviderApi, ResendRequest } from '../providers/engine/provider-api.ts';
 import { nameAt } from '../providers/engine/read-answer.ts';
 
 export interface ProviderClient {
-  /** @throws Refusal when no whole answer came, or the key may not ask. */
+  /** @throws UserError when no whole answer came, or the key may not ask. */
   get(path: string): Promise<ApiPage>;
-  /** @throws Refusal when the key may not ask for it, or the API does not know the request. */
+  /** @throws UserError when the key may not ask for it, or the API does not know the request. */
   resend(request: ResendRequest): Promise<ResendEnding>;
 }
 
@@ -48,13 +48,13 @@ const LONGEST_WAIT = seconds(120);
 
 type Answered = Extract<HttpAnswer, { kind: 'answered' }>;
 
-/** @throws Refusal for what can be no key, and when it is not exchanged for a token. */
+/** @throws UserError for what can be no key, and when it is not exchanged for a token. */
 export async function openProvider(
   { get, post, clock }: ProviderWay,
   { api, url, key }: ProviderAccess,
 ): Promise<ProviderClient> {
   // The error of a header that cannot be sent would show it.
-  if (!/^[\x21-\x7e]+$/.test(key)) throw new Refusal('the API key has characters that no key has');
+  if (!/^[\x21-\x7e]+$/.test(key)) throw new UserError('the API key has characters that no key has');
   // Node requires no user agent, but GitHub does: https://docs.github.com/en/rest/using-the-rest-api/getting-started-with-the-rest-api
   const headers = { 'user-agent': 'oncehook', ...api.headers };
   const authorization = api.tokenPath === undefined ? `Bearer ${key}` : `Bearer ${await exchange(api.tokenPath)}`;
@@ -87,17 +87,17 @@ export async function openProvider(
       } else reason = answer.kind === 'answered' ? `it answered ${answer.status}` : answer.reason;
       if (n < MAX_TRIES) await clock.sleep(seconds(2 ** (n - 1)));
     }
-    throw new Refusal(`${api.title} could not be asked, so nothing can be told: ${reason}. Run it again later`);
+    throw new UserError(`${api.title} could not be asked, so nothing can be told: ${reason}. Run it again later`);
   }
 
-  /** Waits where the provider asks for it. @throws Refusal when that is too long. */
+  /** Waits where the provider asks for it. @throws UserError when that is too long. */
   async function slowly(send: () => Promise<HttpAnswer>): Promise<HttpAnswer> {
     for (let n = 1; ; n += 1) {
       const answer = await send();
       const wait = answer.kind === 'answered' ? waitOf(answer, clock, n) : undefined;
       if (wait === undefined) return answer;
       if (n === MAX_TRIES || wait > LONGEST_WAIT) {
-        throw new Refusal(
+        throw new UserError(
           `${api.title} asks to wait for ${Math.ceil(wait / 1000)} s: run it again then, and it goes on`,
         );
       }
@@ -162,21 +162,21 @@ function waitOf({ status, headers }: Answered, clock: Pick<Clock, 'now'>, n: num
   return status === 429 ? seconds(2 ** n) : undefined;
 }
 
-function refusalOf({ title, rights }: ProviderApi, { status, text }: Answered): Refusal {
+function refusalOf({ title, rights }: ProviderApi, { status, text }: Answered): UserError {
   switch (status) {
     case 401:
-      return new Refusal(`${title} does not know this API key (401)`);
+      return new UserError(`${title} does not know this API key (401)`);
     case 403: {
       // Stripe names it: https://github.com/stripe/stripe-cli/pull/2017
       const [, right] = /'([a-z_]{1,60}_(?:read|write))'/.exec(text) ?? [];
       const missing = right === undefined ? '' : `, and misses ${right}`;
-      return new Refusal(`this API key has too few rights at ${title} (403)${missing}. It needs: ${rights}`);
+      return new UserError(`this API key has too few rights at ${title} (403)${missing}. It needs: ${rights}`);
     }
     case 404:
-      return new Refusal(
+      return new UserError(
         `${title} has no such thing, or does not show it to this API key (404). The key needs: ${rights}`,
       );
     default:
-      return new Refusal(`${title} refused the request (${status}), so nothing was done by it`);
+      return new UserError(`${title} refused the request (${status}), so nothing was done by it`);
   }
 }

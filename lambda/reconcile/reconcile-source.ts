@@ -14,7 +14,7 @@ import { isOncehookError } from '../core/errors.ts';
 import type { DedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Invocation } from '../core/ports.ts';
 import { between, hours } from '../core/time.ts';
-import { oneLine, Refusal } from '../core/user-error.ts';
+import { oneLine, UserError } from '../core/user-error.ts';
 import { isKeptWithoutRule } from '../process/rule-for.ts';
 import { chooseApi, lookBackOf } from './choose-api.ts';
 import type { OtherPlaces } from './fate.ts';
@@ -37,7 +37,7 @@ export type ReconcileSource = (name: string, invocation: Invocation) => Promise<
 
 const ON_ITS_WAY = hours(1);
 
-/** @throws Refusal in one line when nothing can be told, so that the run counts as failed. */
+/** @throws UserError in one line when nothing can be told, so that the run counts as failed. */
 export const createReconcileSource =
   (deps: ReconcileSourceDeps): ReconcileSource =>
   async (name, { signal }) => {
@@ -48,15 +48,15 @@ export const createReconcileSource =
       const missing = unapplied.filter(({ fate }) => fate.is === 'missing').map(({ eventId }) => eventId);
       telemetry.compared({ source: name, sent, counts, missing, duration: between(startedAt, clock.now()) });
     } catch (error) {
-      if (!(error instanceof Refusal || isOncehookError(error))) throw error;
-      throw new Refusal(`${name} was not reconciled: ${oneLine(error)}`);
+      if (!(error instanceof UserError || isOncehookError(error))) throw error;
+      throw new UserError(`${name} was not reconciled: ${oneLine(error)}`);
     }
   };
 
 async function compare(deps: ReconcileSourceDeps, name: string, interruption: AbortSignal): Promise<Reconciled> {
   const { clock, inbox, window } = deps;
   const source = deps.sources.get(name);
-  if (source?.reconcileEvery === undefined) throw new Refusal('it has no reconcileEvery');
+  if (source?.reconcileEvery === undefined) throw new UserError('it has no reconcileEvery');
   const last = lookBackOf(source.reconcileEvery);
   const { api, url, findEndpoint } = chooseApi(source, last);
   const client = await openProvider(deps, { api, url, key: await deps.apiKeys.keyOf(name) });
@@ -67,7 +67,7 @@ async function compare(deps: ReconcileSourceDeps, name: string, interruption: Ab
     { source, api, endpoint, client, inbox, places, clock, interruption, onProgress: () => {} },
     periodUntil(clock.now(), last, ON_ITS_WAY),
   );
-  if (reconciled === undefined) throw new Refusal('it sent more than can be compared in the time of a function');
+  if (reconciled === undefined) throw new UserError('it sent more than can be compared in the time of a function');
   return reconciled;
 }
 

@@ -56,7 +56,7 @@ export interface ReconcileDeps {
  * Changes nothing.
  *
  * @returns `undefined` when it was interrupted: of half a list nothing can be told.
- * @throws Refusal when provider or inbox cannot be asked.
+ * @throws UserError when provider or inbox cannot be asked.
  */
 export async function reconcile(deps: ReconcileDeps, period: Period): Promise<Reconciled | undefined> {
   const { source, inbox, places, clock, interruption, onProgress } = deps;

@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node
 import { dirname, join, relative, resolve } from 'node:path';
 import type { BuildFailure, BuildOptions, BuildResult } from 'esbuild';
 import type { EntryDescription, EntryProblem } from '../../lambda/authoring/describe-entry.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { requireEsbuild } from './require-esbuild.ts';
 
 /** Each is a module of `lambda/entry/`. */
@@ -14,7 +14,7 @@ export type FunctionName = (typeof FUNCTIONS)[number];
 /** What Lambda calls: the export `handler` of the one module in a function's folder, ESM by its ending. */
 export const HANDLER = 'index.handler';
 
-export interface JoinRuntimeOptions {
+export interface BundleOptions {
   /** The user's module, which exports `sources`, and `consumer` if there is one. A relative path counts from the working directory. */
   readonly entry: string;
   /** The folder of the runtime that was built ahead: `scripts/build-runtime.ts` says what is in it. */
@@ -23,7 +23,7 @@ export interface JoinRuntimeOptions {
   readonly outdir: string;
 }
 
-export interface JoinedRuntime {
+export interface BundledFunctions {
   /** The folder that has one folder a function. */
   readonly bundles: string;
   readonly declarations: EntryDescription;
@@ -48,9 +48,9 @@ export const ON_DEMAND_FILE = 's3-client.mjs';
  *
  * The bytes depend on the module, the runtime and esbuild alone. A bundle is replaced only after all were built.
  *
- * @throws Refusal in one line, with file and line where there is one.
+ * @throws UserError in one line, with file and line where there is one.
  */
-export function joinRuntime({ entry, runtime, outdir }: JoinRuntimeOptions): JoinedRuntime {
+export function bundleFunctions({ entry, runtime, outdir }: BundleOptions): BundledFunctions {
   const joining: Joining = { ...findEntry(entry), runtime: resolve(runtime) };
 
   const declarations = readEntry(joining);
@@ -84,7 +84,7 @@ export function joinRuntime({ entry, runtime, outdir }: JoinRuntimeOptions): Joi
  * The user's module as one that this Node.js imports from memory: for who needs the very values that it exports.
  *
  * @param oncehook URL of what it gets when it imports `oncehook`.
- * @throws Refusal as {@link joinRuntime}.
+ * @throws UserError as {@link bundleFunctions}.
  */
 export function compileEntry(entry: string, oncehook: string): string {
   const found = findEntry(entry);
@@ -112,7 +112,7 @@ interface Joining extends Entry {
 
 function findEntry(entry: string): Entry {
   const file = resolve(entry);
-  if (!existsSync(file)) throw new Refusal(`there is no ${entry}, which should export \`sources\``);
+  if (!existsSync(file)) throw new UserError(`there is no ${entry}, which should export \`sources\``);
   return { entry, file, esbuild: requireEsbuild([file, import.meta.filename]) };
 }
 
@@ -145,7 +145,7 @@ function bundle({ esbuild, entry }: Entry, options: BuildOptions): Built {
       logLevel: 'silent',
     });
   } catch (error) {
-    throw new Refusal(`${entry} does not build: ${firstErrorOf(error)}`);
+    throw new UserError(`${entry} does not build: ${firstErrorOf(error)}`);
   }
 }
 
@@ -197,9 +197,9 @@ function readEntry(joining: Joining): EntryDescription {
   const answer = child.output?.[3] ?? '';
   if (answer === '') {
     const reason = child.stderr?.trim().split('\n').at(-1) || child.error?.message || `it ended with ${child.status}`;
-    throw new Refusal(`${joining.entry} cannot be loaded: ${reason}`);
+    throw new UserError(`${joining.entry} cannot be loaded: ${reason}`);
   }
   const described: EntryDescription | EntryProblem = JSON.parse(answer);
-  if ('problem' in described) throw new Refusal(`${joining.entry} ${described.problem}`);
+  if ('problem' in described) throw new UserError(`${joining.entry} ${described.problem}`);
   return described;
 }

@@ -1,11 +1,11 @@
 import { createRequire } from 'node:module';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 
 /**
  * The app's own esbuild: `tsx`, which `cdk init` installs, brings it. As a dependency of ours it would be 11 MB more.
  *
  * @param places files from which it is looked for, as a `require` in them would.
- * @throws Refusal saying how to get it.
+ * @throws UserError saying how to get it.
  */
 export function requireEsbuild(places: readonly string[]): typeof import('esbuild') {
   for (const place of places) {
@@ -15,5 +15,5 @@ export function requireEsbuild(places: readonly string[]): typeof import('esbuil
       // The next place may have it.
     }
   }
-  throw new Refusal('there is no esbuild, which joins the functions: npm install --save-dev esbuild');
+  throw new UserError('there is no esbuild, which joins the functions: npm install --save-dev esbuild');
 }

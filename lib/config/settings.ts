@@ -1,7 +1,7 @@
 import { RemovalPolicy } from 'aws-cdk-lib';
 import type { FunctionOptions, ILayerVersion } from 'aws-cdk-lib/aws-lambda';
 import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { windowProblems } from './dedup-window.ts';
 import { domainProblems, settingRegionsOf } from './domain-settings.ts';
 import { APP_SETTINGS, DEFAULT_STAGE, SETTINGS, type Setting, type Stage } from './known-settings.ts';
@@ -50,7 +50,7 @@ export interface AppSettings extends SettingsProps {
  * A context key of letters and digits alone is one of them. CDK's own keys all hold a colon, a slash, an `@` or a hyphen,
  * and so must a key of yours.
  *
- * @throws Refusal when there is no such stage.
+ * @throws UserError when there is no such stage.
  */
 export function readContext(context: Readonly<Record<string, unknown>>): AppSettings {
   const settings: SettingsProps & { readonly stage?: unknown } = Object.fromEntries(
@@ -59,7 +59,7 @@ export function readContext(context: Readonly<Record<string, unknown>>): AppSett
   const { rule } = APP_SETTINGS.stage;
   const given = settings.stage ?? DEFAULT_STAGE;
   const stage = rule.parse(given);
-  if (stage === undefined) throw new Refusal(`stage must be ${rule.allowed}; it is ${JSON.stringify(given)}`);
+  if (stage === undefined) throw new UserError(`stage must be ${rule.allowed}; it is ${JSON.stringify(given)}`);
   return {
     ...settings,
     stage,
@@ -72,7 +72,7 @@ export function readContext(context: Readonly<Record<string, unknown>>): AppSett
  * Checks the settings and fills in what was left out. A value may be text, as the command line has it.
  *
  * @param problems what is wrong with the rest of what was given, to be told with it.
- * @throws Refusal with every problem: a value that is not allowed, an unknown name, a dedup window
+ * @throws UserError with every problem: a value that is not allowed, an unknown name, a dedup window
  * shorter than a source's retry horizon, a domain without its certificate, ARNs of two Regions.
  */
 export function readSettings(
@@ -98,6 +98,6 @@ export function readSettings(
   const settings = Object.fromEntries(Object.entries(SETTINGS).map(read)) as CheckedSettings;
   found.push(...windowProblems(settings.dedupWindowDays, sources), ...domainProblems(settings));
 
-  if (found.length > 0) throw new Refusal(found.join('\n'));
+  if (found.length > 0) throw new UserError(found.join('\n'));
   return settings;
 }

@@ -41,7 +41,7 @@ const OTHERS: ReadonlySet<string> = new Set([
  * @param receiver or what it will be in.
  * @param found what is known to be wrong already.
  * @returns the settings among them.
- * @throws Refusal with a line for each problem.
+ * @throws UserError with a line for each problem.
  */
 export const checkProps = (
   receiver: Construct,
@@ -66,9 +66,9 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
     ...badKeys('secrets', secrets),
     ...Object.entries(tables).flatMap(([key, table]) => elsewhere(receiver, `tables.${key}`, table)),
     ...Object.entries(secrets).flatMap(([key, { secretArn }]) =>
-      abroad(receiver, `secrets.${key}`, regionIn(secretArn)),
+      checkRegion(receiver, `secrets.${key}`, regionIn(secretArn)),
     ),
-    ...settingRegionsOf(props).flatMap(({ name, region }) => abroad(receiver, name, region)),
+    ...settingRegionsOf(props).flatMap(({ name, region }) => checkRegion(receiver, name, region)),
     ...Object.keys(environment)
       .filter((name) => name.startsWith('ONCEHOOK_') || !/^[A-Za-z][A-Za-z0-9_]+$/.test(name))
       .map((name) =>
@@ -100,7 +100,7 @@ const badKeys = (prop: string, values: object): readonly string[] =>
     .map((key) => `${prop}: the key ${JSON.stringify(key)} must be a letter and then up to 39 letters or digits`);
 
 /** The functions ask the services of their own Region. */
-function abroad(receiver: Construct, name: string, region: string | undefined): readonly string[] {
+function checkRegion(receiver: Construct, name: string, region: string | undefined): readonly string[] {
   const { region: here } = Stack.of(receiver);
   return region !== undefined && Token.compareStrings(region, here) === TokenComparison.DIFFERENT
     ? [`${name} is in ${region} and the receiver in ${here}`]

@@ -1,7 +1,7 @@
 import { CfnOutput } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { webhookPath } from '../../lambda/contract.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { Parts } from '../parts.ts';
 
 export interface OutputsProps extends Parts {
@@ -13,7 +13,7 @@ export interface OutputsProps extends Parts {
  * What a person, the command line and the local stack need to know of a stack. Their logical ids are
  * a contract: scripts read them.
  *
- * @throws Refusal when the names of two sources, or of two tables, would be one output.
+ * @throws UserError when the names of two sources, or of two tables, would be one output.
  */
 export function addOutputs(scope: Construct, props: OutputsProps): void {
   const { settings, storage, ingress, deliveries, reconciliation, alarmTopic } = props;
@@ -21,7 +21,7 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
   const { queues: outboxQueues } = props.outbox;
   const taken = new Set<string>();
   const add = (id: string, value: string, description: string) => {
-    if (taken.has(id)) throw new Refusal(`two names become the one output ${id}; change one of them`);
+    if (taken.has(id)) throw new UserError(`two names become the one output ${id}; change one of them`);
     taken.add(id);
     // By the receiver alone, and not by its place in the tree, which would end it in a hash.
     new CfnOutput(scope, id, { value, description }).overrideLogicalId(`${settings.ownPart}${id}`);

@@ -14,7 +14,7 @@ import {
 } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { type FunctionName, HANDLER } from '../bundling/bundle.ts';
 import type { Settings } from '../config/settings.ts';
 import { MAX_VARIABLE_BYTES, variableBytes } from '../config/variable-bytes.ts';
@@ -78,7 +78,7 @@ export class FunctionWithRole extends Construct {
       const [whose, advice] = runsHandlers
         ? ['environment, tables and secrets', ': what is long belongs into a secret, or into a module of yours']
         : ['deliverTo', ''];
-      throw new Refusal(
+      throw new UserError(
         `${whose}: the variables of a function take ${bytes} bytes or more, and Lambda has ${MAX_VARIABLE_BYTES} for them${advice}`,
       );
     }

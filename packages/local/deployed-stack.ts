@@ -26,7 +26,7 @@ export interface DeployedStack {
   /**
    * A managed policy of the stack by logical id or ARN, every reference resolved.
    *
-   * @throws Refusal when there is none, or it names what has no ARN here.
+   * @throws UserError when there is none, or it names what has no ARN here.
    */
   managedPolicy(idOrArn: string): Readonly<Record<string, unknown>>;
 }

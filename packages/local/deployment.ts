@@ -47,7 +47,7 @@ export interface Deployment {
    * Brings what runs here to what the template says. Tables, queues, buckets and secrets are only ever added,
    * as a deploy of a stack that retains them does.
    *
-   * @throws Refusal when the template asks for what cannot run here; what runs stays.
+   * @throws UserError when the template asks for what cannot run here; what runs stays.
    */
   deploy(stack: BuiltStack): Promise<void>;
   /** As people see it. @throws Error before the first deploy. */

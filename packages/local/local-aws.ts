@@ -70,13 +70,13 @@ export interface LocalAws {
   /**
    * Ports of their own for someone who is held against a policy, as a function is against its role.
    *
-   * @throws Refusal for a policy that cannot be judged here.
+   * @throws UserError for a policy that cannot be judged here.
    */
   asPrincipal(options: PrincipalOptions): Promise<Principal>;
   /**
    * The document of a managed policy of the stack, by logical id or ARN, every reference resolved.
    *
-   * @throws Refusal when there is none, or it names what has no ARN here.
+   * @throws UserError when there is none, or it names what has no ARN here.
    */
   managedPolicy(idOrArn: string): Readonly<Record<string, unknown>>;
   /**

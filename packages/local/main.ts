@@ -3,7 +3,7 @@
  */
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { Notice } from './follow-changes.ts';
 import { formatLogEntry, paintPlain, paintTerminal } from './functions/print-log.ts';
 import type { LocalAws } from './local-aws.ts';
@@ -140,7 +140,7 @@ function fail(error: unknown): never {
   console.error(
     paint(
       'red',
-      error instanceof Refusal
+      error instanceof UserError
         ? `oncehook: ${error.message}`
         : String((error instanceof Error && error.stack) || error),
     ),

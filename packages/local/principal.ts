@@ -53,7 +53,7 @@ export interface PrincipalDeps {
   readonly onTrouble: (text: string) => void;
 }
 
-/** @throws Refusal for a policy that cannot be judged here. */
+/** @throws UserError for a policy that cannot be judged here. */
 export async function startPrincipal(deps: PrincipalDeps, options: PrincipalOptions): Promise<Principal> {
   const { place, accessKeyId, endpoints, stack } = deps;
   const { policy, name = 'operator' } = options;

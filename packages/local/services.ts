@@ -1,4 +1,4 @@
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { Cleanup } from './cleanup.ts';
 import { type EmbeddedDynamoDb, startEmbeddedDynamoDb } from './dynamodb/embedded/embedded-dynamodb.ts';
 import { type DynamoDbAccess, isAnswering } from './dynamodb/is-answering.ts';
@@ -34,7 +34,7 @@ export interface Services {
 /**
  * Starts the stand-ins of Secrets Manager, SQS, S3 and DynamoDB.
  *
- * @throws Refusal when one cannot start.
+ * @throws UserError when one cannot start.
  */
 export async function startServices(options: ServicesOptions): Promise<Services> {
   const { place, dataDirectory, cleanup } = options;
@@ -68,7 +68,7 @@ export async function startServices(options: ServicesOptions): Promise<Services>
 
 async function useDynamoDb(url: string, access: DynamoDbAccess): Promise<EmbeddedDynamoDb> {
   if (!(await isAnswering(url, access))) {
-    throw new Refusal(`no DynamoDB answers at ${url}: start it, or leave out --dynamodb and ONCEHOOK_DYNAMODB`);
+    throw new UserError(`no DynamoDB answers at ${url}: start it, or leave out --dynamodb and ONCEHOOK_DYNAMODB`);
   }
   return {
     url,

@@ -29,7 +29,7 @@ import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from './template/physical-names.ts';
  * Resolves when the first request can be sent. When it cannot start, everything that was
  * started for it has ended before it rejects.
  *
- * @throws Refusal for whatever a person can put right.
+ * @throws UserError for whatever a person can put right.
  */
 export async function startLocalAws(options: LocalAwsOptions = {}): Promise<LocalAws> {
   const cleanup = createCleanup();

@@ -2,7 +2,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { resolve } from 'node:path';
 import { makeFolderOf } from '../../cli/terminal/make-folder-of.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalAws } from './local-aws.ts';
 
 /** Where the CLI looks for the running local AWS, unless `ONCEHOOK_STATE_FILE` names another place. */
@@ -67,14 +67,14 @@ export function removeStateFile(file: string): void {
  * Makes sure that no other local AWS is on this state file. One left by a process that is gone
  * is no obstacle.
  *
- * @throws Refusal naming the running one.
+ * @throws UserError naming the running one.
  */
 export async function refuseSecondRunner(file: string): Promise<void> {
   const state = readState(file);
   if (state === undefined || state.pid === process.pid || !isAlive(state.pid)) return;
   // The process number may be somebody else's by now, so it must also serve the URL it says.
   if (!(await answers(state.apiUrl))) return;
-  throw new Refusal(
+  throw new UserError(
     `local AWS runs already at ${state.apiUrl} (process ${state.pid}): use it, or end it with Ctrl-C or kill ${state.pid}`,
   );
 }

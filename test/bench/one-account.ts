@@ -4,7 +4,7 @@ import { systemChance } from '../../lambda/adapters/system.ts';
 import type { Clock, Invocation } from '../../lambda/core/ports.ts';
 import { epochMs, milliseconds, plus } from '../../lambda/core/time.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
-import { TOLD } from '../support/config.ts';
+import { CONFIG } from '../support/config.ts';
 import { createMemoryBodies } from '../support/memory-bodies.ts';
 import { createMemoryDynamoDB } from '../support/memory-dynamodb/memory-dynamodb.ts';
 import { createMemoryQueues } from '../support/memory-queues.ts';
@@ -38,7 +38,7 @@ export async function measureOneAccount(count: number): Promise<OneAccount> {
     if (!isHeld) heldUntil = plus(time.now(), TRANSACTION_MS);
     return { wait: time.sleep(TRANSACTION_MS), ...(isHeld ? { before: conflict() } : {}) };
   });
-  const receive = createReceiveFunction(TOLD, {
+  const receive = createReceiveFunction(CONFIG, {
     sources,
     clock: time,
     chance: systemChance,

@@ -3,9 +3,9 @@ import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { writeEnvironment } from '../../lambda/environment.ts';
-import { joinRuntime } from '../../lib/bundling/bundle.ts';
+import { bundleFunctions } from '../../lib/bundling/bundle.ts';
 import { buildRuntime } from '../../scripts/build-runtime.ts';
-import { TOLD } from '../support/config.ts';
+import { CONFIG } from '../support/config.ts';
 import type { AwsStub } from './aws-stub.ts';
 import type { Program } from './side.ts';
 
@@ -31,12 +31,12 @@ export async function buildPrograms(folder: string, aws: AwsStub, secret: string
     SIGNING_SECRET: secret,
   };
   const queues = { eventsQueueUrl: `${aws.url}/events`, eventsDlqUrl: `${aws.url}/dead` };
-  const told = { ...TOLD, ...queues, maxBodyBytes: 4 * 1024 * 1024 };
+  const config = { ...CONFIG, ...queues, maxBodyBytes: 4 * 1024 * 1024 };
 
   const runtime = join(folder, 'runtime');
   await buildRuntime({ outdir: runtime });
   const entry = resolve(import.meta.dirname, '../support/slips-and-lists.ts');
-  const { bundles } = joinRuntime({ entry, runtime, outdir: join(folder, 'oncehook') });
+  const { bundles } = bundleFunctions({ entry, runtime, outdir: join(folder, 'oncehook') });
 
   const { dirname } = import.meta;
   await build({
@@ -54,8 +54,8 @@ export async function buildPrograms(folder: string, aws: AwsStub, secret: string
   });
   const peer = (name: keyof typeof PEERS): Program => ({ file: join(folder, `${name}.mjs`), env });
   return {
-    oncehook: { file: join(bundles, 'receive/index.mjs'), env: { ...env, ...writeEnvironment('receive', told) } },
-    work: { file: join(bundles, 'work/index.mjs'), env: { ...env, ...writeEnvironment('work', told) } },
+    oncehook: { file: join(bundles, 'receive/index.mjs'), env: { ...env, ...writeEnvironment('receive', config) } },
+    work: { file: join(bundles, 'work/index.mjs'), env: { ...env, ...writeEnvironment('work', config) } },
     bare: peer('bare'),
     powertools: peer('powertools'),
     checkThenAct: peer('checkThenAct'),

@@ -5,7 +5,7 @@
 import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
 import { inboxEventId, inboxKey, outboxId, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { ALWAYS, type PlannedEvent } from './plan.ts';
-import type { Books, Row } from './totals.ts';
+import type { Row, Totals } from './totals.ts';
 
 export interface Audit {
   /** Credits beyond one an event. */
@@ -28,7 +28,7 @@ export interface Audit {
   readonly violations: readonly string[];
 }
 
-export function audit(events: readonly PlannedEvent[], books: Books): Audit {
+export function audit(events: readonly PlannedEvent[], books: Totals): Audit {
   const { ends, violations: eventViolations } = auditEvents(events, books);
   const count = (wanted: End): number => [...ends.values()].filter((end) => end === wanted).length;
   const due = events.filter((event) => ends.get(event) !== 'parked');
@@ -54,7 +54,7 @@ type End = 'committed' | 'parked' | 'lost';
 
 function auditEvents(
   events: readonly PlannedEvent[],
-  { inbox, parked }: Books,
+  { inbox, parked }: Totals,
 ): { readonly ends: ReadonlyMap<PlannedEvent, End>; readonly violations: readonly string[] } {
   const states = statesOf(inbox);
   const violations: string[] = [];
@@ -117,7 +117,7 @@ function byAccount(events: readonly PlannedEvent[], rows: readonly Row[]): reado
 /** One message an event that was committed, by name and content, and no other. */
 function auditMessages(
   committed: readonly PlannedEvent[],
-  { accounts, inbox, outbox, sent, unconsumed }: Books,
+  { accounts, inbox, outbox, sent, unconsumed }: Totals,
 ): Pick<Audit, 'consumed' | 'doubleConsumed' | 'lostMessages' | 'violations'> {
   const emitted = new Map(
     committed.map((event) => [outboxId(inboxKey(event.source, event.id), 1), event] satisfies [string, PlannedEvent]),
@@ -155,7 +155,7 @@ function auditMessages(
 function auditSteps(
   due: readonly PlannedEvent[],
   events: readonly PlannedEvent[],
-  { outsideCalls: calls, callsWhenRecorded }: Books,
+  { outsideCalls: calls, callsWhenRecorded }: Totals,
 ): readonly string[] {
   const keysOf = (some: readonly PlannedEvent[]): ReadonlyMap<string, PlannedEvent> =>
     new Map(some.filter(({ source }) => source === 'bazaar').map((event) => [stepKey(event), event]));

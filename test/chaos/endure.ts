@@ -17,7 +17,7 @@ import { type PlannedEvent, planRun, type Size } from './plan.ts';
 import { noteSentMessages } from './sent-messages.ts';
 import { startDemoAws } from './start.ts';
 import { planBlows, strike } from './storm.ts';
-import { type Books, readBooks } from './totals.ts';
+import { readTotals, type Totals } from './totals.ts';
 
 /** One storm. */
 export interface Round {
@@ -146,9 +146,9 @@ function createSoak(aws: LocalAws, clients: Clients, outside: Outside, signal: A
 
     async reckon() {
       const isDrained = await drain(aws, clients, { limitMs: DRAIN_MS, signal });
-      const books = await readBooks(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
+      const books = await readTotals(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
       for (const [key, count] of books.parked) parked.set(key, count + (parked.get(key) ?? 0));
-      const found = audit(events, { ...books, parked } satisfies Books);
+      const found = audit(events, { ...books, parked } satisfies Totals);
       const givenUp = tallies.reduce((sum, tally) => sum + tally.givenUp, 0);
       return {
         audit: found,

@@ -15,7 +15,7 @@ interface Crash {
   readonly fault: Fault;
 }
 
-/** `before the response` is no call: {@link createMisfortune} leaves it to the runtime. */
+/** `before the response` is no call: {@link createChaosFaults} leaves it to the runtime. */
 const CRASHES: Readonly<Record<Exclude<CrashRow, 'before the response'>, Crash>> = {
   'before the claim': { at: 'claim', fault: { kind: 'kill-before' } },
   'claimed, the answer lost': { at: 'claim', fault: { kind: 'kill-after' } },
@@ -28,7 +28,7 @@ const CRASHES: Readonly<Record<Exclude<CrashRow, 'before the response'>, Crash>>
   'released, before the response': { at: 'release', fault: { kind: 'kill-after' } },
 };
 
-export interface Misfortune {
+export interface ChaosFaults {
   readonly source: FaultSource;
   /** Kills by crash row; the runtime adds those before the response. */
   readonly crashes: Map<CrashRow, number>;
@@ -43,12 +43,12 @@ export interface Misfortune {
  * @param heldMs How long a zombie's commit is held back: longer than its lease and the next worker's commit.
  * @param onCrash Called when an event's process is killed as planned.
  */
-export function createMisfortune(
+export function createChaosFaults(
   events: readonly PlannedEvent[],
   chance: Chance,
   heldMs: number,
   onCrash: (event: PlannedEvent) => void = () => {},
-): Misfortune {
+): ChaosFaults {
   const planned = new Map(events.map((event) => [inboxKey(event.source, event.id), event]));
   const crashes = new Map<CrashRow, number>();
   const done = new Set<string>();

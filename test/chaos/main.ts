@@ -3,7 +3,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { GUARDS, type Guard } from './guards.ts';
 import { fullSize, LEAST_EVENTS } from './plan.ts';
 import { startProgress } from './progress.ts';
@@ -99,7 +99,7 @@ try {
     process.exitCode = summarise(run).violations === 0 ? 0 : 1;
   }
 } catch (error) {
-  if (!(error instanceof Refusal)) throw error;
+  if (!(error instanceof UserError)) throw error;
   console.error(`oncehook: ${error.message}`);
   process.exitCode = 1;
 }

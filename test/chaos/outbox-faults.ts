@@ -13,7 +13,7 @@ import { entriesOf, keyOf, momentOf } from './moment.ts';
 import type { PlannedEvent } from './plan.ts';
 import { randomFault } from './random-fault.ts';
 
-export interface OutboxMisfortune {
+export interface OutboxFaults {
   readonly source: FaultSource;
   /** Whether a moment of a mapping goes wrong. */
   readonly troubles: (moment: MappingMoment) => boolean;
@@ -48,7 +48,7 @@ const FAILED_DELETES = 0.1;
 /** What is not deleted comes again when its time is over; late in the run everything else would wait for it. */
 const DELETES_THAT_MAY_FAIL = 100;
 
-export function createOutboxMisfortune(events: readonly PlannedEvent[], chance: Chance): OutboxMisfortune {
+export function createOutboxFaults(events: readonly PlannedEvent[], chance: Chance): OutboxFaults {
   const nextSend = createDeck(chance, 'sends', SENDS);
   const nextRemove = createDeck(chance, 'removes', REMOVES);
   const messages = events.map(({ source, id }) => inboxKey(OUTBOX_SOURCE, outboxId(inboxKey(source, id), 1)));

@@ -11,11 +11,11 @@ import { countConsumerDuplicates } from './consumer-duplicates.ts';
 import { CRASH_ROWS } from './crash-rows.ts';
 import { createTally, deliver, type Tally } from './deliver.ts';
 import { type Backlog, drain } from './drain.ts';
-import { createMisfortune, type Misfortune } from './faults.ts';
+import { type ChaosFaults, createChaosFaults } from './faults.ts';
 import { type Guard, withoutGuards } from './guards.ts';
 import { redriveAll } from './operator.ts';
 import { type Outage, startSweeping, stopStream } from './outage.ts';
-import { createOutboxMisfortune } from './outbox-faults.ts';
+import { createOutboxFaults } from './outbox-faults.ts';
 import { startOutside } from './outside.ts';
 import { type Plan, type PlannedEvent, planRun, type Size } from './plan.ts';
 import { reconcileStripe } from './reconcile.ts';
@@ -23,7 +23,7 @@ import type { Run } from './report.ts';
 import type { Scale } from './scaled-down.ts';
 import { noteSentMessages, type SentMessages } from './sent-messages.ts';
 import { startDemoAws } from './start.ts';
-import { readBooks } from './totals.ts';
+import { readTotals } from './totals.ts';
 
 export interface ProofOptions {
   readonly seed: string;
@@ -74,7 +74,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
   const begun = Date.now();
   const chance = createChance(seed);
   const plan = planRun(chance, size);
-  const outbox = createOutboxMisfortune(plan.events, chance);
+  const outbox = createOutboxFaults(plan.events, chance);
   const sent = noteSentMessages();
   onStage(
     `seed ${seed}: ${size.events} events, ${plan.deliveries.length} copies${without.length === 0 ? '' : `, without ${without.join(', ')}`}`,
@@ -82,7 +82,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
 
   const outside = await startOutside();
   const callsWhenRecorded = new Map<string, number>();
-  const misfortune = createMisfortune(plan.events, chance, options.heldMs, (event) => {
+  const chaos = createChaosFaults(plan.events, chance, options.heldMs, (event) => {
     const key = stepKey(event);
     callsWhenRecorded.set(key, outside.calls.get(key) ?? 0);
   });
@@ -92,20 +92,20 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     ...(options.workSeconds === undefined ? {} : { workSeconds: options.workSeconds }),
     ...(options.dynamodbEndpoint === undefined ? {} : { dynamodbEndpoint: options.dynamodbEndpoint }),
     plugins: withoutGuards(without),
-    beforeAnswer: ({ payload }) => (misfortune.killsBeforeResponse(appliedEvent(payload) ?? '') ? 'kill' : 'go on'),
+    beforeAnswer: ({ payload }) => (chaos.killsBeforeResponse(appliedEvent(payload) ?? '') ? 'kill' : 'go on'),
     onNotice: ({ kind, text }) => kind === 'progress' && onStage(`${text} …`),
   });
   const clients = createClients(aws);
   const tally = createTally();
   const redrives: Promise<number>[] = [];
   const blackouts = createBlackouts(options.blackouts ?? 0, () => redrives.push(redriveAll(aws, clients, signal)));
-  const crashes = (): number => [...misfortune.crashes.values()].reduce((sum, count) => sum + count, 0);
+  const crashes = (): number => [...chaos.crashes.values()].reduce((sum, count) => sum + count, 0);
   let backlog: Backlog | undefined;
   let ended: (() => void) | undefined;
   try {
     aws.gateway.faults.use(sent.source);
     aws.gateway.faults.use(blackouts.source);
-    aws.gateway.faults.use(misfortune.source);
+    aws.gateway.faults.use(chaos.source);
     aws.gateway.faults.use(outbox.source);
     const { injected: mappingFaults } = aws.mappings.faults.use(outbox.troubles);
     const consumerDuplicates = countConsumerDuplicates(aws.logs);
@@ -142,7 +142,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     const redriven = (await Promise.all(redrives)).reduce((sum, count) => sum + count, 0);
     if (signal.aborted) return undefined;
 
-    const books = await readBooks(aws, clients, {
+    const books = await readTotals(aws, clients, {
       sent: sent.bodies,
       outsideCalls: outside.calls,
       callsWhenRecorded,
@@ -152,10 +152,10 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
       events: size.events,
       seconds: (Date.now() - begun) / 1000,
       tally,
-      crashes: misfortune.crashes,
-      killed: killsByFunction(aws.gateway.faults.killed, misfortune),
-      zombies: misfortune.zombies(),
-      refusals: misfortune.refusals(),
+      crashes: chaos.crashes,
+      killed: killsByFunction(aws.gateway.faults.killed, chaos),
+      zombies: chaos.zombies(),
+      refusals: chaos.refusals(),
       blackouts: blackouts.begun(),
       redriven,
       injected: aws.gateway.faults.injected,
@@ -164,7 +164,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
       consumerDuplicates: consumerDuplicates(),
       reconciled,
       audit: audit(plan.events, books),
-      shortcomings: shortcomingsOf(options, misfortune, sent, consumerDuplicates(), isDrained, blackouts.begun()),
+      shortcomings: shortcomingsOf(options, chaos, sent, consumerDuplicates(), isDrained, blackouts.begun()),
     };
   } finally {
     ended?.();
@@ -183,7 +183,7 @@ function appliedEvent(payload: string): string | undefined {
 /** Those that a call was the moment of, and those before the response of receive. */
 function killsByFunction(
   killed: readonly { readonly call: { readonly functionKey: string } }[],
-  { crashes }: Misfortune,
+  { crashes }: ChaosFaults,
 ): ReadonlyMap<string, number> {
   const beforeResponse = crashes.get('before the response') ?? 0;
   const counts = new Map(beforeResponse === 0 ? [] : [['receive', beforeResponse]]);
@@ -194,7 +194,7 @@ function killsByFunction(
 /** What would make the run prove less than it says. */
 function shortcomingsOf(
   { without = [], leastCrashes, drainMs, outage, blackouts = 0 }: ProofOptions,
-  { crashes }: Misfortune,
+  { crashes }: ChaosFaults,
   { by }: SentMessages,
   consumerDuplicates: number,
   isDrained: boolean,

@@ -3,7 +3,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { endure } from './endure.ts';
 
 const { seed, rounds } = readOptions();
@@ -38,7 +38,7 @@ try {
     process.exitCode = 1;
   }
 } catch (error) {
-  if (!(error instanceof Refusal)) throw error;
+  if (!(error instanceof UserError)) throw error;
   console.error(`oncehook: ${error.message}`);
   process.exitCode = 1;
 }

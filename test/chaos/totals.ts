@@ -8,7 +8,7 @@ import type { Clients } from './clients.ts';
 export type Row = Readonly<Record<string, unknown>>;
 
 /** Everything that a run has left behind. */
-export interface Books {
+export interface Totals {
   readonly accounts: readonly Row[];
   readonly outbox: readonly Row[];
   /** Rows of events, and of messages that were consumed. */
@@ -29,11 +29,11 @@ export interface Books {
 const HIDDEN_SECONDS = 3600;
 
 /** Reads everything once; messages that were read are hidden from then on. */
-export async function readBooks(
+export async function readTotals(
   { tables, queues }: Pick<LocalAws, 'tables' | 'queues'>,
   { dynamodb, sqs }: Clients,
-  seen: Pick<Books, 'sent' | 'outsideCalls' | 'callsWhenRecorded'>,
-): Promise<Books> {
+  seen: Pick<Totals, 'sent' | 'outsideCalls' | 'callsWhenRecorded'>,
+): Promise<Totals> {
   const rowsOf = async (TableName: string | undefined): Promise<readonly Row[]> => {
     const rows: Row[] = [];
     for await (const page of paginateScan({ client: dynamodb }, { TableName, ConsistentRead: true }))

@@ -8,13 +8,13 @@ import { createChance } from '../chaos/chance.ts';
 import { createClients } from '../chaos/clients.ts';
 import { CRASH_ROWS, type CrashRow, NEEDS_FAILURE } from '../chaos/crash-rows.ts';
 import { drain } from '../chaos/drain.ts';
-import { createMisfortune } from '../chaos/faults.ts';
+import { createChaosFaults } from '../chaos/faults.ts';
 import { type Outside, startOutside } from '../chaos/outside.ts';
 import type { PlannedEvent } from '../chaos/plan.ts';
 import { noteSentMessages } from '../chaos/sent-messages.ts';
 import { signEvent } from '../chaos/sign-event.ts';
 import { startDemoAws } from '../chaos/start.ts';
-import { type Books, readBooks } from '../chaos/totals.ts';
+import { readTotals, type Totals } from '../chaos/totals.ts';
 import { onDynamoDbLocal } from '../support/start-test-aws.ts';
 
 /** One event a row, with an account of its own. */
@@ -29,11 +29,11 @@ const events: readonly PlannedEvent[] = CRASH_ROWS.map((crash, n) => ({
   crash,
   zombie: false,
 }));
-const misfortune = createMisfortune(events, createChance('crash table'), 0);
+const chaos = createChaosFaults(events, createChance('crash table'), 0);
 
 let aws: LocalAws;
 let outside: Outside;
-let books: Books;
+let books: Totals;
 /** The answers to each event's deliveries, the last one the first success. */
 const answers = new Map<CrashRow, readonly (readonly [number, string | null])[]>();
 
@@ -47,19 +47,19 @@ beforeAll(async () => {
     receiveSeconds: 10,
     pool: { maxInstances: 3 },
     beforeAnswer: ({ functionKey, payload }) =>
-      functionKey === 'receive' && misfortune.killsBeforeResponse(JSON.parse(JSON.parse(payload).body).eventId)
+      functionKey === 'receive' && chaos.killsBeforeResponse(JSON.parse(JSON.parse(payload).body).eventId)
         ? 'kill'
         : 'go on',
   });
   const sent = noteSentMessages();
   aws.gateway.faults.use(sent.source);
-  aws.gateway.faults.use(misfortune.source);
+  aws.gateway.faults.use(chaos.source);
   // All rows at once: each waits for its own lease.
   await Promise.all(events.map(deliverUntilAcknowledged));
 
   const clients = createClients(aws);
   await drain(aws, clients, { limitMs: 60_000, signal: new AbortController().signal });
-  books = await readBooks(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
+  books = await readTotals(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
   clients.destroy();
 });
 afterAll(async () => {
@@ -128,7 +128,7 @@ describe('a process that is killed', () => {
   );
 
   it('was killed once in each row, and the books are right', () => {
-    expect(misfortune.crashes).toEqual(new Map(CRASH_ROWS.map((row) => [row, 1])));
+    expect(chaos.crashes).toEqual(new Map(CRASH_ROWS.map((row) => [row, 1])));
     expect(audit(events, books)).toMatchObject({ emitted: events.length, consumed: events.length, violations: [] });
   });
 });

@@ -12,14 +12,14 @@ import { MAX_ATTEMPTS } from '../../lambda/consume/consume.ts';
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { days, toEpochSeconds } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { createConsumeFunction } from '../../lambda/entry/consume-function.ts';
 import { createDispatchFunction, createSweepFunction } from '../../lambda/entry/outbox-functions.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import { signDelivery } from '../../lambda/providers/engine/sign.ts';
 import { toApiEvent } from '../support/api-event.ts';
-import { TOLD } from '../support/config.ts';
+import { CONFIG } from '../support/config.ts';
 import type { Hands, Role } from './actor.ts';
 import { consumer, PROVIDERS, SECRET, sources } from './handlers.ts';
 import type { Cue } from './play.ts';
@@ -27,8 +27,8 @@ import { messagesIn, nextVisibleAt, receive, remove, toRecord } from './sqs.ts';
 import { change, type Message, type Owed, type World } from './state.ts';
 
 /** What the functions of a scenario are told; few attempts make short histories. */
-export type Told = Omit<
-  typeof TOLD,
+export type Config = Omit<
+  typeof CONFIG,
   'maxAttempts' | 'joinMs' | 'outboxFifo' | 'outboxQueueUrl' | 'outboxDlqUrl' | 'maxBodyBytes'
 > & {
   readonly maxAttempts: number;
@@ -39,13 +39,13 @@ export type Told = Omit<
   readonly outboxDlqUrl: string;
 };
 
-export const told: Told = { ...TOLD, maxAttempts: 3, maxBodyBytes: 4_000_000 };
+export const config: Config = { ...CONFIG, maxAttempts: 3, maxBodyBytes: 4_000_000 };
 
-export const toldFifo: Told = {
-  ...told,
+export const fifoConfig: Config = {
+  ...config,
   outboxFifo: true,
-  outboxQueueUrl: `${TOLD.outboxQueueUrl}.fifo`,
-  outboxDlqUrl: `${TOLD.outboxDlqUrl}.fifo`,
+  outboxQueueUrl: `${CONFIG.outboxQueueUrl}.fifo`,
+  outboxDlqUrl: `${CONFIG.outboxDlqUrl}.fifo`,
 };
 
 const SILENT = {
@@ -108,7 +108,7 @@ export const delivery = (source: string, body: string, aheadMs = 0): Role => ({
     const isThis = (owed: Owed): boolean => owed.source === source && owed.body === body;
     const others = hands.state.owed.filter((owed) => !isThis(owed));
     change(hands, { owed: [...others, { source, body, dueAt: hands.state.now + SENT_AGAIN_MS }] });
-    const answer = await createReceiveFunction(told, partsOf(hands))(
+    const answer = await createReceiveFunction(config, partsOf(hands))(
       deliveryOf({ source, body }),
       hands.invoke(RECEIVE_MS),
     );
@@ -138,10 +138,10 @@ const isVisible = (url: string) => (world: World) =>
 
 export const worker: Role = {
   name: 'work',
-  canBegin: isVisible(told.eventsQueueUrl),
+  canBegin: isVisible(config.eventsQueueUrl),
   act: (hands) =>
-    deliverMessages(hands, told.eventsQueueUrl, receive(hands, told.eventsQueueUrl, 1, WORK_HIDDEN_MS), (event) =>
-      createWorkFunction(told, partsOf(hands))(event, hands.invoke(WORK_MS)),
+    deliverMessages(hands, config.eventsQueueUrl, receive(hands, config.eventsQueueUrl, 1, WORK_HIDDEN_MS), (event) =>
+      createWorkFunction(config, partsOf(hands))(event, hands.invoke(WORK_MS)),
     ),
 };
 
@@ -157,37 +157,37 @@ export const lateWorker: Role = {
 /** SQS gives out a message a second time while somebody has it. */
 export const secondWorker: Role = {
   name: 'work again',
-  canBegin: ({ state }) => messagesIn({ state }, told.eventsQueueUrl).some(({ receives }) => receives > 0),
+  canBegin: ({ state }) => messagesIn({ state }, config.eventsQueueUrl).some(({ receives }) => receives > 0),
   act(hands) {
-    const again = messagesIn(hands, told.eventsQueueUrl).filter(({ receives }) => receives > 0);
-    return deliverMessages(hands, told.eventsQueueUrl, again.slice(0, 1), (event) =>
-      createWorkFunction(told, partsOf(hands))(event, hands.invoke(WORK_MS)),
+    const again = messagesIn(hands, config.eventsQueueUrl).filter(({ receives }) => receives > 0);
+    return deliverMessages(hands, config.eventsQueueUrl, again.slice(0, 1), (event) =>
+      createWorkFunction(config, partsOf(hands))(event, hands.invoke(WORK_MS)),
     );
   },
 };
 
-export const consumerOf = (told: Told, most = 10): Role => ({
+export const consumerOf = (config: Config, most = 10): Role => ({
   name: 'consume',
-  canBegin: isVisible(told.outboxQueueUrl),
+  canBegin: isVisible(config.outboxQueueUrl),
   act: (hands) =>
     deliverMessages(
       hands,
-      told.outboxQueueUrl,
-      receive(hands, told.outboxQueueUrl, most, CONSUME_HIDDEN_MS, {
+      config.outboxQueueUrl,
+      receive(hands, config.outboxQueueUrl, most, CONSUME_HIDDEN_MS, {
         maxReceives: MAX_ATTEMPTS,
-        dlq: told.outboxDlqUrl,
+        dlq: config.outboxDlqUrl,
       }),
-      (event) => createConsumeFunction(told, partsOf(hands))(event, hands.invoke(CONSUME_MS)),
+      (event) => createConsumeFunction(config, partsOf(hands))(event, hands.invoke(CONSUME_MS)),
     ),
 });
 
-export const dispatcherOf = (told: Told): Role => ({
+export const dispatcherOf = (config: Config): Role => ({
   name: 'dispatch',
   canBegin: ({ state }) => state.stream.length > 0,
   async act(hands) {
     const { stream } = hands.state;
     const Records = stream.map(([n, NewImage]) => ({ dynamodb: { SequenceNumber: String(n), NewImage } }));
-    const { batchItemFailures: failures } = await createDispatchFunction(told, partsOf(hands))(
+    const { batchItemFailures: failures } = await createDispatchFunction(config, partsOf(hands))(
       { Records },
       hands.invoke(CONSUME_MS),
     );
@@ -197,9 +197,9 @@ export const dispatcherOf = (told: Told): Role => ({
   },
 });
 
-export const sweeperOf = (told: Told): Role => ({
+export const sweeperOf = (config: Config): Role => ({
   name: 'sweep',
-  act: async (hands) => void (await createSweepFunction(told, partsOf(hands))({}, hands.invoke(60_000))),
+  act: async (hands) => void (await createSweepFunction(config, partsOf(hands))({}, hands.invoke(60_000))),
 });
 
 const operator = (verb: string, act: Role['act'], canBegin?: Role['canBegin']): Role => ({
@@ -212,7 +212,7 @@ const operator = (verb: string, act: Role['act'], canBegin?: Role['canBegin']): 
       await act(hands);
     } catch (error) {
       // What a person is told; they look again.
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof UserError)) throw error;
     }
   },
 });
@@ -225,18 +225,18 @@ const lettersIn = (hands: Hands, url: string, work: (held: HeldMessages) => Prom
   );
 
 const inboxOf = ({ dynamodb: client }: Hands) =>
-  createOperatorInbox({ client, table: told.inboxTable, isLocal: false });
+  createOperatorInbox({ client, table: config.inboxTable, isLocal: false });
 
 /** `oncehook dlq redrive --all`, after the cause was mended. */
-export const redrive = (told: Told, name: 'events' | 'outbox', processExpired = false): Role => {
+export const redrive = (config: Config, name: 'events' | 'outbox', processExpired = false): Role => {
   const [url, dlq] =
-    name === 'events' ? [told.eventsQueueUrl, told.eventsDlqUrl] : [told.outboxQueueUrl, told.outboxDlqUrl];
+    name === 'events' ? [config.eventsQueueUrl, config.eventsDlqUrl] : [config.outboxQueueUrl, config.outboxDlqUrl];
   return operator(
     'redrive',
     async (hands) => {
       change(hands, { isMended: true });
       const queue = createOperatorQueue({ client: hands.sqs, url, isLocal: false });
-      const deps = { queue, inbox: inboxOf(hands), clock: hands.clock, window: days(told.dedupWindowDays) };
+      const deps = { queue, inbox: inboxOf(hands), clock: hands.clock, window: days(config.dedupWindowDays) };
       await lettersIn(hands, dlq, (held) =>
         redriveDeadLetters({ ...deps, interruption: NEVER_ABORTED, onEnding: () => {} }, held, {
           queue: name,
@@ -252,14 +252,14 @@ export const redrive = (told: Told, name: 'events' | 'outbox', processExpired = 
 export const discard: Role = operator(
   'discard',
   (hands) =>
-    lettersIn(hands, told.eventsDlqUrl, (held) =>
+    lettersIn(hands, config.eventsDlqUrl, (held) =>
       discardDeadLetters(
         { clock: hands.clock, interruption: NEVER_ABORTED, confirm: async () => {}, onDiscarded: () => {} },
         held,
         { queue: 'events' },
       ),
     ) as Promise<void>,
-  isVisible(told.eventsDlqUrl),
+  isVisible(config.eventsDlqUrl),
 );
 
 /** `oncehook inbox clear`, after which the provider is asked to send the event again. */
@@ -275,7 +275,7 @@ export const clear = (source: string, body: string, eventId: string): Role => {
       if (seen !== undefined) await clearEvent(inbox, hands.clock, seen, { by: 'ops', reason: 'again' });
     },
     ({ state }) => {
-      const row = [...(state.tables[told.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === key);
+      const row = [...(state.tables[config.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === key);
       if (row === undefined || row['status']?.S === 'cleared') return false;
       return row['status']?.S !== 'claimed' || Number(row['leaseUntilMs']?.N) < state.now;
     },
@@ -284,7 +284,7 @@ export const clear = (source: string, body: string, eventId: string): Role => {
 
 /** `oncehook outbox redrive --all`. */
 export const redriveStuck: Role = operator('outbox', async ({ dynamodb: client }) => {
-  const outbox = createOperatorOutbox({ client, table: told.outboxTable, isLocal: false });
+  const outbox = createOperatorOutbox({ client, table: config.outboxTable, isLocal: false });
   for await (const _ of redriveAll(outbox, NEVER_ABORTED));
 });
 
@@ -303,9 +303,9 @@ export const otherVersion: Role = {
   name: 'other version',
   async act({ dynamodb, state }) {
     const client: Pick<DynamoDBClient, 'send'> = dynamodb;
-    const [row] = state.tables[told.outboxTable]?.values() ?? [];
+    const [row] = state.tables[config.outboxTable]?.values() ?? [];
     const Key = { id: row?.['id'] ?? { S: '' } };
-    const remove = () => client.send(new DeleteItemCommand({ TableName: told.outboxTable, Key }));
+    const remove = () => client.send(new DeleteItemCommand({ TableName: config.outboxTable, Key }));
     await remove().catch(remove);
   },
 };
@@ -320,7 +320,7 @@ const NEVER_ABORTED = new AbortController().signal;
 
 /** The next thing that happens by itself: what is due first. */
 export const cueOf =
-  (told: Told, rings = true) =>
+  (config: Config, rings = true) =>
   (world: World): Cue | undefined => {
     const { now, owed, stream, tables } = world.state;
     const cues: Cue[] = [];
@@ -328,17 +328,17 @@ export const cueOf =
       if (at !== undefined) cues.push({ at: Math.max(now, at), role });
     };
     const [unanswered] = owed.toSorted((one, other) => one.dueAt - other.dueAt);
-    if (rings && stream.length > 0) add(now, dispatcherOf(told));
-    add(nextVisibleAt(world, told.eventsQueueUrl), worker);
-    add(nextVisibleAt(world, told.outboxQueueUrl), consumerOf(told));
+    if (rings && stream.length > 0) add(now, dispatcherOf(config));
+    add(nextVisibleAt(world, config.eventsQueueUrl), worker);
+    add(nextVisibleAt(world, config.outboxQueueUrl), consumerOf(config));
     if (unanswered !== undefined) add(unanswered.dueAt, delivery(unanswered.source, unanswered.body));
-    const rows = [...(tables[told.outboxTable]?.values() ?? [])].filter(({ state }) => state?.S !== 'stuck');
-    const dueAt = rows.map((row) => Number(row['dueAtMs']?.N) + told.sweepAfterSeconds * 1000);
-    if (rows.length > 0) add(Math.min(...dueAt), sweeperOf(told));
+    const rows = [...(tables[config.outboxTable]?.values() ?? [])].filter(({ state }) => state?.S !== 'stuck');
+    const dueAt = rows.map((row) => Number(row['dueAtMs']?.N) + config.sweepAfterSeconds * 1000);
+    if (rows.length > 0) add(Math.min(...dueAt), sweeperOf(config));
     if (cues.length === 0) {
       // Nothing moves any more: somebody looks at what was given up.
-      add(nextVisibleAt(world, told.eventsDlqUrl), redrive(told, 'events'));
-      add(nextVisibleAt(world, told.outboxDlqUrl), redrive(told, 'outbox'));
+      add(nextVisibleAt(world, config.eventsDlqUrl), redrive(config, 'events'));
+      add(nextVisibleAt(world, config.outboxDlqUrl), redrive(config, 'outbox'));
     }
     return cues.reduce<Cue | undefined>(
       (first, cue) => (first === undefined || cue.at < first.at ? cue : first),

@@ -6,11 +6,13 @@ import { TABLES } from '../support/config.ts';
 import type { Role } from './actor.ts';
 import {
   clear,
+  config,
   consumerOf,
   cueOf,
   delivery,
   discard,
   dispatcherOf,
+  fifoConfig,
   lateWorker,
   otherVersion,
   pause,
@@ -19,8 +21,6 @@ import {
   secondWorker,
   stuck,
   sweeperOf,
-  told,
-  toldFifo,
   worker,
 } from './cast.ts';
 import type { Scenario } from './explore.ts';
@@ -112,7 +112,7 @@ const scenario = (
   roles,
   before: [],
   begin: EMPTY,
-  cue: cueOf(told),
+  cue: cueOf(config),
   judge: (state) => [...judge(state), ...leftOver(state)],
   ...more,
 });
@@ -131,8 +131,8 @@ const mixed = delivery('list', `[${event('stumble', 'e1')},${event('credit', 'e2
 /** Over what each event of a list has in its message. */
 const large = delivery('queuedlist', `[${event('credit', 'e1', { filler: 'x'.repeat(10_240) })}]`);
 const clearOne = clear('shop', event('credit'), 'e1');
-const WINDOW = days(told.dedupWindowDays);
-const settled = (role: Role): readonly Role[] => [role, dispatcherOf(told), consumerOf(told)];
+const WINDOW = days(config.dedupWindowDays);
+const settled = (role: Role): readonly Role[] => [role, dispatcherOf(config), consumerOf(config)];
 
 export const SCENARIOS: readonly Scenario[] = [
   scenario('two deliveries', 1, [one, one]),
@@ -150,21 +150,27 @@ export const SCENARIOS: readonly Scenario[] = [
   scenario('a list of which one fails', 1, [mixed, worker], once('e1', 'e2')),
   scenario('a queued list', 1, [list('queuedlist'), worker, worker], once('e1', 'e2')),
   scenario('a body that is kept in S3', 1, [large, worker]),
-  scenario('dispatcher, sweep and consumer', 1, [one, dispatcherOf(told), sweeperOf(told), consumerOf(told)]),
-  scenario('a FIFO queue', 1, [one, dispatcherOf(toldFifo), consumerOf(toldFifo), consumerOf(toldFifo)], once('e1'), {
-    cue: cueOf(toldFifo),
-  }),
-  scenario('a redrive while it is parked', 1, [broken, redrive(told, 'events'), worker]),
-  scenario('a redrive and a redelivery', 1, [broken, redrive(told, 'events'), broken, worker]),
-  scenario('parked by the worker, after a while', 1, [lateWorker, redrive(told, 'events')], once('e1'), {
+  scenario('dispatcher, sweep and consumer', 1, [one, dispatcherOf(config), sweeperOf(config), consumerOf(config)]),
+  scenario(
+    'a FIFO queue',
+    1,
+    [one, dispatcherOf(fifoConfig), consumerOf(fifoConfig), consumerOf(fifoConfig)],
+    once('e1'),
+    {
+      cue: cueOf(fifoConfig),
+    },
+  ),
+  scenario('a redrive while it is parked', 1, [broken, redrive(config, 'events'), worker]),
+  scenario('a redrive and a redelivery', 1, [broken, redrive(config, 'events'), broken, worker]),
+  scenario('parked by the worker, after a while', 1, [lateWorker, redrive(config, 'events')], once('e1'), {
     before: [],
-    roles: [send('broken', 'e1', 'queued'), lateWorker, redrive(told, 'events')],
+    roles: [send('broken', 'e1', 'queued'), lateWorker, redrive(config, 'events')],
   }),
   scenario('an event that kills its process', 1, [send('deadly')]),
   scenario('a message that kills its process', 1, [send('credit', 'deadly')], once('deadly')),
   scenario('a discard while it is parked', 1, [broken, discard, broken], times(0, 1)),
   scenario('a clear against two deliveries', 1, [one, clearOne, one], onceAndWhenCleared),
-  scenario('a clear while the message is sent', 1, [one, dispatcherOf(told), clearOne, one], onceAndWhenCleared),
+  scenario('a clear while the message is sent', 1, [one, dispatcherOf(config), clearOne, one], onceAndWhenCleared),
   scenario('two clears of one event', 1, [clearOne, one, clearOne], onceAndWhenCleared, { before: [one] }),
   scenario('a cleared version', 0, [clear('shop', event('version', 'v1'), 'v1')], cleared('v1'), { before: [older] }),
   scenario('a cleared twin', 0, [clear('shop', event('twin'), 'e1')], cleared('e1'), { before: [snapshot] }),
@@ -173,13 +179,13 @@ export const SCENARIOS: readonly Scenario[] = [
   }),
   scenario('a twin after the window', 0, [thin], once('e1', 'e2'), { before: [...settled(snapshot), pause(WINDOW)] }),
   scenario('two deliveries after the window', 1, [one, one], times(2, 2), { before: [...settled(one), pause(WINDOW)] }),
-  scenario('two redrives of a stuck message', 1, [redriveStuck, redriveStuck, sweeperOf(told)], once('e1'), {
+  scenario('two redrives of a stuck message', 1, [redriveStuck, redriveStuck, sweeperOf(config)], once('e1'), {
     before: [one, stuck({ state: { S: 'stuck' } }), pause(130_000)],
   }),
-  scenario('a message of another version', 0, [sweeperOf(told), otherVersion], times(1, 1), {
+  scenario('a message of another version', 0, [sweeperOf(config), otherVersion], times(1, 1), {
     before: [one, stuck({ createdAtMs: undefined })],
   }),
-  scenario('a message that is late', 1, [dispatcherOf(told), sweeperOf(told)], once('e1'), {
+  scenario('a message that is late', 1, [dispatcherOf(config), sweeperOf(config)], once('e1'), {
     before: [one, pause(130_000)],
   }),
 ];
@@ -196,11 +202,11 @@ export const CROWD: Scenario = scenario(
     older,
     newer,
     ...Array.from({ length: 4 }, () => worker),
-    ...Array.from({ length: 2 }, () => dispatcherOf(told)),
-    ...Array.from({ length: 3 }, () => consumerOf(told)),
-    sweeperOf(told),
-    redrive(told, 'events'),
-    redrive(told, 'events'),
+    ...Array.from({ length: 2 }, () => dispatcherOf(config)),
+    ...Array.from({ length: 3 }, () => consumerOf(config)),
+    sweeperOf(config),
+    redrive(config, 'events'),
+    redrive(config, 'events'),
   ],
   (state) => [...once('e1', 'e2', 'e3', 'e4', 'e5', 'e6')(state), ...newest('v2', 'v1', 'v2')(state)],
 );

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { toEpochSeconds } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
 import type { Alteration } from './alterations.ts';
 import type { Delivery, Judge } from './delivery.ts';
@@ -70,7 +70,7 @@ function deliveryOf(judge: Judge, text: string, alterations: readonly Alteration
       signed,
     );
   } catch (error) {
-    if (error instanceof Refusal) return undefined;
+    if (error instanceof UserError) return undefined;
     throw error;
   }
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Metafile } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type JoinedRuntime, joinRuntime } from '../../lib/bundling/bundle.ts';
+import { type BundledFunctions, bundleFunctions } from '../../lib/bundling/bundle.ts';
 import { requireEsbuild } from '../../lib/bundling/require-esbuild.ts';
 import { buildRuntime } from '../../scripts/build-runtime.ts';
 import { aFolder } from './a-folder.ts';
@@ -26,7 +26,7 @@ const CONSUMER = `import { onceConsumer } from 'oncehook';
 export const consumer = onceConsumer(async () => {});
 `;
 
-interface Joined extends JoinedRuntime {
+interface Joined extends BundledFunctions {
   readonly bundle: (name: string) => string;
 }
 
@@ -37,7 +37,7 @@ function joinEntry(entry: string, others: Readonly<Record<string, string>> = {})
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
-  const joined = joinRuntime({ entry: join(folder, 'webhooks.ts'), runtime, outdir: join(folder, 'functions') });
+  const joined = bundleFunctions({ entry: join(folder, 'webhooks.ts'), runtime, outdir: join(folder, 'functions') });
   return { ...joined, bundle: (name) => readFileSync(join(joined.bundles, name, 'index.mjs'), 'utf8') };
 }
 
@@ -107,7 +107,7 @@ describe('the receive function', () => {
   it('of three sources has at most 340 KB, and their presets alone', () => {
     const entry = resolve(import.meta.dirname, '../support/three-sources.ts');
 
-    const { bundles } = joinRuntime({ entry, runtime, outdir: aFolder() });
+    const { bundles } = bundleFunctions({ entry, runtime, outdir: aFolder() });
 
     const bundle = readFileSync(join(bundles, 'receive/index.mjs'), 'utf8');
     expect(Buffer.byteLength(bundle)).toBeLessThanOrEqual(340 * 1024);
@@ -197,7 +197,7 @@ describe('what a module declares', () => {
   });
 
   it('is asked of a module that is there', () => {
-    expect(() => joinRuntime({ entry: 'nowhere/webhooks.ts', runtime, outdir: aFolder() })).toThrow(
+    expect(() => bundleFunctions({ entry: 'nowhere/webhooks.ts', runtime, outdir: aFolder() })).toThrow(
       'there is no nowhere/webhooks.ts, which should export `sources`',
     );
   });

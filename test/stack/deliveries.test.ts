@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { milliseconds } from '../../lambda/core/time.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import { waitBeforeNext } from '../../lambda/deliver/next-attempt.ts';
 import { readSettings } from '../../lib/config/settings.ts';
 import { aStack, DELIVERING } from './a-stack.ts';
@@ -37,7 +37,7 @@ describe('a stack with targets', () => {
   it('may have no other consumer of the outbox queue', () => {
     const build = () => aStack({ consumer: true, context: { deliverTo: BILLING } });
 
-    expect(build).toThrow(Refusal);
+    expect(build).toThrow(UserError);
     expect(build).toThrow(/deliverTo and `consumer` .* leave deliverTo out/);
   });
 
@@ -192,7 +192,7 @@ describe('the setting deliverTo', () => {
       readSettings({ deliverTo }, []);
       return [];
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof UserError)) throw error;
       return error.message.split('\n');
     }
   };

@@ -5,7 +5,7 @@ import { Table, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
 import { describe, expect, it } from 'vitest';
 import { describeSources } from '../../lambda/authoring/describe-entry.ts';
-import { Refusal } from '../../lambda/core/user-error.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { ReceiverProps } from '../../lib/receiver.ts';
 import { aPreset, someSources } from './a-stack.ts';
 import { lambda } from './template.ts';
@@ -94,7 +94,7 @@ function linesOf(build: () => unknown): readonly string[] {
   try {
     build();
   } catch (error) {
-    if (error instanceof Refusal) return error.message.split('\n');
+    if (error instanceof UserError) return error.message.split('\n');
   }
   return [];
 }

@@ -8,7 +8,7 @@ export const TABLES = {
 } as const;
 
 /** What the functions of tests and benchmarks are told; each takes of it what it needs. */
-export const TOLD = {
+export const CONFIG = {
   metricNamespace: 'Oncehook/test',
   inboxTable: TABLES.inbox,
   outboxTable: TABLES.outbox,

@@ -2,7 +2,7 @@ import type { SendMessageBatchCommand, SendMessageBatchRequestEntry } from '@aws
 import type { PendingMessage } from '../../lambda/core/outbox/outbox-row.ts';
 import type { OutboxTelemetry } from '../../lambda/core/ports.ts';
 import { createSendDeps } from '../../lambda/entry/outbox-functions.ts';
-import { TOLD } from './config.ts';
+import { CONFIG } from './config.ts';
 import type { DynamoStage } from './dynamodb-stage.ts';
 import { createManualClock, T0 } from './manual-clock.ts';
 
@@ -69,7 +69,7 @@ export function createOutbox(stage: DynamoStage, isFifo = false) {
     /** Of the messages that the queue has, in its order. */
     taken: () => taken,
     deps: createSendDeps(
-      { ...TOLD, outboxFifo: isFifo },
+      { ...CONFIG, outboxFifo: isFifo },
       { dynamodb: stage.client, sqs: client as never, clock, telemetry },
     ),
   };

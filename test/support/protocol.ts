@@ -7,7 +7,7 @@ import type { AttemptMeasures, Invocation } from '../../lambda/core/ports.ts';
 import { type DurationMs, type EpochMs, plus } from '../../lambda/core/time.ts';
 import { createApply } from '../../lambda/entry/apply.ts';
 import type { EventContext } from '../../lambda/process/event-context.ts';
-import { TABLES, TOLD } from './config.ts';
+import { CONFIG, TABLES } from './config.ts';
 import type { DynamoStage } from './dynamodb-stage.ts';
 import { anEvent } from './events.ts';
 import { createManualClock, type ManualClock } from './manual-clock.ts';
@@ -84,8 +84,8 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
       attemptMeasured: (measured: AttemptMeasures) => void measures.push(measured),
     },
   };
-  const { dedupWindowDays = TOLD.dedupWindowDays, maxAttempts = TOLD.maxAttempts, joinMs = 1500 } = options;
-  const processEvent = createApply({ ...TOLD, dedupWindowDays, maxAttempts, joinMs }, parts);
+  const { dedupWindowDays = CONFIG.dedupWindowDays, maxAttempts = CONFIG.maxAttempts, joinMs = 1500 } = options;
+  const processEvent = createApply({ ...CONFIG, dedupWindowDays, maxAttempts, joinMs }, parts);
   return {
     stage,
     store,

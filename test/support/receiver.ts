@@ -14,14 +14,14 @@ import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import type { HttpAnswer } from '../../lambda/receive/respond.ts';
 import type { Message } from '../model-check/state.ts';
 import { type Delivery, toApiEvent } from './api-event.ts';
-import { TOLD } from './config.ts';
+import { CONFIG } from './config.ts';
 import { createMemoryStage, type DynamoStage } from './dynamodb-stage.ts';
 import { createManualClock, type ManualClock } from './manual-clock.ts';
 import { createMemoryBodies } from './memory-bodies.ts';
 import { createMemoryQueues, type MemoryQueues } from './memory-queues.ts';
 
 /** Queues of every test. */
-export const { eventsQueueUrl: EVENTS, eventsDlqUrl: DEAD_LETTERS } = TOLD;
+export const { eventsQueueUrl: EVENTS, eventsDlqUrl: DEAD_LETTERS } = CONFIG;
 
 /** Attempts after which an event is parked. */
 export const MAX_ATTEMPTS = 3;
@@ -92,7 +92,7 @@ export async function createReceiver(
   };
   const queues = createMemoryQueues(clock);
   const objects = createMemoryBodies();
-  const told = { ...TOLD, maxAttempts: MAX_ATTEMPTS, maxBodyBytes };
+  const config = { ...CONFIG, maxAttempts: MAX_ATTEMPTS, maxBodyBytes };
   const parts = {
     sources,
     telemetry,
@@ -104,8 +104,8 @@ export async function createReceiver(
     bodies: objects.bodies,
     exchange,
   };
-  const receive = createReceiveFunction(told, parts);
-  const work = createWorkFunction(told, parts);
+  const receive = createReceiveFunction(config, parts);
+  const work = createWorkFunction(config, parts);
   const living = (ms: number) => ({ endsAt: plus(clock.now(), ms), signal: new AbortController().signal });
   const receiver: Receiver = {
     stage,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readEnvironment, readKnown, writeEnvironment } from '../../lambda/environment.ts';
-import { TOLD } from '../support/config.ts';
+import { CONFIG } from '../support/config.ts';
 
-const VALUES = { ...TOLD, deliverTo: { billing: { url: 'https://billing.example.com/?key=hunter2' } } };
+const VALUES = { ...CONFIG, deliverTo: { billing: { url: 'https://billing.example.com/?key=hunter2' } } };
 
 describe.each(['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile'] as const)('%s', (name) => {
   const variables = writeEnvironment(name, VALUES);
@@ -32,7 +32,7 @@ it('a function is told nothing that it does not need', () => {
 });
 
 it.each(['receive', 'work', 'consume', 'reconcile'] as const)(
-  "%s, which loads the user's module, is told what it calls tables and secrets",
+  "%s, which loads the user's module, is config what it calls tables and secrets",
   (name) => {
     const variables = writeEnvironment(name, { ...VALUES, secrets: { mail: 'arn:mail' } });
 

@@ -104,7 +104,7 @@ export const buildRecordStep = (
  * Gives the claim back, for others or for nobody but an operator. The row stays and loses its expiry: its presence
  * proves that nothing was applied. The counts are the holder's own: only it may write them, as the fence says.
  */
-export const buildGiveBack = (
+export const buildRelease = (
   table: string,
   claim: Claim,
   status: 'failed' | 'parked',

@@ -15,10 +15,10 @@ import type { FailureSummary } from '../../core/outcome.ts';
 import type { EpochMs, EpochSeconds } from '../../core/time.ts';
 import { buildCommit, hasOnlyInboxRow, type TableNames } from './build-commit.ts';
 import {
-  buildGiveBack,
   buildProcessed,
   buildPutClaim,
   buildRecordStep,
+  buildRelease,
   buildReplaceForgotten,
   buildSupersede,
   buildTakeOver,
@@ -132,10 +132,10 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
       fenced(buildSupersede(tables.inbox, claim, at, expiresAt, appliedAs), claim, 'supersede', 'superseded'),
     /** Gives the claim back after a failed attempt; anybody may claim the event from then on. */
     release: (claim: Claim, at: EpochMs, error: FailureSummary, counts: AttemptCounts) =>
-      fenced(buildGiveBack(tables.inbox, claim, 'failed', at, error, counts), claim, 'release', 'failed'),
+      fenced(buildRelease(tables.inbox, claim, 'failed', at, error, counts), claim, 'release', 'failed'),
     /** Ends automatic attempts; the event is in the dead-letter queue by then. */
     park: (claim: Claim, at: EpochMs, error: FailureSummary, counts: AttemptCounts) =>
-      fenced(buildGiveBack(tables.inbox, claim, 'parked', at, error, counts), claim, 'park', 'parked'),
+      fenced(buildRelease(tables.inbox, claim, 'parked', at, error, counts), claim, 'park', 'parked'),
     /** Builds the commit; nothing is sent before the result is called. */
     prepareCommit(request: CommitRequest): SendCommit {
       if (hasOnlyInboxRow(request)) {

@@ -1,6 +1,6 @@
 import { GetSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { apiKeyNameOf } from '../../core/api-key-name.ts';
-import { Refusal } from '../../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 import { nameOf } from '../dynamodb/translate-error.ts';
 import { decodeSecrets } from './signing-secrets.ts';
 
@@ -8,12 +8,12 @@ export type ApiKeys = ReturnType<typeof createApiKeys>;
 
 /** The keys with which providers are asked what they sent. They are kept as the signing secrets are, in a secret of their own. */
 export const createApiKeys = (client: Pick<SecretsManagerClient, 'send'>, secretId: string) => ({
-  /** Reads it anew. @throws Refusal when there is none, or it cannot be read. */
+  /** Reads it anew. @throws UserError when there is none, or it cannot be read. */
   async keyOf(source: string): Promise<string> {
     const name = apiKeyNameOf(source);
     const answer = decodeSecrets(await readValue(client, secretId))(name);
     if (answer.kind === 'found' && answer.secrets[0] !== undefined) return answer.secrets[0];
-    throw new Refusal(`it has no API key: oncehook secret set ${name}`);
+    throw new UserError(`it has no API key: oncehook secret set ${name}`);
   },
 });
 
@@ -23,6 +23,6 @@ async function readValue(client: Pick<SecretsManagerClient, 'send'>, secretId: s
     return (await client.send(new GetSecretValueCommand({ SecretId: secretId }))).SecretString;
   } catch (error) {
     if (nameOf(error) === 'ResourceNotFoundException') return undefined;
-    throw new Refusal(`its API key could not be read: ${nameOf(error)}`);
+    throw new UserError(`its API key could not be read: ${nameOf(error)}`);
   }
 }

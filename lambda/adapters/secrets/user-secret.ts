@@ -1,4 +1,4 @@
-import { Refusal } from '../../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 import { userSecretVariable } from '../../environment.ts';
 import { clientLimits } from '../client-limits.ts';
 import { loadSecretsManager } from './secrets-manager.ts';
@@ -13,14 +13,14 @@ const known = new Map<string, { readonly until: number; readonly value: Promise<
  * once in five minutes. What Secrets Manager keeps as JSON comes as that text. Outside of Lambda, in a test of a handler,
  * it is the key.
  *
- * @throws Refusal in a deployed function that has no such secret; what the SDK throws when it cannot
+ * @throws UserError in a deployed function that has no such secret; what the SDK throws when it cannot
  * be read, which is a failed attempt at the event.
  */
 export async function secret(key: string): Promise<string> {
   const id = process.env[userSecretVariable(key)];
   if (id === undefined) {
     if (process.env['AWS_LAMBDA_FUNCTION_NAME'] === undefined) return key;
-    throw new Refusal(`there is no secret ${key}: give it to the construct, in \`secrets\``);
+    throw new UserError(`there is no secret ${key}: give it to the construct, in \`secrets\``);
   }
   const last = known.get(key);
   if (last !== undefined && last.until > Date.now()) return last.value;

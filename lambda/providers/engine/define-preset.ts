@@ -3,7 +3,7 @@
  */
 import { type OptionRules, type OptionValues, readOptions } from '../../core/options.ts';
 import { hours, seconds } from '../../core/time.ts';
-import { Refusal } from '../../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 import type { CodeScheme } from './code-scheme.ts';
 import type { ProviderPreset } from './preset.ts';
 import type { HmacScheme, Scheme, SecretFormat, SignatureFields, SignaturePlace } from './scheme.ts';
@@ -51,7 +51,7 @@ function freezeDeeply(value: unknown): void {
   for (const inner of Object.values(value)) freezeDeeply(inner);
 }
 
-/** The options of the preset of this name. @throws Refusal that names all options that are unknown, missing or wrong. */
+/** The options of the preset of this name. @throws UserError that names all options that are unknown, missing or wrong. */
 export function optionsOf<Options extends object, const Rules extends OptionRules<Options>>(
   preset: string,
   options: Options,
@@ -62,8 +62,8 @@ export function optionsOf<Options extends object, const Rules extends OptionRule
   return values;
 }
 
-export const refusalOf = (preset: string, problems: readonly string[]): Refusal =>
-  new Refusal(problems.map((problem) => `${preset}() ${problem}`).join('; '));
+export const refusalOf = (preset: string, problems: readonly string[]): UserError =>
+  new UserError(problems.map((problem) => `${preset}() ${problem}`).join('; '));
 
 /**
  * Text that the provider makes. There is no key of less than 16 bytes among them, so a shorter one was cut off when it was

@@ -30,7 +30,7 @@ export interface ProviderApi {
   readonly endpoint: EndpointNaming;
   /** Path of the first page of what was sent within a period. */
   firstPage(endpoint: Endpoint, period: Period): string;
-  /** @throws Refusal for an answer that is no such page. */
+  /** @throws UserError for an answer that is no such page. */
   readPage(page: ApiPage, period: Period): SentPage;
   /** The POST that has an event sent again to the endpoint. */
   resend(endpoint: Endpoint, event: Pick<SentEvent, 'handle'>): ResendRequest;

@@ -1,22 +1,22 @@
 import { type EpochMs, epochMs } from '../../core/time.ts';
-import { Refusal } from '../../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 import { textAt, valueAt } from './read-location.ts';
 
-/** The list at a path of an API's answer. @throws Refusal when there is none: then it is no answer that we know. */
+/** The list at a path of an API's answer. @throws UserError when there is none: then it is no answer that we know. */
 export function listAt(body: unknown, ...path: readonly string[]): readonly unknown[] {
   const list = valueAt(body, path);
   if (Array.isArray(list)) return list;
   throw strange(path.length === 0 ? 'list' : `list in ${path.join('.')}`);
 }
 
-/** The text or whole number at a path. @throws Refusal when there is none. */
+/** The text or whole number at a path. @throws UserError when there is none. */
 export function nameAt(body: unknown, ...path: readonly string[]): string {
   const text = textAt({ json: path }, {}, body);
   if (text !== undefined) return text;
   throw strange(path.join('.'));
 }
 
-/** The moment at a path, of an ISO 8601 date or of whole seconds. @throws Refusal when there is none. */
+/** The moment at a path, of an ISO 8601 date or of whole seconds. @throws UserError when there is none. */
 export function momentAt(body: unknown, ...path: readonly string[]): EpochMs {
   const text = nameAt(body, ...path);
   const at = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text);
@@ -24,5 +24,5 @@ export function momentAt(body: unknown, ...path: readonly string[]): EpochMs {
   throw strange(`time in ${path.join('.')}`);
 }
 
-const strange = (missing: string): Refusal =>
-  new Refusal(`the provider's API answered without ${missing}: it may have changed, so nothing can be told`);
+const strange = (missing: string): UserError =>
+  new UserError(`the provider's API answered without ${missing}: it may have changed, so nothing can be told`);

@@ -1,6 +1,6 @@
 import { assertNever } from '../../core/assert-never.ts';
 import type { EpochSeconds } from '../../core/time.ts';
-import { Refusal } from '../../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 import { computeSignature, type DigestScheme } from './digest.ts';
 import type { Scheme, SignatureFormat, SignedTimestamp } from './scheme.ts';
 import { decodeSecret } from './secret-key.ts';
@@ -31,7 +31,7 @@ export const whyUnsignable = (scheme: Scheme): string | undefined =>
  * body, {@link signBody} has to put it there, and no header is needed.
  *
  * @returns lower-case names; only what the scheme checks, no content type and no event name.
- * @throws Refusal for a secret that is empty or cannot be decoded, and for a
+ * @throws UserError for a secret that is empty or cannot be decoded, and for a
  * scheme for which nobody can sign who has the secret, see {@link whyUnsignable}.
  */
 export function signDelivery(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Record<string, string> {
@@ -57,7 +57,7 @@ export interface BodyStamp {
  * What a scheme wants inside the body: the time of sending, and the signature where it is not in a
  * header. Empty for most.
  *
- * @throws Refusal as {@link signDelivery} does.
+ * @throws UserError as {@link signDelivery} does.
  */
 export function signBody(scheme: Scheme, secret: string, delivery: UnsignedDelivery): readonly BodyStamp[] {
   const key = keyOf(scheme, secret);
@@ -76,12 +76,12 @@ export function signBody(scheme: Scheme, secret: string, delivery: UnsignedDeliv
 function keyOf(scheme: Scheme, secret: string): Uint8Array {
   const key = decodeSecret(scheme.secret, secret);
   if (key !== undefined) return key;
-  throw new Refusal(`the secret is empty or not ${scheme.secret.encoding}`);
+  throw new UserError(`the secret is empty or not ${scheme.secret.encoding}`);
 }
 
 function refuseUnsignable(scheme: Scheme): asserts scheme is DigestScheme {
   const why = whyUnsignable(scheme);
-  if (why !== undefined) throw new Refusal(why);
+  if (why !== undefined) throw new UserError(why);
 }
 
 /** Time and signature as the provider writes them. */

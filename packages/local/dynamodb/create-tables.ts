@@ -6,20 +6,20 @@ import {
   type TableDescription,
   UpdateTimeToLiveCommand,
 } from '@aws-sdk/client-dynamodb';
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { TableSpec } from '../template/table-specs.ts';
 
 /**
  * Creates the tables that are not there yet.
  *
- * @throws Refusal for one that is there with other keys or indexes.
+ * @throws UserError for one that is there with other keys or indexes.
  */
 export async function createTables(client: DynamoDBClient, tables: readonly TableSpec[]): Promise<void> {
   for (const table of tables) {
     const existing = await describeTable(client, table.name);
     if (existing !== undefined) {
       if (shapeOf(existing) !== shapeOf(table.create)) {
-        throw new Refusal(
+        throw new UserError(
           `table ${table.logicalId} was kept from an earlier run with other keys: remove that data, or choose another folder with --data DIR`,
         );
       }

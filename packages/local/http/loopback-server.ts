@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 
 /** Loopback, so that nothing here can be reached from another machine. */
 export const LOOPBACK = '127.0.0.1';
@@ -8,7 +8,7 @@ export const LOOPBACK = '127.0.0.1';
 /**
  * Listens on the loopback address and returns the port; 0 picks a free one.
  *
- * @throws Refusal when the port is taken or not allowed.
+ * @throws UserError when the port is taken or not allowed.
  */
 export async function listenOnLoopback(server: Server, port: number): Promise<number> {
   server.listen(port, LOOPBACK);
@@ -17,8 +17,9 @@ export async function listenOnLoopback(server: Server, port: number): Promise<nu
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'EADDRINUSE')
-      throw new Refusal(`port ${port} is in use: end what uses it, or choose another with --port N`);
-    if (code === 'EACCES') throw new Refusal(`port ${port} is not allowed for you: choose one from 1024 with --port N`);
+      throw new UserError(`port ${port} is in use: end what uses it, or choose another with --port N`);
+    if (code === 'EACCES')
+      throw new UserError(`port ${port} is not allowed for you: choose one from 1024 with --port N`);
     throw error;
   }
   const address = server.address();

@@ -4,7 +4,7 @@
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
  */
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Place } from '../template/physical-names.ts';
 import { recordOf } from '../template/template.ts';
 import { type Context, holds } from './condition.ts';
@@ -44,14 +44,14 @@ export function evaluate(role: FunctionRole, place: Place, action: string, resou
 /**
  * Makes sure that a role's policies are such as can be judged here.
  *
- * @throws Refusal with the first statement that is not.
+ * @throws UserError with the first statement that is not.
  */
 export function checkPolicies({ roleName, policies }: FunctionRole): void {
   for (const { name, document } of policies) {
     for (const statement of statementsOf(document)) {
       const trouble = troubleOf(statement);
       if (trouble !== undefined)
-        throw new Refusal(`local AWS cannot judge a policy of ${roleName}: ${name}: ${trouble}`);
+        throw new UserError(`local AWS cannot judge a policy of ${roleName}: ${name}: ${trouble}`);
     }
   }
 }

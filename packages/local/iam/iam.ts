@@ -33,7 +33,7 @@ export interface Authorizer {
   /**
    * From now on these roles count, for running instances too.
    *
-   * @throws Refusal for a policy that cannot be judged here; the roles before stay.
+   * @throws UserError for a policy that cannot be judged here; the roles before stay.
    */
   replace(roles: readonly FunctionRole[]): Promise<void>;
   roleOf(functionKey: string): FunctionRole | undefined;

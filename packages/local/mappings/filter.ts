@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import { listOf, recordOf } from '../template/template.ts';
 
 /** Whether a function gets a record. */
@@ -10,7 +10,7 @@ export type Filter = (record: unknown) => boolean;
  * are allowed in the place of values.
  *
  * @param patterns JSON texts
- * @throws Refusal for a rule other than equality and `exists`, such as `prefix`.
+ * @throws UserError for a rule other than equality and `exists`, such as `prefix`.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-eventfiltering.html
  */
 export function readFilter(patterns: readonly string[], where: string): Filter {
@@ -22,13 +22,13 @@ function parse(text: string, where: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new Refusal(`${where} has a filter pattern that is not JSON: ${text}`);
+    throw new UserError(`${where} has a filter pattern that is not JSON: ${text}`);
   }
 }
 
 function readPattern(pattern: unknown, where: string): Filter {
   if (typeof pattern !== 'object' || pattern === null || Array.isArray(pattern)) {
-    throw new Refusal(`${where} has a filter pattern that is no object: ${JSON.stringify(pattern)}`);
+    throw new UserError(`${where} has a filter pattern that is no object: ${JSON.stringify(pattern)}`);
   }
   const fields = Object.entries(pattern).map(([name, wanted]): Filter => {
     const passes = Array.isArray(wanted) ? readValues(wanted, where) : readPattern(wanted, where);
@@ -42,7 +42,7 @@ function readValues(values: readonly unknown[], where: string): Filter {
     if (typeof wanted !== 'object' || wanted === null) return (value) => listFrom(value).includes(wanted);
     const [rule, argument] = Object.entries(wanted)[0] ?? [];
     if (rule === 'exists' && typeof argument === 'boolean') return (value) => (value !== undefined) === argument;
-    throw new Refusal(
+    throw new UserError(
       `${where} has the filter rule ${JSON.stringify(wanted)}, which local AWS does not know. Add it to packages/local/mappings/filter.ts`,
     );
   });

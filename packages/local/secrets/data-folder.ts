@@ -25,7 +25,7 @@ export const generateCredentials = (): Credentials => ({
 /**
  * Opens a folder made by an earlier run, or makes it.
  *
- * @throws Refusal when what is in it cannot be read.
+ * @throws UserError when what is in it cannot be read.
  */
 export function openDataFolder(directory: string): KeptState {
   mkdirSync(directory, { recursive: true, mode: 0o700 });

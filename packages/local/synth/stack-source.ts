@@ -15,7 +15,7 @@ export interface StackListener {
 
 /** Where the stack comes from. */
 export interface StackSource {
-  /** @throws Refusal when it does not build. */
+  /** @throws UserError when it does not build. */
   build(): Promise<BuiltStack>;
   /** Reports changes from now on. Call it after {@link StackSource.build}; returns what ends it. */
   watch(listener: StackListener): Promise<() => Promise<void>>;

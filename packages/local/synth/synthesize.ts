@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Guardian } from '../processes/guardian.ts';
 import { readAssembly, readJson, type SynthesizedStack } from '../template/assembly.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../template/physical-names.ts';
@@ -22,7 +22,7 @@ export interface SynthesisOptions {
  * Runs a CDK app as the `cdk` command would: the `build` of its `cdk.json` and then the `app`, through the shell. Functions keep pointing at
  * their folder instead of a copy, so that a rebuilt bundle needs no synth.
  *
- * @throws Refusal when there is no such app, and with what it said itself when it fails.
+ * @throws UserError when there is no such app, and with what it said itself when it fails.
  */
 export async function synthesize(options: SynthesisOptions, guardian: Guardian): Promise<readonly SynthesizedStack[]> {
   const { directory, outDir } = options;
@@ -46,9 +46,10 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
   });
   guardian.guard(child);
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  if (child.exitCode !== 0) throw new Refusal(`the app does not build: ${reasonIn(errors) ?? reasonIn(output) ?? app}`);
+  if (child.exitCode !== 0)
+    throw new UserError(`the app does not build: ${reasonIn(errors) ?? reasonIn(output) ?? app}`);
   if (!existsSync(join(outDir, 'manifest.json')))
-    throw new Refusal(`\`${app}\` ran and made no stack: is it a CDK app?`);
+    throw new UserError(`\`${app}\` ran and made no stack: is it a CDK app?`);
   return readAssembly(outDir);
 }
 
@@ -64,9 +65,9 @@ const HOW_TO_WRITE = {
 async function readProject(directory: string) {
   const file = join(directory, 'cdk.json');
   if (!existsSync(file))
-    throw new Refusal(`there is no cdk.json in ${directory}: start it in the folder of your CDK app`);
+    throw new UserError(`there is no cdk.json in ${directory}: start it in the folder of your CDK app`);
   const { build, app, context } = { build: undefined, app: undefined, context: undefined, ...(await readJson(file)) };
-  if (typeof app !== 'string') throw new Refusal(`${file} has no "app", which says how to run your CDK app`);
+  if (typeof app !== 'string') throw new UserError(`${file} has no "app", which says how to run your CDK app`);
   // What `cdk` has looked up in the account, such as a VPC.
   const lookedUp = join(directory, 'cdk.context.json');
   return {

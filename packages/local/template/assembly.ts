@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { oneLine, Refusal } from '../../../lambda/core/user-error.ts';
+import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import { isNestedStack, listOf, nestedStackName, parseTemplate, recordOf, type Template } from './template.ts';
 
 /** What a construct says of itself in the manifest. */
@@ -80,11 +80,11 @@ async function readMetadata(
   );
 }
 
-/** Reads a file of the app's. @throws Refusal in one line when it is not there, or not whole. */
+/** Reads a file of the app's. @throws UserError in one line when it is not there, or not whole. */
 export async function readJson(file: string): Promise<Readonly<Record<string, unknown>>> {
   try {
     return recordOf(JSON.parse(await readFile(file, 'utf8')));
   } catch (error) {
-    throw new Refusal(`${file} cannot be read: ${oneLine(error)}`);
+    throw new UserError(`${file} cannot be read: ${oneLine(error)}`);
   }
 }

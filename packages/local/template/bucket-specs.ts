@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import type { Template } from './template.ts';
@@ -26,13 +26,13 @@ const WITHOUT_EFFECT = [
 /**
  * The buckets of the stack.
  *
- * @throws Refusal for a property that is unknown here.
+ * @throws UserError for a property that is unknown here.
  */
 export function readBucketSpecs(template: Template, resolver: Resolver): readonly BucketSpec[] {
   return resourcesOf(template, 'AWS::S3::Bucket').map(({ logicalId, properties }) => {
     const unknown = Object.keys(properties).find((name) => !WITHOUT_EFFECT.includes(name));
     if (unknown !== undefined)
-      throw new Refusal(`${logicalId} has ${unknown}, which local AWS does not know of a bucket`);
+      throw new UserError(`${logicalId} has ${unknown}, which local AWS does not know of a bucket`);
     return { logicalId, name: resolver.text({ Ref: logicalId }, logicalId) };
   });
 }

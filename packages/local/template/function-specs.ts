@@ -1,5 +1,5 @@
 import { basename, resolve } from 'node:path';
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import { type Place, physicalAttribute, physicalId } from './physical-names.ts';
 import type { Resolver } from './resolver.ts';
@@ -15,13 +15,13 @@ const DEFAULT_MEMORY_MB = 128;
 /**
  * The functions of the stack.
  *
- * @throws Refusal for a function that is not plain Node.js code from a folder.
+ * @throws UserError for a function that is not plain Node.js code from a folder.
  */
 export function readFunctionSpecs(template: Template, resolver: Resolver, place: Place): readonly FunctionSpec[] {
   return resourcesOf(template, 'AWS::Lambda::Function').map((resource) => {
     const { logicalId, properties } = resource;
     const runtime = properties['Runtime'];
-    if (runtime !== RUNTIME) throw new Refusal(`${logicalId} has the runtime ${runtime}: local AWS runs ${RUNTIME}`);
+    if (runtime !== RUNTIME) throw new UserError(`${logicalId} has the runtime ${runtime}: local AWS runs ${RUNTIME}`);
     const codeDirectory = resolve(template.directory, assetPathOf(resource));
     const name = physicalId(template, resource, place);
     const logging = recordOf(properties['LoggingConfig']);
@@ -55,5 +55,5 @@ function readVariables({ properties }: Resource, resolver: Resolver): Readonly<R
 function assetPathOf({ logicalId, metadata }: Resource): string {
   const path = metadata['aws:asset:path'];
   if (typeof path === 'string') return path;
-  throw new Refusal(`${logicalId} does not say where its code is: make it with lambda.Code.fromAsset`);
+  throw new UserError(`${logicalId} does not say where its code is: make it with lambda.Code.fromAsset`);
 }

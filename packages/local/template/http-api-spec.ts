@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { HttpApiSpec, RouteTarget } from '../http/http-front.ts';
 import type { Route } from '../http/routes.ts';
 import type { Place } from './physical-names.ts';
@@ -13,16 +13,16 @@ const DEFAULT_INTEGRATION_TIMEOUT_MS = 30_000;
 /**
  * The HTTP API of the stack with its routes. Paths are without the stage, whatever its name.
  *
- * @throws Refusal unless there is one API, of protocol HTTP, and every route leads to a function by payload format 2.0.
+ * @throws UserError unless there is one API, of protocol HTTP, and every route leads to a function by payload format 2.0.
  */
 export function readHttpApiSpec(template: Template, resolver: Resolver, place: Place): HttpApiSpec {
   const [api, ...others] = resourcesOf(template, 'AWS::ApiGatewayV2::Api');
   if (api === undefined || others.length > 0) {
-    throw new Refusal(
+    throw new UserError(
       `local AWS serves one HTTP API, and the template has ${others.length + (api === undefined ? 0 : 1)}`,
     );
   }
-  if (api.properties['ProtocolType'] !== 'HTTP') throw new Refusal(`${api.logicalId} is not an HTTP API`);
+  if (api.properties['ProtocolType'] !== 'HTTP') throw new UserError(`${api.logicalId} is not an HTTP API`);
   const [stage] = resourcesOf(template, 'AWS::ApiGatewayV2::Stage');
   return {
     apiId: api.logicalId,
@@ -37,7 +37,7 @@ function readRoute(route: Resource, template: Template, resolver: Resolver): Rou
   const target = resolver.text(route.properties['Target'], `${route.logicalId}.Target`);
   const integration = template.resources.get(target.replace(/^integrations\//, ''));
   if (integration === undefined)
-    throw new Refusal(`${route.logicalId} leads to ${target}, which the template does not have`);
+    throw new UserError(`${route.logicalId} leads to ${target}, which the template does not have`);
 
   const {
     IntegrationType: type,
@@ -50,12 +50,12 @@ function readRoute(route: Resource, template: Template, resolver: Resolver): Rou
     ...integration.properties,
   };
   if (type !== 'AWS_PROXY' || format !== '2.0') {
-    throw new Refusal(
+    throw new UserError(
       `${integration.logicalId} is ${type} ${format}: local AWS knows AWS_PROXY with payload format 2.0`,
     );
   }
   const uri = resolver.text(integration.properties['IntegrationUri'], `${integration.logicalId}.IntegrationUri`);
   const functionName = /:function:([^:/]+)/.exec(uri)?.[1];
-  if (functionName === undefined) throw new Refusal(`${integration.logicalId} does not lead to a function: ${uri}`);
+  if (functionName === undefined) throw new UserError(`${integration.logicalId} does not lead to a function: ${uri}`);
   return { key, target: { functionName, timeoutMs: Number(timeout ?? DEFAULT_INTEGRATION_TIMEOUT_MS) } };
 }

@@ -2,6 +2,6 @@
 export interface MappingReader {
   readonly logicalId: string;
   readonly read: (property: string) => unknown;
-  /** @throws Refusal for a property that is not one of these. */
+  /** @throws UserError for a property that is not one of these. */
   readonly allowOnly: (properties: ReadonlySet<string>) => void;
 }

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import type { MappingSpec } from '../mappings/mapping-spec.ts';
 import type { MappingReader } from './mapping-reader.ts';
@@ -20,7 +20,7 @@ export interface MappingEnds {
 /**
  * The event source mappings of the stack, but for those that are switched off.
  *
- * @throws Refusal for one that is not from the stream of one of the stack's tables or from one of its queues,
+ * @throws UserError for one that is not from the stream of one of the stack's tables or from one of its queues,
  * or has what local AWS does not know.
  */
 export function readMappingSpecs(template: Template, resolver: Resolver, ends: MappingEnds): readonly MappingSpec[] {
@@ -36,7 +36,7 @@ function readMapping({ logicalId, properties }: Resource, resolver: Resolver, en
     allowOnly(known) {
       const unknown = Object.keys(properties).find((name) => !known.has(name));
       if (unknown !== undefined)
-        throw new Refusal(`${logicalId} has ${unknown}, which local AWS does not know of such a mapping`);
+        throw new UserError(`${logicalId} has ${unknown}, which local AWS does not know of such a mapping`);
     },
   };
   const sourceArn = String(mapping.read('EventSourceArn'));
@@ -45,7 +45,7 @@ function readMapping({ logicalId, properties }: Resource, resolver: Resolver, en
   const tableName = /^arn:[^:]*:dynamodb:[^:]*:[^:]*:table\/([^/]+)\/stream\//.exec(sourceArn)?.[1];
   const table = ends.tables.find(({ name }) => name === tableName);
   if (table?.create.StreamSpecification === undefined) {
-    throw new Refusal(
+    throw new UserError(
       `${logicalId} reads ${sourceArn}: local AWS maps the streams of the stack's tables, and the stack's queues`,
     );
   }

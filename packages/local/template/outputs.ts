@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import type { Template } from './template.ts';
@@ -26,7 +26,7 @@ export function readOutputs(template: Template, resolver: Resolver, apiUrl?: str
     try {
       return [{ id, value: toLocal(resolver.text(value, `output ${id}`)) }];
     } catch (error) {
-      if (error instanceof Refusal) return [];
+      if (error instanceof UserError) return [];
       throw error;
     }
   });

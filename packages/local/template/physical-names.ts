@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Resource, Template } from './template.ts';
 
 /** Where the stack is deployed, as its pseudo parameters say it. */
@@ -21,7 +21,7 @@ export type NameReader = (value: unknown, where: string) => string;
 /** Reads a name that refers to nothing. */
 const plainName: NameReader = (value, where) => {
   if (typeof value === 'string') return value;
-  throw new Refusal(`${where} is a name that has to be resolved`);
+  throw new UserError(`${where} is a name that has to be resolved`);
 };
 
 /** What `Ref` gives for a resource here. The same names come out on every run. */
@@ -55,7 +55,7 @@ export function physicalId(
 /**
  * What `Fn::GetAtt` gives for a resource here.
  *
- * @throws Refusal for an attribute that has no meaning here.
+ * @throws UserError for an attribute that has no meaning here.
  */
 export function physicalAttribute(
   template: Template,
@@ -73,7 +73,7 @@ export function physicalAttribute(
       return queueName(template, resource, readName);
     if (attribute === 'StreamArn') return streamArnOf(arn);
   }
-  throw new Refusal(`local AWS has no ${attribute} of ${resource.logicalId}, a ${resource.type}`);
+  throw new UserError(`local AWS has no ${attribute} of ${resource.logicalId}, a ${resource.type}`);
 }
 
 /** Of the stream that a table has here. */

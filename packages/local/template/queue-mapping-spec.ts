@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import type { QueueMappingSpec } from '../mappings/mapping-spec.ts';
 import { functionOf } from './function-of.ts';
@@ -29,7 +29,7 @@ const DEFAULT_VISIBILITY_SECONDS = 30;
 /**
  * Reads a mapping from a queue by the limits of Lambda.
  *
- * @throws Refusal for what Lambda refuses, and for what local AWS does not know of a queue's mapping.
+ * @throws UserError for what Lambda refuses, and for what local AWS does not know of a queue's mapping.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-parameters.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-scaling.html
  */
@@ -42,7 +42,7 @@ export function readQueueMapping(
   const wholeNumber = (property: string, value: unknown, [least, most]: readonly [number, number]): number => {
     const number = Number(value);
     if (Number.isInteger(number) && number >= least && number <= most) return number;
-    throw new Refusal(`${logicalId} has the ${property} ${JSON.stringify(value)}: Lambda takes ${least} to ${most}`);
+    throw new UserError(`${logicalId} has the ${property} ${JSON.stringify(value)}: Lambda takes ${least} to ${most}`);
   };
 
   const isFifo = queue.attributes['FifoQueue'] === 'true';
@@ -57,12 +57,12 @@ export function readQueueMapping(
   const responseTypes = listOf(read('FunctionResponseTypes'));
   const strange = responseTypes.find((type) => type !== 'ReportBatchItemFailures');
   if (strange !== undefined)
-    throw new Refusal(`${logicalId} has the response type ${strange}: Lambda knows ReportBatchItemFailures`);
+    throw new UserError(`${logicalId} has the response type ${strange}: Lambda knows ReportBatchItemFailures`);
 
   const { key, name, timeoutMs, mayLoop } = functionOf(read('FunctionName'), functions, logicalId);
   const visibilitySeconds = Number(queue.attributes['VisibilityTimeout'] ?? DEFAULT_VISIBILITY_SECONDS);
   if (visibilitySeconds * 1000 < timeoutMs) {
-    throw new Refusal(
+    throw new UserError(
       `${logicalId} is refused by Lambda: the visibility timeout of ${queue.logicalId}, ${visibilitySeconds} s, is less than the ${timeoutMs / 1000} s that ${name} may take`,
     );
   }

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import type { Template } from './template.ts';
@@ -35,7 +35,7 @@ const WITHOUT_EFFECT = ['QueueName', 'KmsDataKeyReusePeriodSeconds', 'KmsMasterK
 /**
  * The queues of the stack.
  *
- * @throws Refusal for a property that is unknown here.
+ * @throws UserError for a property that is unknown here.
  */
 export function readQueueSpecs(template: Template, resolver: Resolver): readonly QueueSpec[] {
   return resourcesOf(template, 'AWS::SQS::Queue').map((resource) => {
@@ -44,7 +44,7 @@ export function readQueueSpecs(template: Template, resolver: Resolver): readonly
       (name) => !ATTRIBUTES.includes(name) && !WITHOUT_EFFECT.includes(name),
     );
     if (unknown !== undefined)
-      throw new Refusal(`${logicalId} has ${unknown}, which local AWS does not know of a queue`);
+      throw new UserError(`${logicalId} has ${unknown}, which local AWS does not know of a queue`);
     const read = (property: string): unknown => resolver.resolve(properties[property], `${logicalId}.${property}`);
     const attributes = ATTRIBUTES.flatMap((name) => {
       const value = read(name);

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../../lambda/providers/engine/scheme.ts';
 import type { SynthesizedStack } from './assembly.ts';
 import { listOf, recordOf } from './template.ts';
@@ -52,7 +52,7 @@ const VERSION = 1;
  * Finds the receiver of an app by what its construct says of itself.
  *
  * @param wanted path of its construct; not needed where there is one
- * @throws Refusal when there is none, and when it is not said which of several.
+ * @throws UserError when there is none, and when it is not said which of several.
  */
 export function findReceiver(stacks: readonly SynthesizedStack[], wanted: string | undefined): FoundReceiver {
   const all = stacks.flatMap((stack) =>
@@ -61,11 +61,11 @@ export function findReceiver(stacks: readonly SynthesizedStack[], wanted: string
   const [found, ...others] = wanted === undefined ? all : all.filter(({ path }) => path === wanted);
   const paths = all.map(({ path }) => path);
   if (all.length === 0) {
-    throw new Refusal("the app has no receiver: add one to a stack with new Oncehook(this, 'Webhooks', { … })");
+    throw new UserError("the app has no receiver: add one to a stack with new Oncehook(this, 'Webhooks', { … })");
   }
-  if (found === undefined) throw new Refusal(`the app has no receiver ${wanted}, but ${paths.join(' and ')}`);
+  if (found === undefined) throw new UserError(`the app has no receiver ${wanted}, but ${paths.join(' and ')}`);
   if (others.length > 0) {
-    throw new Refusal(
+    throw new UserError(
       `the app has ${all.length} receivers: say which with --receiver ${paths.join(' or --receiver ')}`,
     );
   }
@@ -75,7 +75,7 @@ export function findReceiver(stacks: readonly SynthesizedStack[], wanted: string
 function decodeReceiver(value: unknown, path: string): Receiver {
   const data = recordOf(value);
   if (data['v'] !== VERSION) {
-    throw new Refusal(`${path} is of another version of Oncehook than local AWS: install both in the same one`);
+    throw new UserError(`${path} is of another version of Oncehook than local AWS: install both in the same one`);
   }
   return {
     sources: listOf(data['sources']).map(recordOf).map(decodeSource),

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import { type Place, physicalAttribute, physicalId } from './physical-names.ts';
 import { stackIdOf } from './stack-id.ts';
 import type { Template } from './template.ts';
@@ -7,7 +7,7 @@ import type { Template } from './template.ts';
 export interface Resolver {
   /**
    * @param where named in the message when the value cannot be resolved: logical id and property
-   * @throws Refusal for a function, resource or attribute that is unknown.
+   * @throws UserError for a function, resource or attribute that is unknown.
    */
   resolve(value: unknown, where: string): unknown;
   /** As {@link resolve}, for a value that must come to a text. */
@@ -43,7 +43,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
 
   function resourceOf(name: string, where: string) {
     const resource = template.resources.get(name);
-    if (resource === undefined) throw new Refusal(`${where} refers to ${name}, which is not in local AWS`);
+    if (resource === undefined) throw new UserError(`${where} refers to ${name}, which is not in local AWS`);
     return resource;
   }
 
@@ -72,7 +72,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
     try {
       return call(name, argument, where);
     } catch (error) {
-      if (placeholder === undefined || !(error instanceof Refusal)) throw error;
+      if (placeholder === undefined || !(error instanceof UserError)) throw error;
       return placeholder(nameOf(argument), error.message);
     }
   }
@@ -96,16 +96,16 @@ export function createResolver(template: Template, place: Place, placeholder?: P
       case 'Fn::Select': {
         const [index, parts] = pair(argument, name, where);
         const found = list(resolve(parts, where), name, where)[Number(index)];
-        if (found === undefined) throw new Refusal(`${where}: Fn::Select has no entry ${index}`);
+        if (found === undefined) throw new UserError(`${where}: Fn::Select has no entry ${index}`);
         return found;
       }
       case 'Fn::Sub':
         return substitute(argument, where);
       case 'Fn::ImportValue':
       case 'Fn::GetStackOutput':
-        throw new Refusal(`${where} comes from a stack that is not in this app`);
+        throw new UserError(`${where} comes from a stack that is not in this app`);
       default:
-        throw new Refusal(`${where} uses ${name}, which local AWS does not know`);
+        throw new UserError(`${where} uses ${name}, which local AWS does not know`);
     }
   }
 
@@ -124,7 +124,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
     const resolved = resolve(value, where);
     if (typeof resolved === 'string') return resolved;
     if (typeof resolved === 'number' || typeof resolved === 'boolean') return String(resolved);
-    throw new Refusal(`${where} must come to a text, and comes to ${JSON.stringify(resolved)}`);
+    throw new UserError(`${where} must come to a text, and comes to ${JSON.stringify(resolved)}`);
   }
 
   return { resolve, text };
@@ -137,11 +137,11 @@ const nameOf = (argument: unknown): string =>
 
 function pair(argument: unknown, name: string, where: string): readonly [unknown, unknown] {
   const [first, second, ...rest] = list(argument, name, where);
-  if (rest.length > 0) throw new Refusal(`${where}: ${name} has too many arguments`);
+  if (rest.length > 0) throw new UserError(`${where}: ${name} has too many arguments`);
   return [first, second];
 }
 
 function list(value: unknown, name: string, where: string): readonly unknown[] {
-  if (!Array.isArray(value)) throw new Refusal(`${where}: ${name} needs a list, and has ${JSON.stringify(value)}`);
+  if (!Array.isArray(value)) throw new UserError(`${where}: ${name} needs a list, and has ${JSON.stringify(value)}`);
   return value;
 }

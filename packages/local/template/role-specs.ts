@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import type { FunctionRole, Policy } from '../iam/function-role.ts';
 import type { Resolver } from './resolver.ts';
@@ -9,7 +9,7 @@ import { listOf, type Resource, recordOf, type Template } from './template.ts';
  * The role of each function with the policies that the stack gives it, in the role and attached to it.
  *
  * @param warn is told of a policy whose text is not in the template, and which allows nothing here, and of a boundary
- * @throws Refusal for a role that is not in the template: nothing would check calls against it here.
+ * @throws UserError for a role that is not in the template: nothing would check calls against it here.
  */
 export function readFunctionRoles(
   template: Template,
@@ -34,7 +34,7 @@ function roleOf(functionId: string, template: Template, warn: (text: string) => 
   const [roleId, attribute] = listOf(reference['Fn::GetAtt']);
   const role = attribute === 'Arn' ? template.resources.get(String(roleId)) : undefined;
   if (role?.type !== 'AWS::IAM::Role') {
-    throw new Refusal(`${functionId} has a role of another stack: local AWS needs the role in the template`);
+    throw new UserError(`${functionId} has a role of another stack: local AWS needs the role in the template`);
   }
   if (role.properties['PermissionsBoundary'] !== undefined) {
     warn(`${role.logicalId} has a permissions boundary, which is not looked at here`);
@@ -73,7 +73,7 @@ function managedIn(template: Template, reference: unknown): Resource | undefined
 /**
  * A managed policy of the stack, by its logical id or ARN, with every reference resolved.
  *
- * @throws Refusal when there is none, or it names what has no ARN here.
+ * @throws UserError when there is none, or it names what has no ARN here.
  */
 export function readManagedPolicy(
   template: Template,
@@ -83,7 +83,7 @@ export function readManagedPolicy(
   const found = resourcesOf(template, 'AWS::IAM::ManagedPolicy').find(
     ({ logicalId }) => idOrArn === logicalId || idOrArn === resolver.text({ Ref: logicalId }, logicalId),
   );
-  if (found === undefined) throw new Refusal(`the stack has no managed policy ${idOrArn}`);
+  if (found === undefined) throw new UserError(`the stack has no managed policy ${idOrArn}`);
   return recordOf(resolver.resolve(found.properties['PolicyDocument'], found.logicalId));
 }
 

@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import type { ScheduleSpec } from '../mappings/schedule.ts';
 import { functionOf } from './function-of.ts';
@@ -20,7 +20,7 @@ const DEFAULT_RETRIES = 2;
  * The rules that run a function at a rate, one entry for each function, but for those that are
  * switched off.
  *
- * @throws Refusal for a rule of another kind, and for one that its function does not permit.
+ * @throws UserError for a rule of another kind, and for one that its function does not permit.
  */
 export function readScheduleSpecs(
   template: Template,
@@ -38,7 +38,7 @@ export function readScheduleSpecs(
         .map((target) => {
           const unknown = Object.keys(target).find((name) => !OF_TARGET.has(name));
           if (unknown !== undefined) {
-            throw new Refusal(`${rule.logicalId} has a target with ${unknown}, which local AWS does not know`);
+            throw new UserError(`${rule.logicalId} has a target with ${unknown}, which local AWS does not know`);
           }
           const { key, name, arn } = functionOf(target['Arn'], functions, rule.logicalId);
           requirePermission(template, resolver, { ruleId: rule.logicalId, ruleArn, name, arn });
@@ -61,7 +61,7 @@ function readRate({ logicalId, properties }: Resource): number {
   const [, count, unit = ''] = /^rate\((\d+) (minute|hour|day)s?\)$/.exec(expression) ?? [];
   const unitMs = UNIT_MS[unit];
   if (unitMs === undefined || properties['EventPattern'] !== undefined) {
-    throw new Refusal(`${logicalId} is the rule ${expression}: local AWS knows rate(N minutes), hours and days`);
+    throw new UserError(`${logicalId} is the rule ${expression}: local AWS knows rate(N minutes), hours and days`);
   }
   return Number(count) * unitMs;
 }
@@ -82,7 +82,7 @@ function requirePermission(
       (sourceArn === undefined || sourceArn === ruleArn)
     );
   });
-  if (!permitted) throw new Refusal(`${ruleId} may not run ${name}: give it an AWS::Lambda::Permission`);
+  if (!permitted) throw new UserError(`${ruleId} may not run ${name}: give it an AWS::Lambda::Permission`);
 }
 
 function retriesOf(template: Template, resolver: Resolver, functionName: string): number {

@@ -38,7 +38,7 @@ export interface StackSpec {
 /**
  * Reads a template into what has to run.
  *
- * @throws Refusal naming the logical id of what local AWS cannot run.
+ * @throws UserError naming the logical id of what local AWS cannot run.
  */
 export function readStackSpec(template: Template, place: Place): StackSpec {
   const warnings = new Set<string>();

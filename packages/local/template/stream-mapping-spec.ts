@@ -1,4 +1,4 @@
-import { Refusal } from '../../../lambda/core/user-error.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import { readFilter } from '../mappings/filter.ts';
 import type { StreamMappingSpec } from '../mappings/mapping-spec.ts';
@@ -27,7 +27,7 @@ const KNOWN = new Set([
   'Tags',
 ]);
 
-/** @throws Refusal for what local AWS does not know of a stream's mapping. */
+/** @throws UserError for what local AWS does not know of a stream's mapping. */
 export function readStreamMapping(
   { logicalId, read, allowOnly }: MappingReader,
   source: Pick<StreamMappingSpec, 'streamArn' | 'tableName'>,
@@ -36,10 +36,10 @@ export function readStreamMapping(
   allowOnly(KNOWN);
   const startAt = read('StartingPosition');
   if (startAt !== 'TRIM_HORIZON' && startAt !== 'LATEST') {
-    throw new Refusal(`${logicalId} starts at ${startAt}: local AWS knows TRIM_HORIZON and LATEST`);
+    throw new UserError(`${logicalId} starts at ${startAt}: local AWS knows TRIM_HORIZON and LATEST`);
   }
   if (Number(read('MaximumBatchingWindowInSeconds') ?? 0) > 0 || Number(read('ParallelizationFactor') ?? 1) > 1) {
-    throw new Refusal(`${logicalId} has a batching window or parallel batches, which local AWS does not have`);
+    throw new UserError(`${logicalId} has a batching window or parallel batches, which local AWS does not have`);
   }
   const { key, name, arn } = functionOf(read('FunctionName'), functions, logicalId);
   const maxAgeSeconds = limitOf(read('MaximumRecordAgeInSeconds'));

@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import { App, Stack } from 'aws-cdk-lib';
 import { AttributeType, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
-import { joinRuntime } from '../../../lib/bundling/bundle.ts';
+import { bundleFunctions } from '../../../lib/bundling/bundle.ts';
 import { readContext } from '../../../lib/config/settings.ts';
 import { Receiver } from '../../../lib/receiver.ts';
 
@@ -16,7 +16,7 @@ const accounts = new TableV2(stack, 'Accounts', {
 });
 new Receiver(stack, 'Default', {
   ...settings,
-  ...joinRuntime({
+  ...bundleFunctions({
     entry: app.node.getContext('variant:entry'),
     runtime: app.node.tryGetContext('variant:runtime') ?? '../../../dist/runtime',
     outdir: join(app.outdir, 'functions'),

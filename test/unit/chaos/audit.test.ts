@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { audit, stepKey } from '../../chaos/audit.ts';
 import { ALWAYS, type PlannedEvent } from '../../chaos/plan.ts';
-import type { Books } from '../../chaos/totals.ts';
+import type { Totals } from '../../chaos/totals.ts';
 
 const event = (id: string, amount: number, failures = 0): PlannedEvent => ({
   source: 'stripe',
@@ -25,7 +25,7 @@ const inbox = [
   { id: 'outbox:#stripe#evt_2#1', status: 'processed' },
 ];
 const inboxWithout = (...ids: readonly string[]) => inbox.filter(({ id }) => !ids.includes(id));
-const right: Books = {
+const right: Totals = {
   accounts: [account],
   outbox: [],
   inbox,
@@ -63,7 +63,7 @@ describe('the audit of a proof run', () => {
     expect(audit(events, { ...right, parked })).toMatchObject({ parked: 1, emitted: 2, violations: [] });
   });
 
-  it.each<[string, Partial<Books>, object]>([
+  it.each<[string, Partial<Totals>, object]>([
     ['a credit too many', { accounts: [{ ...account, balance: 17, entries: 3 }] }, { doubleCredits: 1 }],
     ['a credit too few', { accounts: [{ ...account, balance: 5, entries: 1 }] }, { lostCredits: 1 }],
     ['one twice and one never', { accounts: [{ ...account, balance: 10 }] }, { doubleCredits: 0, lostCredits: 0 }],

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { aCall } from '../../../packages/local/test/faults/a-call.ts';
 import { createChance } from '../../chaos/chance.ts';
 import { createDeck } from '../../chaos/deck.ts';
-import { createMisfortune } from '../../chaos/faults.ts';
+import { createChaosFaults } from '../../chaos/faults.ts';
 import type { PlannedEvent } from '../../chaos/plan.ts';
 
 const event = (wishes: Partial<PlannedEvent>): PlannedEvent => ({
@@ -17,7 +17,7 @@ const event = (wishes: Partial<PlannedEvent>): PlannedEvent => ({
   zombie: false,
   ...wishes,
 });
-const misfortuneOf = (wishes: Partial<PlannedEvent>) => createMisfortune([event(wishes)], createChance('seed'), 100);
+const faultsOf = (wishes: Partial<PlannedEvent>) => createChaosFaults([event(wishes)], createChance('seed'), 100);
 
 const call = (action: string, input: object, invocationId = 'first') =>
   aCall({ service: action.includes('Message') ? 'sqs' : 'dynamodb', action, input: { ...input }, invocationId });
@@ -27,9 +27,9 @@ const release = call('UpdateItem', { Key, UpdateExpression: 'SET lastError = :er
 const MessageBody = JSON.stringify({ v: 1, source: 'bazaar', eventId: 'slip_1' });
 const batch = call('SendMessageBatch', { Entries: [{ Id: '0', MessageBody }] });
 
-describe('the misfortune of a proof run', () => {
+describe('the chaos of a proof run', () => {
   it('kills after a failure and before the queueing, and leaves a copy that is queued alone', () => {
-    const { source, crashes } = misfortuneOf({ crash: 'after a failure, before queueing', failures: 1 });
+    const { source, crashes } = faultsOf({ crash: 'after a failure, before queueing', failures: 1 });
 
     expect(source(call('SendMessage', { MessageBody }, 'a copy'))).toBeUndefined();
     expect(source(step)).toBeUndefined();
@@ -39,14 +39,14 @@ describe('the misfortune of a proof run', () => {
   });
 
   it('kills when the event is queued and the claim not given back', () => {
-    const { source } = misfortuneOf({ crash: 'queued, before the release', failures: 1 });
+    const { source } = faultsOf({ crash: 'queued, before the release', failures: 1 });
 
     expect(source(call('SendMessage', { MessageBody }))).toBeUndefined();
     expect(source(release)).toEqual({ kind: 'kill-before' });
   });
 
   it('has the events queue refuse an event as often as planned, in a batch also in part', () => {
-    const { source, refusals } = misfortuneOf({ refusals: 2 });
+    const { source, refusals } = faultsOf({ refusals: 2 });
 
     expect(source(batch)).toEqual({ kind: 'partial', failed: [0] });
     expect(source(batch)).toEqual({ kind: 'refuse', code: 'ServiceUnavailable' });
@@ -54,7 +54,7 @@ describe('the misfortune of a proof run', () => {
   });
 
   it('holds every sending of the first commit of a zombie, and no other commit', () => {
-    const { source, zombies } = misfortuneOf({ zombie: true });
+    const { source, zombies } = faultsOf({ zombie: true });
     const commit = (ClientRequestToken: string) =>
       source(call('TransactWriteItems', { ClientRequestToken, TransactItems: [{ Update: { Key } }] }));
 
@@ -65,7 +65,7 @@ describe('the misfortune of a proof run', () => {
   });
 
   it('has nothing to do with events that were not planned', () => {
-    const { source } = misfortuneOf({ crash: 'before the claim' });
+    const { source } = faultsOf({ crash: 'before the claim' });
 
     expect(source(call('PutItem', { Item: { id: { S: 'bazaar#slip_2' } } }))).toBeUndefined();
   });

@@ -5,7 +5,7 @@ import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry } from '../../../lambda/core/ports.ts';
 import { plus, toIso } from '../../../lambda/core/time.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
-import { TABLES, TOLD } from '../../support/config.ts';
+import { CONFIG, TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { createManualClock, type ManualClock } from '../../support/manual-clock.ts';
 import { anOutboxQueue } from './an-outbox-queue.ts';
@@ -33,7 +33,7 @@ export async function aConsumer(handle: MessageHandler<never>, wishes: Wishes = 
   const { isFifo = false, clock = createManualClock() } = wishes;
   const stage = await createMemoryStage();
   const queue = anOutboxQueue(clock, isFifo);
-  const sqs = wishes.sqs ?? { client: queue.client, queueUrl: TOLD.outboxQueueUrl, dlqUrl: TOLD.outboxDlqUrl };
+  const sqs = wishes.sqs ?? { client: queue.client, queueUrl: CONFIG.outboxQueueUrl, dlqUrl: CONFIG.outboxDlqUrl };
   const ended: { readonly name: MessageName; readonly outcome: EventOutcome }[] = [];
   const warnings: string[] = [];
   let tokens = 0;
@@ -43,9 +43,9 @@ export async function aConsumer(handle: MessageHandler<never>, wishes: Wishes = 
     warn: (message, fields) => void warnings.push(`${message} ${JSON.stringify(fields)}`),
   };
   const chance = { token: () => `token-${++tokens}`, random: () => 0.5 };
-  const told = { ...TOLD, outboxQueueUrl: sqs.queueUrl, outboxDlqUrl: sqs.dlqUrl, outboxFifo: isFifo };
+  const config = { ...CONFIG, outboxQueueUrl: sqs.queueUrl, outboxDlqUrl: sqs.dlqUrl, outboxFifo: isFifo };
   const parts = { consumer: onceConsumer(handle), telemetry, clock, chance, dynamodb: stage.client, sqs: sqs.client };
-  const answer = createConsumeFunction(told, parts);
+  const answer = createConsumeFunction(config, parts);
   const consume = (event: unknown, remainingMs = INVOCATION_MS) =>
     answer(event, { endsAt: plus(clock.now(), remainingMs), signal: new AbortController().signal });
   return {

@@ -1,8 +1,8 @@
 import { ChangeMessageVisibilityCommand, SendMessageCommand, type SQSClient } from '@aws-sdk/client-sqs';
 import type { Clock } from '../../../lambda/core/ports.ts';
-import { TOLD } from '../../support/config.ts';
+import { CONFIG } from '../../support/config.ts';
 
-const { outboxQueueUrl: QUEUE_URL, outboxDlqUrl: DLQ_URL } = TOLD;
+const { outboxQueueUrl: QUEUE_URL, outboxDlqUrl: DLQ_URL } = CONFIG;
 
 /** What the stack sets on the queue. */
 const MAX_RECEIVES = 5;

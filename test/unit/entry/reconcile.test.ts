@@ -5,7 +5,7 @@ import { defineSources, type SourceDefinition } from '../../../lambda/authoring/
 import { hours, plus, seconds } from '../../../lambda/core/time.ts';
 import { createReconcileFunction } from '../../../lambda/entry/reconcile-function.ts';
 import { github, stripe } from '../../../lambda/oncehook.ts';
-import { TOLD } from '../../support/config.ts';
+import { CONFIG } from '../../support/config.ts';
 import { API_KEY, type ProviderApiServer, type Remembered, startProviderApi } from '../../support/provider-api.ts';
 import { createReceiver, DEAD_LETTERS } from '../../support/receiver.ts';
 import { collectWrittenLines } from '../../support/written-lines.ts';
@@ -18,7 +18,7 @@ const SECRET = 'a signing secret of some length';
 
 let api: ProviderApiServer;
 beforeEach(async () => {
-  api = await startProviderApi('stripe', `${TOLD.webhooksUrl}/stripe`);
+  api = await startProviderApi('stripe', `${CONFIG.webhooksUrl}/stripe`);
 });
 afterEach(() => api.close());
 
@@ -39,10 +39,10 @@ async function aComparedSource(
   const receiver = await createReceiver(sources, { stripe: [SECRET] });
   const { clock, stage, queues } = receiver;
   const depth = () => String(queues.messages(DEAD_LETTERS).length);
-  const reconcile = createReconcileFunction(TOLD, {
+  const reconcile = createReconcileFunction(CONFIG, {
     sources,
     clock,
-    telemetry: createReconcileTelemetry(TOLD.metricNamespace),
+    telemetry: createReconcileTelemetry(CONFIG.metricNamespace),
     get: createGet(seconds(10)),
     post: createPost(seconds(10)),
     dynamodb: stage.client,

@@ -87,9 +87,9 @@ describe('a grant that is withheld', () => {
     const put = { functionKey: 'receive', action: 'dynamodb:PutItem', resource: INBOX };
     ask('dynamodb:PutItem', INBOX);
 
-    const giveBack = iam.withhold(put);
+    const releaseClaim = iam.withhold(put);
     const meanwhile = [ask('dynamodb:PutItem', INBOX), ask('dynamodb:PutItem', OUTBOX), ask('dynamodb:GetItem', INBOX)];
-    giveBack();
+    releaseClaim();
 
     expect(meanwhile).toEqual([false, true, true]);
     expect(ask('dynamodb:PutItem', INBOX)).toBe(true);

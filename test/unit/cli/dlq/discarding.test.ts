@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { HIDDEN_WHILE_ASKING } from '../../../../cli/dlq/discard.ts';
-import { Refusal } from '../../../../lambda/core/user-error.ts';
+import { UserError } from '../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { dlqOf, parked } from './a-dlq.ts';
 
@@ -75,7 +75,7 @@ describe('discarding', () => {
     let removes = 0;
     dlq().before = (action) => {
       if (action === 'remove') removes += 1;
-      if (removes === 2) throw new Refusal('SQS could not do DeleteMessage: ServiceUnavailable');
+      if (removes === 2) throw new UserError('SQS could not do DeleteMessage: ServiceUnavailable');
     };
 
     const { code, noted } = await run('discard', '--all', '--reason', 'test data', '--yes');

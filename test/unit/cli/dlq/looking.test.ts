@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { HIDDEN_WHILE_LOOKING } from '../../../../cli/dlq/hold-messages.ts';
-import { Refusal } from '../../../../lambda/core/user-error.ts';
+import { UserError } from '../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { BODY, dlqOf, parked } from './a-dlq.ts';
 
@@ -92,7 +92,7 @@ describe('listing a DLQ', () => {
     let receives = 0;
     dlq().before = () => {
       receives += 1;
-      if (receives === 2) throw new Refusal('access denied');
+      if (receives === 2) throw new UserError('access denied');
     };
 
     const { code, noted } = await run('list');

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { decodeEnvelope } from '../../../../lambda/core/queue/envelope-codec.ts';
 import { days, epochMs, plus } from '../../../../lambda/core/time.ts';
-import { Refusal } from '../../../../lambda/core/user-error.ts';
+import { UserError } from '../../../../lambda/core/user-error.ts';
 import { anEvent } from '../../../support/events.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { credit } from '../../../support/protocol.ts';
@@ -91,7 +91,7 @@ describe('redriving', () => {
 
   it('goes by what messages say where the window cannot be seen, and says so', async () => {
     scene.inspection.workEnvironment = async () => {
-      throw new Refusal('access denied');
+      throw new UserError('access denied');
     };
     dlq().put(parked('old', { receivedAt: epochMs(0) }));
 
@@ -133,7 +133,7 @@ describe('redriving', () => {
     let sends = 0;
     scene.queues.events.before = () => {
       sends += 1;
-      if (sends === 2) throw new Refusal('SQS could not do SendMessage: ServiceUnavailable');
+      if (sends === 2) throw new UserError('SQS could not do SendMessage: ServiceUnavailable');
     };
 
     const { code, noted } = await run('redrive', '--all');
@@ -166,7 +166,7 @@ describe('redriving', () => {
   it('says of a message that could not be deleted that it is in both queues', async () => {
     dlq().put(parked('evt_1'));
     dlq().remove = async () => {
-      throw new Refusal('access denied: these credentials may not call sqs:DeleteMessage on queue dlq');
+      throw new UserError('access denied: these credentials may not call sqs:DeleteMessage on queue dlq');
     };
 
     const { code, noted } = await run('redrive', '--all');

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Finding } from '../../../../cli/doctor/check.ts';
 import type { HttpAnswer, Post } from '../../../../lambda/core/http.ts';
-import { Refusal } from '../../../../lambda/core/user-error.ts';
+import { UserError } from '../../../../lambda/core/user-error.ts';
 import {
   adyen,
   defineSources,
@@ -262,7 +262,7 @@ describe('a doctor looks at secrets and', () => {
 
   it('fails when they cannot be read, and goes on', async () => {
     scene.secrets.read = async () => {
-      throw new Refusal('access denied');
+      throw new UserError('access denied');
     };
 
     const { code, of, findings } = await doctor();
@@ -338,7 +338,7 @@ describe('a doctor looks at tables and', () => {
 
   it('warns of one without point-in-time recovery, or where that cannot be seen', async () => {
     scene.inspection.hasPointInTimeRecovery = async (table) => {
-      if (table === 'outbox') throw new Refusal('DynamoDB could not do DescribeContinuousBackups');
+      if (table === 'outbox') throw new UserError('DynamoDB could not do DescribeContinuousBackups');
       return false;
     };
 
