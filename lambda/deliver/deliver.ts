@@ -9,27 +9,12 @@
  * have the same Idempotency-Key as before, by which the target knows a copy.
  */
 
-import type { SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
-import type { DeliveriesQueue } from '../adapters/sqs/deliveries-queue.ts';
-import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import type { OutboxMessage } from '../core/outbox/outbox-row.ts';
-import type { Target } from '../core/outbox/target.ts';
-import type { Chance, Clock, DeliverTelemetry, HttpPost, Invocation } from '../core/ports.ts';
+import type { Invocation } from '../core/ports.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import type { DeliverDeps } from './deps.ts';
 import { postMessage } from './post-message.ts';
 import { splitMessage } from './split-message.ts';
-
-export interface DeliverDeps {
-  readonly targets: readonly Target[];
-  readonly deliveries: DeliveriesQueue;
-  /** Of the deliveries queue. */
-  readonly visibility: MessageVisibility;
-  readonly secrets: SigningSecrets;
-  readonly post: HttpPost;
-  readonly clock: Clock;
-  readonly chance: Chance;
-  readonly telemetry: DeliverTelemetry;
-}
 
 export type Deliver = (message: QueueMessage, invocation: Invocation) => Promise<MessageFate>;
 

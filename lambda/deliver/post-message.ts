@@ -4,7 +4,7 @@ import { secretNameOf } from '../core/outbox/target.ts';
 import { isDelivered } from '../core/ports.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, type DurationMs } from '../core/time.ts';
-import type { DeliverDeps } from './deliver.ts';
+import type { DeliverDeps } from './deps.ts';
 import { readRetryAfter, waitBeforeNext } from './next-attempt.ts';
 import { isSigningSecret, signRequest } from './sign-request.ts';
 

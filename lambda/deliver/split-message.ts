@@ -1,6 +1,6 @@
 import type { OutboxMessage } from '../core/outbox/outbox-row.ts';
 import type { MessageFate } from '../core/queue/queue-message.ts';
-import type { DeliverDeps } from './deliver.ts';
+import type { DeliverDeps } from './deps.ts';
 
 /** Sends one message a target that wants it. The message is done when the queue has all of them. */
 export async function splitMessage(

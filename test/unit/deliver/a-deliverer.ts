@@ -5,7 +5,8 @@ import type { Target } from '../../../lambda/core/outbox/target.ts';
 import type { Invocation, PostAnswer, PostRequest } from '../../../lambda/core/ports.ts';
 import type { QueueMessage } from '../../../lambda/core/queue/queue-message.ts';
 import { plus, seconds } from '../../../lambda/core/time.ts';
-import { createDeliver, type DeliverDeps } from '../../../lambda/deliver/deliver.ts';
+import { createDeliver } from '../../../lambda/deliver/deliver.ts';
+import type { DeliverDeps } from '../../../lambda/deliver/deps.ts';
 import { createManualClock, T0 } from '../../support/manual-clock.ts';
 
 export const SECRET = `whsec_${Buffer.alloc(32, 0x42).toString('base64')}`;

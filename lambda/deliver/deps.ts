@@ -1,0 +1,17 @@
+import type { SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
+import type { DeliveriesQueue } from '../adapters/sqs/deliveries-queue.ts';
+import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
+import type { Target } from '../core/outbox/target.ts';
+import type { Chance, Clock, DeliverTelemetry, HttpPost } from '../core/ports.ts';
+
+export interface DeliverDeps {
+  readonly targets: readonly Target[];
+  readonly deliveries: DeliveriesQueue;
+  /** Of the deliveries queue. */
+  readonly visibility: MessageVisibility;
+  readonly secrets: SigningSecrets;
+  readonly post: HttpPost;
+  readonly clock: Clock;
+  readonly chance: Chance;
+  readonly telemetry: DeliverTelemetry;
+}
