@@ -1,4 +1,3 @@
-import type { EventRule, Handler, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
 import {
   anyThat,
   choiceOf,
@@ -12,113 +11,12 @@ import {
 import { isName } from '../core/outbox/target.ts';
 import { type DurationMs, days, hours, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
+import { isWildcard } from '../core/wildcard.ts';
 import type { AnyPreset, KnownTypes } from '../providers/engine/preset.ts';
 import { ruleProblems } from './rule-problems.ts';
+import type { Source, SourceDefinition, Sources } from './source.ts';
 
-/** What runs for one event type: a handler, or a handler with rules. */
-export type EventEntry<Body> = Handler<Body> | EventRule<Body>;
-
-/** A source as its author writes it; `Bodies` has the body type of each event type. */
-export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown>>> {
-  /** How deliveries are verified and identified: `stripe()`, `github()`, … */
-  readonly provider: AnyPreset;
-  /**
-   * The handler of each event type. What becomes of an event without one, `unhandled` says.
-   */
-  readonly on: { readonly [Type in keyof Bodies]: EventEntry<Bodies[Type]> };
-  /**
-   * Names the event instead of the provider's id, before the claim: for one change that is
-   * sent under two ids, or where another field is more to be trusted.
-   */
-  readonly id?: (event: IdentifiableEvent) => string;
-  /** Seconds that a signed timestamp may be away from now, instead of the preset's. */
-  readonly toleranceSeconds?: number;
-  /**
-   * `inline`: the handler runs before the answer. `queued`: the answer is success as soon as the event is durably
-   * queued, and the handler runs after it.
-   *
-   * @default `queued` for a provider that never sends again, sends several events in one delivery or waits a few
-   * seconds at most for an answer; else `inline`
-   */
-  readonly process?: 'inline' | 'queued';
-  /**
-   * After a failed attempt. `own-retry`: the event goes to the events queue, and the answer is success.
-   * `ask-provider`: the answer is 500, and the provider's redelivery is the next attempt.
-   *
-   * @default 'own-retry'
-   */
-  readonly onFailure?: 'own-retry' | 'ask-provider';
-  /**
-   * An event that may be older than the dedup window and is not remembered: kept in the dead-letter queue for somebody
-   * to decide, applied all the same, or dropped.
-   *
-   * @default 'park'
-   */
-  readonly olderThanWindow?: 'park' | 'process' | 'drop';
-  /**
-   * An event of a type without a handler. `ignore`: it is acknowledged and counted as `Ignored`, and nothing of it is
-   * kept. `park`: it is kept in the dead-letter queue; once its handler is deployed, a redrive applies it. For sources
-   * that send few types, all of which matter.
-   *
-   * @default 'ignore'
-   */
-  readonly unhandled?: 'ignore' | 'park';
-  /**
-   * An alarm rings when no event of the source came for so long, as in `hours(6)`: whole hours, a week at most. Its provider
-   * may have switched the endpoint off, and nothing else would tell.
-   *
-   * @default none: a source may be quiet
-   */
-  readonly quietAfter?: DurationMs;
-  /**
-   * Asks the provider so often what it sent, as in `hours(6)`: whole hours, a day at most. An alarm rings when some of it
-   * never arrived. For Stripe, GitHub and PayPal, with an API key that `oncehook secret set reconcile:<source>` keeps.
-   *
-   * @default never
-   */
-  readonly reconcileEvery?: DurationMs;
-  /**
-   * The endpoint as its provider calls it, for whoever asks what was sent to it. GitHub has a list for each webhook:
-   * `repos/octo/shop/hooks/42`.
-   *
-   * @default the one that has the URL of the source
-   */
-  readonly reconcileEndpoint?: string;
-  /**
-   * Where the API of the provider is, such as that of a GitHub Enterprise Server.
-   *
-   * @default the provider's own
-   */
-  readonly reconcileApiUrl?: string;
-  /**
-   * The webhook's URL exactly as it was given to the provider, for those that sign it (Square, HubSpot,
-   * Twilio). What a request says of its own host and path is not believed; its query is added where none is given here.
-   */
-  readonly publicUrl?: string;
-}
-
-/** What an `id` override may look at. */
-export type IdentifiableEvent = Pick<WebhookEvent, 'source' | 'id' | 'type' | 'body' | 'headers'>;
-
-/** A source as the receiver uses it: every entry is a rule. */
-export interface Source {
-  readonly name: string;
-  readonly provider: AnyPreset;
-  readonly rules: ReadonlyMap<string, SourceRule<never>>;
-  readonly id: ((event: IdentifiableEvent) => string) | undefined;
-  readonly toleranceSeconds: number | undefined;
-  readonly process: 'inline' | 'queued';
-  readonly onFailure: 'own-retry' | 'ask-provider';
-  readonly olderThanWindow: 'park' | 'process' | 'drop';
-  readonly unhandled: 'ignore' | 'park';
-  readonly quietAfter: DurationMs | undefined;
-  readonly reconcileEvery: DurationMs | undefined;
-  readonly reconcileEndpoint: string | undefined;
-  readonly reconcileApiUrl: string | undefined;
-  readonly publicUrl: string | undefined;
-}
-
-export type Sources = ReadonlyMap<string, Source>;
+export type { EventEntry, IdentifiableEvent, Source, SourceDefinition, Sources } from './source.ts';
 
 /**
  * No alarm looks at a longer time.
@@ -151,6 +49,11 @@ const OPTIONS = {
   ),
   id: optional(
     anyThat('a function of the event', (given): given is Source['id'] & object => typeof given === 'function'),
+  ),
+  legacyIds: oneOf<boolean>(true, false),
+  history: oneOf<boolean>(true, false),
+  tags: optional(
+    anyThat('a function of the event', (given): given is Source['tags'] & object => typeof given === 'function'),
   ),
   toleranceSeconds: optional(wholeNumber(1)),
   process: optional(choiceOf('inline', 'queued')),
@@ -196,7 +99,8 @@ export function defineSources(
     const { problems: wrong, values } = readOptions(definition, OPTIONS);
     const found = isName(name) ? [...wrong] : ['a name is 1 to 40 of a-z, 0-9 and -', ...wrong];
     for (const [type, entry] of Object.entries(definition.on ?? {})) {
-      found.push(...ruleProblems(entry).map((problem) => `event type ${JSON.stringify(type)}: ${problem}`));
+      const invalid = [...keyProblems(type), ...ruleProblems(entry)];
+      found.push(...invalid.map((problem) => `event type ${JSON.stringify(type)}: ${problem}`));
     }
     if (values !== undefined) {
       const { on: _, process = defaultProcess(values.provider), ...options } = values;
@@ -209,6 +113,11 @@ export function defineSources(
   if (problems.length > 0) throw new UserError(problems.join('; '));
   return defined;
 }
+
+const keyProblems = (key: string): readonly string[] =>
+  !key.includes('*') || isWildcard(key)
+    ? []
+    : ["invalid wildcard. Use '*' alone, or one '*' at the end after a separator, as in 'invoice.*' or 'orders/*'"];
 
 const defaultProcess = ({ redelivers, batch, deadline }: AnyPreset): Source['process'] =>
   !redelivers || batch !== undefined || (deadline !== undefined && deadline <= SHORT_DEADLINE) ? 'queued' : 'inline';

@@ -1,30 +1,42 @@
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
+import { longestWildcard } from '../core/wildcard.ts';
 import { wholeDeliveryRule } from './whole-delivery.ts';
 
-/** What tells which rule an event has. */
-type Kind = Pick<InboundEvent, 'types' | 'itemIndex'>;
+/** The fields that select an event's rule. */
+type Routing = Pick<InboundEvent, 'types' | 'itemIndex'>;
 
-/** The rule of the most specific type that has one. */
-export const ruleFor = (source: Source, { types, itemIndex }: Kind): SourceRule<never> | undefined =>
-  itemIndex === 'all'
-    ? wholeDeliveryRule
-    : types.map((type) => source.rules.get(type)).find((rule) => rule !== undefined);
+/** The rule for an event: the most specific exact key, then the wildcard with the longest prefix, then `*`. */
+export function ruleFor(source: Source, { types, itemIndex }: Routing): SourceRule<never> | undefined {
+  if (itemIndex === 'all') return wholeDeliveryRule;
+  const key = types.find((type) => source.rules.has(type)) ?? wildcardFor(source, types);
+  return key === undefined ? undefined : source.rules.get(key);
+}
 
-/** Whether the queue takes the event; of others nothing is kept. */
-export const isWanted = (source: Source, event: Kind): boolean =>
+function wildcardFor(source: Source, types: Routing['types']): string | undefined {
+  // The exact rule applies this change already; a wildcard would apply it a second time.
+  const otherForm = otherFormOf(source, types[0]);
+  if (otherForm !== undefined && source.rules.has(otherForm)) return undefined;
+  return longestWildcard(source.rules.keys(), types);
+}
+
+/** Whether the event is queued or processed rather than ignored. */
+export const isWanted = (source: Source, event: Routing): boolean =>
   ruleFor(source, event) !== undefined || isKeptWithoutRule(source, event);
 
 /**
- * Whether an event waits in the dead-letter queue for a rule that it does not have: where its source keeps all such
- * events, and where the other form of its change has a rule. That rule is for another body, and where both forms are sent
- * it would apply the change twice; but a change that matters is not to be lost for its form.
+ * Whether an event without a rule is parked: its source parks all such events, or the other form of the same change has a
+ * rule. That rule expects a different body and cannot run, but it shows that the change matters.
  */
-export const isKeptWithoutRule = (source: Source, event: Kind): boolean =>
-  ruleFor(source, event) === undefined && (source.unhandled === 'park' || hasRuleForOtherForm(source, event.types[0]));
+export function isKeptWithoutRule(source: Source, event: Routing): boolean {
+  if (ruleFor(source, event) !== undefined) return false;
+  if (source.unhandled === 'park') return true;
+  const otherForm = otherFormOf(source, event.types[0]);
+  return otherForm !== undefined && ruleFor(source, { types: [otherForm], itemIndex: undefined }) !== undefined;
+}
 
-function hasRuleForOtherForm({ provider: { otherFormPrefix: prefix }, rules }: Source, type: string): boolean {
-  if (prefix === undefined) return false;
-  return rules.has(type.startsWith(prefix) ? type.slice(prefix.length) : `${prefix}${type}`);
+function otherFormOf({ provider: { otherFormPrefix: prefix } }: Source, type: string): string | undefined {
+  if (prefix === undefined) return undefined;
+  return type.startsWith(prefix) ? type.slice(prefix.length) : `${prefix}${type}`;
 }

@@ -1,0 +1,134 @@
+import type { EventRule, Handler, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
+import type { DurationMs } from '../core/time.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
+
+/** A handler, or a rule that adds options such as `order` and `schema` to a handler. */
+export type EventEntry<Body> = Handler<Body> | EventRule<Body>;
+
+/** One webhook endpoint: its provider, handlers and options. `Bodies` maps each key of `on` to its body type. */
+export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown>>> {
+  /** The preset that verifies and identifies deliveries, such as `stripe()` or `github()`. */
+  readonly provider: AnyPreset;
+  /**
+   * Handlers by event type. A key is an exact type, a prefix wildcard such as `invoice.*`, or `*`. One handler runs per
+   * event: an exact key wins, then the longest prefix, then `*`.
+   */
+  readonly on: { readonly [Type in keyof Bodies]: EventEntry<Bodies[Type]> };
+  /**
+   * Returns the deduplication key to use instead of the provider's event ID. Keys are stored data: after you change this
+   * function, retries of earlier events count as new.
+   */
+  readonly id?: (event: IdentifiableEvent) => string;
+  /**
+   * Also recognizes events stored under the preset's earlier event ID rules. Turn it off for a new source, or one dedup
+   * window after an upgrade, to save the extra requests.
+   *
+   * @default true
+   */
+  readonly legacyIds?: boolean;
+  /**
+   * Maximum difference, in seconds, between a signed timestamp and the current time.
+   *
+   * @default the preset's tolerance
+   */
+  readonly toleranceSeconds?: number;
+  /**
+   * `inline` runs the handler before responding. `queued` responds as soon as the event is in SQS, and the worker runs
+   * the handler.
+   *
+   * @default `queued` if the provider never retries, sends batches or times out within 5 seconds; otherwise `inline`
+   */
+  readonly process?: 'inline' | 'queued';
+  /**
+   * How a failed inline attempt is retried. `own-retry` queues the event and responds with success. `ask-provider`
+   * responds with 500 and relies on the provider's retry.
+   *
+   * @default 'own-retry'
+   */
+  readonly onFailure?: 'own-retry' | 'ask-provider';
+  /**
+   * How to treat an event that has no inbox row and may be older than the dedup window: park it for an operator, process
+   * it at the risk of a second effect, or drop it.
+   *
+   * @default 'park'
+   */
+  readonly olderThanWindow?: 'park' | 'process' | 'drop';
+  /**
+   * How to treat an event without a handler. `ignore` acknowledges it and counts it as `Ignored`. `park` puts it in the
+   * dead-letter queue, to be redriven after you deploy a handler.
+   *
+   * @default 'ignore'
+   */
+  readonly unhandled?: 'ignore' | 'park';
+  /**
+   * Set to `false` to keep this source's events out of event history.
+   *
+   * @default true, effective only when the construct enables `history`
+   */
+  readonly history?: boolean;
+  /**
+   * Returns up to 5 search keys for event history, such as a customer or order ID. If it throws, the event is stored
+   * without tags.
+   *
+   * @default the preset's tags, if it has any
+   */
+  readonly tags?: (event: IdentifiableEvent) => readonly string[];
+  /**
+   * Fires an alarm when no event arrives for this long, for example because the provider disabled the endpoint. Whole
+   * hours, from `hours(1)` to `hours(168)`.
+   *
+   * @default no alarm
+   */
+  readonly quietAfter?: DurationMs;
+  /**
+   * Compares the provider's event list with the inbox at this interval, and fires an alarm for missing events. Whole
+   * hours, up to `hours(24)`. Stripe, GitHub and PayPal only; store the API key with `oncehook secret set reconcile:<source>`.
+   *
+   * @default no scheduled reconciliation
+   */
+  readonly reconcileEvery?: DurationMs;
+  /**
+   * The provider's webhook ID for reconciliation, such as `repos/octo/shop/hooks/42` for GitHub.
+   *
+   * @default found by the source's URL
+   */
+  readonly reconcileEndpoint?: string;
+  /**
+   * The base URL of the provider's API, for example for GitHub Enterprise Server.
+   *
+   * @default the provider's public API
+   */
+  readonly reconcileApiUrl?: string;
+  /**
+   * The webhook URL exactly as registered, required for providers that sign it (Square, HubSpot, Twilio). The request's
+   * host and path are not trusted. Its query string is appended if this URL has none.
+   */
+  readonly publicUrl?: string;
+}
+
+/** The event fields available to a source's `id` and `tags` functions. */
+export type IdentifiableEvent = Pick<WebhookEvent, 'source' | 'id' | 'type' | 'body' | 'headers'>;
+
+/** A validated source with defaults applied. {@link SourceDefinition} describes the options. */
+export interface Source {
+  readonly name: string;
+  readonly provider: AnyPreset;
+  readonly rules: ReadonlyMap<string, SourceRule<never>>;
+  readonly id: ((event: IdentifiableEvent) => string) | undefined;
+  readonly legacyIds?: boolean;
+  readonly toleranceSeconds: number | undefined;
+  readonly process: 'inline' | 'queued';
+  readonly onFailure: 'own-retry' | 'ask-provider';
+  readonly olderThanWindow: 'park' | 'process' | 'drop';
+  readonly unhandled: 'ignore' | 'park';
+  readonly history?: boolean;
+  readonly tags?: ((event: IdentifiableEvent) => readonly string[]) | undefined;
+  readonly quietAfter: DurationMs | undefined;
+  readonly reconcileEvery: DurationMs | undefined;
+  readonly reconcileEndpoint: string | undefined;
+  readonly reconcileApiUrl: string | undefined;
+  readonly publicUrl: string | undefined;
+}
+
+/** Sources by name, as returned by `defineSources`. */
+export type Sources = ReadonlyMap<string, Source>;

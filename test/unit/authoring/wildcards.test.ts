@@ -1,0 +1,48 @@
+import { describe, expect, it } from 'vitest';
+import { type AnyPreset, defineSources, github, shopify, stripe } from '../../../lambda/oncehook.ts';
+import { isKeptWithoutRule, ruleFor } from '../../../lambda/process/rule-for.ts';
+
+/** The key whose handler gets the event, or what happens to an event without one. */
+function route(provider: AnyPreset, keys: string[], ...types: [string, ...string[]]) {
+  const on = Object.fromEntries(keys.map((key) => [key, async () => {}]));
+  const source = defineSources({ s: { provider, on } }).get('s') ?? expect.unreachable();
+  const event = { types, itemIndex: undefined };
+  const key = keys.find((each) => on[each] === ruleFor(source, event)?.handle);
+  return key ?? (isKeptWithoutRule(source, event) ? 'parked' : 'ignored');
+}
+
+describe('wildcard keys', () => {
+  const keys = ['*', 'customer.*', 'customer.subscription.*', 'customer.subscription.deleted'];
+
+  it.each([
+    ['customer.subscription.deleted', 'customer.subscription.deleted'],
+    ['customer.subscription.updated', 'customer.subscription.*'],
+    ['customer.created', 'customer.*'],
+    ['customer_cash_balance_transaction.created', '*'],
+  ])('route %s to %s in any order of keys', (type, key) => {
+    expect(route(stripe(), keys, type)).toBe(key);
+    expect(route(stripe(), keys.toReversed(), type)).toBe(key);
+  });
+
+  it('yield to a less specific exact key', () => {
+    expect(route(github(), ['issues.*', 'issues'], 'issues.opened', 'issues')).toBe('issues');
+  });
+
+  it("use the provider's separator", () => {
+    expect(route(shopify(), ['orders/*'], 'orders/paid')).toBe('orders/*');
+    expect(route(shopify(), ['orders/*'], 'order_transactions/create')).toBe('ignored');
+  });
+
+  it('never match an event whose other form has an exact rule', () => {
+    expect(route(stripe(), ['*', 'v1.*', 'invoice.paid'], 'v1.invoice.paid')).toBe('parked');
+    expect(route(stripe(), ['invoice.*', 'v1.invoice.paid'], 'invoice.paid')).toBe('parked');
+  });
+
+  it('park an event when they match only its other form', () => {
+    expect(route(stripe(), ['invoice.*'], 'v1.invoice.paid')).toBe('parked');
+  });
+
+  it.each(['*.paid', 'invoice*', 'customer.*.updated', 'invoice.**', '.*', 'invoice.* '])('reject %j', (key) => {
+    expect(() => route(stripe(), [key], 'invoice.paid')).toThrow(`event type "${key}": invalid wildcard. Use`);
+  });
+});
