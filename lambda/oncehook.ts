@@ -41,6 +41,12 @@ export { discord } from './providers/discord.ts';
 export { dropbox } from './providers/dropbox.ts';
 export type { CodeScheme } from './providers/engine/code-scheme.ts';
 export type { AnyPreset, KnownTypes, ProviderPreset } from './providers/engine/preset.ts';
+export type {
+  BodiesByNameAndAction,
+  BodiesByType,
+  NamedPayload,
+  TypedBodies,
+} from './providers/engine/typed-bodies.ts';
 export type * from './providers/event-types.ts';
 export { github } from './providers/github.ts';
 export { gitlab } from './providers/gitlab.ts';

@@ -1,0 +1,26 @@
+/** Body types by event type, carried by a preset's type only. No preset has this property at run time. */
+export interface TypedBodies<Bodies> {
+  readonly typedBodies?: Bodies;
+}
+
+/** Maps a union of events that name their own `type`, such as `Stripe.Event`, by that type. */
+export type BodiesByType<Event extends { readonly type: string }> = { [Each in Event as Each['type']]: Each };
+
+/** One member of Octokit's `EmitterWebhookEvent` union. */
+export interface NamedPayload {
+  readonly name: string;
+  readonly payload: unknown;
+}
+
+/** Maps Octokit's events by name (`issues`) and by name and action (`issues.opened`). */
+export type BodiesByNameAndAction<Event extends NamedPayload> = {
+  [Each in KeyedPayloads<Event> as Each['name']]: Each['payload'];
+};
+
+type KeyedPayloads<Event extends NamedPayload> = Event extends unknown
+  ? Event | ActionPayloads<Event['name'], Event['payload']>
+  : never;
+
+type ActionPayloads<Name extends string, Payload> = Payload extends { readonly action?: infer Action extends string }
+  ? { readonly name: `${Name}.${Action}`; readonly payload: Payload }
+  : never;
