@@ -24,7 +24,12 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'unit',
-          include: ['test/unit/**/*.test.ts', 'test/golden/**/*.test.ts', 'packages/*/test/**/*.test.ts'],
+          include: [
+            'test/unit/**/*.test.ts',
+            'test/golden/**/*.test.ts',
+            'test/compat/deliveries/**/*.test.ts',
+            'packages/*/test/**/*.test.ts',
+          ],
           exclude: [SCHEDULES],
         },
       },
@@ -55,7 +60,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'e2e',
-          include: ['test/e2e/**/*.test.ts'],
+          include: ['test/e2e/**/*.test.ts', 'test/compat/data-folder.test.ts'],
           globalSetup: ['test/support/runtime-setup.ts', 'test/support/dynamodb-local-setup.ts'],
         },
       },
