@@ -12,9 +12,15 @@ import { isName } from '../core/outbox/target.ts';
 import { type DurationMs, days, hours, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import { isWildcard } from '../core/wildcard.ts';
-import type { AnyPreset, KnownTypes } from '../providers/engine/preset.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
 import { ruleProblems } from './rule-problems.ts';
 import type { Source, SourceDefinition, Sources } from './source.ts';
+import type {
+  BodiesBySource,
+  PresetsBySource,
+  SourceDefinitions,
+  TypedSourceDefinitions,
+} from './source-definitions.ts';
 
 export type { EventEntry, IdentifiableEvent, Source, SourceDefinition, Sources } from './source.ts';
 
@@ -81,15 +87,17 @@ const SHORT_DEADLINE = seconds(5);
  */
 export function defineSources<
   const Bodies extends Readonly<Record<string, Readonly<Record<string, unknown>>>>,
-  const Presets extends Readonly<Record<string, AnyPreset>> = Readonly<Record<string, AnyPreset>>,
->(sources: Definitions<Bodies, Presets>): Sources;
-// Where all handlers of a source are written in place, no body type can be inferred for it. It is `unknown` then, which the
-// constraint above refuses for all sources at once: their neighbours would lose their types too. Only `any` lets it pass.
+  const Presets extends PresetsBySource = PresetsBySource,
+>(sources: SourceDefinitions<Bodies, Presets>): Sources;
+/** The same, for definitions in which some source has only inline handlers. */
 export function defineSources<
-  // biome-ignore lint/suspicious/noExplicitAny: `unknown` would be refused for all sources at once
-  const Bodies extends Readonly<Record<string, any>>,
-  const Presets extends Readonly<Record<string, AnyPreset>> = Readonly<Record<string, AnyPreset>>,
->(sources: Definitions<Bodies, Presets>): Sources;
+  const Bodies extends BodiesBySource,
+  const Presets extends PresetsBySource = PresetsBySource,
+>(sources: SourceDefinitions<Bodies, Presets>): Sources;
+/** The same, with a preset such as `stripe<Stripe.Event>()`: each key of its `on` selects the type of `event.body`. */
+export function defineSources<const Bodies extends BodiesBySource, const Presets extends PresetsBySource, Outputs>(
+  sources: TypedSourceDefinitions<Bodies, Presets, Outputs>,
+): Sources;
 export function defineSources(
   sources: Readonly<Record<string, SourceDefinition<Readonly<Record<string, never>>>>>,
 ): Sources {
@@ -121,19 +129,6 @@ const keyProblems = (key: string): readonly string[] =>
 
 const defaultProcess = ({ redelivers, batch, deadline }: AnyPreset): Source['process'] =>
   !redelivers || batch !== undefined || (deadline !== undefined && deadline <= SHORT_DEADLINE) ? 'queued' : 'inline';
-
-// biome-ignore lint/suspicious/noExplicitAny: as in the second form of defineSources
-type Definitions<Bodies extends Readonly<Record<string, any>>, Presets extends Readonly<Record<string, AnyPreset>>> = {
-  readonly [Name in keyof Bodies]: SourceDefinition<Bodies[Name]>;
-} & { readonly [Name in keyof Presets]: TypesOffered<Presets[Name]> };
-
-/** Lets an editor offer the types that the preset knows; it asks nothing of what is written. */
-interface TypesOffered<Preset extends AnyPreset> {
-  readonly provider: Preset;
-  readonly on: { readonly [Type in TypesOf<Preset>]?: unknown };
-}
-
-type TypesOf<Preset> = Preset extends KnownTypes<infer Type> ? (string extends Type ? never : Type) : never;
 
 const rulesOf = ({ provider: { version }, on }: SourceDefinition<Readonly<Record<string, never>>>): Source['rules'] =>
   new Map(

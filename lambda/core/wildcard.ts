@@ -1,8 +1,5 @@
 /** Wildcard keys in a source's `on`: `*`, or a prefix that ends in a separator followed by `*`. */
 
-/** The characters that providers put between the parts of an event type. */
-export type TypeSeparator = '.' | '/' | ':' | '_' | '-' | ' ';
-
 /** Whether the key is a well-formed wildcard. */
 export const isWildcard = (key: string): boolean => /^(?:[^*]+[./:_ -])?\*$/.test(key);
 

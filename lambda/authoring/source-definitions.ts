@@ -1,0 +1,73 @@
+/**
+ * The parameter type of `defineSources`. The compiler infers three maps from one argument, each by source name: the
+ * presets, the bodies that handlers declare, and the outputs of schemas.
+ */
+import type { StandardSchema } from '../core/handler/standard-schema.ts';
+import type { AnyPreset, KnownTypes } from '../providers/engine/preset.ts';
+import type { TypedBodies } from '../providers/engine/typed-bodies.ts';
+import type { EventEntry, SourceDefinition } from './source.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: a source with only inline handlers infers `unknown`, which no other constraint admits
+export type BodiesBySource = Readonly<Record<string, any>>;
+
+export type PresetsBySource = Readonly<Record<string, AnyPreset>>;
+
+/** Definitions in which no preset has SDK types: each handler declares its own body type. */
+export type SourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource> = {
+  readonly [Name in keyof Bodies]: SourceDefinition<Bodies[Name]>;
+} & {
+  readonly [Name in keyof Presets]: SuggestedTypes<Presets[Name]> & {
+    readonly provider: Presets[Name] & TypedBodies<Readonly<Record<string, never>>>;
+  };
+};
+
+/** Definitions in which some preset has SDK types. */
+export type TypedSourceDefinitions<Bodies extends BodiesBySource, Presets extends PresetsBySource, Outputs> = {
+  readonly [Name in keyof Bodies]: IsTyped<At<Presets, Name>> extends true ? unknown : SourceDefinition<Bodies[Name]>;
+} & {
+  readonly [Name in keyof Presets]: { readonly provider: Presets[Name] } & NoInfer<
+    IsTyped<Presets[Name]> extends true
+      ? TypedSource<BodiesOf<Presets[Name]>, At<Outputs, Name>>
+      : SuggestedTypes<Presets[Name]> & InlineHandlers<At<Bodies, Name>>
+  >;
+} & {
+  // Only a place to infer from: the condition always holds.
+  readonly [Name in keyof Outputs]: Name extends PropertyKey ? unknown : Schemas<Outputs[Name]>;
+};
+
+type At<Map, Key> = Key extends keyof Map ? Map[Key] : unknown;
+
+type BodiesOf<Preset> = Preset extends TypedBodies<infer Bodies> ? Bodies : unknown;
+
+type IsTyped<Preset> = [keyof BodiesOf<Preset>] extends [never] ? false : true;
+
+/** Nothing is inferred for a source with only inline handlers, so their parameters take their types from here. */
+type InlineHandlers<Bodies> = [keyof Bodies] extends [never]
+  ? SourceDefinition<Readonly<Record<string, unknown>>>
+  : unknown;
+
+interface Schemas<Outputs> {
+  readonly on: { readonly [Key in keyof Outputs]: { readonly schema: StandardSchema<unknown, Outputs[Key]> } };
+}
+
+/** A source whose keys select the body type. A rule's schema takes precedence, since the handler receives its output. */
+interface TypedSource<Bodies, Outputs> extends Omit<SourceDefinition<never>, 'on' | 'provider'> {
+  readonly on: {
+    readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?: EventEntry<
+      unknown extends At<Outputs, Key> ? BodyFor<Bodies, Key> : At<Outputs, Key>
+    >;
+  };
+}
+
+type Wildcards<Type> = Type extends `${infer Head}.${infer Rest}` ? `${Head}.${'*' | Wildcards<Rest>}` : never;
+
+type BodyFor<Bodies, Key> = Key extends `${infer Prefix}*`
+  ? Bodies[Extract<keyof Bodies, `${Prefix}${string}`>]
+  : At<Bodies, Key>;
+
+/** Lets an editor suggest the preset's event types without restricting the keys. */
+interface SuggestedTypes<Preset> {
+  readonly on: { readonly [Type in TypesOf<Preset>]?: unknown };
+}
+
+type TypesOf<Preset> = Preset extends KnownTypes<infer Type> ? (string extends Type ? never : Type) : never;
