@@ -55,6 +55,10 @@ export default defineConfig({
           hookTimeout: 600_000,
         },
       },
+      {
+        extends: true,
+        test: { name: 'console', include: ['test/console/*.test.ts'], globalSetup: ['test/support/runtime-setup.ts'] },
+      },
       { test: { name: 'package', include: ['test/package/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 } },
       {
         extends: true,
