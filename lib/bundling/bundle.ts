@@ -158,8 +158,8 @@ const requireFrom = (place: string) => ({
 
 /** The same for a function, which waits with making it until a package calls it: few do, and every start would pay. */
 const REQUIRE_LATE =
-  'const require=new Proxy(()=>{},{apply:(_,__,[id])=>requireHere()(id),get:(_,name)=>requireHere()[name]});' +
-  "let required;const requireHere=()=>required??=process.getBuiltinModule('module').createRequire(import.meta.url);";
+  "const require=(()=>{let r;const get=()=>r??=process.getBuiltinModule('module').createRequire(import.meta.url);" +
+  'return new Proxy(()=>{},{apply:(_,__,[id])=>get()(id),get:(_,name)=>get()[name]})})();';
 
 /** The Node that runs an app or the command line may be older than the one of the functions. */
 const OLDEST_NODE = 'node20';

@@ -88,6 +88,12 @@ describe('the functions', () => {
     expect(bundle('receive')).toContain('createRequire(import.meta.url)');
   });
 
+  it('leave every top-level name to the application', () => {
+    const names = 'required, requireHere, require, __dirname, __filename';
+
+    expect(joinEntry(`export let ${names};\n${SOURCES}`).declarations.sources).toHaveLength(1);
+  });
+
   it('import no module of Node, which would evaluate all that it exports', () => {
     expect(joinEntry(SOURCES).bundle('receive')).not.toMatch(/\bfrom ?"(?!\.)/);
   });
