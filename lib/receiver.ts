@@ -26,6 +26,7 @@ import { Deliveries } from './outbox/deliveries.ts';
 import { Outbox } from './outbox/outbox.ts';
 import type { Parts } from './parts.ts';
 import { Reconciliation } from './reconcile/reconciliation.ts';
+import { acknowledgeWildcard } from './resources/acknowledge.ts';
 import { secretGrants } from './resources/grants.ts';
 import { IssuedSecret } from './resources/issued-secret.ts';
 import { JointPrincipal } from './resources/joint-principal.ts';
@@ -180,6 +181,11 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
     this.alarms = observability.alarms;
     const yours = [receive, retries.work, ...(consume === undefined ? [] : [consume])];
     this.grantPrincipal = new JointPrincipal(yours.map(({ role }) => role));
+    for (const { role } of yours) {
+      for (const { table } of storage.userTables) {
+        acknowledgeWildcard(role, `${table.tableArn}/index/*`, 'Handlers may query every index of this one table.');
+      }
+    }
     for (const statement of Object.values(props.secrets ?? {}).flatMap(secretGrants)) {
       this.grantPrincipal.addToPrincipalPolicy(statement);
     }

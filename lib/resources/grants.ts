@@ -39,7 +39,7 @@ const USER_TABLE_ACTIONS = ['PutItem', 'UpdateItem', 'DeleteItem', 'ConditionChe
 const READ_QUEUE = ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes'];
 
 /**
- * Everything `receive` may do, but for its own logs. Each line names one table, never its indexes. A transaction needs
+ * Everything `receive` may do, but for its own logs. A transaction needs
  * no action of its own: DynamoDB asks for the action of each item in it.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis-iam.html
@@ -169,6 +169,7 @@ const inboxGrants = (storage: Storage): readonly PolicyStatement[] => [
   onTable(storage.inbox.tableArn, ['PutItem', 'UpdateItem', 'GetItem']),
   ...storage.userTables.flatMap(({ table }) => [
     onTable(table.tableArn, USER_TABLE_ACTIONS),
+    onTable(`${table.tableArn}/index/*`, ['Query']),
     ...(table.encryptionKey === undefined || table.encryptionKey.keyArn === storage.key?.keyArn
       ? []
       : [through('dynamodb', table.encryptionKey, KEY_ACTIONS)]),
@@ -179,8 +180,9 @@ const inboxGrants = (storage: Storage): readonly PolicyStatement[] => [
 export const onKey = ({ key }: Storage): readonly PolicyStatement[] =>
   key === undefined ? [] : [through('dynamodb', key, KEY_ACTIONS)];
 
+/** `kms:ViaService` ends in `.amazonaws.com` in every partition, including China. */
 const through = (service: string, key: IKey, actions: readonly string[]): PolicyStatement =>
-  allow(actions, key.keyArn, { StringEquals: { 'kms:ViaService': `${service}.${Aws.REGION}.${Aws.URL_SUFFIX}` } });
+  allow(actions, key.keyArn, { StringEquals: { 'kms:ViaService': `${service}.${Aws.REGION}.amazonaws.com` } });
 
 const onTable = (arn: string, actions: readonly string[]): PolicyStatement =>
   allow(

@@ -41,6 +41,8 @@ it('the checks can run in every synth too, as a plugin', () => {
 /** A star, but within one bucket. */
 const OBJECTS = 'AwsSolutions-IAM5[Resource::<RetriesQueuesBodiesBucket83F77531.Arn>/*]';
 
+const INDEXES = 'AwsSolutions-IAM5[Resource::<AccountsBE8A900E.Arn>/index/*]';
+
 /** A star, but within stacks of one name, of which there is one. */
 const OWN_STACK =
   'AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:cloudformation:<AWS::Region>:<AWS::AccountId>:' +
@@ -54,8 +56,11 @@ describe('the exceptions from the checks', () => {
       ['Oncehook-dev/Default/SigningSecret/Secret', 'AwsSolutions-SMG4'],
       ['Oncehook-dev/Default/Retries/Queues/Bodies/Bucket', 'AwsSolutions-S1'],
       ['Oncehook-dev/Default/Retries/Work/Role', OBJECTS],
+      ['Oncehook-dev/Default/Retries/Work/Role', INDEXES],
       ['Oncehook-dev/Default/Receive/Role', OBJECTS],
+      ['Oncehook-dev/Default/Receive/Role', INDEXES],
       ['Oncehook-dev/Default/Outbox/Queues/StreamFailures', 'AwsSolutions-SQS3'],
+      ['Oncehook-dev/Default/Consume/Role', INDEXES],
       ['Oncehook-dev/Default/Ingress/Webhook-patient', 'AwsSolutions-APIG4'],
       ['Oncehook-dev/Default/Ingress/Webhook-second-shop', 'AwsSolutions-APIG4'],
       ['Oncehook-dev/Default/Operator/Policy', OBJECTS],

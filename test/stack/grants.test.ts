@@ -49,6 +49,9 @@ describe('what receive may do', () => {
       'dynamodb:Query',
       'dynamodb:UpdateItem',
     ]);
+    expect(granted.filter((grant) => grant.endsWith('table/orders/index/*'))).toEqual([
+      expect.stringMatching(/^dynamodb:Query /),
+    ]);
   });
 
   it('with a customer key is only what DynamoDB asks for in its name', () => {
@@ -157,7 +160,11 @@ describe('every role', () => {
       expect(
         onKey.map(({ Condition }) => JSON.stringify(Condition)),
         id,
-      ).toEqual([expect.stringContaining('"kms:ViaService":{"Fn::Join":["",["dynamodb.')]);
+      ).toEqual([
+        expect.stringContaining(
+          '"kms:ViaService":{"Fn::Join":["",["dynamodb.",{"Ref":"AWS::Region"},".amazonaws.com"]',
+        ),
+      ]);
     }
   });
 });
@@ -165,11 +172,13 @@ describe('every role', () => {
 /** The bodies, which are named after what is in them, and nobody knows that beforehand. */
 const OBJECTS = 'RetriesQueuesBodiesBucket83F77531.Arn/*';
 
+const INDEXES = 'AccountsBE8A900E.Arn/index/*';
+
 describe('no role (CDK-08)', () => {
   const customerKeyArn = 'arn:aws:kms:eu-central-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e';
 
   it.each([{}, { stage: 'prod' }, { customerKeyArn }])(
-    'has a star in an action or a resource, but for the objects of the one bucket, with %j',
+    'has a star in an action or a resource, except bucket objects and table indexes, with %j',
     (context) => {
       const statements = statementsOf(aStack({ context }).template);
       const granted = statements.flatMap(({ Action, Resource }) => [
@@ -178,7 +187,7 @@ describe('no role (CDK-08)', () => {
       ]);
 
       expect(granted.length).toBeGreaterThan(0);
-      expect(granted.filter((text) => text.includes('*') && text !== OBJECTS)).toEqual([]);
+      expect(granted.filter((text) => text.includes('*') && text !== OBJECTS && text !== INDEXES)).toEqual([]);
     },
   );
 
