@@ -6,6 +6,12 @@ export interface FailureSummary {
   readonly name: string;
   /** Cut at 300 characters. */
   readonly message: string;
+  /** `file:line:column` of the innermost stack frame in the user's code. */
+  readonly location?: string;
+  /** Source-mapped stack frames, innermost first, each as `name (file:line:column)`. */
+  readonly stack?: readonly string[];
+  /** The error's `cause` chain, outermost first. */
+  readonly causes?: readonly { readonly name: string; readonly message: string }[];
 }
 
 /** Why an event went to the events queue. */
@@ -34,6 +40,12 @@ export type ParkReason =
   | 'retry-later-too-long'
   /** It may be older than the dedup window. */
   | 'expired'
+  /** A different body is stored under the event's earlier ID: it is either a changed retry or a new event. */
+  | 'ambiguous-id'
+  /** A recorded step may have acted on a value from `work.get` that has since changed. */
+  | 'stale-read'
+  /** The handler commits to another database, which could not be reached to check whether it did. */
+  | 'possibly-applied'
   /** No source of that name is defined any more. */
   | 'unknown-source'
   /** None of its types has a handler, and it was queued all the same: it had one then, or such events are kept. */

@@ -139,6 +139,13 @@ export interface EventRule<Body = unknown> {
   readonly order?: OrderRule<Body>;
   /** Checked before the handler runs; any Standard Schema, for example zod or valibot. */
   readonly schema?: StandardSchema<unknown, Body>;
+  /**
+   * What happens when a condition on one of the handler's writes fails. `fail` counts a failed attempt. `rerun` first
+   * runs the handler again, up to 10 times, which suits an ORM's optimistic locking.
+   *
+   * @default 'fail'
+   */
+  readonly onConditionFailed?: 'fail' | 'rerun';
 }
 
 /** Where a body says in which version it is written, and which one is meant. */
@@ -151,4 +158,6 @@ export interface BodyVersion {
 export interface SourceRule<Body = unknown> extends EventRule<Body> {
   /** What the handler is written for: an event that says another one is parked. */
   readonly version?: BodyVersion;
+  /** The receiver's `around` hook. */
+  readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;
 }

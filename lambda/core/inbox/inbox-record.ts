@@ -1,3 +1,4 @@
+import type { FailureSummary } from '../outcome.ts';
 import type { InboxRow, InboxStatus } from './inbox-row.ts';
 
 /** What an operator did to an event, as its row keeps it. */
@@ -18,7 +19,7 @@ export interface InboxRecord {
   readonly processedAt: string | undefined;
   /** What the handler returned, as JSON has it; absent until the event is applied. */
   readonly result: unknown;
-  readonly lastError: { readonly name: string; readonly message: string; readonly at: string } | undefined;
+  readonly lastError: (FailureSummary & { readonly at: string }) | undefined;
   /** The oldest first. */
   readonly history: readonly HistoryEntry[];
 }
