@@ -1,0 +1,20 @@
+/**
+ * Replay generations tie an inbox row to its PostgreSQL record. A record of a lower generation counts as absent.
+ *
+ * A row starts at its creation time in epoch milliseconds, so a row that is created again after the dedup window
+ * outranks every record of its predecessor. Clearing a finished row adds one.
+ */
+import { POSSIBLY_APPLIED } from '../handler/sql-handler.ts';
+import { type InboxRow, isFinished } from './inbox-row.ts';
+
+type Row = InboxRow & { readonly generation?: number | undefined; readonly store?: string | undefined };
+
+/** The generation of a row. A row that a DynamoDB handler created stores none and uses its receipt time. */
+export const generationOf = (row: Row): number => row.generation ?? row.receivedAt;
+
+/** The generation to store when clearing a row. An unfinished row keeps its own: its SQL commit may have happened. */
+export const generationAfterClear = (row: Row): number => generationOf(row) + (isFinished(row) ? 1 : 0);
+
+/** Whether PostgreSQL may hold the writes of an event that the inbox shows as unfinished. */
+export const isPossiblyApplied = (row: Row): boolean =>
+  row.store !== undefined && !isFinished(row) && (row.status !== 'parked' || row.lastError?.name === POSSIBLY_APPLIED);
