@@ -1,0 +1,68 @@
+import { isUtf8 } from 'node:buffer';
+import { createFieldReader, type Fields } from '../core/encoding/fields.ts';
+import { UserError } from '../core/user-error.ts';
+
+/** An event exported by `oncehook events export`. It has no signature, so the sender signs it again. */
+export interface EventFixture {
+  readonly source: string;
+  readonly eventId: string;
+  readonly type: string;
+  /** ISO 8601 in UTC. */
+  readonly receivedAt: string;
+  /** The headers that handlers see. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** The event's position in a batch, from 0. */
+  readonly itemIndex: number | undefined;
+  /** The uncompressed body of the whole delivery. */
+  readonly body: Uint8Array;
+}
+
+const VERSION = 1;
+
+const invalid = (what: string): UserError =>
+  new UserError(`The event fixture has ${what}. Create it again with: oncehook events export`);
+
+const { text, count, optional } = createFieldReader(invalid);
+
+/** The body is a string, not nested JSON, which preserves its exact bytes and its large integers. */
+export function encodeFixture({ body, ...fields }: EventFixture): string {
+  const bytes = Buffer.from(body);
+  const encoded = isUtf8(bytes) ? { body: bytes.toString() } : { bodyBase64: bytes.toString('base64') };
+  return `${JSON.stringify({ oncehookFixture: VERSION, ...fields, ...encoded }, undefined, 2)}\n`;
+}
+
+/**
+ * Reads a fixture from a file's bytes, its text or its parsed JSON.
+ *
+ * @returns `undefined` if the input is not a fixture.
+ * @throws UserError if it is a damaged fixture or has an unknown version.
+ */
+export function readFixture(input: unknown): EventFixture | undefined {
+  const fields = parse(input);
+  if (!isObject(fields) || fields['oncehookFixture'] === undefined) return undefined;
+  if (fields['oncehookFixture'] !== VERSION) throw invalid('an unsupported version');
+  const { headers } = fields;
+  if (!isObject(headers)) throw invalid('no headers');
+  return {
+    source: text(fields, 'source'),
+    eventId: text(fields, 'eventId'),
+    type: text(fields, 'type'),
+    receivedAt: text(fields, 'receivedAt'),
+    headers: Object.fromEntries(Object.keys(headers).map((name) => [name, text(headers, name)])),
+    itemIndex: optional(fields, 'itemIndex', count),
+    body:
+      'bodyBase64' in fields ? Buffer.from(text(fields, 'bodyBase64'), 'base64') : Buffer.from(text(fields, 'body')),
+  };
+}
+
+function parse(input: unknown): unknown {
+  const given = input instanceof Uint8Array ? new TextDecoder().decode(input) : input;
+  if (typeof given !== 'string') return given;
+  try {
+    return JSON.parse(given);
+  } catch {
+    return undefined;
+  }
+}
+
+const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
