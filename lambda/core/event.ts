@@ -41,4 +41,25 @@ export interface InboundEvent {
   readonly receivedAt: EpochMs;
   /** When the provider says it happened, where it says so. */
   readonly occurredAt?: EpochMs | undefined;
+  /**
+   * Version of the ID rule that produced `eventId`; the inbox row records it. Absent where the rule never changed, and for a
+   * queued event that has to keep the ID an unversioned release gave it.
+   */
+  readonly idRule?: number | undefined;
+  /** The event's IDs under earlier rules, newest first. They are distinct, and none equals `eventId`. Never empty. */
+  readonly earlierIds?: readonly EarlierId[] | undefined;
+}
+
+/** An ID under which an earlier release may have stored the event. */
+export interface EarlierId {
+  readonly eventId: string;
+  /** The newest rule version that yields this ID. A row that records a higher version belongs to another event. */
+  readonly idRule: number;
+  /** What a row with a different body hash is: a changed retry of this event, another event, or either. */
+  readonly onOtherBody: 'duplicate' | 'distinct' | 'ambiguous';
+  /**
+   * Set when other events of the same delivery have this ID too, so that an equal body hash does not identify the event.
+   * `collision`: the row stands for one of them. `delivery`: the batch was one event, and the row stands for all of them.
+   */
+  readonly shared?: 'collision' | 'delivery' | undefined;
 }

@@ -1,9 +1,10 @@
 import { createFieldReader, type Fields } from '../encoding/fields.ts';
 import { OncehookError } from '../errors.ts';
+import type { EarlierId } from '../event.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import type { Envelope, EnvelopeBody } from './envelope.ts';
 
-/** Raise it when the message changes, and keep reading every older one. */
+/** Raise it for a change that older code must not read, and keep reading every older version. */
 const VERSION = 1;
 
 const unreadable = (what: string): OncehookError =>
@@ -19,6 +20,8 @@ export function encodeEnvelope(envelope: Envelope): string {
     v: VERSION,
     source: envelope.source,
     eventId: envelope.eventId,
+    idRule: envelope.idRule,
+    earlierIds: envelope.earlierIds,
     type,
     ...(baseTypes.length === 0 ? {} : { baseTypes }),
     receivedAtMs: envelope.receivedAt,
@@ -47,6 +50,8 @@ export function decodeEnvelope(text: string): Envelope {
   return {
     source: textIn(fields, 'source'),
     eventId: textIn(fields, 'eventId'),
+    idRule: optional(fields, 'idRule', countIn),
+    earlierIds: optional(fields, 'earlierIds', earlierIdsIn),
     types: [textIn(fields, 'type'), ...textsIn(fields, 'baseTypes')],
     receivedAt: timeIn(fields, 'receivedAtMs'),
     occurredAt: optional(fields, 'eventTimeMs', timeIn),
@@ -82,6 +87,22 @@ function textsIn(fields: Fields, name: string): readonly string[] {
   const value = fields[name] ?? [];
   if (!Array.isArray(value)) throw unreadable(`no list in ${name}`);
   return value.map((text: unknown) => (typeof text === 'string' ? text : textIn({}, name)));
+}
+
+/** An unknown verdict is read as the one that parks the event. */
+function earlierIdsIn(fields: Fields, name: string): readonly EarlierId[] {
+  const list = fields[name];
+  if (!Array.isArray(list)) throw unreadable(`no list in ${name}`);
+  return list.map((entry: unknown) => {
+    const earlier = recordOf(entry, `no object in ${name}`);
+    const { onOtherBody, shared } = earlier;
+    return {
+      eventId: textIn(earlier, 'eventId'),
+      idRule: countIn(earlier, 'idRule'),
+      onOtherBody: onOtherBody === 'duplicate' || onOtherBody === 'distinct' ? onOtherBody : 'ambiguous',
+      shared: shared === undefined || shared === 'delivery' ? shared : 'collision',
+    };
+  });
 }
 
 function headersIn(fields: Fields): Readonly<Record<string, string>> {
