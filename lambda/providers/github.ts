@@ -1,5 +1,6 @@
 import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
+import type { BodiesByNameAndAction, NamedPayload, TypedBodies } from './engine/typed-bodies.ts';
 import type { GithubEventType } from './event-types.ts';
 
 /**
@@ -25,7 +26,9 @@ import type { GithubEventType } from './event-types.ts';
  * @see https://docs.github.com/en/webhooks/using-webhooks/handling-failed-webhook-deliveries
  * @see https://docs.github.com/en/webhooks/webhook-events-and-payloads
  */
-export function github(options: NoOptions = {}): ProviderPreset & KnownTypes<GithubEventType> {
+export function github<Event extends NamedPayload = never>(
+  options: NoOptions = {},
+): ProviderPreset & KnownTypes<GithubEventType> & TypedBodies<BodiesByNameAndAction<Event>> {
   optionsOf('github', options, {});
   return definePreset({
     name: 'github',

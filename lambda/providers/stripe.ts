@@ -1,6 +1,7 @@
 import { oneOf, optional, textOf } from '../core/options.ts';
 import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
+import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
 import type { StripeEventType } from './event-types.ts';
 
 /** The tolerance is an option of the source. */
@@ -53,7 +54,9 @@ export interface StripeOptions {
  * @see https://docs.stripe.com/api/v2/core/events/event-types
  * @see https://docs.stripe.com/webhooks/thin-event-idempotency
  */
-export function stripe(options: StripeOptions = {}): ProviderPreset & KnownTypes<StripeEventType> {
+export function stripe<Event extends { readonly type: string } = never>(
+  options: StripeOptions = {},
+): ProviderPreset & KnownTypes<StripeEventType> & TypedBodies<BodiesByType<Event>> {
   const { mode, apiVersion } = optionsOf('stripe', options, {
     mode: oneOf('test', 'live', 'both'),
     apiVersion: optional(

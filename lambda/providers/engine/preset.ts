@@ -67,6 +67,10 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   readonly type: readonly (readonly Location[])[];
   /** The type of an event that says none. Without it such an event is malformed. */
   readonly defaultType?: string;
+  /** Types of control messages, such as pings and revocations. Only an exact key in `on` matches them, never a wildcard. */
+  readonly controlTypes?: readonly string[];
+  /** Default history tags, such as customer and order IDs: at most five. A source's `tags` replaces them. */
+  readonly tags?: (event: { readonly body: unknown }) => readonly string[];
   /**
    * For a provider that tells of one change in two forms: what the types of the one have before those of the other. An
    * event of which only the other form has a handler is parked and not ignored.

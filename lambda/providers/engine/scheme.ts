@@ -48,6 +48,12 @@ export interface SecretFormat {
    * a key that the provider signs with is the right key, however short.
    */
   readonly minKeyBytes: number;
+  /** The format of the provider's secrets. The CLI checks it before storing a secret; verification does not. */
+  readonly shape?: {
+    readonly pattern: RegExp;
+    /** Completes the sentence "Expected …". */
+    readonly expected: string;
+  };
   /** The "secret" is the sender's public key: 32 bytes for Ed25519, an SPKI in DER for ECDSA. */
   readonly publicKey?: PublicKeyKind;
 }
