@@ -181,6 +181,8 @@ function claimFor(sample: Sample<unknown>, options: AttemptOptions): Claim {
     attempts: options.attempt ?? (finished.length > 0 ? 2 : 1),
     failures: 0,
     lastError: undefined,
+    generation: 0,
+    isNew: true,
     receivedAt: epochMs(receivedAt.getTime()),
     steps: Object.fromEntries(finished),
     event: {

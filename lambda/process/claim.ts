@@ -18,12 +18,14 @@
  * clocks differ, the token in every later write refuses the slower one. A claim that was never answered looks like a
  * crash to whoever comes next.
  */
+
 import type { InboxStore, WriteAnswer } from '../adapters/dynamodb/inbox-store.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { Claim, WantedClaim } from '../core/inbox/claim.ts';
 import { type ClaimDecision, decideClaim, type QueuedCopy } from '../core/inbox/claim-decision.ts';
 import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import { generationOf } from '../core/inbox/generation.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, epochMs, milliseconds, plus } from '../core/time.ts';
@@ -59,6 +61,8 @@ const MAX_ROUNDS = 3;
 export interface ClaimWishes {
   /** Somebody decided that the event's age does not matter. */
   readonly ignoreAge: boolean;
+  /** The handler commits to PostgreSQL. Its unfinished row never expires, because it holds the generation. */
+  readonly isSql?: boolean;
   readonly copy: QueuedCopy | undefined;
   /** How long the provider waits for an answer. A claim that is not answered may take a third of it. */
   readonly deadline: DurationMs | undefined;
@@ -79,7 +83,8 @@ export async function claim(
     event,
     token: deps.chance.token(),
     leaseUntil: plus(invocation.endsAt, LEASE_MARGIN),
-    expiresAt: expiryOf(now, deps.window),
+    expiresAt: wishes.isSql === true ? undefined : expiryOf(now, deps.window),
+    generation: wishes.isSql === true ? now : undefined,
     redrivenAt: wishes.copy?.isRedrive === true ? wishes.copy.sentAt : undefined,
   };
   const unproven = !wishes.ignoreAge && mayBeForgotten(event, now, deps.window);
@@ -119,11 +124,11 @@ async function act(
   unproven: boolean,
 ): Promise<Step> {
   if (decision.kind === 'absent' || seen === undefined) {
-    return afterWrite(wanted, await send(() => inbox.putClaim(wanted)), false);
+    return afterWrite(wanted, await send(() => inbox.putClaim(wanted)), 'new');
   }
   switch (decision.kind) {
     case 'mine':
-      return claimedBy(wanted, seen, false);
+      return claimedBy(wanted, seen, 'existing');
     case 'in-progress':
       return { kind: 'in-progress', leaseUntil: decision.leaseUntil };
     case 'duplicate':
@@ -132,18 +137,24 @@ async function act(
       return { kind: 'already-parked' };
     case 'forgotten':
       if (unproven) return { kind: 'expired' };
-      return afterWrite(wanted, await send(() => inbox.replaceForgotten(wanted, seen)), false);
+      return afterWrite(wanted, await send(() => inbox.replaceForgotten(wanted, seen)), 'new');
     case 'take-over':
-      return afterWrite(wanted, await send(() => inbox.takeOver(wanted, seen, decision)), seen.status === 'claimed');
+      return afterWrite(
+        wanted,
+        await send(() => inbox.takeOver(wanted, seen, decision)),
+        seen.status === 'claimed' ? 'lapsed' : 'existing',
+      );
     default:
       return assertNever(decision);
   }
 }
 
-function afterWrite(wanted: WantedClaim, answer: WriteAnswer, fromLapsed: boolean): Step {
+type RowOrigin = 'new' | 'existing' | 'lapsed';
+
+function afterWrite(wanted: WantedClaim, answer: WriteAnswer, origin: RowOrigin): Step {
   switch (answer.kind) {
     case 'written':
-      return claimedBy(wanted, answer.row, fromLapsed);
+      return claimedBy(wanted, answer.row, origin);
     case 'exists':
       return { kind: 'look-again', row: answer.row };
     case 'gone':
@@ -155,9 +166,9 @@ function afterWrite(wanted: WantedClaim, answer: WriteAnswer, fromLapsed: boolea
   }
 }
 
-const claimedBy = (wanted: WantedClaim, row: InboxRow, fromLapsed: boolean): Step => ({
+const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step => ({
   kind: 'claimed',
-  fromLapsed,
+  fromLapsed: origin === 'lapsed',
   claim: {
     event: wanted.event,
     token: wanted.token,
@@ -166,5 +177,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, fromLapsed: boolean): Ste
     lastError: row.lastError,
     receivedAt: row.receivedAt,
     steps: row.steps,
+    generation: generationOf(row),
+    isNew: origin === 'new',
   },
 });

@@ -1,4 +1,5 @@
 import type { SourceRule } from '../core/handler/handler.ts';
+import type { Claim } from '../core/inbox/claim.ts';
 import type { QueuedCopy } from '../core/inbox/claim-decision.ts';
 import type { FailureSummary, ParkReason } from '../core/outcome.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
@@ -14,6 +15,10 @@ export interface EventContext {
   /** How long the provider waits for an answer, where that is known. */
   readonly deadline: DurationMs | undefined;
   readonly olderThanWindow: OlderThanWindow;
+  /** An operator forced the redrive, accepting that the event may have been applied before. */
+  readonly force?: boolean | undefined;
+  /** Starts once per claim, runs alongside the handler and is awaited before the commit. Must not reject. */
+  readonly onClaimed?: ((claim: Claim) => Promise<void>) | undefined;
   /** Absent for a delivery. */
   readonly copy: QueuedCopy | undefined;
   /** When its handler first asked for a later attempt. */

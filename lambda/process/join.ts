@@ -4,8 +4,10 @@
  * Most copies arrive within milliseconds of each other and the first one is nearly done, so a short
  * wait turns "try again" into a plain duplicate. The wait reads only; it never touches the claim.
  */
+
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
+import { isSqlHandler } from '../core/handler/sql-handler.ts';
 import { decideClaim } from '../core/inbox/claim-decision.ts';
 import { type InboxRow, isFinished } from '../core/inbox/inbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
@@ -42,6 +44,7 @@ export async function claimOrJoin(
 ): Promise<ClaimResult> {
   const wishes = {
     ignoreAge: context.olderThanWindow === 'process',
+    isSql: isSqlHandler(context.rule?.handle),
     copy: context.copy,
     deadline: context.deadline,
     // What killed one process may kill this one too, and then nobody would be left to say so. An event whose attempts

@@ -30,30 +30,15 @@
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
-import type { SourceRule } from '../core/handler/handler.ts';
-import type { ChangeName } from '../core/inbox/change-name.ts';
-import { mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import { SQL_ATTEMPT } from '../core/handler/sql-handler.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
-import { type EventOutcome, type FailureSummary, summarise } from '../core/outcome.ts';
+import { type EventOutcome, summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
-import { between } from '../core/time.ts';
-import { type ClaimResult, MIN_TIME_TO_CLAIM } from './claim.ts';
-import { type CommitDeps, commit, supersede } from './commit.ts';
+import { type Attempt, attempt, type ProcessDeps } from './attempt.ts';
 import type { EventContext } from './event-context.ts';
-import { findTwin } from './find-twin.ts';
-import { handle } from './handle.ts';
-import { claimOrJoin, type JoinDeps, secondsLeft } from './join.ts';
-import { park, releaseClaim, usedUp, withdraw } from './release.ts';
-import { retryWrite } from './retry-write.ts';
-import { createSteps } from './steps.ts';
-import { createUnitOfWork } from './unit-of-work.ts';
-import type { KeysOf } from './writes.ts';
+import { claimOrJoin, secondsLeft } from './join.ts';
 
-export interface ProcessDeps extends JoinDeps, CommitDeps {
-  /** Names of the inbox, outbox and sequences tables. */
-  readonly reservedTables: readonly string[];
-  readonly keysOf: KeysOf;
-}
+export type { Attempt, ProcessDeps };
 
 export type ProcessEvent = (
   event: InboundEvent,
@@ -69,8 +54,11 @@ export function createProcessEvent(deps: ProcessDeps): ProcessEvent {
     try {
       const claimed = await claimOrJoin(deps, event, context, invocation);
       switch (claimed.kind) {
-        case 'claimed':
-          return await attempt(deps, rule, claimed, context, invocation);
+        case 'claimed': {
+          const run: Attempt = Reflect.get(rule.handle, SQL_ATTEMPT) ?? attempt;
+          const recorded = context.onClaimed?.(claimed.claim);
+          return await run(deps, rule, { ...claimed, recorded }, context, invocation);
+        }
         case 'duplicate':
           return duplicate(deps, event, claimed.row);
         case 'in-progress':
@@ -99,49 +87,6 @@ export function createProcessEvent(deps: ProcessDeps): ProcessEvent {
     }
   };
 }
-
-async function attempt(
-  deps: ProcessDeps,
-  rule: SourceRule<never>,
-  { claim, fromLapsed }: Extract<ClaimResult, { readonly kind: 'claimed' }>,
-  context: EventContext,
-  invocation: Invocation,
-): Promise<EventOutcome> {
-  if (between(deps.clock.now(), invocation.endsAt) < MIN_TIME_TO_CLAIM) {
-    await withdraw(deps, claim, invocation, new Error('the claim was answered too late to begin'));
-    return { kind: 'too-little-time' };
-  }
-  if (claim.attempts > deps.maxAttempts) return await park(deps, claim, context, invocation, ...usedUp(claim));
-
-  const retry = <T>(write: () => Promise<T>): Promise<T> => retryWrite(deps, invocation, write);
-  const isOld =
-    context.olderThanWindow !== 'process' &&
-    mayBeForgotten({ ...claim.event, receivedAt: claim.receivedAt }, deps.clock.now(), deps.window);
-  const twinOf = (name: ChangeName) => retry(() => findTwin(deps, claim, name, isOld));
-  const steps = createSteps({ ...deps, retry, findTwin: twinOf }, claim);
-  const unit = createUnitOfWork(claim, invocation, steps, { ...deps, order: rule.order });
-
-  const begunAt = deps.clock.now();
-  const handled = await handle(rule, claim, unit);
-  const measures = { fromLapsed, handler: between(begunAt, deps.clock.now()) };
-  if (handled.kind !== 'done') deps.telemetry.attemptMeasured({ ...measures, commit: undefined, conflicts: 0 });
-  if (steps.hasLostClaim()) return { kind: 'claim-lost' };
-
-  // The commit takes a name that nobody has. The twin of an old event may have had it.
-  const unsure = handled.kind === 'done' && isOld ? unit.alsoOnce : undefined;
-  const twin = steps.twin() ?? (unsure === undefined ? undefined : await twinOf(unsure));
-  if (twin?.kind === 'applied-as') return await supersede(deps, claim, invocation, twin.key);
-  if (twin?.kind === 'forgotten') return await park(deps, claim, context, invocation, 'expired', TWIN_FORGOTTEN);
-
-  return handled.kind === 'done'
-    ? await commit(deps, claim, context, invocation, { ...handled, unit }, measures)
-    : await releaseClaim(deps, claim, context, invocation, handled);
-}
-
-const TWIN_FORGOTTEN: FailureSummary = {
-  name: 'TwinForgotten',
-  message: 'the change may have been applied as another event, which is older than the dedup window',
-};
 
 function duplicate(deps: ProcessDeps, event: InboundEvent, row: InboxRow): EventOutcome {
   const bodyMismatch = row.bodyHash !== event.bodyHash;

@@ -50,9 +50,7 @@ export async function releaseClaim(
   invocation: Invocation,
   wished: Failure,
 ): Promise<EventOutcome> {
-  const now = deps.clock.now();
-  const waited = between(context.postponedSince ?? now, now);
-  const failure = wished.kind === 'retry-later' ? { ...wished, seconds: laterSeconds(wished.seconds, waited) } : wished;
+  const failure = withBackoff(deps, context, wished);
   const error = summarise(failure.error);
   const reason = parkReason(deps, claim, context, failure);
   if (reason !== undefined) return park(deps, claim, context, invocation, reason, error);
@@ -74,6 +72,16 @@ export async function releaseClaim(
   return failure.kind === 'retry-later'
     ? { kind: 'retry-later', attempt: claim.attempts, retryAfterSeconds: failure.seconds, error }
     : { kind: 'failed', attempt: claim.attempts, error };
+}
+
+/** Whether {@link releaseClaim} would park the event for this failure. */
+export const wouldPark = (deps: ReleaseDeps, claim: Claim, context: EventContext, failure: Failure): boolean =>
+  parkReason(deps, claim, context, withBackoff(deps, context, failure)) !== undefined;
+
+function withBackoff(deps: ReleaseDeps, context: EventContext, failure: Failure): Failure {
+  if (failure.kind !== 'retry-later') return failure;
+  const now = deps.clock.now();
+  return { ...failure, seconds: laterSeconds(failure.seconds, between(context.postponedSince ?? now, now)) };
 }
 
 /**

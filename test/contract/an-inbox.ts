@@ -29,6 +29,8 @@ export const heldBy = (token: string, changes: Partial<Claim> = {}): Claim => ({
   attempts: 1,
   failures: 0,
   lastError: undefined,
+  generation: 0,
+  isNew: true,
   receivedAt: T0,
   steps: {},
   ...changes,

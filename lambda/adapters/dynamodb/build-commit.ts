@@ -75,6 +75,12 @@ function advanceSequence(table: string, request: CommitRequest, order: EventOrde
   };
 }
 
+const takeName = (table: string, request: CommitRequest, name: ChangeName): Put => ({
+  TableName: table,
+  Item: encodeNameRow(name, request),
+  ...(request.isApplied === true ? {} : nameIsFree(request)),
+});
+
 /**
  * One change that comes as two events: whoever commits first takes its name, and the whole commit of the other is refused.
  * Each part of the condition lets through who has a right to it:
@@ -83,9 +89,7 @@ function advanceSequence(table: string, request: CommitRequest, order: EventOrde
  * - the window of the event that had it is over, and DynamoDB deletes days late;
  * - an operator cleared the name itself, for the twin to be applied.
  */
-const takeName = (table: string, request: CommitRequest, name: ChangeName): Put => ({
-  TableName: table,
-  Item: encodeNameRow(name, request),
+const nameIsFree = (request: CommitRequest): Omit<Put, 'TableName' | 'Item'> => ({
   ConditionExpression: 'attribute_not_exists(id) OR appliedAs = :mine OR expiresAt <= :now OR #status = :cleared',
   ExpressionAttributeNames: { '#status': 'status' },
   ExpressionAttributeValues: encodeItem({

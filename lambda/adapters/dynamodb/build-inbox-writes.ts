@@ -61,12 +61,14 @@ export function buildTakeOver(
   if (isRedrive) sets.push('redrivenAtMs = :redrivenAt');
   const expires = seen.expiresAt !== undefined && wanted.expiresAt !== undefined;
   if (expires) sets.push('expiresAt = :expiresAt');
+  const isSql = wanted.generation !== undefined;
+  if (isSql) sets.push('#store = :store');
   return {
     TableName: table,
     Key: encodeItem({ id: seen.key }),
-    UpdateExpression: `SET ${sets.join(', ')}`,
+    UpdateExpression: `SET ${sets.join(', ')}${isSql ? ' REMOVE expiresAt' : ''}`,
     ConditionExpression: 'claimToken = :old AND #status = :seen',
-    ExpressionAttributeNames: { '#status': 'status' },
+    ExpressionAttributeNames: { '#status': 'status', ...(isSql ? { '#store': 'store' } : {}) },
     ExpressionAttributeValues: encodeItem({
       ':claimed': 'claimed',
       ':mine': wanted.token,
@@ -79,6 +81,7 @@ export function buildTakeOver(
       ':seen': seen.status,
       ...(isRedrive ? { ':redrivenAt': wanted.redrivenAt } : {}),
       ...(expires ? { ':expiresAt': wanted.expiresAt } : {}),
+      ...(isSql ? { ':store': 'postgres' } : {}),
     }),
     ReturnValues: 'ALL_NEW',
     ...RETURN_OLD,

@@ -39,6 +39,7 @@ export const encodeFreshRow = (wanted: WantedClaim): Item =>
     steps: {},
     ...(wanted.expiresAt === undefined ? {} : { expiresAt: wanted.expiresAt }),
     ...(wanted.redrivenAt === undefined ? {} : { redrivenAtMs: wanted.redrivenAt }),
+    ...(wanted.generation === undefined ? {} : { generation: wanted.generation, store: 'postgres' }),
   });
 
 /** The row of a given name: finished when it is written, and remembered as long as the event that has it. */
@@ -88,6 +89,8 @@ export function decodeRow(item: WireItem): InboxRow {
     expiresAt: row['expiresAt'] === undefined ? undefined : (count(row, 'expiresAt') as EpochSeconds),
     steps: stepsOf(row['steps']),
     appliedAs: optional(row, 'appliedAs', text),
+    generation: optional(row, 'generation', count),
+    store: optional(row, 'store', text),
   };
 }
 

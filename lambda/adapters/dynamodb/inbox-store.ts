@@ -11,6 +11,7 @@ import { OncehookError } from '../../core/errors.ts';
 import type { AttemptCounts, Claim, WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
+import type { StoredSequence } from '../../core/inbox/sequence.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import type { EpochMs, EpochSeconds } from '../../core/time.ts';
 import { buildCommit, hasOnlyInboxRow, type TableNames } from './build-commit.ts';
@@ -25,6 +26,7 @@ import {
 } from './build-inbox-writes.ts';
 import { decodeRow } from './inbox-item.ts';
 import { itemOf, type SendCommit, sendTransaction, sendUpdate } from './send-commit.ts';
+import { decodeSequence } from './sequence-item.ts';
 import { isConditionFailed, isTransactionConflict, translateError } from './translate-error.ts';
 import type { WireItem } from './wire-item.ts';
 
@@ -47,16 +49,18 @@ export type InboxStore = ReturnType<typeof createInboxStore>;
  * `STORE_MISCONFIGURED` or `ROW_UNREADABLE` when it could not.
  */
 export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: TableNames) {
+  const get = async (TableName: string | undefined, Key: WireItem): Promise<WireItem | undefined> => {
+    try {
+      return (await client.send(new GetItemCommand({ TableName, Key, ConsistentRead: true }))).Item;
+    } catch (error) {
+      throw translateError(error, 'read');
+    }
+  };
+
   /** A strongly consistent read. */
   const read = async (key: string): Promise<InboxRow | undefined> => {
-    try {
-      const { Item: item } = await client.send(
-        new GetItemCommand({ TableName: tables.inbox, Key: encodeItem({ id: key }), ConsistentRead: true }),
-      );
-      return item === undefined ? undefined : decodeRow(item);
-    } catch (error) {
-      throw error instanceof OncehookError ? error : translateError(error, 'read');
-    }
+    const item = await get(tables.inbox, encodeItem({ id: key }));
+    return item === undefined ? undefined : decodeRow(item);
   };
 
   /** What a refused claim write means: the row as it is now, or that it is gone. */
@@ -103,6 +107,11 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
 
   return {
     read,
+    /** A strongly consistent read of a sequence. */
+    async readSequence(key: string): Promise<StoredSequence | undefined> {
+      const item = await get(tables.sequences, { resource: { S: key } });
+      return item === undefined ? undefined : decodeSequence(item);
+    },
     /** Writes a fresh row unless there is one. */
     putClaim: (wanted: WantedClaim) => put(withItem(buildPutClaim(tables.inbox, wanted)), wanted.event.key, 'claim'),
     /** Replaces a finished row whose window has passed, unless it changed since it was seen. */

@@ -17,6 +17,10 @@ export interface Claim {
   /** Receipt of the first copy. */
   readonly receivedAt: EpochMs;
   readonly steps: Readonly<Record<string, StepRecord>>;
+  /** The row's replay generation; see `generation.ts`. */
+  readonly generation: number;
+  /** Whether this claim created the row, so that no earlier attempt exists. */
+  readonly isNew: boolean;
 }
 
 /** A claim that has yet to be written. */
@@ -27,6 +31,8 @@ export interface WantedClaim {
   readonly expiresAt: EpochSeconds | undefined;
   /** When the redrive was sent that it is for. */
   readonly redrivenAt: EpochMs | undefined;
+  /** The generation of a new row. Set only for a SQL handler. */
+  readonly generation?: number | undefined;
 }
 
 /** What a row counts: attempts begun, and those of them that ended in an error. */

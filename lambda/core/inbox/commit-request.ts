@@ -28,4 +28,6 @@ export interface CommitRequest {
   readonly alsoOnce: ChangeName | undefined;
   readonly writes: readonly EncodedWrite[];
   readonly messages: readonly OutboxMessage[];
+  /** PostgreSQL has already applied the event, so only the claim's fence may reject this commit. */
+  readonly isApplied?: boolean | undefined;
 }

@@ -41,6 +41,10 @@ export interface InboxRow {
   readonly steps: Readonly<Record<string, StepRecord>>;
   /** Inbox key of the event that the change was applied as: on its superseded twin, and on the row of a given name. */
   readonly appliedAs: string | undefined;
+  /** The replay generation; see `generation.ts`. */
+  readonly generation?: number | undefined;
+  /** `postgres` once a SQL handler has claimed the event. */
+  readonly store?: string | undefined;
 }
 
 export const isFinished = (row: InboxRow): boolean => row.status === 'processed' || row.status === 'superseded';

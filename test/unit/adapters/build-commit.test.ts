@@ -11,6 +11,8 @@ const request = (changes: Partial<CommitRequest>): CommitRequest => ({
     attempts: 1,
     failures: 0,
     lastError: undefined,
+    generation: 0,
+    isNew: true,
     receivedAt: T0,
     steps: {},
   },
