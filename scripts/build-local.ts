@@ -6,7 +6,7 @@
  */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { noticesOf } from './notices.ts';
 import { repository } from './package-manifest.ts';
 
@@ -54,43 +54,74 @@ const manifest = {
   engines: { node: '>=22' },
   bin: { 'oncehook-local': './oncehook-local.cjs' },
   // What `oncehook start` looks for.
-  exports: { '.': './oncehook-local.cjs', './package.json': './package.json' },
+  exports: {
+    '.': './oncehook-local.cjs',
+    './testing': { types: './testing.d.cts', default: './testing.cjs' },
+    './package.json': './package.json',
+  },
+  // For `moduleResolution: node10`, which ignores `exports`.
+  typesVersions: { '*': { testing: ['./testing.d.cts'] } },
 };
 
 rmSync(folder, { recursive: true, force: true });
 mkdirSync(folder, { recursive: true });
-const { metafile } = await build({
+const common = {
   absWorkingDir: root,
+  outdir: folder,
+  bundle: true,
+  metafile: true,
+  platform: 'node',
+  target: 'node22',
+  mainFields: ['module', 'main'],
+  // The emulator has its own credentials and must not look for others.
+  alias: { '@aws-sdk/credential-provider-node': join(root, 'lambda/adapters/environment-credentials.ts') },
+  // Identifiers are kept, for readable stack traces.
+  minifySyntax: true,
+  minifyWhitespace: true,
+  legalComments: 'none',
+  logLevel: 'warning',
+} satisfies BuildOptions;
+const { metafile } = await build({
+  ...common,
   entryPoints: {
     main: join(source, 'main.ts'),
     'guardian-process': join(source, 'processes/guardian-process.mjs'),
     runtime: 'aws-lambda-ric',
   },
-  outdir: folder,
   outExtension: { '.js': '.mjs' },
-  bundle: true,
-  metafile: true,
-  platform: 'node',
-  target: 'node22',
   format: 'esm',
-  mainFields: ['module', 'main'],
-  // Local AWS has its own credentials, and looks for none.
-  alias: { '@aws-sdk/credential-provider-node': join(root, 'lambda/adapters/environment-credentials.ts') },
   plugins: [withoutUnused, withRuntimeClient],
-  // Packages in CommonJS call `require` for what Node has.
+  // Bundled CommonJS packages call `require` for built-in modules.
   banner: {
     js: "import{createRequire as createOncehookRequire}from'node:module';const require=createOncehookRequire(import.meta.url);",
   },
-  // Names stay, for the stack of a mistake of ours.
-  minifySyntax: true,
-  minifyWhitespace: true,
-  legalComments: 'none',
-  logLevel: 'warning',
 });
-const tooNew = TOO_NEW.exec(readFileSync(join(folder, 'main.mjs'), 'utf8'));
-if (tooNew !== null) throw new Error(`Node.js 22 has no ${tooNew[0]}`);
+// Jest loads neither ES modules nor `import()` without a flag.
+const testing = await build({
+  ...common,
+  entryPoints: [join(source, 'testing.ts')],
+  outExtension: { '.js': '.cjs' },
+  format: 'cjs',
+  supported: { 'dynamic-import': false },
+  plugins: [withoutUnused],
+  // Test runners print the source line of an error.
+  lineLimit: 200,
+});
+const [documentation] = /^\/\*\*.*?\*\//ms.exec(readFileSync(join(source, 'testing/test-receiver.ts'), 'utf8')) ?? [];
+writeFileSync(
+  join(folder, 'testing.d.cts'),
+  `/// <reference lib="esnext.disposable" />
+${readFileSync(join(source, 'testing/api.ts'), 'utf8')}
+${documentation}
+export declare const testReceiver: CreateTestReceiver;
+`,
+);
+for (const file of ['main.mjs', 'testing.cjs']) {
+  const tooNew = TOO_NEW.exec(readFileSync(join(folder, file), 'utf8'));
+  if (tooNew !== null) throw new Error(`${file} uses ${tooNew[0]}, which Node.js 22 lacks`);
+}
 writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf([metafile], root));
+writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf([metafile, testing.metafile], root));
 for (const file of ['LICENSE', 'NOTICE']) copyFileSync(join(root, file), join(folder, file));
 for (const file of ['oncehook-local.cjs', 'README.md', 'console/page.html', 'console/page.css', 'console/page.js']) {
   copyFileSync(join(source, file), join(folder, file.replace('console/', '')));

@@ -1,12 +1,10 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { jsonAnswer } from '../../gateway/json-answer.ts';
 import { type ServiceServer, startServiceServer } from '../../gateway/service-server.ts';
 import { describeDynamoDbError } from '../../gateway/services/dynamodb.ts';
 import { targetActionOf } from '../../gateway/services/json-service.ts';
-import { DynamoDbError } from './errors.ts';
 import { openKeptStore } from './kept-store.ts';
-import { readJson } from './read-json.ts';
+import { serveRequest } from './serve-request.ts';
 import { createStore } from './store.ts';
 
 export interface EmbeddedDynamoDb extends ServiceServer {
@@ -41,14 +39,7 @@ export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): P
     describeError: describeDynamoDbError,
     answer(request) {
       if (isAway) throw new Error('DynamoDB is away');
-      try {
-        const output = store.run(targetActionOf(request), readJson(request.body.toString('utf8')) as object);
-        return jsonAnswer(200, 'application/x-amz-json-1.0', { ...output });
-      } catch (error) {
-        if (!(error instanceof DynamoDbError)) throw error;
-        const { name: code, message, ...fields } = error;
-        return { code, message, fields };
-      }
+      return serveRequest(store, targetActionOf(request), request.body.toString('utf8'));
     },
   });
   const expiry = setInterval(() => isAway || store.expire(), EXPIRY_MS).unref();

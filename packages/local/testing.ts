@@ -1,0 +1,3 @@
+/** The entry point `oncehook-local/testing`. */
+export type * from './testing/api.ts';
+export { testReceiver } from './testing/test-receiver.ts';

@@ -1,0 +1,135 @@
+// This file ships as the declarations of `oncehook-local/testing`, so it holds only types and imports nothing.
+
+/** The type of `testReceiver`. */
+export type CreateTestReceiver = <Table extends string = never>(
+  options: TestReceiverOptions<Table>,
+) => Promise<TestReceiver<Table>>;
+
+/** The application under test and its settings. */
+export interface TestReceiverOptions<Table extends string = string> {
+  /** The result of `defineSources`. */
+  readonly sources: ReadonlyMap<string, { readonly name: string }>;
+  /** The result of `onceConsumer`. Without it, emitted messages are only recorded. */
+  readonly consumer?: { readonly handle: unknown } | undefined;
+  /** Tables to create, under the same keys as in the construct's `tables` prop. */
+  readonly tables?: Readonly<Record<Table, TestTable>>;
+  /** Values that `secret(key)` returns. An unlisted secret returns its key. */
+  readonly secrets?: Readonly<Record<string, string>>;
+  /** Runs SQL handlers on a test database, such as PGlite, and creates Oncehook's schema in it. */
+  readonly postgres?: TestDatabase | readonly TestDatabase[];
+  /** Failed attempts before an event is parked. @default 5 */
+  readonly maxAttempts?: number;
+  /** @default 'forever', so that fixtures with old timestamps are not parked as expired */
+  readonly dedupWindowDays?: number | 'forever';
+  /** The start time of the receiver's clock. It does not affect `Date.now()`. @default the current time */
+  readonly now?: Date;
+  /**
+   * Points the handlers' own DynamoDB clients at the test tables. Until `close()`, `process.env` holds a loopback
+   * endpoint and dummy AWS credentials.
+   *
+   * @default true
+   */
+  readonly redirectSdk?: boolean;
+}
+
+/** A key attribute: the name of a string attribute, or a name and type as in the CDK. */
+export type TestKey = string | { readonly name: string; readonly type: 'S' | 'N' | 'B' };
+
+/** The key schema of a table or index. */
+export interface TestKeys {
+  readonly partitionKey: TestKey;
+  readonly sortKey?: TestKey;
+}
+
+/** A DynamoDB table. */
+export interface TestTable extends TestKeys {
+  /** Global secondary indexes by name. They project all attributes. */
+  readonly indexes?: Readonly<Record<string, TestKeys>>;
+}
+
+/** A replacement for the connection of SQL handlers. */
+export interface TestDatabase {
+  /** The result of `postgres(...)`. */
+  readonly db: { override(database: never): Promise<() => void> };
+  /** The adapter to use instead, such as `fromDrizzle(drizzle(new PGlite()))`. */
+  readonly database: object;
+}
+
+/** A DynamoDB item or key as plain JavaScript values. */
+export type TestItem = Record<string, unknown>;
+
+/** The parts of a delivery that some providers send outside the body. */
+export interface TestSendOptions {
+  /** The event type, for providers that send it in a header, such as `issues.opened` for GitHub. */
+  readonly type?: string;
+  /** The event ID, for providers that send it in a header. @default a new ID for each call */
+  readonly id?: string;
+  /** Additional request headers. */
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+/** The outcome of one pass of an event or consumed message through the pipeline. */
+export interface TestOutcome {
+  /** The source's name, or `outbox:` for a consumed message. */
+  readonly source: string;
+  readonly id: string;
+  /** The event type or message topic. */
+  readonly type: string;
+  /** As in the logs: `processed`, `duplicate`, `superseded`, `ignored`, `queued`, `failed`, `parked` and so on. */
+  readonly outcome: string;
+  /** Why it was queued or parked. */
+  readonly reason?: string;
+  readonly error?: { readonly name: string; readonly message: string };
+}
+
+/** The result of a delivery. `outcome`, `reason` and `error` describe its first event. */
+export interface TestResponse extends Pick<TestOutcome, 'reason' | 'error'> {
+  /** The HTTP status that the provider would receive. */
+  readonly status: number;
+  readonly body: string;
+  /** See {@link TestOutcome.outcome}. `rejected` for an invalid delivery, `none` for one without events. */
+  readonly outcome: string;
+  readonly events: readonly TestOutcome[];
+}
+
+/** A committed outbox message. */
+export interface TestMessage {
+  readonly topic: string;
+  readonly payload: unknown;
+  readonly group?: string;
+}
+
+/** An event or message in a dead-letter queue. */
+export type TestParked = Omit<TestOutcome, 'outcome'>;
+
+/** A receiver that runs in the test's process. */
+export interface TestReceiver<Table extends string = string> {
+  /**
+   * Delivers a webhook, skipping signature verification. A string or byte body is sent unchanged, any other as JSON.
+   * A fixture from `oncehook events export` is sent with its original bytes and headers.
+   */
+  send(source: string, body: object | string, options?: TestSendOptions): Promise<TestResponse>;
+  /** Runs the worker and the consumer until their queues are empty, skipping retry delays. Returns the new outcomes. */
+  drain(): Promise<readonly TestOutcome[]>;
+  /** Moves the clock by `ms` and runs the work that becomes due. Returns the new outcomes. */
+  advance(ms: number): Promise<readonly TestOutcome[]>;
+  /** Moves everything parked back to its queue. Call `drain()` to process it. */
+  redrive(): void;
+  /** Puts items into a table. */
+  seed(table: Table, ...items: readonly object[]): void;
+  /** Returns one item, or `undefined` if it does not exist. */
+  get(table: Table, key: object): TestItem | undefined;
+  /** Returns all items of a table, in insertion order. */
+  items(table: Table): TestItem[];
+  /** Every outcome so far, oldest first. */
+  readonly outcomes: readonly TestOutcome[];
+  /** Every committed message so far, oldest first. */
+  readonly messages: readonly TestMessage[];
+  /** The current contents of the dead-letter queues. */
+  readonly parked: readonly TestParked[];
+  /** The time on the receiver's clock. */
+  readonly now: Date;
+  /** Restores `process.env` and SQL connections. */
+  close(): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}

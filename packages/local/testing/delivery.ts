@@ -1,0 +1,56 @@
+import { randomUUID } from 'node:crypto';
+import { isUint8Array } from 'node:util/types';
+import { idHeaders, typeHeaders } from '../../../cli/send/event-headers.ts';
+import { jsonBody } from '../../../cli/send/json-body.ts';
+import type { Source } from '../../../lambda/authoring/source.ts';
+import { stringifyJson } from '../../../lambda/core/encoding/json.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { readFixture } from '../../../lambda/history/fixture.ts';
+import type { CodeScheme } from '../../../lambda/providers/engine/code-scheme.ts';
+import type { TestSendOptions } from './api.ts';
+import { validateSendOptions } from './validate-options.ts';
+
+/** A copy of the source that accepts unsigned requests. Tests cannot sign for providers that use a private key. */
+export function withoutVerification(source: Source): Source {
+  const { secret, signs = 'wire' } = source.provider.scheme;
+  const scheme: CodeScheme = {
+    kind: 'code',
+    secret,
+    signs,
+    requires: [],
+    leavesBodyClosed: true,
+    verify: () => ({ kind: 'verified', secretIndex: 0 }),
+  };
+  return { ...source, provider: { ...source.provider, scheme } };
+}
+
+/**
+ * Builds the API Gateway event of a delivery.
+ *
+ * @throws UserError for an invalid option, or an `id` that would have no effect.
+ */
+export function buildRequest({ name, provider }: Source, body: object | string, options: TestSendOptions): object {
+  validateSendOptions(options);
+  const given = isUint8Array(body) ? body : Buffer.from(typeof body === 'string' ? body : stringifyJson(body));
+  const fixture = readFixture(given);
+  const bytes = fixture?.body ?? given;
+  const { id = fixture?.eventId ?? randomUUID(), type = fixture?.type } = options;
+  const identity = idHeaders(provider, id);
+  if (options.id !== undefined && Object.keys(identity).length === 0) {
+    throw new UserError(`send: ${provider.name} has no event ID header. Set the ID in the body instead of passing id.`);
+  }
+  return {
+    version: '2.0',
+    requestContext: { http: { method: 'POST' } },
+    pathParameters: { source: name },
+    headers: {
+      ...identity,
+      ...(type !== undefined && typeHeaders(provider, type, jsonBody(bytes))),
+      ...fixture?.headers,
+      ...(options.id !== undefined && identity),
+      ...Object.fromEntries(Object.entries(options.headers ?? {}).map(([key, value]) => [key.toLowerCase(), value])),
+    },
+    body: Buffer.from(bytes).toString('base64'),
+    isBase64Encoded: true,
+  };
+}

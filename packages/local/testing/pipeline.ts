@@ -1,0 +1,116 @@
+/** The deployed functions, wired to in-memory services. This file plays the part of the stack and of Lambda. */
+import { startInvocation, systemChance } from '../../../lambda/adapters/system.ts';
+import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
+import type { Sources } from '../../../lambda/authoring/source.ts';
+import { INBOX, OUTBOX, SEQUENCES } from '../../../lambda/contract.ts';
+import type { BodyStore } from '../../../lambda/core/ports.ts';
+import { plus } from '../../../lambda/core/time.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
+import { createDispatchFunction } from '../../../lambda/entry/outbox-functions.ts';
+import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
+import type { Serve } from '../../../lambda/entry/serve.ts';
+import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
+import type { HttpAnswer } from '../../../lambda/receive/respond.ts';
+import { createStore, type Store } from '../dynamodb/embedded/store.ts';
+import type { TestReceiverOptions } from './api.ts';
+import type { TestClock } from './clock.ts';
+import { buildConfig, QUEUES, RECEIVE_TIMEOUT_MS, VISIBILITY_MS, WORK_TIMEOUT_MS } from './config.ts';
+import type { Queues } from './queues.ts';
+import type { Recorder } from './recorder.ts';
+import { buildCreateTable, createStoreClient } from './tables.ts';
+
+export interface PipelineDeps {
+  readonly sources: Sources;
+  readonly consumer: Consumer | undefined;
+  readonly clock: TestClock;
+  readonly queues: Queues;
+}
+
+export interface Pipeline {
+  readonly store: Store;
+  receive(request: object, telemetry: Recorder): Promise<HttpAnswer>;
+  /** Processes queued messages, one at a time, until none is due by `untilMs`. */
+  runQueues(untilMs: number, telemetry: Recorder): Promise<void>;
+}
+
+export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps): Pipeline {
+  const { sources, consumer, clock, queues } = deps;
+  const config = buildConfig(options);
+  const stream: object[] = [];
+  const store = createStore({
+    now: clock.now,
+    onChange({ table, old, now: NewImage, n: SequenceNumber }) {
+      if (table === config.outboxTable && old === undefined) stream.push({ dynamodb: { NewImage, SequenceNumber } });
+    },
+  });
+  const own = { [config.inboxTable]: INBOX, [config.outboxTable]: OUTBOX, [config.sequencesTable]: SEQUENCES };
+  for (const [name, table] of Object.entries({ ...options.tables, ...own })) {
+    store.run('CreateTable', buildCreateTable(name, table));
+  }
+  const SecretString = JSON.stringify(Object.fromEntries([...sources.keys()].map((name) => [name, ['unused']])));
+  const unknownTables: string[] = [];
+  const parts = {
+    sources,
+    clock,
+    // Fixed jitter makes retry times and their order repeatable.
+    chance: { ...systemChance, random: () => 0.5 },
+    dynamodb: createStoreClient(store, (name) => unknownTables.push(name)),
+    sqs: queues.client,
+    bodies: createBodies(config.bodiesBucket),
+    secretsManager: { send: async () => ({ SecretString }) },
+    exchange: async () => ({ kind: 'unavailable', reason: 'testReceiver does not contact providers' }) as const,
+  };
+
+  async function invoke<Result>(serve: Serve<Result>, event: object, timeoutMs: number): Promise<Result> {
+    const { signal, end } = startInvocation(timeoutMs);
+    const result = await serve(event, { endsAt: plus(clock.now(), timeoutMs), signal }).finally(end);
+    // A deployed function treats a missing table as an outage and keeps retrying. A test should fail at once.
+    const [missing] = unknownTables.splice(0);
+    if (missing === undefined) return result;
+    throw new UserError(`A handler used the unknown table "${missing}". Add it to the tables option of testReceiver.`);
+  }
+  const dispatch = (telemetry: Recorder): Promise<unknown> =>
+    invoke(createDispatchFunction(config, { ...parts, telemetry }), { Records: stream.splice(0) }, WORK_TIMEOUT_MS);
+
+  return {
+    store,
+    async receive(request, telemetry) {
+      const receive = createReceiveFunction(config, { ...parts, telemetry });
+      const response = await invoke(receive, request, RECEIVE_TIMEOUT_MS);
+      await dispatch(telemetry);
+      return response;
+    },
+    async runQueues(untilMs, telemetry) {
+      const readers = [{ ...QUEUES.events, serve: createWorkFunction(config, { ...parts, telemetry }) }];
+      if (consumer !== undefined) {
+        readers.push({ ...QUEUES.outbox, serve: createConsumeFunction(config, { ...parts, consumer, telemetry }) });
+      }
+      for (;;) {
+        const [message] = queues.list(...readers.map(({ name }) => name));
+        const reader = readers.find(({ name }) => name === message?.queue);
+        if (message === undefined || reader === undefined || message.visibleAtMs > untilMs) return;
+        clock.reach(message.visibleAtMs);
+        if (message.receives >= reader.maxReceives) {
+          queues.move(message, reader.dlq);
+          continue;
+        }
+        const event = { Records: [queues.receive(message, VISIBILITY_MS)] };
+        const { batchItemFailures } = await invoke(reader.serve, event, WORK_TIMEOUT_MS);
+        if (batchItemFailures.length === 0) queues.delete(message);
+        await dispatch(telemetry);
+      }
+    },
+  };
+}
+
+function createBodies(bucket: string): BodyStore {
+  const objects = new Map<string, Uint8Array>();
+  return {
+    async put(key, bytes) {
+      objects.set(key, bytes);
+      return { bucket, key };
+    },
+    get: async ({ key }) => objects.get(key),
+  };
+}

@@ -1,0 +1,99 @@
+import { randomUUID } from 'node:crypto';
+import {
+  ChangeMessageVisibilityCommand,
+  SendMessageBatchCommand,
+  SendMessageCommand,
+  type SendMessageRequest,
+  type SQSClient,
+} from '@aws-sdk/client-sqs';
+import type { Clock } from '../../../lambda/core/ports.ts';
+
+export interface QueuedMessage {
+  readonly id: string;
+  readonly queue: string;
+  readonly body: string;
+  readonly attributes: Readonly<Record<string, string | undefined>>;
+  readonly sentAtMs: number;
+  firstReceivedAtMs: number | undefined;
+  visibleAtMs: number;
+  receives: number;
+}
+
+/** Standard SQS queues on a manual clock. A queue's URL is its name. */
+export interface Queues {
+  readonly client: Pick<SQSClient, 'send'>;
+  /** The messages of these queues, in the order in which they become visible. */
+  list(...queues: readonly string[]): readonly QueuedMessage[];
+  /** Hides a message and returns it as a record of a Lambda event. */
+  receive(message: QueuedMessage, hideMs: number): object;
+  delete(message: QueuedMessage): void;
+  move(message: QueuedMessage, queue: string): void;
+}
+
+/** @param onSend called for each message sent through `client` */
+export function createQueues(clock: Clock, onSend: (message: QueuedMessage) => void): Queues {
+  const messages = new Map<string, QueuedMessage>();
+
+  function put(content: Pick<QueuedMessage, 'queue' | 'body' | 'attributes'>, delaySeconds = 0): QueuedMessage {
+    const sentAtMs = clock.now();
+    const times = { sentAtMs, visibleAtMs: sentAtMs + delaySeconds * 1000, firstReceivedAtMs: undefined };
+    const message = { ...content, ...times, id: randomUUID(), receives: 0 };
+    messages.set(message.id, message);
+    return message;
+  }
+
+  function accept({ QueueUrl: queue = '', MessageBody: body = '', ...input }: SendMessageRequest): void {
+    const attributes = mapValues(input.MessageAttributes ?? {}, ({ StringValue }) => StringValue);
+    onSend(put({ queue, body, attributes }, input.DelaySeconds));
+  }
+
+  async function send(command: unknown): Promise<object> {
+    if (command instanceof SendMessageCommand) {
+      accept(command.input);
+      return {};
+    }
+    if (command instanceof SendMessageBatchCommand) {
+      const { QueueUrl, Entries = [] } = command.input;
+      for (const entry of Entries) accept({ QueueUrl, ...entry });
+      return { Successful: Entries.map(({ Id }) => ({ Id })) };
+    }
+    if (!(command instanceof ChangeMessageVisibilityCommand)) throw new Error('unsupported SQS command');
+    const { ReceiptHandle = '', VisibilityTimeout = 0 } = command.input;
+    const message = messages.get(ReceiptHandle);
+    if (message !== undefined) message.visibleAtMs = clock.now() + VisibilityTimeout * 1000;
+    return {};
+  }
+
+  return {
+    client: { send },
+    list: (...queues) =>
+      [...messages.values()]
+        .filter(({ queue }) => queues.includes(queue))
+        .sort((a, b) => a.visibleAtMs - b.visibleAtMs),
+    receive(message, hideMs) {
+      message.receives += 1;
+      message.firstReceivedAtMs ??= clock.now();
+      message.visibleAtMs = clock.now() + hideMs;
+      return {
+        messageId: message.id,
+        receiptHandle: message.id,
+        eventSourceARN: message.queue,
+        body: message.body,
+        messageAttributes: mapValues(message.attributes, (stringValue) => ({ stringValue })),
+        attributes: {
+          ApproximateReceiveCount: String(message.receives),
+          SentTimestamp: String(message.sentAtMs),
+          ApproximateFirstReceiveTimestamp: String(message.firstReceivedAtMs),
+        },
+      };
+    },
+    delete: ({ id }) => void messages.delete(id),
+    move(message, queue) {
+      messages.delete(message.id);
+      put({ ...message, queue });
+    },
+  };
+}
+
+const mapValues = <From, To>(record: Readonly<Record<string, From>>, map: (value: From) => To): Record<string, To> =>
+  Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value)]));

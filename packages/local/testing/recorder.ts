@@ -1,0 +1,46 @@
+import { OUTBOX_SOURCE } from '../../../lambda/consume/read-message.ts';
+import type { EventOutcome } from '../../../lambda/core/outcome.ts';
+import type { ConsumerTelemetry, OutboxTelemetry, Telemetry } from '../../../lambda/core/ports.ts';
+import type { TestOutcome, TestResponse } from './api.ts';
+
+type Summary = Pick<TestResponse, 'outcome' | 'reason' | 'error'>;
+
+/** Telemetry that collects the outcomes of one call to `send`, `drain` or `advance`. */
+export interface Recorder extends Telemetry, ConsumerTelemetry, OutboxTelemetry {
+  readonly outcomes: readonly TestOutcome[];
+  /** The first outcome or rejection. */
+  summary(): Summary;
+}
+
+export function createRecorder(onOutcome: (outcome: TestOutcome) => void): Recorder {
+  const outcomes: TestOutcome[] = [];
+  let first: Summary | undefined;
+
+  function record(subject: Omit<TestOutcome, keyof Summary>, ended: EventOutcome): void {
+    const summary: Summary = {
+      outcome: ended.kind,
+      ...('because' in ended && { reason: ended.because }),
+      ...('reason' in ended && ended.reason !== undefined && { reason: ended.reason }),
+      ...('error' in ended && ended.error !== undefined && { error: ended.error }),
+    };
+    first ??= summary;
+    const outcome = { ...subject, ...summary };
+    outcomes.push(outcome);
+    onOutcome(outcome);
+  }
+
+  return {
+    outcomes,
+    summary: () => first ?? { outcome: 'none' },
+    eventEnded: ({ source, eventId, type }, outcome) => record({ source, id: eventId, type }, outcome),
+    messageEnded: ({ id, topic }, outcome) => record({ source: OUTBOX_SOURCE, id, type: topic }, outcome),
+    deliveryRejected(_request, rejection) {
+      first = { outcome: 'rejected', reason: 'reason' in rejection ? rejection.reason : rejection.kind };
+    },
+    warn: (message, fields) => console.warn(`oncehook: ${message}`, fields),
+    attemptMeasured() {},
+    messageSent() {},
+    messageNotSent() {},
+    swept() {},
+  };
+}

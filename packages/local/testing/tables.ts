@@ -1,0 +1,57 @@
+import { type CreateTableCommandInput, DynamoDBClient, type KeySchemaElement } from '@aws-sdk/client-dynamodb';
+import { serveRequest } from '../dynamodb/embedded/serve-request.ts';
+import type { Store } from '../dynamodb/embedded/store.ts';
+import type { Answer } from '../gateway/gateway-service.ts';
+import { LOCAL_REGION } from '../template/physical-names.ts';
+import type { TestKey, TestKeys, TestTable } from './api.ts';
+
+/** The partition key, followed by the sort key if there is one. */
+export const keyAttributes = ({ partitionKey, sortKey }: TestKeys): readonly Exclude<TestKey, string>[] =>
+  [partitionKey, ...(sortKey === undefined ? [] : [sortKey])].map((key) =>
+    typeof key === 'string' ? { name: key, type: 'S' } : key,
+  );
+
+const keySchema = (keys: TestKeys): KeySchemaElement[] =>
+  keyAttributes(keys).map(({ name }, n) => ({ AttributeName: name, KeyType: n === 0 ? 'HASH' : 'RANGE' }));
+
+export const buildCreateTable = (TableName: string, { indexes = {}, ...keys }: TestTable): CreateTableCommandInput => ({
+  TableName,
+  KeySchema: keySchema(keys),
+  AttributeDefinitions: [keys, ...Object.values(indexes)]
+    .flatMap(keyAttributes)
+    .map(({ name, type }) => ({ AttributeName: name, AttributeType: type })),
+  GlobalSecondaryIndexes: Object.entries(indexes).map(([IndexName, index]) => ({
+    IndexName,
+    KeySchema: keySchema(index),
+    Projection: { ProjectionType: 'ALL' },
+  })),
+});
+
+/** Serves an SDK request, whose `X-Amz-Target` header names the action. */
+export const serveSdkRequest = (store: Store, headers: Readonly<Record<string, unknown>>, body: string): Answer =>
+  serveRequest(store, String(headers['x-amz-target']).replace(/^.*\./, ''), body);
+
+/** A real SDK client, with its serialization and error types, that calls `store` without a socket. */
+export const createStoreClient = (store: Store, onUnknownTable: (name: string) => void): DynamoDBClient =>
+  new DynamoDBClient({
+    region: LOCAL_REGION,
+    endpoint: 'http://127.0.0.1',
+    credentials: { accessKeyId: 'test', secretAccessKey: 'test' },
+    defaultsMode: 'standard',
+    useFipsEndpoint: false,
+    useDualstackEndpoint: false,
+    maxAttempts: 1,
+    requestHandler: {
+      async handle({ headers, body }: { headers: Record<string, string>; body: string | Uint8Array }) {
+        const text = typeof body === 'string' ? body : new TextDecoder().decode(body);
+        const response = serveSdkRequest(store, headers, text);
+        if (response.status !== 200) {
+          const { TableNames: known = [] }: { TableNames?: string[] } = store.run('ListTables', {});
+          for (const [, name = ''] of text.matchAll(/"TableName":"([^"]*)"/g)) {
+            if (!known.includes(name)) onUnknownTable(name);
+          }
+        }
+        return { response: { statusCode: response.status, headers: {}, body: new Uint8Array(response.body) } };
+      },
+    },
+  });

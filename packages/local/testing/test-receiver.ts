@@ -1,0 +1,143 @@
+import type { GetItemCommandOutput } from '@aws-sdk/client-dynamodb';
+import { marshall, unmarshall } from '@aws-sdk/util-dynamodb';
+import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
+import type { Sources } from '../../../lambda/authoring/source.ts';
+import { OUTBOX_SOURCE } from '../../../lambda/consume/read-message.ts';
+import { parseJson } from '../../../lambda/core/encoding/json.ts';
+import { decodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { copyItem } from '../dynamodb/embedded/attribute-value.ts';
+import type { CreateTestReceiver, TestMessage, TestOutcome, TestParked, TestReceiverOptions } from './api.ts';
+import { createTestClock } from './clock.ts';
+import { QUEUES } from './config.ts';
+import { buildRequest, withoutVerification } from './delivery.ts';
+import { createPipeline } from './pipeline.ts';
+import { openProcessEnvironment } from './process-environment.ts';
+import { createQueues, type QueuedMessage } from './queues.ts';
+import { createRecorder, type Recorder } from './recorder.ts';
+import { validateOptions } from './validate-options.ts';
+
+/**
+ * Runs the receive, worker, outbox and consumer pipeline in this process, on in-memory tables and queues with a manual
+ * clock. Create one per test and `close()` it afterwards.
+ *
+ * @example
+ * const receiver = await testReceiver({ sources, tables: { accounts: { partitionKey: 'accountId' } } });
+ * await receiver.send('stripe', invoicePaid);
+ * await receiver.drain();
+ * assert.equal(receiver.get('accounts', { accountId: 'cus_1' })?.balance, 4900);
+ */
+export const testReceiver: CreateTestReceiver = async (options: TestReceiverOptions) => {
+  validateOptions(options);
+  // The public types are structural, because the two packages do not depend on each other.
+  const sources = new Map([...(options.sources as Sources)].map(([name, each]) => [name, withoutVerification(each)]));
+  const consumer = options.consumer as Consumer | undefined;
+
+  const outcomes: TestOutcome[] = [];
+  const messages: TestMessage[] = [];
+  const clock = createTestClock(options.now?.getTime() ?? Date.now());
+  const queues = createQueues(clock, (message) => {
+    if (message.queue === QUEUES.outbox.name) messages.push(describeMessage(message));
+  });
+  const { store, receive, runQueues } = createPipeline(options, { sources, consumer, clock, queues });
+  const environment = await openProcessEnvironment(store, options);
+  const restores = [environment.close];
+  let isClosed = false;
+
+  async function close(): Promise<void> {
+    isClosed = true;
+    for (const restore of restores.splice(0).reverse()) restore();
+  }
+
+  function beginCall(): Recorder {
+    if (isClosed) throw new UserError('This test receiver is closed. Create a new one with testReceiver().');
+    environment.activate();
+    return createRecorder((outcome) => outcomes.push(outcome));
+  }
+
+  async function runUntil(untilMs: number): Promise<readonly TestOutcome[]> {
+    const recorder = beginCall();
+    await runQueues(untilMs, recorder);
+    return recorder.outcomes;
+  }
+
+  function tableName(key: string): string {
+    const known = Object.keys(options.tables ?? {});
+    if (!known.includes(key)) throw unknownName('table', key, known);
+    return key;
+  }
+
+  try {
+    environment.activate();
+    for (const { db, database } of [options.postgres ?? []].flat()) restores.push(await db.override(database as never));
+  } catch (error) {
+    await close();
+    throw error;
+  }
+
+  return {
+    outcomes,
+    messages,
+    async send(name, body, sendOptions = {}) {
+      const source = sources.get(name);
+      if (source === undefined) throw unknownName('source', name, [...sources.keys()]);
+      const recorder = beginCall();
+      const response = await receive(buildRequest(source, body, sendOptions), recorder);
+      const { outcomes: events } = recorder;
+      return { status: response.statusCode, body: response.body ?? '', ...recorder.summary(), events };
+    },
+    drain: () => runUntil(Number.POSITIVE_INFINITY),
+    async advance(ms) {
+      if (!Number.isFinite(ms) || ms < 0) throw new UserError('advance: expected a number of milliseconds, 0 or more.');
+      const untilMs = clock.now() + ms;
+      const ran = await runUntil(untilMs);
+      clock.reach(untilMs);
+      return ran;
+    },
+    redrive() {
+      for (const { name, dlq } of Object.values(QUEUES)) {
+        for (const message of queues.list(dlq)) queues.move(message, name);
+      }
+    },
+    seed(table, ...items) {
+      const TableName = tableName(table);
+      for (const item of items)
+        store.run('PutItem', { TableName, Item: marshall(item, { removeUndefinedValues: true }) });
+    },
+    get(table, key) {
+      const input = { TableName: tableName(table), Key: marshall(key) };
+      const { Item: item }: Pick<GetItemCommandOutput, 'Item'> = store.run('GetItem', input);
+      return item === undefined ? undefined : unmarshall(item);
+    },
+    items: (table) => [...store.table(tableName(table)).rows.values()].map((item) => unmarshall(copyItem(item))),
+    get parked() {
+      return queues.list(QUEUES.events.dlq, QUEUES.outbox.dlq).map((message) => {
+        const parked = describeParked(message);
+        const { error } =
+          outcomes.findLast((each) => each.source === parked.source && each.id === parked.id && 'error' in each) ?? {};
+        return { ...parked, ...(error !== undefined && { error }) };
+      });
+    },
+    get now() {
+      return new Date(clock.now());
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+};
+
+const describeMessage = ({ body, attributes: { topic = '', group } }: QueuedMessage): TestMessage => ({
+  topic,
+  payload: parseJson(body),
+  ...(group !== undefined && { group }),
+});
+
+function describeParked({ queue, body, attributes }: QueuedMessage): TestParked {
+  const { id = '', topic = '', reason = 'receives' } = attributes;
+  if (queue === QUEUES.outbox.dlq) return { source: OUTBOX_SOURCE, id, type: topic, reason };
+  const { source, eventId, types, parked } = decodeEnvelope(body);
+  return { source, id: eventId, type: types[0], reason: parked?.reason ?? reason };
+}
+
+const unknownName = (kind: string, name: string, known: readonly string[]): UserError =>
+  new UserError(`Unknown ${kind} "${name}". The ${kind}s passed to testReceiver are: ${known.join(', ') || 'none'}.`);
