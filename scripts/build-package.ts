@@ -63,5 +63,15 @@ writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf([runtime, doors
 for (const file of ['LICENSE', 'NOTICE', 'bin/require-node.cjs']) copyFileSync(join(root, file), join(folder, file));
 const start = readFileSync(join(root, 'bin/oncehook.cjs'), 'utf8').replace('./oncehook.ts', './oncehook.mjs');
 writeFileSync(join(folder, 'bin/oncehook.cjs'), start, { mode: 0o755 });
-cpSync(join(root, 'cli/init/project'), join(folder, 'cli/init/project'), { recursive: true });
-copyFileSync(join(root, 'docs/package.md'), join(folder, 'README.md'));
+const isSource = (path: string): boolean => !/\/(node_modules|cdk\.out|\.oncehook)$/.test(path);
+for (const path of [
+  'cli/init/project',
+  'examples',
+  'docs',
+  'README.md',
+  'CHANGELOG.md',
+  'CONTRIBUTING.md',
+  'SECURITY.md',
+]) {
+  cpSync(join(root, path), join(folder, path), { recursive: true, filter: isSource });
+}
