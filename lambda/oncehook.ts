@@ -32,6 +32,7 @@ export type {
   Work,
 } from './core/handler/handler.ts';
 export { Permanent, RetryLater } from './core/handler/handler-errors.ts';
+export type { Hooks, Outcome, OutcomeEvent } from './core/handler/hooks.ts';
 export type { StandardSchema } from './core/handler/standard-schema.ts';
 export { type DurationMs, hours } from './core/time.ts';
 export { adyen } from './providers/adyen.ts';

@@ -1,3 +1,4 @@
+import type { Hooks } from '../core/handler/hooks.ts';
 import {
   anyThat,
   choiceOf,
@@ -13,7 +14,7 @@ import { type DurationMs, days, hours, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import { isWildcard } from '../core/wildcard.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
-import { ruleProblems } from './rule-problems.ts';
+import { hookProblems, ruleProblems } from './rule-problems.ts';
 import type { Source, SourceDefinition, Sources } from './source.ts';
 import type {
   BodiesBySource,
@@ -77,31 +78,36 @@ const OPTIONS = {
 const SHORT_DEADLINE = seconds(5);
 
 /**
- * Declares the integrations. Each key is the source's name and the last part of its URL.
+ * Declares the webhook endpoints. Each key is a source name and the last segment of its URL.
  *
+ * @param hooks `around` wraps every handler run; `onOutcome` observes every outcome.
  * @example
  * export const sources = defineSources({
  *   stripe: { provider: stripe(), on: { 'invoice.paid': creditInvoice } },
  * });
- * @throws UserError naming every definition that is wrong.
+ * @throws An error that lists every invalid option.
  */
 export function defineSources<
   const Bodies extends Readonly<Record<string, Readonly<Record<string, unknown>>>>,
   const Presets extends PresetsBySource = PresetsBySource,
->(sources: SourceDefinitions<Bodies, Presets>): Sources;
+>(sources: SourceDefinitions<Bodies, Presets>, hooks?: Hooks): Sources;
 /** The same, for definitions in which some source has only inline handlers. */
 export function defineSources<
   const Bodies extends BodiesBySource,
   const Presets extends PresetsBySource = PresetsBySource,
->(sources: SourceDefinitions<Bodies, Presets>): Sources;
+>(sources: SourceDefinitions<Bodies, Presets>, hooks?: Hooks): Sources;
 /** The same, with a preset such as `stripe<Stripe.Event>()`: each key of its `on` selects the type of `event.body`. */
 export function defineSources<const Bodies extends BodiesBySource, const Presets extends PresetsBySource, Outputs>(
   sources: TypedSourceDefinitions<Bodies, Presets, Outputs>,
+  hooks?: Hooks,
 ): Sources;
 export function defineSources(
   sources: Readonly<Record<string, SourceDefinition<Readonly<Record<string, never>>>>>,
+  hooks: Hooks = {},
 ): Sources {
   const problems = Object.keys(sources).length === 0 ? ['no source is defined'] : [];
+  problems.push(...hookProblems(hooks));
+  const { around, onOutcome } = { ...hooks };
   const defined = new Map<string, Source>();
   for (const [name, definition] of Object.entries(sources)) {
     const { problems: wrong, values } = readOptions(definition, OPTIONS);
@@ -112,7 +118,7 @@ export function defineSources(
     }
     if (values !== undefined) {
       const { on: _, process = defaultProcess(values.provider), ...options } = values;
-      const source = { ...options, name, process, rules: rulesOf(definition) };
+      const source = { ...options, name, process, onOutcome, rules: rulesOf(definition, around) };
       found.push(...conflictsIn(source));
       defined.set(name, source);
     }
@@ -130,11 +136,19 @@ const keyProblems = (key: string): readonly string[] =>
 const defaultProcess = ({ redelivers, batch, deadline }: AnyPreset): Source['process'] =>
   !redelivers || batch !== undefined || (deadline !== undefined && deadline <= SHORT_DEADLINE) ? 'queued' : 'inline';
 
-const rulesOf = ({ provider: { version }, on }: SourceDefinition<Readonly<Record<string, never>>>): Source['rules'] =>
+const rulesOf = (
+  { provider: { version }, on }: SourceDefinition<Readonly<Record<string, never>>>,
+  around: Hooks['around'],
+): Source['rules'] =>
   new Map(
     Object.entries(on).map(([type, entry]) => {
       const rule = typeof entry === 'function' ? { handle: entry } : entry;
-      return [type, version === undefined ? rule : { ...rule, version }];
+      return [
+        type,
+        version === undefined && around === undefined
+          ? rule
+          : { ...rule, ...(version && { version }), ...(around && { around }) },
+      ];
     }),
   );
 

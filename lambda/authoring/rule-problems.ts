@@ -20,6 +20,7 @@ const ORDER = { resource: FUNCTION, sequence: FUNCTION, tie: oneOf('drop', 'appl
 const RULE = {
   handle: FUNCTION,
   order: optional(ANYTHING),
+  onConditionFailed: oneOf('fail', 'rerun'),
   schema: optional(anyThat('a Standard Schema, with ~standard.validate', isStandardSchema)),
 };
 
@@ -32,3 +33,9 @@ function isStandardSchema(given: unknown): given is object {
 /** Also one without `Object.prototype`, as some libraries make schemas. */
 const isObject = (given: unknown): given is object =>
   typeof given === 'function' || (typeof given === 'object' && given !== null);
+
+/** Problems with the second argument of `defineSources`. */
+export const hookProblems = (hooks: unknown): readonly string[] =>
+  readOptions(hooks, { around: optional(FUNCTION), onOutcome: optional(FUNCTION) }).problems.map(
+    (problem) => `hooks: ${problem}`,
+  );

@@ -1,4 +1,5 @@
 import type { EventRule, Handler, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
+import type { Hooks } from '../core/handler/hooks.ts';
 import type { DurationMs } from '../core/time.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 
@@ -128,6 +129,7 @@ export interface Source {
   readonly reconcileEndpoint: string | undefined;
   readonly reconcileApiUrl: string | undefined;
   readonly publicUrl: string | undefined;
+  readonly onOutcome?: Hooks['onOutcome'];
 }
 
 /** Sources by name, as returned by `defineSources`. */
