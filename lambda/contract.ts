@@ -21,6 +21,20 @@ export const OUTBOX = { partitionKey: 'id', stateAttribute: 'state', newState: '
 /** Key of the sequences table. */
 export const SEQUENCES = { partitionKey: 'resource' } as const;
 
+/** Attributes of the history table. Each index is named after its partition key, is sorted by `position` and holds keys only. */
+export const HISTORY = {
+  partitionKey: 'id',
+  ttlAttribute: 'expiresAt',
+  indexSortKey: 'position',
+  timeIndex: 'timeline',
+  bodyIndex: 'bodyId',
+  tagIndexes: ['tag0', 'tag1', 'tag2', 'tag3', 'tag4'],
+  /** With the keys and the TTL, the attributes that are readable without the payload permission. */
+  metadataAttributes: ['revision', 'record'],
+  /** Input of the scheduled invocation of the worker that deletes unreferenced bodies. */
+  cleanupEvent: { oncehook: 'history-cleanup' },
+} as const;
+
 /** The object of the bodies' bucket that holds certificates and keys of providers; bodies are named by hashes. */
 export const DOCUMENTS_KEY = 'documents.json';
 
@@ -39,42 +53,62 @@ export const metricNamespace = (stack: string, ownPart: string): string =>
 /** The only dimension a metric has. Each metric is also emitted without it, as the total. */
 export const SOURCE_DIMENSION = 'source';
 
-/**
- * Every metric there is. Counts are per event, `Rejected` and `NotAcknowledged`, an answer of 5xx, per delivery. `Received` is every event that was verified, once
- * however often it is worked on; the entries of a list that cannot be used are one together. `Ignored` is one of a
- * type that has no handler, of which nothing is kept; `Failed` is every
- * attempt that failed, by itself or because a service did. `BodyMismatch` is a duplicate whose bytes are not those of
- * the event it is a copy of; `Takeovers` is an attempt that took up a claim which had ended without a word;
- * `CommitConflicts` is a commit that was sent again because of another transaction. `Missing` is what a provider sent and a run
- * of `reconcile` did not find. What ends in `Ms` is a time.
- */
+/** Every metric. The comments generate `docs/reference/metrics.md`. */
 export const METRICS = {
+  /** Verified events, including duplicates. The unusable entries of a batch count as one. */
   received: 'Received',
+  /** Events applied. */
   processed: 'Processed',
+  /** Dedup hits: events that were already finished. */
   duplicates: 'Duplicates',
+  /** Duplicates that arrived while another attempt held the claim. */
   inProgress: 'InProgress',
+  /** Events skipped as stale under `order`. */
   superseded: 'Superseded',
+  /** Events not applied because they may be older than the dedup window. */
   expired: 'Expired',
+  /** Events acknowledged without running a handler. */
   ignored: 'Ignored',
+  /** Events sent to the events queue. */
   queued: 'Queued',
+  /** Failed attempts, whether the handler or a service failed. */
   failed: 'Failed',
+  /** Events moved to the dead-letter queue. */
   parked: 'Parked',
+  /** Deliveries rejected, for example for an invalid signature. */
   rejected: 'Rejected',
+  /** Deliveries that got a 5xx response. */
   notAcknowledged: 'NotAcknowledged',
+  /** Duplicates whose body differs from the original: a changed retry or an event ID collision. */
   bodyMismatch: 'BodyMismatch',
+  /** Attempts that took over an expired claim. */
   takeovers: 'Takeovers',
+  /** Commits resent after a transaction conflict or throttling. */
   commitConflicts: 'CommitConflicts',
+  /** Handler duration. */
   handlerMs: 'HandlerMs',
+  /** Commit duration. */
   commitMs: 'CommitMs',
+  /** Messages applied by the consumer. */
   consumed: 'Consumed',
+  /** Messages that the consumer had already applied. */
   consumerDuplicates: 'ConsumerDuplicates',
+  /** Outbound webhooks accepted by their target. */
   delivered: 'Delivered',
+  /** Failed outbound webhook attempts. */
   deliveryFailed: 'DeliveryFailed',
+  /** Outbox messages sent to SQS. */
   outboxDispatched: 'OutboxDispatched',
+  /** Outbox messages that are no longer retried. */
   outboxStuck: 'OutboxStuck',
+  /** Time from commit to dispatch. */
   outboxLagMs: 'OutboxLagMs',
+  /** Age of the oldest unsent outbox message. */
   outboxOldestMs: 'OutboxOldestMs',
+  /** Events that a provider sent and scheduled reconciliation did not find. */
   missing: 'Missing',
+  /** Attempts postponed because PostgreSQL is unreachable or misconfigured. */
+  databaseUnavailable: 'DatabaseUnavailable',
 } as const;
 
 export type MetricName = (typeof METRICS)[keyof typeof METRICS];
@@ -95,17 +129,25 @@ export const TOTALS_ONLY: ReadonlySet<MetricName> = new Set([
 
 /** Fields of the one log line per outcome; the Logs Insights queries name them too. */
 export const LOG_FIELDS = {
+  /** `event outcome` on every outcome line. */
   message: 'message',
+  /** The result, such as `processed`, `duplicate` or `rejected`. */
   outcome: 'outcome',
+  /** The source name. */
   source: 'source',
+  /** The deduplication key. */
   eventId: 'eventId',
+  /** The most specific event type. */
   eventType: 'eventType',
+  /** The attempt number, from 1. */
   attempt: 'attempt',
+  /** Processing time. */
   durationMs: 'durationMs',
+  /** Why the event was rejected, queued or parked. */
   reason: 'reason',
-  /** Events that a line stands for, where a delivery of many is queued as a whole. */
+  /** The number of events, when a batch is queued as one message. */
   count: 'count',
-  /** Place of the secret that the signature matched, 0 for the current one: who still signs with the old one? */
+  /** Which signing secret matched; 0 is the current one. */
   secretIndex: 'secretIndex',
 } as const;
 

@@ -132,6 +132,20 @@ export const userTableVariable = (key: string): string => `${VARIABLES.tables.na
 /** The variable with the ARN of one of the user's secrets. */
 export const userSecretVariable = (key: string): string => `${VARIABLES.secrets.name}${key}`;
 
+/** Resources and retention of event history. */
+export interface HistoryConfig {
+  readonly table: string;
+  readonly bucket: string;
+  readonly queueUrl: string;
+  readonly days: number | 'forever';
+}
+
+/** Holds a {@link HistoryConfig} as JSON. Set on receive, work and reconcile when history is enabled. */
+export const HISTORY_VARIABLE = 'ONCEHOOK_HISTORY';
+
+export const readHistoryConfig = ({ [HISTORY_VARIABLE]: text }: Variables): HistoryConfig | undefined =>
+  text === undefined ? undefined : JSON.parse(text);
+
 function one<Value>(name: string, allowed: string, parse: (text: string) => Value | undefined): Variable<Value> {
   return {
     name,
