@@ -59,6 +59,7 @@ export default defineConfig({
         extends: true,
         test: { name: 'console', include: ['test/console/*.test.ts'], globalSetup: ['test/support/runtime-setup.ts'] },
       },
+      { extends: true, test: { name: 'postgres', include: ['test/postgres/**/*.test.ts'], testTimeout: 300_000 } },
       { test: { name: 'package', include: ['test/package/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 } },
       {
         extends: true,
