@@ -5,12 +5,24 @@ import { UserError } from '../lambda/core/user-error.ts';
 import type { SecretFormat } from '../lambda/providers/engine/scheme.ts';
 import { standardWebhooks } from '../lambda/providers/standard-webhooks.ts';
 
-/** @throws UserError naming the sources there are. It does not repeat `name`, which may be a secret in the wrong place. */
+/** Returns a source by name. @throws UserError that lists the known sources. */
 export function knownSource(sources: Sources, name: string): Source {
   const source = sources.get(name);
-  if (source === undefined) throw new UserError(`no such source: there ${listOf([...sources.keys()])}`);
+  if (source === undefined) throw unknownSource([...sources.keys()]);
   return source;
 }
+
+/** Validates a `--source` filter without loading the application. @throws UserError that lists the deployed sources. */
+export function requireSourceName(
+  deployment: { readonly sourceNames: readonly string[] },
+  name: string | undefined,
+): void {
+  if (name !== undefined && !deployment.sourceNames.includes(name)) throw unknownSource(deployment.sourceNames);
+}
+
+/** Does not repeat the given name, which may be a misplaced secret. */
+export const unknownSource = (names: readonly string[]): UserError =>
+  new UserError(`Unknown source. Available sources: ${names.join(', ')}.`);
 
 /**
  * Who has secrets: a source, as `deliver:<target>` a target of the deliverer, or as `reconcile:<source>` who asks its provider what
@@ -42,6 +54,3 @@ export function findSecretOwner(sources: Sources, name: string): SecretOwner | u
 const API_KEY: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
 
 const ownerOf = ({ name, provider }: Source): SecretOwner => ({ name, format: provider.scheme.secret });
-
-const listOf = (names: readonly string[]): string =>
-  names.length === 1 ? `is only ${names.join()}` : `are ${names.join(', ')}`;

@@ -1,7 +1,9 @@
 import { once } from '../../lambda/core/once.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { clientConfig, type Place } from './place.ts';
-import { type Resources, resourcesOfLocal, resourcesOfStack } from './resources.ts';
+import { discover } from './discover.ts';
+import { type Account, clientConfig, type Place } from './place.ts';
+import type { Resources } from './resources.ts';
+import type { SigningSecretStore } from './secrets-manager.ts';
 
 /** The queues that a verb may work on. */
 export type QueueName = 'events' | 'eventsDlq' | 'outbox' | 'outboxDlq' | 'deliveries' | 'deliveriesDlq';
@@ -16,7 +18,7 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  */
 export async function openDeployment(place: Place) {
   const isLocal = place.kind === 'local';
-  const resources = await resourcesOf(place);
+  const { resources, sourceNames, createdAt, readSources } = await discover(place);
 
   const dynamodb = once(async () => {
     const { DynamoDBClient } = await import('@aws-sdk/client-dynamodb');
@@ -31,19 +33,16 @@ export async function openDeployment(place: Place) {
     return new LambdaClient(clientConfig(place, 'lambda'));
   });
 
-  const openSecrets = async (secretId: string) => {
-    const [{ SecretsManagerClient }, { createSecretsManagerStore }] = await Promise.all([
-      import('@aws-sdk/client-secrets-manager'),
-      import('./secrets-manager.ts'),
-    ]);
-    const client = new SecretsManagerClient(clientConfig(place, 'secretsmanager'));
-    return createSecretsManagerStore(client, secretId, isLocal);
-  };
-
   return {
     /** What comes before a source's name in its URL, and the slash between them. */
     webhooksUrl: resources.webhooksUrl,
     isLocal,
+    metricNamespace: resources.metricNamespace,
+    sourceNames,
+    /** When the stack was created. Unknown for the local emulator. */
+    createdAt,
+    /** The deployed sources, without their functions. `undefined` for a deployment of an earlier release. */
+    sources: once(readSources),
     /** Whether messages are posted to targets, from a queue of their own. */
     hasDeliveries: resources.deliveriesUrl !== undefined,
     inbox: once(async () => {
@@ -82,20 +81,23 @@ export async function openDeployment(place: Place) {
       return createInspection({ dynamodb: await dynamodb(), lambda, resources, isLocal });
     }),
     /** The signing secrets. */
-    secrets: once(() => openSecrets(resources.signingSecretId)),
+    secrets: once(() => openSecrets(place, resources.signingSecretId)),
     /** With which providers are asked what they sent. @throws UserError where none is. */
     apiKeys: once(async () => {
-      if (resources.apiKeysId !== undefined) return openSecrets(resources.apiKeysId);
+      if (resources.apiKeysId !== undefined) return openSecrets(place, resources.apiKeysId);
       throw new UserError('it has no API keys: only with reconcileEvery on a source, and after a deploy, it has');
     }),
   };
 }
 
-async function resourcesOf(place: Place): Promise<Resources> {
-  if (place.kind === 'local') return resourcesOfLocal(place.state);
-  const { readStackOutputs } = await import('./stack-outputs.ts');
-  const outputs = await readStackOutputs(clientConfig(place, 'cloudformation'), place.stack);
-  return resourcesOfStack(place.stack, outputs, place.receiver);
+/** Opens a Secrets Manager secret that holds a list of secrets per source. */
+export async function openSecrets(account: Account, secretId: string): Promise<SigningSecretStore> {
+  const [{ SecretsManagerClient }, { createSecretsManagerStore }] = await Promise.all([
+    import('@aws-sdk/client-secrets-manager'),
+    import('./secrets-manager.ts'),
+  ]);
+  const client = new SecretsManagerClient(clientConfig(account, 'secretsmanager'));
+  return createSecretsManagerStore(client, secretId, account.kind === 'local');
 }
 
 function urlOf(resources: Resources, name: QueueName): string {

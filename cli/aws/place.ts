@@ -12,6 +12,9 @@ export type Place =
       readonly region: string | undefined;
     };
 
+/** Where AWS requests go: a place, or a Region without a stack. */
+export type Account = Place | { readonly kind: 'region'; readonly region: string | undefined };
+
 /**
  * @param stack `<stack>`, its ARN, or `<stack>/<receiver>`.
  * @throws UserError when neither a stack nor a running local AWS can be meant.
@@ -59,12 +62,12 @@ export const titleOf = (service: ServiceName): string => TITLES[service];
  *
  * @throws UserError when the local AWS that runs has no such service.
  */
-export function clientConfig(place: Place, service: ServiceName) {
+export function clientConfig(place: Account, service: ServiceName) {
   const timeouts = {
     maxAttempts: 3,
     requestHandler: { connectionTimeout: TIMEOUT_MS, requestTimeout: TIMEOUT_MS, throwOnRequestTimeout: true },
   };
-  if (place.kind === 'stack') return { ...timeouts, ...(place.region === undefined ? {} : { region: place.region }) };
+  if (place.kind !== 'local') return { ...timeouts, ...(place.region === undefined ? {} : { region: place.region }) };
   const { endpoints, region, credentials } = place.state;
   // Among the endpoints CloudWatch has the name of its host.
   const endpoint = endpoints[service === 'cloudwatch' ? 'monitoring' : service];

@@ -23,55 +23,69 @@ export const PARTS = {
   deliveriesDlqUrl: ['DeliveriesDlqUrl', 'queues', 'deliveriesDlq'],
   // Name or ARN of the secret with the API keys of providers.
   apiKeysId: ['ApiKeysName', 'apiKeysId'],
+  historyTable: ['HistoryTableName', 'tables', 'event-history'],
+  bodiesBucket: ['BodiesBucketName', 'buckets', 'bodies'],
 } as const;
 
 type Part = keyof typeof PARTS;
-/** Absent without the deliverer, and where no provider is asked what it sent. */
-const OPTIONAL = ['deliveriesUrl', 'deliveriesDlqUrl', 'apiKeysId'] as const satisfies readonly Part[];
+/** Resources of optional features. */
+const OPTIONAL = [
+  'deliveriesUrl',
+  'deliveriesDlqUrl',
+  'apiKeysId',
+  'historyTable',
+  'bodiesBucket',
+] as const satisfies readonly Part[];
 type OptionalPart = (typeof OPTIONAL)[number];
 
 export type Resources = { readonly [Name in Exclude<Part, OptionalPart>]: string } & {
   readonly [Name in OptionalPart]?: string;
 };
 
+type Outputs = Readonly<Record<string, string>>;
+
 /**
- * The parts of a receiver in somebody's stack. The ids of its outputs begin with its own name, or with nothing where the
- * stack is all its own.
+ * The prefix of a receiver's output IDs: its name, or nothing for a receiver that owns its stack.
  *
- * @param named Which one, where it has several.
- * @throws UserError when the stack has no such receiver, or several and none is named, or one of an older version.
+ * @throws UserError when the stack has no receiver of that name, or has several and none is named.
  */
-export function resourcesOfStack(stack: string, outputs: Readonly<Record<string, string>>, named?: string): Resources {
+export function receiverOf(stack: string, outputs: Outputs, named?: string): string {
   const receivers = Object.keys(outputs).flatMap((id) =>
     id.endsWith(PARTS.inboxTable[0]) ? [id.slice(0, -PARTS.inboxTable[0].length)] : [],
   );
   const isOne = named === undefined ? receivers.length <= 1 : receivers.includes(named);
-  if (!isOne && receivers.length > 0) {
-    const has = named === undefined ? `${receivers.length} receivers` : `no receiver ${named}`;
-    const options = receivers.map((name) => `--stack ${stack}/${name}`).join(' or ');
-    throw new UserError(`stack ${stack} has ${has}: say ${options}`);
-  }
-  const receiver = named ?? receivers[0] ?? '';
-  const [, webhook] = Object.entries(outputs).find(([id]) => id.startsWith(`${receiver}${PARTS.webhooksUrl[0]}`)) ?? [];
+  if (isOne || receivers.length === 0) return named ?? receivers[0] ?? '';
+  const has = named === undefined ? `${receivers.length} receivers` : `no receiver "${named}"`;
+  const options = receivers.map((name) => `--stack ${stack}/${name}`).join(' or ');
+  throw new UserError(`Stack "${stack}" has ${has}. Use ${options}.`);
+}
+
+/** The webhook URL of each source of a receiver. */
+export const webhookUrlsOf = (outputs: Outputs, receiver: string): readonly string[] =>
+  Object.entries(outputs).flatMap(([id, url]) => (id.startsWith(`${receiver}${PARTS.webhooksUrl[0]}`) ? [url] : []));
+
+/** The resources of a receiver in a stack. @throws UserError when an output is missing. */
+export function resourcesOfStack(stack: string, outputs: Outputs, named?: string): Resources {
+  const receiver = receiverOf(stack, outputs, named);
+  const [webhook] = webhookUrlsOf(outputs, receiver);
   return read(
-    (part) =>
-      part === 'webhooksUrl' ? webhook?.slice(0, webhook.lastIndexOf('/')) : outputs[`${receiver}${PARTS[part][0]}`],
     (part) => {
-      throw new UserError(
-        `stack ${stack} has no output ${PARTS[part][0]}: it is none of Oncehook's, or needs a deploy`,
-      );
+      if (part === 'webhooksUrl') return webhook?.slice(0, webhook.lastIndexOf('/'));
+      // The first release had a fixed namespace and no output for it.
+      return outputs[`${receiver}${PARTS[part][0]}`] ?? (part === 'metricNamespace' ? 'Oncehook' : undefined);
+    },
+    (part) => {
+      throw new UserError(`Stack "${stack}" has no output "${PARTS[part][0]}". Check --stack, or redeploy.`);
     },
   );
 }
 
-/** @throws UserError when the running one does not say what a part is called. */
+/** The resources of the local emulator. @throws UserError when its state file omits one. */
 export const resourcesOfLocal = (state: LocalState): Resources =>
   read(
     (part) => valueAt(state, PARTS[part].slice(1)),
     () => {
-      throw new UserError(
-        '.oncehook/local.json does not say all that is needed: end local AWS and start it with npx oncehook start',
-      );
+      throw new UserError('.oncehook/local.json is incomplete. Restart the local emulator: npx oncehook start');
     },
   );
 

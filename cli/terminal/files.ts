@@ -12,7 +12,7 @@ import { decodeLocalState, type LocalState } from '../local-state.ts';
  * @throws UserError with the module's own reason when it cannot be used.
  */
 export async function loadSources(file: string): Promise<Sources> {
-  const code = compileEntry(file, import.meta.resolve('oncehook'));
+  const code = await compileEntry(file, import.meta.resolve('oncehook'));
   const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
   let module: { readonly sources?: unknown };
   try {

@@ -49,6 +49,10 @@ export async function anOperatorOfADeployment({
   const deployment: Deployment = {
     webhooksUrl: 'https://api.example.test/webhooks',
     isLocal: false,
+    metricNamespace: 'Oncehook/Oncehook-test',
+    sourceNames: ['stripe', 'github', 'bazaar'],
+    createdAt: undefined,
+    sources: async () => undefined,
     hasDeliveries,
     inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
     outbox: async () => createOperatorOutbox({ client, table: TABLES.outbox, isLocal: false }),

@@ -1,0 +1,41 @@
+import type { Sources } from '../../lambda/authoring/define-sources.ts';
+import { decodeSource, snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
+import { valueAt } from '../../lambda/providers/engine/read-location.ts';
+import { clientConfig, type Place } from './place.ts';
+import { type Resources, receiverOf, resourcesOfLocal, resourcesOfStack, webhookUrlsOf } from './resources.ts';
+
+interface Discovered {
+  readonly resources: Resources;
+  readonly sourceNames: readonly string[];
+  readonly createdAt: EpochMs | undefined;
+  readSources(): Promise<Sources | undefined>;
+}
+
+/** Finds a receiver's resources and sources in its stack, or in the emulator's state file. */
+export async function discover(place: Place): Promise<Discovered> {
+  if (place.kind === 'local') {
+    const { state } = place;
+    return {
+      resources: resourcesOfLocal(state),
+      sourceNames: Object.keys(state.secrets).filter((name) => !name.includes(':')),
+      createdAt: undefined,
+      readSources: async () => decodeSources(valueAt(state, ['sourceSnapshots'])),
+    };
+  }
+  const { readStack } = await import('./stack.ts');
+  const { outputs, createdAt, readMetadata } = await readStack(clientConfig(place, 'cloudformation'), place.stack);
+  const receiver = receiverOf(place.stack, outputs, place.receiver);
+  return {
+    resources: resourcesOfStack(place.stack, outputs, receiver),
+    sourceNames: webhookUrlsOf(outputs, receiver).map((url) => url.slice(url.lastIndexOf('/') + 1)),
+    createdAt,
+    readSources: async () => decodeSources(valueAt(await readMetadata(), [snapshotsKey(receiver)])),
+  };
+}
+
+function decodeSources(snapshots: unknown): Sources | undefined {
+  if (!Array.isArray(snapshots)) return undefined;
+  const sources = snapshots.flatMap((snapshot) => decodeSource(String(snapshot)) ?? []);
+  return sources.length === snapshots.length ? new Map(sources.map((source) => [source.name, source])) : undefined;
+}

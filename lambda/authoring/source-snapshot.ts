@@ -1,0 +1,47 @@
+/**
+ * A source definition as JSON. The construct stores it in the template's metadata, so that the CLI can operate a deployment
+ * without loading the application.
+ */
+import { UserError } from '../core/user-error.ts';
+import type { Source } from './define-sources.ts';
+
+/** Raise it when an older CLI would misread a snapshot. That CLI then falls back to the application's code. */
+const VERSION = 1;
+
+/** Replaces each function, so that a reader knows that there was one. */
+const CODE = '$code';
+
+/** The key of a receiver's snapshots in the template's `Metadata` section. */
+export const snapshotsKey = (receiver: string): string => `Oncehook${receiver}Sources`;
+
+/** Encodes a source. Handshakes, and URLs with a password or a query, are omitted because they may contain credentials. */
+export function encodeSource(source: Source): string {
+  const snapshot = {
+    ...source,
+    v: VERSION,
+    provider: { ...source.provider, handshake: undefined },
+    publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
+    rules: [...source.rules.keys()],
+  };
+  const json = JSON.stringify(snapshot, (_key, value) => (typeof value === 'function' ? CODE : value));
+  // CloudFormation returns non-ASCII characters of a template as question marks.
+  return json.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/** Thrown by the functions of a decoded source. */
+export class CodeRequired extends UserError {}
+
+/** Decodes a source, or returns `undefined` for an unknown format. Its functions throw {@link CodeRequired}. */
+export function decodeSource(json: string): Source | undefined {
+  try {
+    const { v, rules, ...source } = JSON.parse(json, (_key, value) => (value === CODE ? requireCode : value));
+    if (v !== VERSION) return undefined;
+    return { ...source, rules: new Map(rules.map((type: string) => [type, { handle: requireCode }])) };
+  } catch {
+    return undefined;
+  }
+}
+
+function requireCode(): never {
+  throw new CodeRequired("This needs the source's code. Run the command in your project, or pass --entry FILE.");
+}
