@@ -64,6 +64,8 @@ export interface Terminal {
   write(bytes: Uint8Array): Promise<void>;
   /** Whether a person types at standard input. */
   readonly isInteractive: boolean;
+  /** Whether standard output is a terminal rather than a pipe or a file. */
+  readonly isOutputTerminal?: boolean;
   /** All of standard input. */
   readInput(): Promise<Uint8Array>;
   /** One line typed by a person. @throws UserError when it is broken off. */

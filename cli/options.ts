@@ -11,10 +11,12 @@ export interface PlaceOptions {
   readonly json?: true;
 }
 
+/** Adds the options that select a deployment, and `--json` with the given description. */
 export const withPlaceOptions = (command: Command, json: string): Command =>
   command
-    .option('--stack <name>', 'a stack in AWS, found by its outputs (default: the local AWS that runs)')
-    .option('--region <region>', 'AWS Region of --stack (default: as for the aws command)')
+    .option('--stack <name>', 'deployed stack, or STACK/RECEIVER (default: the local emulator)')
+    .option('--region <region>', 'AWS Region of the stack (default: from your AWS configuration)')
+    .addOption(new Option('--local', 'deprecated: the local emulator is the default').conflicts('stack').hideHelp())
     .option('--json', json);
 
 /** Says on standard error where it works. @throws UserError when there is no such place. */

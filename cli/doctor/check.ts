@@ -1,4 +1,5 @@
 import { oneLine } from '../../lambda/core/user-error.ts';
+import { isExpectedError } from '../expected-error.ts';
 
 /** What one look at a deployment found. */
 export interface Finding {
@@ -21,7 +22,7 @@ export async function look(
   try {
     return await find(check);
   } catch (error) {
-    if (!(error instanceof Error) || !/^(UserError|OncehookError)$/.test(error.name)) throw error;
+    if (!isExpectedError(error)) throw error;
     return [whenRefused(check, oneLine(error))];
   }
 }

@@ -15,6 +15,7 @@ export const createProcessTerminal = (): Terminal => ({
       process.stdout.write(bytes, (error) => (error ? reject(error) : resolve()));
     }),
   isInteractive: process.stdin.isTTY === true,
+  isOutputTerminal: process.stdout.isTTY === true,
   readInput: () => buffer(process.stdin),
   askHidden: (question) => askLine(question, true),
   ask: (question) => askLine(question, false),

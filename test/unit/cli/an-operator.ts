@@ -56,6 +56,7 @@ export function anOperator(changes: Partial<Context> & { readonly stdin?: string
   };
   return {
     clock,
+    context,
     printed,
     noted,
     asked,

@@ -1,0 +1,71 @@
+import { Command, Option } from 'commander';
+import type { Context, ExitCode } from './context.ts';
+import { addDlqCommand } from './dlq/command.ts';
+import { addDoctorCommand } from './doctor/command.ts';
+import { addFlagAliases } from './flag-aliases.ts';
+import { addInboxCommand } from './inbox/command.ts';
+import { addInitCommand } from './init/command.ts';
+import { addOutboxCommand } from './outbox/command.ts';
+import { addReconcileCommand } from './reconcile/command.ts';
+import { addSecretCommand } from './secret/command.ts';
+import { addSendCommand } from './send/command.ts';
+import { addStartCommand } from './start/command.ts';
+import { addStatsCommand } from './stats/command.ts';
+
+/** Fixed, so that help looks the same in every terminal. */
+const HELP_WIDTH = 100;
+
+/**
+ * Builds the command tree without running it.
+ *
+ * @param end Receives the exit code of the command that ran.
+ */
+export function createProgram(base: Context, end: (code: ExitCode) => void): Command {
+  const context: Context = { ...base, loadSources: () => base.loadSources(program.getOptionValue('entry')) };
+  const { terminal } = context;
+  const program = new Command('oncehook')
+    .description('Create, run and operate an exactly-once webhook receiver on AWS.')
+    .version(context.version, '--version', 'print the version')
+    .addOption(new Option('--entry <file>', 'module that exports your sources').env('ONCEHOOK_ENTRY'))
+    .addHelpText('after', HELP)
+    .exitOverride()
+    .configureOutput({
+      writeOut: (text) => text.trimEnd().split('\n').forEach(terminal.print),
+      // `run` prints errors, after removing anything that may be a secret.
+      outputError: () => {},
+      writeErr: (text) => text.trimEnd().split('\n').forEach(terminal.note),
+      getOutHelpWidth: () => HELP_WIDTH,
+      getErrHelpWidth: () => HELP_WIDTH,
+    });
+  addInitCommand(program, context, end);
+  addStartCommand(program, context, end);
+  addSendCommand(program, context, end);
+  addSecretCommand(program, context, end);
+  addStatsCommand(program, context, end);
+  addInboxCommand(program, context, end);
+  addDlqCommand(program, context, end);
+  addOutboxCommand(program, context, end);
+  addReconcileCommand(program, context, end);
+  addDoctorCommand(program, context, end);
+  addFlagAliases(program);
+  return program;
+}
+
+const HELP = `
+Commands with --stack work from any folder. A command that needs your code loads --entry, which
+defaults to the entry of the running emulator, then of the last cdk synth, then lambda/webhooks.ts.
+
+Exit codes:
+  0  success
+  1  invalid input, or a required service is unavailable
+  2  completed with failures
+
+Examples:
+  npx oncehook init my-webhooks
+  npx oncehook start
+  npx oncehook send stripe invoice.paid --times 2
+  npx oncehook secret set stripe
+  npx oncehook stats --stack Webhooks
+  npx oncehook inbox list --stack Webhooks
+  npx oncehook dlq redrive --id evt_1PqZ --stack Webhooks
+  npx oncehook doctor --stack Webhooks`;
