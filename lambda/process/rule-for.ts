@@ -15,6 +15,7 @@ export function ruleFor(source: Source, { types, itemIndex }: Routing): SourceRu
 }
 
 function wildcardFor(source: Source, types: Routing['types']): string | undefined {
+  if (types.some((type) => source.provider.controlTypes?.includes(type))) return undefined;
   // The exact rule applies this change already; a wildcard would apply it a second time.
   const otherForm = otherFormOf(source, types[0]);
   if (otherForm !== undefined && source.rules.has(otherForm)) return undefined;

@@ -38,6 +38,13 @@ describe('wildcard keys', () => {
     expect(route(stripe(), ['invoice.*', 'v1.invoice.paid'], 'invoice.paid')).toBe('parked');
   });
 
+  it('never match a control message, which only an exact key receives', () => {
+    const provider = { ...github(), controlTypes: ['ping'] };
+
+    expect(route(provider, ['*'], 'ping')).toBe('ignored');
+    expect(route(provider, ['*', 'ping'], 'ping')).toBe('ping');
+  });
+
   it('park an event when they match only its other form', () => {
     expect(route(stripe(), ['invoice.*'], 'v1.invoice.paid')).toBe('parked');
   });
