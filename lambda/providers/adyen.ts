@@ -45,6 +45,12 @@ export function adyen(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     type: [[{ json: [ITEM, 'eventCode'] }]],
     eventTime: { from: { json: [ITEM, 'eventDate'] }, unit: 'iso8601' },
     deadlineSeconds: 10,
+    tags: [
+      [ITEM, 'pspReference'],
+      [ITEM, 'originalReference'],
+      [ITEM, 'merchantReference'],
+      [ITEM, 'additionalData', 'shopperReference'],
+    ],
     retryHorizonHours: 720,
     redelivers: true,
   });

@@ -25,6 +25,13 @@ export function gocardless(options: NoOptions = {}): ProviderPreset {
     type: [[{ json: ['resource_type'] }, { json: ['action'] }], [{ json: ['resource_type'] }]],
     eventTime: { from: { json: ['created_at'] }, unit: 'iso8601' },
     deadlineSeconds: 10,
+    tags: [
+      ['links', 'customer'],
+      ['links', 'payment'],
+      ['links', 'mandate'],
+      ['links', 'subscription'],
+      ['links', 'refund'],
+    ],
     retryHorizonHours: 72,
     redelivers: true,
   });

@@ -35,6 +35,12 @@ export function lemonSqueezy(options: NoOptions = {}): ProviderPreset & KnownTyp
     type: [[{ json: ['meta', 'event_name'] }]],
     eventTime: { from: { json: ['data', 'attributes', 'updated_at'] }, unit: 'iso8601' },
     headers: ['x-event-name'],
+    tags: [
+      ['data', 'attributes', 'customer_id'],
+      ['data', 'id'],
+      ['data', 'attributes', 'order_id'],
+      ['data', 'attributes', 'subscription_id'],
+    ],
     retryHorizonHours: 24,
     redelivers: true,
   });

@@ -32,6 +32,12 @@ export function paddle(options: NoOptions = {}): ProviderPreset & KnownTypes<Pad
     type: [[{ json: ['event_type'] }]],
     eventTime: { from: { json: ['occurred_at'] }, unit: 'iso8601' },
     deadlineSeconds: 5,
+    tags: [
+      ['data', 'customer_id'],
+      ['data', 'id'],
+      ['data', 'subscription_id'],
+      ['data', 'transaction_id'],
+    ],
     retryHorizonHours: 72,
     redelivers: true,
   });

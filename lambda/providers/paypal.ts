@@ -53,6 +53,13 @@ export function paypal(options: PaypalOptions = {}): ProviderPreset<CodeScheme> 
     type: [[{ json: ['event_type'] }]],
     eventTime: { from: { json: ['create_time'] }, unit: 'iso8601' },
     headers: [HEADERS.id, HEADERS.time],
+    tags: [
+      ['resource', 'id'],
+      ['resource', 'custom_id'],
+      ['resource', 'invoice_id'],
+      ['resource', 'billing_agreement_id'],
+      ['resource', 'supplementary_data', 'related_ids', 'order_id'],
+    ],
     retryHorizonHours: 72,
     redelivers: true,
     testMode: mode === 'sandbox',

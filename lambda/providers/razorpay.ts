@@ -29,6 +29,13 @@ export function razorpay(options: NoOptions = {}): ProviderPreset & KnownTypes<R
     eventTime: { from: { json: ['created_at'] }, unit: 's' },
     headers: ['x-razorpay-event-id'],
     deadlineSeconds: 5,
+    tags: [
+      ['payload', 'payment', 'entity', 'customer_id'],
+      ['payload', 'payment', 'entity', 'id'],
+      ['payload', 'payment', 'entity', 'order_id'],
+      ['payload', 'subscription', 'entity', 'id'],
+      ['payload', 'refund', 'entity', 'id'],
+    ],
     retryHorizonHours: 24,
     redelivers: true,
   });

@@ -55,6 +55,7 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
     eventTime: { from: { header: `${start}-triggered-at` }, unit: 'iso8601' },
     headers: [...HEADERS.map((name) => `${start}-${name}`)],
     deadlineSeconds: 5,
+    tags: [['customer', 'id'], ['id'], ['order_id']],
     retryHorizonHours: 4,
     redelivers: true,
   });

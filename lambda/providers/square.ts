@@ -26,6 +26,13 @@ export function square(options: NoOptions = {}): ProviderPreset & KnownTypes<Squ
     eventTime: { from: { json: ['created_at'] }, unit: 'iso8601' },
     headers: ['square-environment', 'square-initial-delivery-timestamp', 'square-retry-number', 'square-retry-reason'],
     deadlineSeconds: 10,
+    tags: [
+      ['data', 'id'],
+      ['data', 'object', 'payment', 'customer_id'],
+      ['data', 'object', 'payment', 'order_id'],
+      ['data', 'object', 'refund', 'payment_id'],
+      ['data', 'object', 'subscription', 'customer_id'],
+    ],
     retryHorizonHours: 24,
     redelivers: true,
   });

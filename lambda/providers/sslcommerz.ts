@@ -31,6 +31,7 @@ export function sslcommerz(options: NoOptions = {}): ProviderPreset<CodeScheme> 
     body: 'json-or-form',
     id: [{ json: ['val_id'] }, [{ json: ['tran_id'] }, { json: ['status'] }]],
     type: [[{ json: ['status'] }]],
+    tags: [['tran_id'], ['val_id']],
     retryHorizonHours: 24,
     redelivers: false,
   });

@@ -77,6 +77,13 @@ export function stripe<Event extends { readonly type: string } = never>(
     type: [[{ json: ['type'] }]],
     otherFormPrefix: 'v1.',
     eventTime: { from: { json: ['created'] }, unit: 's' },
+    tags: [
+      ['data', 'object', 'customer'],
+      ['data', 'object', 'id'],
+      ['data', 'object', 'subscription'],
+      ['data', 'object', 'payment_intent'],
+      ['related_object', 'id'],
+    ],
     retryHorizonHours: 72,
     redelivers: true,
     testMode: mode === 'test',

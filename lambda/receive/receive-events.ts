@@ -39,6 +39,9 @@ export interface TimedEnding {
   readonly count: number;
 }
 
+/** Reports the outcomes of a delivery's events to the history. Never rejects. */
+export type OnEndings = (source: Source, endings: readonly Pick<TimedEnding, 'event' | 'outcome'>[]) => Promise<void>;
+
 /** Told of each ending as it comes: what telling takes is time that the events behind it do not have. */
 type Tell = (ending: TimedEnding) => void;
 

@@ -11,13 +11,14 @@ import { answerSigned, answerUnsigned, type HandshakeDeps, hasSignedHandshake } 
 import { identify } from './identify.ts';
 import { inflate, isKnownEncoding } from './inflate.ts';
 import { readBody } from './parse-body.ts';
-import { type ReceiveEventsDeps, receiveEvents, type TimedEnding } from './receive-events.ts';
+import { type OnEndings, type ReceiveEventsDeps, receiveEvents, type TimedEnding } from './receive-events.ts';
 import { verify } from './verify.ts';
 
 export interface ReceiveDeps extends ReceiveEventsDeps, HandshakeDeps {
   readonly sources: Sources;
   /** Bytes of a body, on the wire after base64 and again after inflating. */
   readonly maxBodyBytes: number;
+  readonly onEndings?: OnEndings | undefined;
 }
 
 export type Receive = (request: InboundRequest, invocation: Invocation) => Promise<DeliveryOutcome>;
@@ -68,6 +69,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
       deps.telemetry.eventEnded(named, outcome, duration);
       endings.push(ending);
     });
+    if (deps.onEndings !== undefined) await deps.onEndings(source, endings);
     return {
       kind: 'handled',
       events: endings

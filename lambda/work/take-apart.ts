@@ -5,6 +5,13 @@ import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { milliseconds } from '../core/time.ts';
 import { isWanted } from '../process/rule-for.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
+import type { OnEndings } from '../receive/receive-events.ts';
+
+interface TakeApartDeps {
+  readonly events: Pick<EventsQueue, 'sendAll'>;
+  readonly telemetry: Telemetry;
+  readonly onEndings?: OnEndings | undefined;
+}
 
 /**
  * Puts the events of a delivery that was queued as a whole into the queue, each by itself. It is whole because it was too
@@ -14,7 +21,7 @@ import type { IdentifiedDelivery } from '../receive/identify.ts';
  * @returns whether the queue has all of them. If not, or after a crash, the message of the delivery comes again.
  */
 export async function takeApart(
-  { events, telemetry }: { readonly events: Pick<EventsQueue, 'sendAll'>; readonly telemetry: Telemetry },
+  { events, telemetry, onEndings }: TakeApartDeps,
   source: Source,
   { body, force }: Envelope,
   { items }: IdentifiedDelivery,
@@ -23,6 +30,10 @@ export async function takeApart(
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
     isWanted(source, event) ? 'wanted' : 'ignored',
   );
+  await onEndings?.(source, [
+    ...wanted.map((event) => ({ event, outcome: { kind: 'queued', because: 'by-choice', attempt: 0 } as const })),
+    ...ignored.map((event) => ({ event, outcome: { kind: 'ignored' } as const })),
+  ]);
   const accepted = await events.sendAll(wanted.map((event) => ({ ...toEnvelope(event), body, force })));
   if (accepted.includes(false)) return false;
   for (const { eventId, types } of ignored) {

@@ -69,8 +69,8 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   readonly defaultType?: string;
   /** Types of control messages, such as pings and revocations. Only an exact key in `on` matches them, never a wildcard. */
   readonly controlTypes?: readonly string[];
-  /** Default history tags, such as customer and order IDs: at most five. A source's `tags` replaces them. */
-  readonly tags?: (event: { readonly body: unknown }) => readonly string[];
+  /** Body paths of the default history tags, such as customer and order IDs: at most five. A source's `tags` replaces them. */
+  readonly tags?: readonly (readonly string[])[];
   /**
    * For a provider that tells of one change in two forms: what the types of the one have before those of the other. An
    * event of which only the other form has a handler is parked and not ignored.
