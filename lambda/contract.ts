@@ -107,6 +107,8 @@ export const METRICS = {
   outboxOldestMs: 'OutboxOldestMs',
   /** Events that a provider sent and scheduled reconciliation did not find. */
   missing: 'Missing',
+  /** Unconfirmed or rejected events and endpoint configuration problems found by scheduled reconciliation. */
+  reconcileProblems: 'ReconcileProblems',
   /** Attempts postponed because PostgreSQL is unreachable or misconfigured. */
   databaseUnavailable: 'DatabaseUnavailable',
 } as const;
@@ -173,7 +175,7 @@ export const OUTCOME_HEADER = 'x-oncehook-outcome';
  * An SQS batch needs the action of a single message.
  */
 export const OPERATOR_ACTIONS = {
-  stack: ['cloudformation:DescribeStacks'],
+  stack: ['cloudformation:DescribeStacks', 'cloudformation:GetTemplateSummary'],
   inbox: [
     'dynamodb:GetItem',
     'dynamodb:BatchGetItem',
