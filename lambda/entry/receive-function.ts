@@ -10,6 +10,7 @@ import { createReceive } from '../receive/receive.ts';
 import { readRequest } from '../receive/request.ts';
 import { type HttpAnswer, notARequest, respond } from '../receive/respond.ts';
 import { createApply } from './apply.ts';
+import { createHistory } from './history.ts';
 import type { Serve } from './serve.ts';
 import type { WorkParts } from './work-function.ts';
 
@@ -31,6 +32,8 @@ export interface ReceiveFunction extends Serve<HttpAnswer> {
 export function createReceiveFunction(config: Environment<'receive'>, parts: ReceiveParts): ReceiveFunction {
   const { sources, telemetry, clock, sqs, bodies, dynamodb } = parts;
   const secrets = createSigningSecrets(parts.secretsManager, config.signingSecretId, clock);
+  const history = createHistory(config, parts, 'receive');
+  const apply = createApply(config, parts);
   const receive = createReceive({
     sources,
     telemetry,
@@ -40,7 +43,8 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     deadLetters: createDeadLetters(sqs, config.eventsDlqUrl, bodies),
     secrets,
     documents: createProviderDocuments(parts.exchange, createKeptDocuments(config.bodiesBucket, bodies), clock),
-    processEvent: createApply(config, parts),
+    processEvent: history?.wrap(apply) ?? apply,
+    onEndings: history?.onEndings,
   });
   const answer: Serve<HttpAnswer> = async (event, invocation) => {
     const request = readRequest(event, clock.now());

@@ -10,7 +10,7 @@ import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
 import { createTelemetry } from '../adapters/telemetry/telemetry.ts';
 import { summarise } from '../core/outcome.ts';
-import { readEnvironment } from '../environment.ts';
+import { readEnvironment, readHistoryConfig } from '../environment.ts';
 import { unexpected } from '../receive/respond.ts';
 import { sources } from '../webhooks.ts';
 import { createReceiveFunction } from './receive-function.ts';
@@ -20,6 +20,8 @@ const config = readEnvironment('receive', process.env);
 const telemetry = createTelemetry(config.metricNamespace);
 /** Less than the providers wait that wait least. */
 const TIMEOUT_MS = 1500;
+const bodies = createBodyStore(config.bodiesBucket, TIMEOUT_MS);
+const history = readHistoryConfig(process.env);
 const receive = createReceiveFunction(config, {
   sources,
   telemetry,
@@ -28,7 +30,8 @@ const receive = createReceiveFunction(config, {
   dynamodb: createDynamoClient(),
   sqs: createSqsClient(TIMEOUT_MS),
   secretsManager: new SecretsManagerClient(clientLimits(TIMEOUT_MS)),
-  bodies: createBodyStore(config.bodiesBucket, TIMEOUT_MS),
+  bodies,
+  history: history === undefined ? undefined : { ...history, objects: bodies },
   exchange: createHttpsExchange(),
 });
 

@@ -1,7 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { SQSClient } from '@aws-sdk/client-sqs';
+import { isHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import type { Sources } from '../authoring/define-sources.ts';
+import { HISTORY } from '../contract.ts';
 import type { BodyStore, Telemetry } from '../core/ports.ts';
 import type { Environment } from '../environment.ts';
 import { createOpenEnvelope } from '../work/open-envelope.ts';
@@ -9,18 +12,22 @@ import { readMessages } from '../work/read-messages.ts';
 import { createWork } from '../work/work.ts';
 import { type BatchResponse, workThrough } from '../work/work-through.ts';
 import { type ApplyParts, createApply } from './apply.ts';
+import { createHistory, type HistoryParts } from './history.ts';
 import type { Serve } from './serve.ts';
 
-export interface WorkParts extends ApplyParts {
+export interface WorkParts extends ApplyParts, Pick<HistoryParts, 'history'> {
   readonly sources: Sources;
   readonly telemetry: Telemetry;
   readonly sqs: Pick<SQSClient, 'send'>;
   readonly bodies: BodyStore;
 }
 
-/** The events queue's messages, each to its end. */
+/** Processes messages of the events queue. With history enabled, it also performs queued history writes and the cleanup. */
 export function createWorkFunction(config: Environment<'work'>, parts: WorkParts): Serve<BatchResponse> {
   const { sources, telemetry, clock, chance, sqs } = parts;
+  const history = createHistory(config, parts, 'work');
+  // No caller waits for a response, so the worker does not wait for a concurrent attempt: SQS redelivers the message.
+  const apply = createApply({ ...config, joinMs: 0 }, parts);
   const work = createWork({
     sources,
     telemetry,
@@ -31,8 +38,18 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     deadLetters: createDeadLetters(sqs, config.eventsDlqUrl),
     open: createOpenEnvelope(parts.bodies),
     visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
-    // Nobody waits for the answer, and a message comes again by itself.
-    processEvent: createApply({ ...config, joinMs: 0 }, parts),
+    processEvent: history?.wrap(apply) ?? apply,
+    ...(history !== undefined && { onEndings: history.onEndings, onUnclaimed: history.onUnclaimed }),
   });
-  return (event, invocation) => workThrough(readMessages(event), (message) => work(message, invocation));
+  return async (event, invocation) => {
+    if (history !== undefined && isDeepStrictEqual(event, HISTORY.cleanupEvent)) {
+      await history.cleanUp(invocation);
+      return { batchItemFailures: [] };
+    }
+    return workThrough(readMessages(event), (message) =>
+      history !== undefined && isHistoryMessage(message.body)
+        ? history.writeQueued(message)
+        : work(message, invocation),
+    );
+  };
 }

@@ -6,13 +6,15 @@ import { createBodyStore } from '../adapters/s3/body-store.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
 import { createTelemetry } from '../adapters/telemetry/telemetry.ts';
-import { readEnvironment } from '../environment.ts';
+import { readEnvironment, readHistoryConfig } from '../environment.ts';
 import { sources } from '../webhooks.ts';
 import { serve } from './serve.ts';
 import { createWorkFunction } from './work-function.ts';
 
 const config = readEnvironment('work', process.env);
 const telemetry = createTelemetry(config.metricNamespace, 'events-queue');
+const bodies = createBodyStore(config.bodiesBucket);
+const history = readHistoryConfig(process.env);
 const work = createWorkFunction(config, {
   sources,
   telemetry,
@@ -20,7 +22,8 @@ const work = createWorkFunction(config, {
   chance: systemChance,
   dynamodb: createDynamoClient(),
   sqs: createSqsClient(),
-  bodies: createBodyStore(config.bodiesBucket),
+  bodies,
+  history: history === undefined ? undefined : { ...history, objects: bodies },
 });
 
 export const handler = serve(work, telemetry);

@@ -25,6 +25,8 @@ import { asReceived, type Envelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, type DurationMs, hours, milliseconds, plus, seconds } from '../core/time.ts';
+import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
+import type { Recorder } from '../history/recorder.ts';
 import type { EventContext } from '../process/event-context.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { ruleFor } from '../process/rule-for.ts';
@@ -32,7 +34,7 @@ import { redeliveredCopy } from '../process/whole-delivery.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
 import { takeApart } from './take-apart.ts';
 
-export interface WorkDeps {
+export interface WorkDeps extends Partial<Pick<Recorder, 'onEndings' | 'onUnclaimed'>> {
   readonly sources: Sources;
   readonly processEvent: ProcessEvent;
   readonly events: EventsQueue;
@@ -105,9 +107,11 @@ async function workOn(
 ): Promise<EventOutcome | undefined> {
   try {
     const source = deps.sources.get(envelope.source);
+    const hasHandler = source !== undefined && ruleFor(source, envelope) !== undefined;
+    if (!hasHandler && message.attributes[BACKFILL_ATTRIBUTE] !== undefined) return { kind: 'ignored' };
     if (source === undefined) return await parkUnread(deps, envelope, 'unknown-source');
     // It was queued for a handler that was rolled back or renamed, or its source keeps what has none.
-    if (ruleFor(source, envelope) === undefined) return await parkUnread(deps, envelope, 'no-handler');
+    if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
     const opened = await deps.open(source, envelope);
     const context = contextOf(deps, source, envelope, message);
     switch (opened.kind) {
@@ -116,7 +120,10 @@ async function workOn(
       case 'identified':
         if (!(await takeApart(deps, source, envelope, opened))) return NOT_QUEUED;
         // A redrive ends the row of what could not be used; there is none where all could from the beginning.
-        if (opened.whole.body === undefined && envelope.parked === undefined) return undefined;
+        if (opened.whole.body === undefined && envelope.parked === undefined) {
+          await deps.onUnclaimed?.(envelope, undefined);
+          return undefined;
+        }
         return await deps.processEvent(opened.whole, context, invocation);
       case 'body-gone':
       case 'malformed':
@@ -140,6 +147,7 @@ const NOT_QUEUED: EventOutcome = { kind: 'store-down', reason: 'QUEUE_UNAVAILABL
 
 /** Parks what has no row, because nobody could begin to work on it. */
 async function parkUnread(deps: WorkDeps, envelope: Envelope, reason: ParkReason): Promise<EventOutcome> {
+  await deps.onUnclaimed?.(envelope, reason);
   await park(deps, envelope, reason, undefined);
   return { kind: 'parked', reason, attempt: 0 };
 }
@@ -148,6 +156,7 @@ const contextOf = (deps: WorkDeps, source: Source, envelope: Envelope, message: 
   rule: ruleFor(source, envelope),
   deadline: undefined,
   olderThanWindow: envelope.force ? 'process' : olderThanWindow(source),
+  force: envelope.force,
   copy: copyOf(envelope, message),
   postponedSince: envelope.postponedSince,
   // The message itself comes again.

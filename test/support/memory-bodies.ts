@@ -1,16 +1,20 @@
+import type { ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
 
-/** A store of bodies in memory, and what is in it by key. */
-export function createMemoryBodies(): { readonly bodies: BodyStore; readonly stored: Map<string, Uint8Array> } {
+/** An in-memory bucket, as both kinds of store, with its contents by key. */
+export function createMemoryBodies(): {
+  readonly bodies: BodyStore;
+  readonly objects: ObjectStore;
+  readonly stored: Map<string, Uint8Array>;
+} {
   const stored = new Map<string, Uint8Array>();
-  return {
-    stored,
-    bodies: {
-      async put(key, bytes) {
-        stored.set(key, bytes);
-        return { bucket: 'bodies', key };
-      },
-      get: async ({ key }) => stored.get(key),
+  const objects: ObjectStore = {
+    async put(key, bytes, bucket = 'bodies') {
+      stored.set(key, bytes);
+      return { bucket, key };
     },
+    get: async ({ key }) => stored.get(key),
+    delete: async ({ key }) => void stored.delete(key),
   };
+  return { stored, objects, bodies: objects };
 }

@@ -1,7 +1,16 @@
 import type { BodyStore } from '../../core/ports.ts';
+import type { StoredBody } from '../../core/queue/envelope.ts';
 import { clientLimits } from '../client-limits.ts';
 import { queueUnavailable } from '../queue-unavailable.ts';
 import type { S3Client } from './s3-client.ts';
+
+/** A {@link BodyStore} that also serves the history bucket. */
+export interface ObjectStore extends BodyStore {
+  /** @param bucket Defaults to the bodies bucket. */
+  put(key: string, bytes: Uint8Array, bucket?: string): Promise<StoredBody>;
+  /** Succeeds if the object does not exist. */
+  delete(at: StoredBody): Promise<void>;
+}
 
 /**
  * Bodies that are too large for a message, and those that many events share, in S3. The client is loaded when the first
@@ -10,7 +19,7 @@ import type { S3Client } from './s3-client.ts';
  * @param requestTimeoutMs Less where somebody waits for an answer.
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-managing-large-messages.html
  */
-export function createBodyStore(bucket: string, requestTimeoutMs = 3000): BodyStore {
+export function createBodyStore(bodiesBucket: string, requestTimeoutMs = 3000): ObjectStore {
   let loading: Promise<{ readonly s3: typeof import('./s3-client.ts'); readonly client: S3Client }> | undefined;
   const load = () => {
     loading ??= import('./s3-client.ts').then((s3) => ({
@@ -20,7 +29,7 @@ export function createBodyStore(bucket: string, requestTimeoutMs = 3000): BodySt
     return loading;
   };
   return {
-    async put(key, bytes) {
+    async put(key, bytes, bucket = bodiesBucket) {
       const { s3, client } = await load();
       try {
         await client.send(new s3.PutObjectCommand({ Bucket: bucket, Key: key, Body: bytes }));
@@ -28,6 +37,14 @@ export function createBodyStore(bucket: string, requestTimeoutMs = 3000): BodySt
         throw queueUnavailable('put a body', error);
       }
       return { bucket, key };
+    },
+    async delete(at) {
+      const { s3, client } = await load();
+      try {
+        await client.send(new s3.DeleteObjectCommand({ Bucket: at.bucket, Key: at.key }));
+      } catch (error) {
+        throw queueUnavailable('delete a body', error);
+      }
     },
     async get(at) {
       const { s3, client } = await load();

@@ -1,0 +1,97 @@
+import {
+  BatchGetItemCommand,
+  type DynamoDBClient,
+  GetItemCommand,
+  QueryCommand,
+  UpdateItemCommand,
+} from '@aws-sdk/client-dynamodb';
+import { HISTORY } from '../../contract.ts';
+import type { HistoryRecord } from '../../core/history/history-record.ts';
+import { isConditionFailed } from '../dynamodb/translate-error.ts';
+import { buildSave, decodeHistoryRecord, decodePayload, metadataOnly, type StoredPayload } from './history-item.ts';
+
+/** A range of one index partition. */
+export interface IndexQuery {
+  readonly index: string;
+  readonly partition: string;
+  /** Inclusive. @default the first position */
+  readonly from?: string | undefined;
+  /** Inclusive. @default the last position */
+  readonly to?: string | undefined;
+  readonly newestFirst?: boolean;
+  /** At most 1,000, which fits one response. */
+  readonly limit: number;
+}
+
+export interface IndexEntry {
+  readonly key: string;
+  readonly position: string;
+}
+
+/** The history table. Errors are the SDK's: functions retry all of them, and the CLI explains them. */
+export interface HistoryTable {
+  /** Strongly consistent. */
+  read(key: string): Promise<HistoryRecord | undefined>;
+  /** Strongly consistent; at most 100 keys. */
+  readMany(keys: readonly string[]): Promise<ReadonlyMap<string, HistoryRecord>>;
+  readPayload(key: string): Promise<StoredPayload | undefined>;
+  /** @returns `false` if the stored revision is no longer the record's. */
+  save(record: HistoryRecord, payload?: StoredPayload | 'erase'): Promise<boolean>;
+  /** Eventually consistent. */
+  query(query: IndexQuery): Promise<readonly IndexEntry[]>;
+}
+
+export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: string): HistoryTable {
+  const itemAt = (key: string) => ({ TableName: table, Key: { id: { S: key } }, ConsistentRead: true });
+
+  async function read(key: string): Promise<HistoryRecord | undefined> {
+    const { Item } = await client.send(new GetItemCommand({ ...itemAt(key), ...metadataOnly() }));
+    return Item === undefined ? undefined : decodeHistoryRecord(Item);
+  }
+
+  return {
+    read,
+    async readMany(keys) {
+      if (keys.length === 0) return new Map();
+      const Keys = [...new Set(keys)].map((key) => ({ id: { S: key } }));
+      const { Responses, UnprocessedKeys } = await client.send(
+        new BatchGetItemCommand({ RequestItems: { [table]: { Keys, ConsistentRead: true, ...metadataOnly() } } }),
+      );
+      const records = (Responses?.[table] ?? []).map(decodeHistoryRecord);
+      // The table is throttling. Single reads slow down and get the SDK's backoff.
+      for (const { id } of UnprocessedKeys?.[table]?.Keys ?? []) {
+        const record = await read(id?.S ?? '');
+        if (record !== undefined) records.push(record);
+      }
+      return new Map(records.map((record) => [record.key, record]));
+    },
+    async readPayload(key) {
+      const { Item } = await client.send(new GetItemCommand(itemAt(key)));
+      return Item === undefined ? undefined : decodePayload(Item);
+    },
+    async save(record, payload) {
+      try {
+        await client.send(new UpdateItemCommand(buildSave(table, record, payload)));
+        return true;
+      } catch (error) {
+        if (isConditionFailed(error)) return false;
+        throw error;
+      }
+    },
+    async query({ index, partition, from = '0', to = 'z', newestFirst = false, limit }) {
+      if (from > to) return [];
+      const { Items = [] } = await client.send(
+        new QueryCommand({
+          TableName: table,
+          IndexName: index,
+          KeyConditionExpression: '#partition = :partition AND #position BETWEEN :from AND :to',
+          ExpressionAttributeNames: { '#partition': index, '#position': HISTORY.indexSortKey },
+          ExpressionAttributeValues: { ':partition': { S: partition }, ':from': { S: from }, ':to': { S: to } },
+          ScanIndexForward: !newestFirst,
+          Limit: limit,
+        }),
+      );
+      return Items.map((item) => ({ key: item['id']?.S ?? '', position: item[HISTORY.indexSortKey]?.S ?? '' }));
+    },
+  };
+}

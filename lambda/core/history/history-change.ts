@@ -1,0 +1,47 @@
+/**
+ * Changes to a history record can arrive twice and in any order, because failed writes are retried from a queue.
+ * Applying one is therefore idempotent, and the change with the latest time sets the state. A `queued` change is dated
+ * before its message was sent, so the worker's outcome always overrides it.
+ */
+import type { Envelope } from '../queue/envelope.ts';
+import type { EpochMs } from '../time.ts';
+import { type FailedAttempt, type HistoryRecord, type HistoryState, withExpiry } from './history-record.ts';
+
+/** Something that happened to an event. It carries enough to create the record. */
+export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | 'backfillUntil' | 'parkReason'> {
+  readonly envelope: Envelope;
+  readonly state: Exclude<HistoryState, 'discarded'>;
+  readonly at: EpochMs;
+  readonly failure?: FailedAttempt | undefined;
+  /** Set when an attempt started: the SHA-256 of the body that the handler received. */
+  readonly claimedHash?: string | undefined;
+}
+
+/** Two rounds of the default `maxAttempts`. Every write is billed for the size of the whole record. */
+const MAX_FAILURES = 10;
+
+/** @returns `record` itself if the change adds nothing. */
+export function applyChange(record: HistoryRecord, change: HistoryChange): HistoryRecord {
+  const { tags, failure, rowKey } = change;
+  let next = applyState(record, change);
+  if (rowKey !== undefined && next.rowKey !== rowKey) next = { ...next, rowKey };
+  if (record.erased !== undefined) return next;
+
+  if (next.tags.length === 0 && tags.length > 0) next = { ...next, tags };
+  const { failures = [] } = next;
+  if (failure !== undefined && !failures.some(({ at, attempt }) => at === failure.at && attempt === failure.attempt)) {
+    next = { ...next, failures: [...failures, failure].toSorted((a, b) => a.at - b.at).slice(-MAX_FAILURES) };
+  }
+  return next;
+}
+
+function applyState(record: HistoryRecord, { state, at, parkReason, envelope }: HistoryChange): HistoryRecord {
+  // These two only ever describe a new record: an event that was once handled must not become eligible for backfill.
+  if (state === 'ignored' || state === 'expired') return record;
+  if (state === 'accepted') return ['ignored', 'expired'].includes(record.state) ? { ...record, state } : record;
+  if (at < (record.changedAt ?? 0) || (state === 'queued' && record.state === 'queued')) return record;
+
+  const wasDiscarded = record.state === 'discarded' && envelope.receivedAt <= (record.discarded?.at ?? 0);
+  if (wasDiscarded && state !== 'finished') return record;
+  return withExpiry({ ...record, state, changedAt: at, parkReason: parkReason ?? record.parkReason }, at);
+}

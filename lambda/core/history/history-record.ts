@@ -1,0 +1,89 @@
+import type { FailureSummary, ParkReason } from '../outcome.ts';
+import { days, type EpochMs, type EpochSeconds, plus, toEpochSeconds } from '../time.ts';
+
+/**
+ * What history knows about an event. It decides retention; the inbox is the authority on status.
+ *
+ * - `accepted`: claimed during its delivery. A successful first attempt leaves this state, which saves a write.
+ * - `queued`, `parked`: unfinished, so the record does not expire.
+ * - `finished`: finished after it had been in another state.
+ * - `ignored`: it had no handler. `expired`: its source dropped it as too old.
+ * - `discarded`: an operator decided that it must not be applied.
+ */
+export type HistoryState = 'accepted' | 'queued' | 'parked' | 'finished' | 'ignored' | 'expired' | 'discarded';
+
+/** Retention, counted from receipt or from the end of the event's last wait. */
+export type HistoryDays = number | 'forever';
+
+export interface FailedAttempt {
+  readonly at: EpochMs;
+  readonly attempt: number;
+  readonly error: FailureSummary;
+}
+
+export interface OperatorDecision {
+  readonly at: EpochMs;
+  readonly by: string;
+  readonly reason: string;
+}
+
+/** An event's history without its payload. */
+export interface HistoryRecord {
+  /** `<source>#<event ID>`. */
+  readonly key: string;
+  /** Number of writes so far. Each write is conditional on the revision that it read. */
+  readonly revision: number;
+  readonly types: readonly [string, ...string[]];
+  readonly receivedAt: EpochMs;
+  readonly itemIndex?: number | 'all' | undefined;
+  readonly state: HistoryState;
+  /** Time of the change that set `state`. Earlier changes that arrive late do not override it. */
+  readonly changedAt?: EpochMs | undefined;
+  readonly days: HistoryDays;
+  readonly expiresAt: EpochSeconds | undefined;
+  readonly tags: readonly string[];
+  /** Prefix of the stored body's SHA-256. Absent if no payload is stored. */
+  readonly bodyHash?: string | undefined;
+  /** Set if the body is large or shared by a batch, and therefore stored separately. */
+  readonly bodyId?: string | undefined;
+  /** The inbox key, if the event continued under an earlier ID rule. */
+  readonly rowKey?: string | undefined;
+  /** For an ignored event: the end of the dedup window in force at its receipt. Absent if that was `forever`. */
+  readonly backfillUntil?: EpochMs | undefined;
+  readonly parkReason?: ParkReason | undefined;
+  readonly redrivenAt?: EpochMs | undefined;
+  /** Oldest first. */
+  readonly failures?: readonly FailedAttempt[] | undefined;
+  readonly discarded?: OperatorDecision | undefined;
+  readonly erased?: OperatorDecision | undefined;
+}
+
+/** A tombstone outlives every message that could bring the event back: 14 days in a queue, then 14 in its DLQ. */
+export const TOMBSTONE_DAYS = 30;
+
+/** Whether the record is exempt from expiry. */
+export const isRetained = ({ state, erased }: HistoryRecord): boolean =>
+  erased === undefined && (state === 'queued' || state === 'parked');
+
+/** DynamoDB deletes items up to several days after their TTL. */
+export const hasExpired = ({ expiresAt }: HistoryRecord, now: EpochMs): boolean =>
+  expiresAt !== undefined && expiresAt * 1000 <= now;
+
+/** Starts the record's retention period at `from`, or suspends it while the event is unfinished. */
+export function withExpiry(record: HistoryRecord, from: EpochMs): HistoryRecord {
+  if (record.days === 'forever' || isRetained(record)) return { ...record, expiresAt: undefined };
+  const isTombstone = record.erased !== undefined || record.state === 'discarded';
+  const kept = Math.max(record.days, isTombstone ? TOMBSTONE_DAYS : 0);
+  return { ...record, expiresAt: toEpochSeconds(plus(from, days(kept))) };
+}
+
+/** A record that has not been written yet. */
+export const newRecord = (
+  key: string,
+  { types, receivedAt, itemIndex }: Pick<HistoryRecord, 'types' | 'receivedAt' | 'itemIndex'>,
+  kept: HistoryDays,
+): HistoryRecord =>
+  withExpiry(
+    { key, revision: 0, types, receivedAt, itemIndex, state: 'accepted', days: kept, expiresAt: undefined, tags: [] },
+    receivedAt,
+  );

@@ -1,0 +1,36 @@
+import { sha256Hex } from '../inbox/inbox-key.ts';
+import { type HistoryRecord, isRetained } from './history-record.ts';
+
+/** Parts of the time index. Backfill and redrive each read one, and never page through finished events. */
+export const EVENT_TIMELINES = ['ignored', 'unfinished', 'other'] as const;
+export type Timeline = (typeof EVENT_TIMELINES)[number] | 'bodies';
+
+/** An index partition takes 1,000 writes a second, and a rising sort key keeps DynamoDB from splitting the load. */
+const SHARDS = 4;
+
+export function timelineOf(record: HistoryRecord): Timeline {
+  if (isRetained(record)) return 'unfinished';
+  return record.state === 'ignored' ? 'ignored' : 'other';
+}
+
+/** Every partition key of a timeline. */
+export const partitionsOf = (timeline: Timeline): readonly string[] =>
+  Array.from({ length: SHARDS }, (_, shard) => `${timeline}#${shard}`);
+
+/** Sorts before every position of that millisecond, and after every earlier one. */
+export const positionAt = (at: number): string => String(at).padStart(14, '0');
+
+/** Index keys of an item. Positions sort by time, then by order in the batch; the hash makes them usable as cursors. */
+export function indexKeysOf(
+  timeline: Timeline,
+  key: string,
+  at: number,
+  itemIndex: HistoryRecord['itemIndex'],
+): { readonly partition: string; readonly position: string } {
+  const hash = sha256Hex(key).slice(0, 12);
+  const order = String(typeof itemIndex === 'number' ? itemIndex : 0).padStart(4, '0');
+  return {
+    partition: `${timeline}#${Number.parseInt(hash, 16) % SHARDS}`,
+    position: `${positionAt(at)}${order}${hash}`,
+  };
+}

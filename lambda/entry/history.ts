@@ -1,0 +1,82 @@
+import { type DynamoDBClient, GetItemCommand } from '@aws-sdk/client-dynamodb';
+import type { SQSClient } from '@aws-sdk/client-sqs';
+import { createHistoryBodies } from '../adapters/history/history-bodies.ts';
+import { createHistoryQueue, decodeHistoryMessage } from '../adapters/history/history-queue.ts';
+import { createHistoryTable } from '../adapters/history/history-table.ts';
+import type { ObjectStore } from '../adapters/s3/body-store.ts';
+import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
+import { withTimeout } from '../adapters/with-timeout.ts';
+import { retryWait } from '../core/backoff.ts';
+import { dedupWindow } from '../core/inbox/dedup-window.ts';
+import { summarise } from '../core/outcome.ts';
+import type { Chance, Invocation } from '../core/ports.ts';
+import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import { seconds } from '../core/time.ts';
+import type { Environment, HistoryConfig } from '../environment.ts';
+import { cleanUpBodies } from '../history/clean-up-bodies.ts';
+import { createDurableWrite, WRITES_AT_ONCE } from '../history/durable-writes.ts';
+import { createRecorder, type Recorder, type RecorderDeps } from '../history/recorder.ts';
+import { createWriteChange } from '../history/write-change.ts';
+
+export interface HistoryParts extends Pick<RecorderDeps, 'sources' | 'clock' | 'telemetry'> {
+  readonly chance: Chance;
+  readonly dynamodb: Pick<DynamoDBClient, 'send'>;
+  readonly sqs: Pick<SQSClient, 'send'>;
+  /** Absent when history is off. */
+  readonly history?:
+    | (HistoryConfig & { readonly objects: ObjectStore; readonly withTimeout?: typeof withTimeout })
+    | undefined;
+}
+
+export interface History extends Recorder {
+  /** Performs the writes in a message of the history queue. */
+  writeQueued(message: QueueMessage): Promise<MessageFate>;
+  cleanUp(invocation: Invocation): Promise<void>;
+}
+
+/** The longest wait after a queued write first fails. It doubles with each receive. */
+const FIRST_RETRY = seconds(2);
+
+/** Connects event history to its table, bucket and queue. @returns `undefined` when history is off. */
+export function createHistory(
+  config: Pick<Environment<'work'>, 'inboxTable' | 'dedupWindowDays'>,
+  { history, sources, dynamodb, sqs, clock, chance, telemetry }: HistoryParts,
+  role: 'receive' | 'work',
+): History | undefined {
+  if (history === undefined) return undefined;
+  const { objects, queueUrl, bucket, days } = history;
+  const table = createHistoryTable(dynamodb, history.table);
+  const historyBodies = createHistoryBodies(dynamodb, history.table, objects);
+  const hasInboxRow = async (key: string): Promise<boolean> =>
+    (await dynamodb.send(new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: key } } }))).Item !==
+    undefined;
+  const writeChange = createWriteChange({ table, historyBodies, bodies: objects, hasInboxRow, clock, bucket, days });
+  const write = createDurableWrite({
+    write: writeChange,
+    queue: createHistoryQueue(sqs, queueUrl, objects),
+    withTimeout: history.withTimeout ?? withTimeout,
+    clock,
+    telemetry,
+  });
+  const visibility = createMessageVisibility(sqs, queueUrl, telemetry);
+  return {
+    ...createRecorder({ sources, write, window: dedupWindow(config.dedupWindowDays), clock, telemetry }, role),
+    async writeQueued(message) {
+      try {
+        const changes = decodeHistoryMessage(message.body);
+        for (let n = 0; n < changes.length; n += WRITES_AT_ONCE) {
+          await Promise.all(changes.slice(n, n + WRITES_AT_ONCE).map(writeChange));
+        }
+        return 'done';
+      } catch (error) {
+        telemetry.warn('queued history write failed', {
+          messageId: message.messageId,
+          errorName: summarise(error).name,
+        });
+        await visibility.hide(message, retryWait(message.receives, FIRST_RETRY, chance.random()));
+        return 'keep';
+      }
+    },
+    cleanUp: (invocation) => cleanUpBodies({ table, historyBodies, clock }, invocation),
+  };
+}

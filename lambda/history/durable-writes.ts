@@ -1,0 +1,62 @@
+/** Makes history writes durable without letting a history outage fail or noticeably delay an event. */
+import type { QueueChanges } from '../adapters/history/history-queue.ts';
+import type { HistoryChange } from '../core/history/history-change.ts';
+import type { HistoryRecord } from '../core/history/history-record.ts';
+import { summarise } from '../core/outcome.ts';
+import type { Clock, Telemetry } from '../core/ports.ts';
+import { type DurationMs, milliseconds, seconds } from '../core/time.ts';
+import type { WriteChange } from './write-change.ts';
+
+export interface DurableWriteDeps {
+  readonly write: WriteChange;
+  readonly queue: QueueChanges;
+  /** Rejects if `work` has not settled in time. */
+  readonly withTimeout: <T>(work: Promise<T>, limit: DurationMs) => Promise<T>;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly telemetry: Pick<Telemetry, 'warn'>;
+}
+
+/**
+ * Writes changes for events of one delivery, or queues them. It never rejects.
+ *
+ * @returns the records, or an empty list if the changes were queued.
+ */
+export type DurableWrite = (changes: readonly HistoryChange[]) => Promise<readonly HistoryRecord[]>;
+
+/** Concurrent writes. Larger batches go through the queue, so the response time does not grow with them. */
+export const WRITES_AT_ONCE = 25;
+
+/** Together less than the two seconds that an attempt is guaranteed. An abandoned write is idempotent. */
+const WRITE_TIMEOUT = milliseconds(700);
+const QUEUE_TIMEOUT = milliseconds(1000);
+
+/** After a failure the table is bypassed, so that the next events do not each wait for the timeout. */
+const BYPASS_PERIOD = seconds(5);
+
+export function createDurableWrite({ write, queue, withTimeout, clock, telemetry }: DurableWriteDeps): DurableWrite {
+  let bypassUntil = 0;
+  return async (changes) => {
+    const [first] = changes;
+    if (first === undefined) return [];
+    const { source, eventId } = first.envelope;
+    const warn = (message: string, error: unknown): void =>
+      telemetry.warn(message, { source, eventId, count: changes.length, errorName: summarise(error).name });
+
+    if (changes.length <= WRITES_AT_ONCE && clock.now() >= bypassUntil) {
+      try {
+        return await withTimeout(Promise.all(changes.map(write)), WRITE_TIMEOUT);
+      } catch (error) {
+        bypassUntil = clock.now() + BYPASS_PERIOD;
+        warn('history write failed and will be queued', error);
+      }
+    }
+    try {
+      const queued = queue(changes).catch(() => queue(changes));
+      await withTimeout(queued, QUEUE_TIMEOUT);
+    } catch (error) {
+      bypassUntil = 0;
+      warn('history write could not be queued and may be lost', error);
+    }
+    return [];
+  };
+}

@@ -1,0 +1,154 @@
+/**
+ * Decides what event history records, and when.
+ *
+ * History never decides whether an event is applied. It keeps the payload, tags and failed attempts, and suspends their
+ * expiry while the event is queued or parked, since SQS can dead-letter and later delete a message by itself.
+ *
+ * A claim starts a write that runs beside the handler and is durable before the commit. Every other outcome is written
+ * before the response is sent or the message is deleted. After a crash:
+ * - before the write: the delivery is unacknowledged or the message still queued, and the retry records it;
+ * - between a worker's commit and its write: the message returns as a duplicate, which restarts the expiry;
+ * - between an inline commit and its write: a previously parked record stays until the next redrive checks the inbox.
+ */
+import type { Source, Sources } from '../authoring/source.ts';
+import { assertNever } from '../core/assert-never.ts';
+import type { InboundEvent } from '../core/event.ts';
+import type { HistoryChange } from '../core/history/history-change.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import { AGE_MARGIN, type DedupWindow } from '../core/inbox/dedup-window.ts';
+import type { EventOutcome, ParkReason } from '../core/outcome.ts';
+import type { Clock, Telemetry } from '../core/ports.ts';
+import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
+import { type EpochMs, epochMs } from '../core/time.ts';
+import type { EventContext } from '../process/event-context.ts';
+import type { ProcessEvent } from '../process/process-event.ts';
+import type { DurableWrite } from './durable-writes.ts';
+import { tagsOf } from './tags.ts';
+
+export interface RecorderDeps {
+  readonly sources: Sources;
+  readonly write: DurableWrite;
+  readonly window: DedupWindow;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly telemetry: Pick<Telemetry, 'warn'>;
+}
+
+interface Ending {
+  readonly event: InboundEvent;
+  readonly outcome: EventOutcome;
+}
+
+/** No method fails because of history. */
+export interface Recorder {
+  /** Adds the recording of claims, failed attempts, parking and completion. */
+  wrap(processEvent: ProcessEvent): ProcessEvent;
+  /** Records the events of a delivery that were queued, ignored or dropped. */
+  onEndings(source: Source, endings: readonly Ending[]): Promise<void>;
+  /** Records a message that ended without a claim: parked for `parkReason`, or else split into its events. */
+  onUnclaimed(envelope: Envelope, parkReason: ParkReason | undefined): Promise<void>;
+}
+
+export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Recorder {
+  const { sources, write, clock } = deps;
+  const isWorker = role === 'work';
+
+  function changeOf(
+    source: Source,
+    event: InboundEvent,
+    state: HistoryChange['state'],
+    outcome?: EventOutcome,
+  ): HistoryChange {
+    const at = clock.now();
+    const failure =
+      outcome !== undefined && 'error' in outcome && outcome.error !== undefined
+        ? { at, attempt: outcome.attempt, error: outcome.error }
+        : undefined;
+    return { envelope: toEnvelope(event), state, at, failure, tags: tagsOf(source, event, deps.telemetry) };
+  }
+
+  return {
+    wrap: (processEvent) => async (event, context, invocation) => {
+      const source = sources.get(event.source);
+      if (source === undefined || source.history === false) return processEvent(event, context, invocation);
+
+      let mayBeRetained = Promise.resolve(isWorker);
+      const onClaimed = async (claim: Claim): Promise<void> => {
+        const rowKey = claim.event.key === event.key ? undefined : claim.event.key;
+        const change = changeOf(source, event, isWorker ? 'queued' : 'accepted');
+        // An earlier attempt's write may still be queued, so the record alone does not settle it.
+        const isRetry = claim.attempts > 1 || claim.lastError !== undefined;
+        mayBeRetained = write([{ ...change, rowKey, claimedHash: event.bodyHash }]).then(
+          ([record]) => isRetry || record?.state !== 'accepted',
+        );
+        await mayBeRetained;
+      };
+      const park: EventContext['park'] = async (parkReason, error) => {
+        await mayBeRetained;
+        await write([{ ...changeOf(source, event, 'parked'), parkReason }]);
+        mayBeRetained = Promise.resolve(true);
+        await context.park(parkReason, error);
+      };
+
+      const outcome = await processEvent(event, { ...context, onClaimed, park }, invocation);
+      const state = stateAfter(outcome, isWorker, await mayBeRetained);
+      if (state !== undefined) await write([changeOf(source, event, state, outcome)]);
+      return outcome;
+    },
+
+    async onEndings(source, endings) {
+      if (source.history === false) return;
+      const changes = endings.flatMap(({ event, outcome }): HistoryChange[] => {
+        const { kind } = outcome;
+        if (kind !== 'queued' && kind !== 'ignored' && kind !== 'expired') return [];
+        const change = changeOf(source, event, kind, outcome);
+        // The receiver has already sent the message, and a worker may have finished it.
+        const at = isWorker ? change.at : event.receivedAt;
+        return [{ ...change, at, backfillUntil: endOfWindow(event, deps.window) }];
+      });
+      await write(changes);
+    },
+
+    async onUnclaimed(envelope, parkReason) {
+      if (sources.get(envelope.source)?.history === false) return;
+      const state = parkReason === undefined ? 'finished' : 'parked';
+      await write([{ envelope, state, parkReason, at: clock.now(), tags: [] }]);
+    },
+  };
+}
+
+/** `undefined` if there is nothing to add. `accepted` adds the failed attempt and leaves the state as it is. */
+function stateAfter(
+  outcome: EventOutcome,
+  isWorker: boolean,
+  mayBeRetained: boolean,
+): HistoryChange['state'] | undefined {
+  switch (outcome.kind) {
+    case 'processed':
+    case 'superseded':
+    case 'duplicate':
+      return mayBeRetained ? 'finished' : undefined;
+    case 'parked':
+    case 'failed':
+    case 'retry-later':
+      return outcome.error === undefined ? undefined : 'accepted';
+    case 'already-parked':
+      return isWorker ? 'parked' : undefined;
+    case 'in-progress':
+    case 'claim-lost':
+    case 'too-little-time':
+    case 'store-down':
+      return isWorker ? 'queued' : undefined;
+    case 'queued':
+    case 'ignored':
+    case 'expired':
+      return undefined;
+    default:
+      return assertNever(outcome);
+  }
+}
+
+const endOfWindow = (
+  { receivedAt, occurredAt = receivedAt }: InboundEvent,
+  window: DedupWindow,
+): EpochMs | undefined =>
+  window === 'forever' ? undefined : epochMs(Math.min(receivedAt, occurredAt) + window - AGE_MARGIN);

@@ -1,0 +1,112 @@
+import { gzipSync } from 'node:zlib';
+import type { HistoryBodies } from '../adapters/history/history-bodies.ts';
+import type { StoredPayload } from '../adapters/history/history-item.ts';
+import type { HistoryTable } from '../adapters/history/history-table.ts';
+import { cutText } from '../core/encoding/cut-text.ts';
+import { OncehookError } from '../core/errors.ts';
+import { applyChange, type HistoryChange } from '../core/history/history-change.ts';
+import { type HistoryDays, type HistoryRecord, hasExpired, newRecord } from '../core/history/history-record.ts';
+import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
+import type { BodyStore, Clock } from '../core/ports.ts';
+import { asReceived, type Envelope, isStored } from '../core/queue/envelope.ts';
+import { days, plus } from '../core/time.ts';
+
+export interface WriteChangeDeps {
+  readonly table: Pick<HistoryTable, 'read' | 'save'>;
+  readonly historyBodies: Pick<HistoryBodies, 'put'>;
+  /** Bodies that queue messages point to. */
+  readonly bodies: Pick<BodyStore, 'get'>;
+  readonly hasInboxRow: (key: string) => Promise<boolean>;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly bucket: string;
+  readonly days: HistoryDays;
+}
+
+/** Applies a change to the event's record, creating it if necessary, and returns the result. */
+export type WriteChange = (change: HistoryChange) => Promise<HistoryRecord>;
+
+/** Above this compressed size, an S3 object with its bookkeeping costs less than DynamoDB write units. */
+export const MAX_ITEM_BODY_BYTES = 16 * 1024;
+
+/** Conflicts come from concurrent duplicates, which mostly have nothing to add once they have reread. */
+const MAX_ROUNDS = 4;
+
+/** A type is the sender's text and has no limit of its own. */
+const MAX_TYPE_CHARACTERS = 200;
+
+type StoredBodyFields = Pick<HistoryRecord, 'bodyHash' | 'bodyId'> & Pick<StoredPayload, 'gzipped'>;
+
+export function createWriteChange(deps: WriteChangeDeps): WriteChange {
+  /** The events of a batch share their body object, which is then compressed and stored once. */
+  const stores = new WeakMap<object, Promise<StoredBodyFields | undefined>>();
+
+  function storeOnce(envelope: Envelope): Promise<StoredBodyFields | undefined> {
+    if (envelope.itemIndex === undefined) return storeBody(deps, envelope);
+    const shared = isStored(envelope.body) ? envelope.body : envelope.body.bytes;
+    const stored = stores.get(shared) ?? storeBody(deps, envelope);
+    stores.set(shared, stored);
+    stored.catch(() => stores.delete(shared));
+    return stored;
+  }
+
+  return async (change) => {
+    const { envelope } = change;
+    const key = inboxKey(envelope.source, envelope.eventId);
+    for (let round = 0; round < MAX_ROUNDS; round += 1) {
+      const seen = round === 0 && canSkipRead(change) ? undefined : await deps.table.read(key);
+      const isNew = seen === undefined || hasExpired(seen, deps.clock.now());
+      const base = isNew ? { ...(await firstRecord(deps, key, change)), revision: seen?.revision ?? 0 } : seen;
+      const changed = applyChange(base, change);
+      const body = needsPayload(base, change) ? await storeOnce(envelope) : undefined;
+      if (changed === seen && body === undefined) return seen;
+
+      const record = body === undefined ? changed : { ...changed, bodyHash: body.bodyHash, bodyId: body.bodyId };
+      const payload = body === undefined ? undefined : { envelope: asReceived(envelope), gzipped: body.gzipped };
+      if (await deps.table.save(record, payload)) return record;
+    }
+    throw new OncehookError('STORE_CONFLICT', 'the history record keeps changing', { retryable: true });
+  };
+}
+
+/** A newly claimed event rarely has a record. A separately stored body must wait for the read: it may find a tombstone. */
+const canSkipRead = ({ state, claimedHash, envelope: { body, itemIndex } }: HistoryChange): boolean =>
+  state === 'accepted' &&
+  claimedHash !== undefined &&
+  itemIndex === undefined &&
+  !isStored(body) &&
+  body.bytes.length <= MAX_ITEM_BODY_BYTES;
+
+async function firstRecord(deps: WriteChangeDeps, key: string, change: HistoryChange): Promise<HistoryRecord> {
+  const { state, envelope, backfillUntil } = change;
+  const cut = (type: string): string => cutText(type, MAX_TYPE_CHARACTERS);
+  const [type, ...baseTypes] = envelope.types;
+  const record = newRecord(key, { ...envelope, types: [cut(type), ...baseTypes.map(cut)] }, deps.days);
+  if (state === 'expired') return { ...record, state };
+  // With a row, this is a retry of an event whose handler has since been removed. The row could expire before a backfill.
+  return state === 'ignored' && !(await deps.hasInboxRow(key)) ? { ...record, state, backfillUntil } : record;
+}
+
+/** A retry with a corrected body replaces the first one, unless that is stored separately and would be orphaned. */
+function needsPayload({ erased, bodyHash, bodyId }: HistoryRecord, { claimedHash }: HistoryChange): boolean {
+  if (erased !== undefined) return false;
+  return bodyHash === undefined || (bodyId === undefined && claimedHash?.startsWith(bodyHash) === false);
+}
+
+/** @returns `undefined` if the body no longer exists or has been erased. */
+async function storeBody(deps: WriteChangeDeps, envelope: Envelope): Promise<StoredBodyFields | undefined> {
+  const { source, body, itemIndex, receivedAt } = envelope;
+  const bytes = isStored(body) ? await deps.bodies.get(body) : body.bytes;
+  if (bytes === undefined) return undefined;
+  const hash = sha256Hex(bytes);
+  const bodyHash = hash.slice(0, 16);
+  const gzipped = gzipSync(bytes);
+  const isLarge = Math.min(bytes.length, gzipped.length) > MAX_ITEM_BODY_BYTES;
+  if (!isLarge && itemIndex === undefined) return { bodyHash, gzipped };
+
+  // Single events with equal bodies do not share one, so that each can be erased alone.
+  const name = itemIndex === undefined ? sha256Hex(`${hash}${envelope.eventId}`) : hash;
+  const bodyId = `${source}/${receivedAt}-${name}`;
+  const checkAt = plus(deps.clock.now(), days(deps.days === 'forever' ? 365 : deps.days + 1));
+  const isPut = await deps.historyBodies.put(bodyId, gzipped, isLarge ? deps.bucket : undefined, checkAt);
+  return isPut ? { bodyHash, bodyId, gzipped: undefined } : undefined;
+}
