@@ -1,0 +1,150 @@
+import { CfnElement, Duration, Stack } from 'aws-cdk-lib';
+import { AttributeType, type ITable, ProjectionType, TableEncryptionV2, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
+import { Rule, RuleTargetInput, Schedule } from 'aws-cdk-lib/aws-events';
+import { ManagedPolicy, type PolicyStatement, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
+import { EventSourceMapping } from 'aws-cdk-lib/aws-lambda';
+import { BlockPublicAccess, Bucket, BucketEncryption, type IBucket, ObjectOwnership } from 'aws-cdk-lib/aws-s3';
+import { type IQueue, RedrivePermission } from 'aws-cdk-lib/aws-sqs';
+import { Construct } from 'constructs';
+import { HISTORY } from '../../lambda/contract.ts';
+import { HISTORY_VARIABLE, type HistoryConfig } from '../../lambda/environment.ts';
+import type { Settings } from '../config/settings.ts';
+import { acknowledge } from '../resources/acknowledge.ts';
+import { addQueue } from '../resources/add-queue.ts';
+import { acknowledgeObjects } from '../resources/bodies.ts';
+import { durabilityOf } from '../resources/durability.ts';
+import type { FunctionWithRole } from '../resources/function-with-role.ts';
+import type { Storage } from '../resources/storage.ts';
+import { HISTORY_INDEXES, historyGrants } from './history-grants.ts';
+
+export interface EventHistoryProps {
+  readonly settings: Settings;
+  readonly storage: Storage;
+  /** Retention of finished and ignored events. */
+  readonly days: HistoryConfig['days'];
+  /** The bucket for bodies that queue messages point to. */
+  readonly bodies: IBucket;
+  readonly receive: FunctionWithRole;
+  readonly work: FunctionWithRole;
+  readonly reconcile: FunctionWithRole | undefined;
+}
+
+/** The lowest that Lambda allows, so that a backlog of history writes leaves the concurrency to events. */
+const WRITER_CONCURRENCY = 2;
+
+/** Event history: its table, a bucket for large bodies, and a queue for writes that must be retried. */
+export class EventHistory extends Construct {
+  readonly table: ITable;
+  readonly bucket: IBucket;
+  readonly queue: IQueue;
+  /** For the operator policy: search and update records without access to payloads. */
+  readonly operatorGrants: readonly PolicyStatement[];
+  /** The managed policy that adds reading, queueing and erasing payloads. */
+  readonly payloadPolicyArn: string;
+
+  constructor(scope: Construct, id: string, props: EventHistoryProps) {
+    super(scope, id);
+    const { settings, storage, days, bodies, receive, work, reconcile } = props;
+    const table = addTable(this, settings, storage);
+    const bucket = addBucket(this, settings);
+    const queue = addQueue(this, 'Writes', settings, {
+      // Lambda requires at least the function's timeout. The writes are idempotent, so no margin is needed.
+      visibilityTimeout: Duration.seconds(settings.workTimeoutSeconds),
+      redriveAllowPolicy: { redrivePermission: RedrivePermission.DENY_ALL },
+    });
+    acknowledge(queue, {
+      id: 'AwsSolutions-SQS3',
+      reason:
+        'Writes are retried for the full 14 days, and an alarm fires on their age. A DLQ would only stop the retries.',
+    });
+
+    const grants = historyGrants({ table, bucket, queue, bodies });
+    const config: HistoryConfig = { table: table.tableName, bucket: bucket.bucketName, queueUrl: queue.queueUrl, days };
+    const connect = ({ lambda, role }: FunctionWithRole, statements: readonly PolicyStatement[]): void => {
+      lambda.addEnvironment(HISTORY_VARIABLE, Stack.of(this).toJsonString(config));
+      for (const statement of statements) role.addToPrincipalPolicy(statement);
+    };
+    connect(receive, grants.receive);
+    connect(work, grants.work);
+    if (reconcile !== undefined) connect(reconcile, grants.reconcile);
+
+    const payloadPolicy = new ManagedPolicy(this, 'PayloadPolicy', {
+      description: 'Oncehook: read, replay and erase the payloads in event history',
+      statements: [...grants.payloads],
+    });
+    for (const holder of [receive.role, work.role, payloadPolicy]) acknowledgeObjects(holder, bucket);
+    for (const holder of [work.role, payloadPolicy]) acknowledgeBodies(holder, bodies);
+    addTriggers(this, work, queue);
+
+    this.table = table;
+    this.bucket = bucket;
+    this.queue = queue;
+    this.operatorGrants = grants.operator;
+    this.payloadPolicyArn = payloadPolicy.managedPolicyArn;
+  }
+}
+
+/** Separate from the inbox, because a throttled index throttles its base table. */
+function addTable(scope: Construct, settings: Settings, { key }: Storage): ITable {
+  const table = new TableV2(scope, 'Table', {
+    ...durabilityOf(settings).tables,
+    encryption: key === undefined ? TableEncryptionV2.dynamoOwnedKey() : TableEncryptionV2.customerManagedKey(key),
+    partitionKey: { name: HISTORY.partitionKey, type: AttributeType.STRING },
+    timeToLiveAttribute: HISTORY.ttlAttribute,
+    globalSecondaryIndexes: HISTORY_INDEXES.map((name) => ({
+      indexName: name,
+      partitionKey: { name, type: AttributeType.STRING },
+      sortKey: { name: HISTORY.indexSortKey, type: AttributeType.STRING },
+      projectionType: ProjectionType.KEYS_ONLY,
+    })),
+  });
+  acknowledge(table, { id: 'AwsSolutions-DDB3', reason: 'Backups would keep erased payloads for another 35 days.' });
+  return table;
+}
+
+/** It has no lifecycle rule: a parked event keeps its body indefinitely, and the worker deletes the others. */
+function addBucket(scope: Construct, settings: Settings): IBucket {
+  const bucket = new Bucket(scope, 'Bucket', {
+    blockPublicAccess: BlockPublicAccess.BLOCK_ALL,
+    objectOwnership: ObjectOwnership.BUCKET_OWNER_ENFORCED,
+    encryption: BucketEncryption.S3_MANAGED,
+    enforceSSL: true,
+    versioned: false,
+    removalPolicy: durabilityOf(settings).removalPolicy,
+  });
+  acknowledge(bucket, {
+    id: 'AwsSolutions-S1',
+    reason: 'Most payloads are in the table, so access logs would be incomplete. CloudTrail data events cover both.',
+  });
+  return bucket;
+}
+
+function addTriggers(scope: Construct, { lambda }: FunctionWithRole, queue: IQueue): void {
+  new EventSourceMapping(scope, 'QueuedWrites', {
+    target: lambda,
+    eventSourceArn: queue.queueArn,
+    batchSize: 10,
+    reportBatchItemFailures: true,
+    maxConcurrency: WRITER_CONCURRENCY,
+  });
+  const target = { arn: lambda.functionArn, input: RuleTargetInput.fromObject(HISTORY.cleanupEvent) };
+  const rule = new Rule(scope, 'Cleanup', {
+    description: 'Oncehook: deletes history bodies that no event refers to',
+    schedule: Schedule.rate(Duration.hours(1)),
+    targets: [{ bind: () => target }],
+  });
+  lambda.addPermission('CleanupPermission', {
+    scope,
+    principal: new ServicePrincipal('events.amazonaws.com'),
+    sourceArn: rule.ruleArn,
+  });
+}
+
+function acknowledgeBodies(holder: Construct, bodies: IBucket): void {
+  const { defaultChild } = bodies.node;
+  if (!CfnElement.isCfnElement(defaultChild)) return;
+  acknowledge(holder, {
+    id: `AwsSolutions-IAM5[Resource::<${Stack.of(bodies).getLogicalId(defaultChild)}.Arn>/*/*]`,
+    reason: 'A queued body is named after its source and its hash, which are not known in advance.',
+  });
+}

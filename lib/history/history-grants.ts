@@ -1,0 +1,88 @@
+import type { ITable } from 'aws-cdk-lib/aws-dynamodb';
+import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
+import type { IBucket } from 'aws-cdk-lib/aws-s3';
+import type { IQueue } from 'aws-cdk-lib/aws-sqs';
+import { HISTORY } from '../../lambda/contract.ts';
+import { allow } from '../resources/grants.ts';
+
+export const HISTORY_INDEXES: readonly string[] = [HISTORY.timeIndex, HISTORY.bodyIndex, ...HISTORY.tagIndexes];
+
+export interface HistoryResources {
+  readonly table: ITable;
+  readonly bucket: IBucket;
+  readonly queue: IQueue;
+  readonly bodies: IBucket;
+}
+
+type Grantee = 'receive' | 'work' | 'reconcile' | 'operator' | 'payloads';
+
+/** The permissions that event history adds. Each grantee can already use the tables' KMS key. */
+export function historyGrants({
+  table,
+  bucket,
+  queue,
+  bodies,
+}: HistoryResources): Record<Grantee, readonly PolicyStatement[]> {
+  const query = (indexes: readonly string[]): PolicyStatement =>
+    new PolicyStatement({
+      actions: ['dynamodb:Query'],
+      resources: indexes.map((name) => `${table.tableArn}/index/${name}`),
+    });
+  // Bodies are named `<source>/<hash>`. The pattern excludes the provider keys that verify signatures.
+  const putBodies = (): PolicyStatement => allow(['s3:PutObject'], bodies.arnForObjects('*/*'));
+  const record = ['dynamodb:GetItem', 'dynamodb:PutItem', 'dynamodb:UpdateItem'];
+  return {
+    receive: [
+      allow(record, table.tableArn),
+      allow(['s3:PutObject'], bucket.arnForObjects('*')),
+      allow(['sqs:SendMessage'], queue.queueArn),
+    ],
+    work: [
+      allow([...record, 'dynamodb:DeleteItem'], table.tableArn),
+      query([HISTORY.timeIndex, HISTORY.bodyIndex]),
+      allow(['s3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
+      putBodies(),
+      allow(
+        [
+          'sqs:SendMessage',
+          'sqs:ReceiveMessage',
+          'sqs:DeleteMessage',
+          'sqs:GetQueueAttributes',
+          'sqs:ChangeMessageVisibility',
+        ],
+        queue.queueArn,
+      ),
+    ],
+    reconcile: [withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem'])],
+    operator: [
+      withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem', 'dynamodb:UpdateItem']),
+      query(HISTORY_INDEXES),
+    ],
+    payloads: [
+      allow(['dynamodb:GetItem', 'dynamodb:UpdateItem'], table.tableArn),
+      allow(['s3:GetObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
+      // Without it, S3 reports a missing object as access denied.
+      allow(['s3:ListBucket'], bucket.bucketArn),
+      putBodies(),
+    ],
+  };
+}
+
+/** @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/specifying-conditions.html */
+const withoutPayloads = (table: ITable, actions: string[]): PolicyStatement =>
+  new PolicyStatement({
+    actions,
+    resources: [table.tableArn],
+    conditions: {
+      'ForAllValues:StringEquals': {
+        'dynamodb:Attributes': [
+          HISTORY.partitionKey,
+          HISTORY.ttlAttribute,
+          HISTORY.indexSortKey,
+          ...HISTORY_INDEXES,
+          ...HISTORY.metadataAttributes,
+        ],
+      },
+      StringEqualsIfExists: { 'dynamodb:Select': 'SPECIFIC_ATTRIBUTES', 'dynamodb:ReturnValues': 'NONE' },
+    },
+  });
