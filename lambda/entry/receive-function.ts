@@ -5,6 +5,7 @@ import { createKeptDocuments } from '../adapters/provider-keys/kept-documents.ts
 import { createProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import { createSigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
+import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import type { Environment } from '../environment.ts';
 import { createReceive } from '../receive/receive.ts';
 import { readRequest } from '../receive/request.ts';
@@ -30,7 +31,8 @@ export interface ReceiveFunction extends Serve<HttpAnswer> {
 
 /** From API Gateway's event to its answer; the steps of the work are in `receive/receive.ts`. */
 export function createReceiveFunction(config: Environment<'receive'>, parts: ReceiveParts): ReceiveFunction {
-  const { sources, telemetry, clock, sqs, bodies, dynamodb } = parts;
+  const { sources, telemetry, clock, bodies, dynamodb } = parts;
+  const retries = createSendRetries(parts);
   const secrets = createSigningSecrets(parts.secretsManager, config.signingSecretId, clock);
   const history = createHistory(config, parts, 'receive');
   const apply = createApply(config, parts);
@@ -39,8 +41,8 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     telemetry,
     clock,
     maxBodyBytes: config.maxBodyBytes,
-    events: createEventsQueue(sqs, config.eventsQueueUrl, bodies),
-    deadLetters: createDeadLetters(sqs, config.eventsDlqUrl, bodies),
+    events: createEventsQueue(retries.sqs, config.eventsQueueUrl, retries.bodies(bodies)),
+    deadLetters: createDeadLetters(retries.sqs, config.eventsDlqUrl, retries.bodies(bodies)),
     secrets,
     documents: createProviderDocuments(parts.exchange, createKeptDocuments(config.bodiesBucket, bodies), clock),
     processEvent: history?.wrap(apply) ?? apply,
@@ -52,7 +54,7 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     telemetry.warn('not a request of an HTTP API in payload format 2.0', {});
     return notARequest();
   };
-  return Object.assign(answer, {
+  return Object.assign(retries.during(answer), {
     async makeReady() {
       const all = [...sources.values()];
       const nobodys = new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } });

@@ -3,6 +3,7 @@ import type { SQSClient } from '@aws-sdk/client-sqs';
 import { isHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
+import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import type { Sources } from '../authoring/define-sources.ts';
 import { HISTORY } from '../contract.ts';
 import type { BodyStore, Telemetry } from '../core/ports.ts';
@@ -25,6 +26,7 @@ export interface WorkParts extends ApplyParts, Pick<HistoryParts, 'history'> {
 /** Processes messages of the events queue. With history enabled, it also performs queued history writes and the cleanup. */
 export function createWorkFunction(config: Environment<'work'>, parts: WorkParts): Serve<BatchResponse> {
   const { sources, telemetry, clock, chance, sqs } = parts;
+  const retries = createSendRetries(parts);
   const history = createHistory(config, parts, 'work');
   // No caller waits for a response, so the worker does not wait for a concurrent attempt: SQS redelivers the message.
   const apply = createApply({ ...config, joinMs: 0 }, parts);
@@ -34,14 +36,14 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     clock,
     chance,
     retryAfterSeconds: config.retryAfterSeconds,
-    events: createEventsQueue(sqs, config.eventsQueueUrl),
-    deadLetters: createDeadLetters(sqs, config.eventsDlqUrl),
+    events: createEventsQueue(retries.sqs, config.eventsQueueUrl),
+    deadLetters: createDeadLetters(retries.sqs, config.eventsDlqUrl),
     open: createOpenEnvelope(parts.bodies),
     visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
     processEvent: history?.wrap(apply) ?? apply,
     ...(history !== undefined && { onEndings: history.onEndings, onUnclaimed: history.onUnclaimed }),
   });
-  return async (event, invocation) => {
+  return retries.during(async (event: unknown, invocation) => {
     if (history !== undefined && isDeepStrictEqual(event, HISTORY.cleanupEvent)) {
       await history.cleanUp(invocation);
       return { batchItemFailures: [] };
@@ -51,5 +53,5 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
         ? history.writeQueued(message)
         : work(message, invocation),
     );
-  };
+  });
 }
