@@ -1,11 +1,13 @@
 import { GetItemCommand } from '@aws-sdk/client-dynamodb';
-import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import type { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { Exchange } from '../adapters/provider-keys/https-request.ts';
 import { createKeptDocuments } from '../adapters/provider-keys/kept-documents.ts';
 import { createProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import { createSigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createSendRetries } from '../adapters/sqs/send-retries.ts';
+import { withTimeout } from '../adapters/with-timeout.ts';
+import { milliseconds } from '../core/time.ts';
 import type { Environment } from '../environment.ts';
 import { createReceive } from '../receive/receive.ts';
 import { readRequest } from '../receive/request.ts';
@@ -23,17 +25,24 @@ export interface ReceiveParts extends WorkParts {
 
 export interface ReceiveFunction extends Serve<HttpAnswer> {
   /**
-   * Does ahead what the first delivery would wait for: reads the signing secrets, and asks DynamoDB for a row that nobody
-   * has, because the first call to it takes ten times as long as the next. It never fails: the delivery tries again.
+   * Reads the signing secrets and opens a connection to DynamoDB, whose first call takes ten times as long as the next.
+   * It never fails and waits only briefly: the first delivery retries whatever is missing.
    */
   makeReady(): Promise<void>;
 }
+
+/** Several times what both calls normally take, and a sixth of the shortest provider deadline. */
+const WARM_UP_TIMEOUT = milliseconds(500);
+
+/** Covers both SDK attempts. The SDK's own timeout ends at the response headers, and all deliveries share one read. */
+const SECRET_TIMEOUT = milliseconds(3500);
 
 /** From API Gateway's event to its answer; the steps of the work are in `receive/receive.ts`. */
 export function createReceiveFunction(config: Environment<'receive'>, parts: ReceiveParts): ReceiveFunction {
   const { sources, telemetry, clock, bodies, dynamodb } = parts;
   const retries = createSendRetries(parts);
-  const secrets = createSigningSecrets(parts.secretsManager, config.signingSecretId, clock);
+  const send = (command: GetSecretValueCommand) => withTimeout(parts.secretsManager.send(command), SECRET_TIMEOUT);
+  const secrets = createSigningSecrets({ send }, config.signingSecretId, clock);
   const history = createHistory(config, parts, 'receive');
   const apply = createApply(config, parts);
   const receive = createReceive({
@@ -58,10 +67,11 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     async makeReady() {
       const all = [...sources.values()];
       const nobodys = new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } });
-      await Promise.allSettled([
+      const warmUp = Promise.allSettled([
         ...all.slice(0, 1).map(({ name }) => secrets.secretsOf(name, 'start')),
         ...(all.some(({ process }) => process === 'inline') ? [dynamodb.send(nobodys)] : []),
       ]);
+      await withTimeout(warmUp, WARM_UP_TIMEOUT).catch(() => telemetry.warn('warm-up timed out', {}));
     },
   });
 }

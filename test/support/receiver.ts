@@ -45,6 +45,8 @@ export interface Receiver {
   readonly clock: ManualClock;
   /** Text of the secret in Secrets Manager, or what a read fails with. */
   secretText: string | Error;
+  /** A read of the secret waits for this. */
+  secretDelay?: Promise<void> | undefined;
   readonly secretReads: () => number;
   /** What the function does before it takes its first delivery. */
   makeReady(): Promise<void>;
@@ -86,6 +88,7 @@ export async function createReceiver(
   const secretsManager = {
     async send() {
       reads += 1;
+      await receiver.secretDelay;
       if (receiver.secretText instanceof Error) throw receiver.secretText;
       return { SecretString: receiver.secretText };
     },

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { event, make, outage } from '../receive/a-receiver.ts';
@@ -24,6 +24,25 @@ describe('before its first delivery, a receiver', () => {
     receiver.secretText = secretText;
     receiver.stage.intercept(undefined);
 
+    expect(await receiver.sendSigned('plain', { body: event('e1') })).toMatchObject({ statusCode: 200 });
+  });
+
+  it.each(['DynamoDB', 'Secrets Manager'])('waits at most half a second for a stalled %s', async (service) => {
+    const receiver = await make();
+    const never = new Promise<void>(() => {});
+    if (service === 'DynamoDB') receiver.stage.intercept(() => ({ wait: never }));
+    else receiver.secretDelay = never;
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const ready = vi.fn();
+
+    void receiver.makeReady().then(ready);
+    await vi.advanceTimersByTimeAsync(500);
+    expect(ready).toHaveBeenCalled();
+
+    receiver.stage.intercept(undefined);
+    receiver.secretDelay = undefined;
+    await vi.advanceTimersByTimeAsync(3000);
     expect(await receiver.sendSigned('plain', { body: event('e1') })).toMatchObject({ statusCode: 200 });
   });
 
