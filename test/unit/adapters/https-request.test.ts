@@ -8,17 +8,15 @@ import {
   MAX_DOCUMENT_BYTES,
 } from '../../../lambda/adapters/provider-keys/https-request.ts';
 import type { DocumentRequest } from '../../../lambda/core/document.ts';
-import { type SelfSigned, selfSigned } from '../../support/self-signed.ts';
+import { selfSigned } from '../../support/self-signed.ts';
 
 const HOST = 'keys.example';
 const DAY = 86_400_000;
-const certificateOf = (host: string): SelfSigned =>
-  selfSigned(host, new Date(Date.now() - DAY), new Date(Date.now() + DAY));
 
 let answer: RequestListener;
 let seen: { method: string | undefined; url: string | undefined; host: string | undefined; body: string }[] = [];
 let surroundings: HttpsSurroundings;
-const { certificate, privateKey } = certificateOf(HOST);
+const { certificate, privateKey } = await selfSigned(HOST, new Date(Date.now() - DAY), new Date(Date.now() + DAY));
 const server = createServer(
   { cert: certificate, key: privateKey.export({ type: 'pkcs8', format: 'pem' }) },
   (request, response) => {
