@@ -1,3 +1,5 @@
+import type { Context } from '../iam/condition.ts';
+
 /** A request to a service, read to its end. */
 export interface ServiceRequest {
   readonly method: string;
@@ -13,7 +15,7 @@ export interface ServiceCall {
   /** As on the wire, such as `TransactWriteItems`. */
   readonly action: string;
   /** What IAM must allow for it, all of it. */
-  readonly needs: readonly { readonly action: string; readonly resource: string }[];
+  readonly needs: readonly { readonly action: string; readonly resource: string; readonly context?: Context }[];
   /** What IAM must allow besides for the answer to say that the thing is not there. */
   readonly toSeeAbsence?: { readonly action: string; readonly resource: string };
   /** The request's fields. */

@@ -2,7 +2,7 @@ import { recordOf } from '../template/template.ts';
 import { matches, matchesArn, textsOf } from './statement.ts';
 
 /** What is known of a call, by condition key. */
-export type Context = Readonly<Record<string, string>>;
+export type Context = Readonly<Record<string, string | string[]>>;
 
 type Comparison = (wanted: string, actual: string) => boolean;
 
@@ -32,7 +32,7 @@ export const holds = (conditions: Readonly<Record<string, unknown>>, context: Co
     ),
   );
 
-function holdsFor(operator: string, wanted: readonly string[], actual: string | undefined): boolean {
+function holdsFor(operator: string, wanted: readonly string[], actual: Context[string] | undefined): boolean {
   if (operator === 'Null') return wanted.includes(String(actual === undefined));
   const isNegated = operator.includes('Not');
   if (actual === undefined) {
@@ -40,10 +40,12 @@ function holdsFor(operator: string, wanted: readonly string[], actual: string | 
     if (operator.startsWith('For')) return operator.startsWith('ForAllValues:');
     return isNegated || operator.endsWith('IfExists');
   }
-  const compare = COMPARISONS[operator.replace('Not', '').replace(/IfExists$/, '')];
-  return compare !== undefined && wanted.some((each) => compare(each, actual)) !== isNegated;
+  const compare = COMPARISONS[operator.replace('Not', '').replace(/^For\w+:|IfExists$/g, '')];
+  if (compare === undefined) return false;
+  const passes = (value: string): boolean => wanted.some((each) => compare(each, value)) !== isNegated;
+  return operator.startsWith('ForAllValues:') ? textsOf(actual).every(passes) : textsOf(actual).some(passes);
 }
 
 /** Names of keys are the same in any case. */
-const contextValueOf = (key: string, context: Context): string | undefined =>
+const contextValueOf = (key: string, context: Context): Context[string] | undefined =>
   Object.entries(context).find(([known]) => sameIgnoringCase(known, key))?.[1];

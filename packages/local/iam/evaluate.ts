@@ -17,7 +17,7 @@ export type Verdict = 'Allowed' | 'ExplicitlyDenied' | 'ImplicitlyDenied';
 export const sessionArn = ({ roleName, functionName }: FunctionRole, { accountId }: Place): string =>
   `arn:aws:sts::${accountId}:assumed-role/${roleName}/${functionName}`;
 
-/** The condition keys that are the same for every call: of the others nothing is known here. */
+/** The condition keys that are the same for every call. */
 export const contextOf = ({ roleName }: FunctionRole, { accountId, region }: Place): Context => ({
   'aws:PrincipalAccount': accountId,
   'aws:PrincipalArn': `arn:aws:iam::${accountId}:role/${roleName}`,
@@ -26,8 +26,14 @@ export const contextOf = ({ roleName }: FunctionRole, { accountId, region }: Pla
   'aws:SecureTransport': 'true',
 });
 
-export function evaluate(role: FunctionRole, place: Place, action: string, resource: string): Verdict {
-  const context = contextOf(role, place);
+export function evaluate(
+  role: FunctionRole,
+  place: Place,
+  action: string,
+  resource: string,
+  request: Context = {},
+): Verdict {
+  const context = { ...contextOf(role, place), ...request };
   const effects = role.policies
     .flatMap(({ document }) => statementsOf(document))
     .filter(

@@ -1,4 +1,5 @@
 import type { Place } from '../template/physical-names.ts';
+import type { Context } from './condition.ts';
 import { checkPolicies, evaluate, sessionArn, type Verdict } from './evaluate.ts';
 import type { Access, FunctionRole } from './function-role.ts';
 import { covers, grantsOf, withoutGrant } from './grants.ts';
@@ -29,7 +30,7 @@ export interface Iam {
 /** The side of IAM that asks. */
 export interface Authorizer {
   /** Whether a function may do this: `undefined` if it may, and how AWS words the refusal if not. */
-  authorize(access: Access & { readonly instanceId: string }): Denial | undefined;
+  authorize(access: Access & { readonly instanceId: string; readonly context?: Context }): Denial | undefined;
   /**
    * From now on these roles count, for running instances too.
    *
@@ -44,7 +45,7 @@ export function createIam(place: Place, onDenial: (denial: Denial) => void): Iam
   let deployed: readonly FunctionRole[] = [];
   let roles = new Map<string, FunctionRole>();
   const withheld = new Set<Access>();
-  /** Verdicts by function, action and resource: a function makes the same few calls over and over. */
+  /** Verdicts by function, action, resource and context: a function makes the same few calls over and over. */
   const verdicts = new Map<string, Verdict>();
   const used = new Map<string, Access>();
   const denied = new Map<string, Access>();
@@ -56,10 +57,11 @@ export function createIam(place: Place, onDenial: (denial: Denial) => void): Iam
     verdicts.clear();
   }
 
-  function verdictOn(key: string, role: FunctionRole, { action, resource }: Access): Verdict {
+  function verdictOn(role: FunctionRole, { action, resource }: Access, context: Context): Verdict {
+    const key = JSON.stringify([role.functionKey, action, resource, context]);
     const known = verdicts.get(key);
     if (known !== undefined) return known;
-    const verdict = evaluate(role, place, action, resource);
+    const verdict = evaluate(role, place, action, resource, context);
     verdicts.set(key, verdict);
     return verdict;
   }
@@ -90,18 +92,19 @@ export function createIam(place: Place, onDenial: (denial: Denial) => void): Iam
       };
     },
 
-    authorize({ instanceId, ...access }) {
+    authorize({ instanceId, context = {}, ...access }) {
       const { functionKey, action, resource } = access;
       const key = JSON.stringify([functionKey, action, resource]);
       const role = roles.get(functionKey);
-      if (role !== undefined && verdictOn(key, role, access) === 'Allowed') {
+      const verdict = role === undefined ? 'ImplicitlyDenied' : verdictOn(role, access, context);
+      if (verdict === 'Allowed') {
         if (!used.has(key)) used.set(key, access);
         return undefined;
       }
       denied.set(key, access);
       const who = role === undefined ? functionKey : sessionArn(role, place);
       const why =
-        verdicts.get(key) === 'ExplicitlyDenied'
+        verdict === 'ExplicitlyDenied'
           ? 'with an explicit deny in an identity-based policy'
           : `because no identity-based policy allows the ${action} action`;
       const message = `User: ${who} is not authorized to perform: ${action} on resource: ${resource} ${why}`;

@@ -8,6 +8,7 @@ import type { Place } from '../../template/physical-names.ts';
 import { listOf, recordOf } from '../../template/template.ts';
 import type { Answer, GatewayService, ServiceCall, ServiceError } from '../gateway-service.ts';
 import { jsonAnswer, statusOf } from '../json-answer.ts';
+import { dynamoDbContext } from './dynamodb-context.ts';
 
 type Input = Readonly<Record<string, unknown>>;
 type Need = ServiceCall['needs'][number];
@@ -65,22 +66,29 @@ export function describeDynamoDbError({ code, message, fields }: ServiceError): 
 export function dynamoDbService({ region, accountId }: Place, target: string): GatewayService {
   const tableArn = (table: unknown): string =>
     String(table).startsWith('arn:') ? String(table) : `arn:aws:dynamodb:${region}:${accountId}:table/${table}`;
-  const need = (action: string, table: unknown): Need => ({ action: `dynamodb:${action}`, resource: tableArn(table) });
+  const need = (action: string, input: Input): Need => ({
+    action: `dynamodb:${action}`,
+    resource: tableArn(input['TableName']),
+    context: dynamoDbContext(action, input),
+  });
 
   function needsOf(action: string, input: Input): readonly Need[] | undefined {
-    if (ON_TABLE.has(action)) return [need(action, input['TableName'])];
+    if (ON_TABLE.has(action)) return [need(action, input)];
     if (ON_INDEX.has(action)) {
-      const { resource, ...rest } = need(action, input['TableName']);
+      const { resource, ...rest } = need(action, input);
       const index = input['IndexName'];
       return [{ ...rest, resource: index === undefined ? resource : `${resource}/index/${index}` }];
     }
-    if (BATCHES.has(action)) return Object.keys(recordOf(input['RequestItems'])).map((table) => need(action, table));
+    if (BATCHES.has(action)) {
+      const requests = Object.entries(recordOf(input['RequestItems']));
+      return requests.map(([TableName, request]) => need(action, { ...recordOf(request), TableName }));
+    }
     if (action === 'ListTables') return [{ action: 'dynamodb:ListTables', resource: '*' }];
     const parts = TRANSACTIONS[action];
     if (parts === undefined) return undefined;
     return partsOf(input).flatMap(([kind, part]) => {
       const needed = parts[kind];
-      return needed === undefined ? [] : [need(needed, part['TableName'])];
+      return needed === undefined ? [] : [need(needed, part)];
     });
   }
 

@@ -1,11 +1,17 @@
 import { runSimulation, runUnsafeSimulation, type Simulation } from '@cloud-copilot/iam-simulate';
+import type { Context } from '../../iam/condition.ts';
 import { contextOf, sessionArn, type Verdict } from '../../iam/evaluate.ts';
 import type { FunctionRole } from '../../iam/function-role.ts';
 import type { Place } from '../../template/physical-names.ts';
 
 /** What an engine that is kept up with IAM's own rules says of a call. */
-export const judge = (role: FunctionRole, place: Place, action: string, resource: string): Verdict =>
-  runUnsafeSimulation(simulationOf(role, place, action, resource), {});
+export const judge = (
+  role: FunctionRole,
+  place: Place,
+  action: string,
+  resource: string,
+  request: Context = {},
+): Verdict => runUnsafeSimulation(simulationOf(role, place, action, resource, request), {});
 
 /** What IAM would not take of a role's policies; `undefined` when it takes them all. */
 export async function objectionOf(role: FunctionRole, place: Place): Promise<string | undefined> {
@@ -13,12 +19,18 @@ export async function objectionOf(role: FunctionRole, place: Place): Promise<str
   return answer.resultType === 'error' ? JSON.stringify(answer.errors) : undefined;
 }
 
-const simulationOf = (role: FunctionRole, place: Place, action: string, resource: string): Simulation => ({
+const simulationOf = (
+  role: FunctionRole,
+  place: Place,
+  action: string,
+  resource: string,
+  request: Context = {},
+): Simulation => ({
   request: {
     action,
     principal: sessionArn(role, place),
     resource: { resource, accountId: place.accountId },
-    contextVariables: { ...contextOf(role, place) },
+    contextVariables: { ...contextOf(role, place), ...request },
   },
   identityPolicies: role.policies.map(({ name, document }) => ({ name, policy: document })),
   serviceControlPolicies: [],

@@ -65,7 +65,7 @@ describe('what IAM must allow for a request to DynamoDB', () => {
   it.each(KNOWN)('%s of %j is %j', (action, input, expected) => {
     const call = read(action, input);
 
-    expect(call?.needs).toEqual(expected.map(([needed, resource]) => ({ action: needed, resource })));
+    expect(call?.needs).toMatchObject(expected.map(([needed, resource]) => ({ action: needed, resource })));
   });
 
   it('is an action that IAM knows, on a resource that it can be granted for', async () => {

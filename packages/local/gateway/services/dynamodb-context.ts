@@ -1,0 +1,34 @@
+import type { Context } from '../../iam/condition.ts';
+import { listOf, recordOf } from '../../template/template.ts';
+
+const READS = ['GetItem', 'BatchGetItem', 'Query', 'Scan'];
+const WRITES = ['PutItem', 'UpdateItem', 'DeleteItem'];
+
+/** The first name of a document path: not a value, a nested name, a list index or a function. */
+const TOP_LEVEL_NAME = /(?<![\w#:.[])#?\w+\b(?!\s*\()/g;
+const KEYWORD = /^(?:ADD|AND|BETWEEN|DELETE|IN|NOT|OR|REMOVE|SET)$/i;
+
+/**
+ * The IAM condition keys of a request to one table. `Select` and `ReturnValues` take their effective values when the
+ * request omits them.
+ *
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/specifying-conditions.html
+ */
+export function dynamoDbContext(action: string, input: Readonly<Record<string, unknown>>): Context {
+  const aliases = recordOf(input['ExpressionAttributeNames']);
+  const inExpressions = Object.entries(input)
+    .flatMap(([name, value]) => (name.endsWith('Expression') ? (String(value).match(TOP_LEVEL_NAME) ?? []) : []))
+    .filter((name) => !KEYWORD.test(name))
+    .map((name) => (name.startsWith('#') ? String(aliases[name]) : name));
+  const inItems = [input['Key'], input['Item'], ...listOf(input['Keys'])].flatMap((item) =>
+    Object.keys(recordOf(item)),
+  );
+  const attributes = [...new Set([...inItems, ...inExpressions])];
+  const everything = input['IndexName'] === undefined ? 'ALL_ATTRIBUTES' : 'ALL_PROJECTED_ATTRIBUTES';
+  const select = input['Select'] ?? (input['ProjectionExpression'] === undefined ? everything : 'SPECIFIC_ATTRIBUTES');
+  return {
+    ...(attributes.length > 0 && { 'dynamodb:Attributes': attributes }),
+    ...(READS.includes(action) && { 'dynamodb:Select': String(select) }),
+    ...(WRITES.includes(action) && { 'dynamodb:ReturnValues': String(input['ReturnValues'] ?? 'NONE') }),
+  };
+}

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { dynamoDbContext } from '../../gateway/services/dynamodb-context.ts';
+import { createIam } from '../../iam/iam.ts';
+import { A_PLACE } from '../fixtures/a-template.ts';
+import { allow, aRole, INBOX } from './a-role.ts';
+import { judge } from './judge.ts';
+
+const role = aRole(
+  allow('dynamodb:*', INBOX, {
+    Condition: {
+      'ForAllValues:StringEquals': { 'dynamodb:Attributes': ['id', 'state'] },
+      StringEqualsIfExists: { 'dynamodb:Select': 'SPECIFIC_ATTRIBUTES', 'dynamodb:ReturnValues': 'NONE' },
+    },
+  }),
+);
+// Shared, so that a cached verdict must not leak from one case into the next.
+const iam = createIam(A_PLACE, () => {});
+await iam.replace([role]);
+
+it.each([
+  ['GetItem', { ProjectionExpression: 'id, #s.payload[0]' }, true],
+  ['GetItem', { ProjectionExpression: 'id, payload' }, false],
+  ['GetItem', {}, false],
+  ['UpdateItem', { UpdateExpression: 'SET #s = if_not_exists(#s, :v)' }, true],
+  ['UpdateItem', { UpdateExpression: 'SET #s = :v', ConditionExpression: 'size(payload) > :v' }, false],
+  ['UpdateItem', { UpdateExpression: 'SET #s = :v', ReturnValues: 'ALL_OLD' }, false],
+])('attribute conditions allow %s %j: %s', (operation, input, isAllowed) => {
+  const action = `dynamodb:${operation}`;
+  const context = dynamoDbContext(operation, {
+    Key: { id: {} },
+    ExpressionAttributeNames: { '#s': 'state' },
+    ...input,
+  });
+
+  const denial = iam.authorize({ functionKey: 'receive', instanceId: '', action, resource: INBOX, context });
+
+  expect(denial === undefined).toBe(isAllowed);
+  expect(judge(role, A_PLACE, action, INBOX, context) === 'Allowed').toBe(isAllowed);
+});
