@@ -1,4 +1,5 @@
-import type { Credentials, Endpoints } from './local-aws.ts';
+import type { Endpoints } from './endpoints.ts';
+import type { Credentials } from './local-aws.ts';
 
 /** Who calls the services here, and where they find them. */
 export interface LocalCaller {

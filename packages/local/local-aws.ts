@@ -1,3 +1,4 @@
+import type { Endpoints } from './endpoints.ts';
 import type { InstanceView } from './functions/instance.ts';
 import type { InvocationResult } from './functions/invocation.ts';
 import type { LogFeed } from './functions/log-feed.ts';
@@ -9,24 +10,6 @@ import type { SourceDescription } from './template/receiver.ts';
 export interface Credentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
-}
-
-/** Base URLs of the services that functions call. */
-export interface FunctionEndpoints {
-  readonly dynamodb: string;
-  readonly sqs: string;
-  readonly s3: string;
-  readonly secretsmanager: string;
-}
-
-/** Base URLs of the services that run here. */
-export interface Endpoints extends FunctionEndpoints {
-  readonly cloudformation: string;
-  /** CloudWatch Logs. */
-  readonly logs: string;
-  /** CloudWatch, for metrics. */
-  readonly monitoring: string;
-  readonly lambda: string;
 }
 
 /** A running local AWS. */

@@ -1,5 +1,6 @@
 import { startStacksServer } from './cloudformation/stacks-server.ts';
 import type { DeployedStack } from './deployed-stack.ts';
+import type { Endpoints } from './endpoints.ts';
 import type { Faults } from './faults/faults.ts';
 import type { SessionCredentials } from './gateway/callers.ts';
 import { startGateway } from './gateway/gateway.ts';
@@ -13,7 +14,6 @@ import { secretsManagerService } from './gateway/services/secrets-manager.ts';
 import { sqsService } from './gateway/services/sqs.ts';
 import type { Access } from './iam/function-role.ts';
 import { createIam } from './iam/iam.ts';
-import type { Endpoints } from './local-aws.ts';
 import type { SecretStore } from './secrets/secret-store.ts';
 import type { Place } from './template/physical-names.ts';
 

@@ -1,7 +1,6 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { resolve } from 'node:path';
-import { makeFolderOf } from '../../cli/terminal/make-folder-of.ts';
+import { basename, dirname, join, resolve } from 'node:path';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalAws } from './local-aws.ts';
 
@@ -53,7 +52,10 @@ export const stateOf = (aws: LocalAws): LocalState => ({
 
 /** Writes it whole or not at all, readable by its owner only. */
 export function writeStateFile(file: string, state: LocalState): void {
-  makeFolderOf(file);
+  const folder = dirname(file);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  // The file holds secrets and lives in the user's repository.
+  if (basename(folder) === '.oncehook') writeFileSync(join(folder, '.gitignore'), '*\n');
   writeFileSync(`${file}.new`, `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 });
   renameSync(`${file}.new`, file);
 }

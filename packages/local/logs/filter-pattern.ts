@@ -1,8 +1,4 @@
-import type { LogEntry } from '../functions/log-feed.ts';
-import { readJsonPattern } from './json-pattern.ts';
-
-/** Whether a pattern fits a line. */
-export type LineTest = (line: Pick<LogEntry, 'text' | 'fields'>) => boolean;
+import { type LineTest, readJsonPattern } from './json-pattern.ts';
 
 /** `?` makes a term one of several, `-` one that must not be there; quoted, it may hold anything. */
 const TERM = /\s*(?<sign>[?-]?)(?:"(?<quoted>(?:[^"\\]|\\.)*)"|(?<word>\w+))(?=\s|$)/y;

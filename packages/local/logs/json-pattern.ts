@@ -1,5 +1,8 @@
+import type { LogEntry } from '../functions/log-feed.ts';
 import { recordOf } from '../template/template.ts';
-import type { LineTest } from './filter-pattern.ts';
+
+/** Whether a pattern fits a line. */
+export type LineTest = (line: Pick<LogEntry, 'text' | 'fields'>) => boolean;
 
 type Fields = Readonly<Record<string, unknown>>;
 type FieldsTest = (fields: Fields) => boolean;

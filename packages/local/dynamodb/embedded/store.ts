@@ -10,11 +10,12 @@ import type {
   GetRecordsCommandInput,
   GetShardIteratorCommandInput,
 } from '@aws-sdk/client-dynamodb-streams';
+import type { Change } from './change.ts';
 import { NotModelled, resourceInUse, resourceNotFound, validationException } from './errors.ts';
 import { createIdempotency } from './idempotency.ts';
 import { batchGetItem, getItem, query, scan } from './read-commands.ts';
 import { readIterator, type Stream } from './stream.ts';
-import { type Change, createTable, findTable, type Table } from './table.ts';
+import { createTable, findTable, type Table } from './table.ts';
 import { transactWriteItems } from './transaction.ts';
 import { deleteItem, putItem, updateItem } from './write-commands.ts';
 

@@ -2,11 +2,11 @@ import { hash } from 'node:crypto';
 import type { GetShardIteratorCommandInput } from '@aws-sdk/client-dynamodb-streams';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION, streamArnOf } from '../../template/physical-names.ts';
 import { copyItem, type Item } from './attribute-value.ts';
+import type { Change } from './change.ts';
 import { isEqual } from './comparison.ts';
 import { DynamoDbError, NotModelled } from './errors.ts';
 import { itemSize } from './item-size.ts';
 import { attributesOfKey, type KeySchema } from './key-schema.ts';
-import type { Change } from './table.ts';
 
 /**
  * How long a record is kept, in milliseconds.

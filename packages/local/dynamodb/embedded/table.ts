@@ -5,6 +5,7 @@ import type {
   KeySchemaElement,
 } from '@aws-sdk/client-dynamodb';
 import { type Item, typeOf } from './attribute-value.ts';
+import type { Change, Circumstances } from './change.ts';
 import { NotModelled, resourceNotFound, validationException } from './errors.ts';
 import { attributesOfKey, checkKeySizes, type KeyAttribute, type KeySchema } from './key-schema.ts';
 import { refuseUnknown } from './parameters.ts';
@@ -29,22 +30,6 @@ export interface Table {
   readonly stream: Stream | undefined;
   /** Puts an item at a key, in the place of what is there; `undefined` leaves nothing there. */
   write(key: string, item: Item | undefined, circumstances?: Partial<Circumstances>): void;
-}
-
-/** An item that was written or deleted. */
-export interface Change extends Circumstances {
-  readonly table: string;
-  readonly key: string;
-  readonly old: Item | undefined;
-  readonly now: Item | undefined;
-}
-
-export interface Circumstances {
-  /** Its place among all changes, of any table, from 1. */
-  readonly n: number;
-  readonly atMs: number;
-  /** Whether the item went because its time to live was over. */
-  readonly isExpiry: boolean;
 }
 
 export type Tables = ReadonlyMap<string, Table>;
