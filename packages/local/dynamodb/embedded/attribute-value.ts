@@ -1,5 +1,5 @@
 import type { AttributeValue } from '@aws-sdk/client-dynamodb';
-import { formatDecimal, parseDecimal } from './decimal.ts';
+import { parseDecimal } from './decimal.ts';
 import { serializationException, validationException } from './errors.ts';
 
 export type Item = Readonly<Record<string, AttributeValue>>;
@@ -35,7 +35,7 @@ function flag(raw: unknown): boolean {
   return raw;
 }
 
-const number = (raw: unknown): string => formatDecimal(parseDecimal(text(raw)));
+const number = (raw: unknown): string => parseDecimal(text(raw)).toFixed();
 
 const base64 = (raw: Uint8Array): string => Buffer.from(raw).toString('base64');
 

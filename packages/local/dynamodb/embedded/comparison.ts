@@ -1,8 +1,7 @@
 import type { AttributeValue } from '@aws-sdk/client-dynamodb';
-import { compareDecimals, parseDecimal } from './decimal.ts';
+import { parseDecimal } from './decimal.ts';
 
-const compareNumbers = (left: string, right: string): number =>
-  compareDecimals(parseDecimal(left), parseDecimal(right));
+const compareNumbers = (left: string, right: string): number => parseDecimal(left).cmp(parseDecimal(right));
 
 const sameMembers = (left: readonly string[], right: readonly string[]): boolean =>
   left.length === right.length && left.every((member) => right.includes(member));

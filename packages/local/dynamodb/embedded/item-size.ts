@@ -17,11 +17,10 @@ const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => 
 
 /** Two digits to a byte, aligned at the decimal point, one byte for the magnitude and one for a minus sign. */
 function numberSize(text: string): number {
-  const { coefficient, exponent } = parseDecimal(text);
-  if (coefficient === 0n) return 1;
-  const negative = coefficient < 0n;
-  const digits = (negative ? -coefficient : coefficient).toString().length + (exponent % 2 === 0 ? 0 : 1);
-  return 1 + Math.ceil(digits / 2) + (negative ? 1 : 0);
+  const { c: digits, e: magnitude, s: sign } = parseDecimal(text);
+  if (digits[0] === 0) return 1;
+  const padding = (magnitude - digits.length + 1) % 2 === 0 ? 0 : 1;
+  return 1 + Math.ceil((digits.length + padding) / 2) + (sign < 0 ? 1 : 0);
 }
 
 function valueSize(value: AttributeValue): number {

@@ -1,7 +1,7 @@
 import type { AttributeValue } from '@aws-sdk/client-dynamodb';
 import { assertNever } from '../../../../lambda/core/assert-never.ts';
 import type { Item } from './attribute-value.ts';
-import { addDecimals, formatDecimal, negateDecimal, parseDecimal } from './decimal.ts';
+import { checkRange, parseDecimal } from './decimal.ts';
 import { valueAt } from './document-path.ts';
 import { validationException } from './errors.ts';
 import type { Assigned, Path, UpdateAction } from './expression.ts';
@@ -16,7 +16,7 @@ const missingAttribute = () =>
 function addNumbers(left: AttributeValue, right: AttributeValue, sign: 1 | -1): AttributeValue {
   if (left.N === undefined || right.N === undefined) throw wrongType();
   const addend = parseDecimal(right.N);
-  return { N: formatDecimal(addDecimals(parseDecimal(left.N), sign === 1 ? addend : negateDecimal(addend))) };
+  return { N: checkRange(parseDecimal(left.N).plus(addend.times(sign))).toFixed() };
 }
 
 /** The value a SET assigns. Everything is read from the item as it was before the update. */
