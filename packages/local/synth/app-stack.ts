@@ -1,5 +1,4 @@
-import { basename, join } from 'node:path';
-import { oneLine } from '../../../lambda/core/user-error.ts';
+import { basename, join, sep } from 'node:path';
 import type { Guardian } from '../processes/guardian.ts';
 import { findReceiver } from '../template/receiver.ts';
 import { resourcesOf } from '../template/resource-types.ts';
@@ -35,33 +34,43 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
       let running: Promise<void> = Promise.resolve();
       let stopped = false;
 
+      let watching = { paths: '', stop: async () => {} };
+
+      const follow = async (paths: readonly string[]): Promise<void> => {
+        const previous = watching;
+        if (previous.paths === paths.join()) return;
+        const stop = await watchFiles(paths, () => {
+          if (!stopped) running = running.then(rebuild);
+        });
+        watching = { paths: paths.join(), stop };
+        await previous.stop();
+      };
       const rebuild = async (): Promise<void> => {
         const before = latest;
         try {
           const built = await build();
+          await follow(sourceFiles(built));
           if (stopped) return;
           if (!isSame(built, before)) listener.onStack(built);
           else for (const key of functionsOf(built)) listener.onCode(key);
-          watching.follow(built.receiver.inputs);
         } catch (error) {
-          if (stopped) return;
-          // Which file would mend it, such as one that was not imported before, nobody knows.
-          watching.followAll(app.directory);
-          listener.onFailure(oneLine(error));
+          // The fix may be in any file, including one that was not imported before.
+          await follow([app.directory, ...sourceFiles(before).filter((file) => !file.startsWith(app.directory + sep))]);
+          if (!stopped) listener.onFailure(error instanceof Error ? error.message : String(error));
         }
       };
-      const watching = watchFiles(() => {
-        running = running.then(rebuild);
-      });
-      watching.follow(latest?.receiver.inputs ?? []);
+      await follow(sourceFiles(latest));
       return async () => {
         stopped = true;
-        watching.stop();
         await running;
+        await watching.stop();
       };
     },
   };
 }
+
+const sourceFiles = (built: BuiltStack | undefined): readonly string[] =>
+  (built?.receiver.inputs ?? []).filter((file) => !file.split(sep).includes('node_modules'));
 
 /** Whether two builds differ in nothing but the functions' code. */
 const isSame = (built: BuiltStack, before: BuiltStack | undefined): boolean =>

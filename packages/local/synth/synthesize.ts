@@ -83,6 +83,6 @@ function reasonIn(output: string): string | undefined {
     .split('\n')
     .filter((line) => line.trim() !== '' && !/^\s+at .*(?:node:|node_modules)/.test(line));
   const own = lines.flatMap((line) => /^oncehook: (.*)/.exec(line)?.[1] ?? []);
-  if (own.length > 0) return own.join('; ');
+  if (own.length > 0) return own.join('\n');
   return lines.length === 0 ? undefined : `\n${lines.join('\n')}`;
 }
