@@ -13,6 +13,7 @@ import type { Credentials } from '../local-aws.ts';
 import type { PolledQueue } from '../mappings/queue-mapping.ts';
 import type { Place } from '../template/physical-names.ts';
 import type { QueueSpec } from '../template/queue-specs.ts';
+import { allowSqsCharacters } from './message-characters.ts';
 import { refuseStrangers } from './refuse-strangers.ts';
 
 /** Where the queues of the stack are. Their messages are in memory, and gone at the end. */
@@ -54,6 +55,7 @@ const COUNTS = [
  * other users of this machine can reach the port as well.
  */
 export async function startSqsServer(place: Place, credentials: Credentials): Promise<SqsServer> {
+  allowSqsCharacters();
   const app = buildApp({ logger: false, defaultRegion: place.region });
   refuseStrangers(app, credentials.accessKeyId);
   const url = await app.listen({ port: 0, host: LOOPBACK });

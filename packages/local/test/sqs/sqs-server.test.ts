@@ -1,4 +1,10 @@
-import { GetQueueAttributesCommand, ReceiveMessageCommand, SendMessageCommand, SQSClient } from '@aws-sdk/client-sqs';
+import {
+  GetQueueAttributesCommand,
+  ReceiveMessageCommand,
+  SendMessageBatchCommand,
+  SendMessageCommand,
+  SQSClient,
+} from '@aws-sdk/client-sqs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sayLostMessages } from '../../sqs/lost-messages.ts';
 import { type SqsServer, startSqsServer } from '../../sqs/sqs-server.ts';
@@ -87,5 +93,33 @@ describe('the messages that are gone at the end', () => {
     expect(sayLostMessages({})).toBeUndefined();
     expect(sayLostMessages({ outbox: 1 })).toBe('1 message is gone with the queues, which are in memory: 1 in outbox');
     expect(sayLostMessages({ outbox: 2, dead: 1 })).toContain('3 messages are gone');
+  });
+});
+
+describe('message characters', () => {
+  beforeAll(() => server.createQueues([aQueue('unicode')]));
+
+  it.each(['🎁', '\u{10000}\u{10FFFF}', '\t\n\r\uD7FF\uE000\uFFFD'])(
+    'accepts %j, alone and in a batch',
+    async (text) => {
+      const client = clientWith(CREDENTIALS.accessKeyId);
+      const QueueUrl = server.urlOf('unicode');
+      const message = { MessageBody: text, MessageAttributes: { topic: { DataType: 'String', StringValue: text } } };
+
+      await client.send(new SendMessageCommand({ QueueUrl, ...message }));
+      await client.send(new SendMessageBatchCommand({ QueueUrl, Entries: [{ Id: '1', ...message }] }));
+
+      const received = await server.receive('unicode', {
+        max: 10,
+        waitSeconds: 0,
+        signal: new AbortController().signal,
+      });
+      const expected = { Body: text, MessageAttributes: message.MessageAttributes };
+      expect(received).toMatchObject([expected, expected]);
+    },
+  );
+
+  it.each(['\0', '\uD83C', '\uFFFE'])('rejects %j', async (text) => {
+    await expect(server.send('unicode', text)).rejects.toThrow('Invalid characters');
   });
 });
