@@ -1,4 +1,4 @@
-import { LOG_FIELDS } from '../../../lambda/contract.ts';
+import { LOG_FIELDS, OUTCOME_MESSAGE } from '../../../lambda/contract.ts';
 import type { LogEntry } from './log-feed.ts';
 
 /** The fields of a line that tells what became of an event, a delivery or an outbox message. */
@@ -14,10 +14,13 @@ export interface OutcomeLine {
   readonly durationMs: number | undefined;
 }
 
+/** Oncehook's own lines. A handler's logger may have an `outcome` field too. */
+const MESSAGES: readonly unknown[] = [OUTCOME_MESSAGE, 'message outcome', 'delivery rejected'];
+
 /** Reads a line if it is one that has an outcome; texts it does not have are empty. */
 export function readOutcomeLine({ fields }: LogEntry): OutcomeLine | undefined {
   const outcome = fields?.[LOG_FIELDS.outcome];
-  if (fields === undefined || typeof outcome !== 'string') return undefined;
+  if (fields === undefined || typeof outcome !== 'string' || !MESSAGES.includes(fields['message'])) return undefined;
   const text = (name: string): string => String(fields[name] ?? '');
   const duration = fields[LOG_FIELDS.durationMs];
   return {

@@ -11,24 +11,35 @@ export type Paint = (style: Style, text: string) => string;
 export const paintPlain: Paint = (_, text) => text;
 export const paintTerminal: Paint = (style, text) => styleText(style, text);
 
+/** The fields that Lambda adds to a `console.log` line in the JSON log format. */
+const CONSOLE_FIELDS = ['timestamp', 'level', 'requestId', 'message'];
+
 /**
- * One short line for an outcome, the whole text of anything else; `undefined` for what is not
- * worth a line here, which is a line of metrics alone. Senders choose much of what is in it, so nothing but `paint` steers the terminal.
+ * Formats a log line for the terminal: outcomes as a summary, other lines in full, and metrics not at all
+ * (`undefined`). Control characters are escaped, because senders control much of the text.
  */
 export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefined {
   const { fields, functionKey } = entry;
   const text = escapeControls(entry.text);
   if (fields === undefined) return `${functionKey}  ${entry.from === 'platform' ? paint('red', text) : text}`;
   const outcome = readOutcomeLine(entry);
-  if (outcome !== undefined) return formatOutcome(functionKey, outcome, paint);
+  if (outcome !== undefined)
+    return [formatOutcome(functionKey, outcome, paint), ...errorDetails(fields)].join('\n    ');
   if (fields['message'] === undefined && fields['_aws'] !== undefined) return undefined;
 
   const level = String(fields['level'] ?? 'INFO');
   if (['WARN', 'ERROR', 'CRITICAL', 'FATAL'].includes(level)) {
     return `${functionKey}  ${paint(level === 'WARN' ? 'yellow' : 'red', text)}`;
   }
-  const { message } = { message: undefined, ...fields };
-  return `${functionKey}  ${escapeControls(typeof message === 'string' ? message : String(JSON.stringify(message)))}`;
+  const { message, _aws: metrics } = fields;
+  const isPlain = Object.keys(fields).every((name) => CONSOLE_FIELDS.includes(name));
+  if (isPlain && typeof message === 'string') return `${functionKey}  ${escapeControls(message)}`;
+  return `${functionKey}  ${metrics === undefined ? text : escapeControls(JSON.stringify({ ...fields, _aws: undefined }))}`;
+}
+
+function errorDetails({ errorStack, errorCauses }: Readonly<Record<string, unknown>>): readonly string[] {
+  const lines = (value: unknown): readonly string[] => (typeof value === 'string' ? value.split('\n') : []);
+  return [...lines(errorStack), ...lines(errorCauses).map((cause) => `caused by ${cause}`)].map(escapeControls);
 }
 
 function formatOutcome(functionKey: string, line: OutcomeLine, paint: Paint): string {

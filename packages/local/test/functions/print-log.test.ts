@@ -43,8 +43,20 @@ describe('what is printed of a function’s log', () => {
   });
 
   it.each([
-    ['an outcome', { outcome: 'ignored', source: 's', eventType: '\u001b]0;x\u0007', eventId: 'e\u009b31m' }],
-    ['an error', { outcome: 'failed', source: 's', errorName: 'Error', errorMessage: 'a\u001b[2Jb' }],
+    [
+      'an outcome',
+      {
+        message: 'event outcome',
+        outcome: 'ignored',
+        source: 's',
+        eventType: '\u001b]0;x\u0007',
+        eventId: 'e\u009b31m',
+      },
+    ],
+    [
+      'an error',
+      { message: 'event outcome', outcome: 'failed', source: 's', errorName: 'Error', errorMessage: 'a\u001b[2Jb' },
+    ],
     ['a message', { level: 'INFO', message: '\u001b[31m' }],
     ['a warning', { level: 'WARN', message: 'm', type: '\u009b31m' }],
   ])('has nothing in %s that steers the terminal', (_what, fields) => {
@@ -60,6 +72,26 @@ describe('what is printed of a function’s log', () => {
     const line = printed('{"message":"event outcome","outcome":"ignored","source":"s","_aws":{},"Received":1}');
 
     expect(line).toBe('receive  ignored      s');
+  });
+
+  it.each([
+    ['pino', { level: 30, time: 1, pid: 2, hostname: 'h', customer: 'cus_1', msg: 'credited' }],
+    ['Powertools', { level: 'INFO', message: 'credited', timestamp: 't', service: 'billing', customer: 'cus_1' }],
+    ['a logger with its own outcome field', { level: 'INFO', message: 'charged', outcome: 'ok', customer: 'cus_1' }],
+    ['a logger without a message', { level: 'INFO' }],
+  ])('is the whole line of %s', (_logger, fields) => {
+    expect(printed(JSON.stringify(fields))).toBe(`receive  ${JSON.stringify(fields)}`);
+  });
+
+  it('has the stack and causes of a failure on their own lines', () => {
+    const error = { errorName: 'Error', errorStack: 'at pay (lambda/pay.ts:3:9)', errorCauses: 'A: one\nB: two' };
+
+    expect(printed(JSON.stringify({ message: 'event outcome', outcome: 'failed', ...error }))?.split('\n')).toEqual([
+      'receive  failed       Error',
+      '    at pay (lambda/pay.ts:3:9)',
+      '    caused by A: one',
+      '    caused by B: two',
+    ]);
   });
 
   it('leaves out a line of metrics alone', () => {
