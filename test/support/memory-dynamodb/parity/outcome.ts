@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type DynamoDBClient, DynamoDBServiceException } from '@aws-sdk/client-dynamodb';
-import { formatDecimal, parseDecimal } from '../../../../packages/local/dynamodb/embedded/decimal.ts';
+import { parseDecimal } from '../../../../packages/local/dynamodb/embedded/decimal.ts';
 import { DynamoDbError } from '../../../../packages/local/dynamodb/embedded/errors.ts';
 import { EVENTS, LEDGER, type ParityCommand } from './parity-case.ts';
 
@@ -16,7 +16,7 @@ const isRecord = (raw: unknown): raw is Record<string, unknown> => typeof raw ==
 /** The same whatever the order of names, set members and scanned items, and the zeros at a number's end. */
 export function comparable(raw: unknown, name = ''): unknown {
   if (raw instanceof Uint8Array) return `base64 ${Buffer.from(raw).toString('base64')}`;
-  if (name === 'N' && typeof raw === 'string') return formatDecimal(parseDecimal(raw));
+  if (name === 'N' && typeof raw === 'string') return parseDecimal(raw).toFixed();
   if (Array.isArray(raw)) {
     const members = raw.map((member) => comparable(member, name === 'NS' ? 'N' : ''));
     if (!UNORDERED.includes(name)) return members;
