@@ -9,6 +9,8 @@ export interface LocalState {
   readonly webhooksUrl: string;
   /** The module of the sources; a running one may not say it. */
   readonly entry?: string;
+  /** The encoded sources. Earlier versions of the emulator do not write them. */
+  readonly sourceSnapshots?: readonly string[];
   readonly region: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
   /** Base URLs of all services that run here, by their short names: `dynamodb`, `sqs`, … */
@@ -21,7 +23,7 @@ export interface LocalState {
 export function decodeLocalState(text: string): LocalState {
   try {
     const state = JSON.parse(text);
-    if (NEEDED.every((path) => valueAt(state, path) !== undefined)) return state;
+    if ((state.v ?? 1) === 1 && NEEDED.every((path) => valueAt(state, path) !== undefined)) return state;
   } catch {
     // Said below.
   }

@@ -3,6 +3,7 @@ import { type DeployedStack, readDeployedStack } from './deployed-stack.ts';
 import { createTables, tableExists } from './dynamodb/create-tables.ts';
 import { withoutUnknownIndexes } from './dynamodb/without-unknown-indexes.ts';
 import type { FunctionFleet } from './functions/function-fleet.ts';
+import { withInspector } from './functions/inspect.ts';
 import type { HttpFront } from './http/http-front.ts';
 import type { Authorizer } from './iam/iam.ts';
 import type { EventSources } from './mappings/event-sources.ts';
@@ -38,6 +39,8 @@ export interface DeploymentDeps {
   readonly importedTables: Readonly<Record<string, TableKeys>>;
   /** Values of secrets that are made elsewhere, by their keys in the receiver. */
   readonly secretValues: Readonly<Record<string, string>>;
+  /** The first debugger port, with `--inspect`. */
+  readonly inspectPort: number | undefined;
   readonly onWarning: (text: string) => void;
 }
 
@@ -81,6 +84,7 @@ export function createDeployment({
   eventSources,
   importedTables,
   secretValues,
+  inspectPort,
   onWarning,
 }: DeploymentDeps): Deployment {
   let deployed: DeployedStack | undefined;
@@ -113,7 +117,8 @@ export function createDeployment({
 
   return {
     async deploy({ template, receiver }) {
-      const spec = readStackSpec(template, place);
+      const declared = readStackSpec(template, place);
+      const spec = inspectPort === undefined ? declared : withInspector(declared, inspectPort);
       names = readStackNames(receiver, createResolver(template, place, placeholderValue));
       for (const warning of spec.warnings) onWarning(warning);
       await makeTables(isEmbedded ? spec.tables.map((table) => withoutUnknownIndexes(table, onWarning)) : spec.tables);

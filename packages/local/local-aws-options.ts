@@ -23,6 +23,10 @@ export interface LocalAwsOptions {
   readonly dataDirectory?: string;
   /** Another DynamoDB, such as a DynamoDB Local that runs already. @default the embedded one */
   readonly dynamodbEndpoint?: string;
+  /** The first of three debugger ports; 0 picks free ones. @default no debugger */
+  readonly inspectPort?: number;
+  /** The deprecated `--sources` flag, as an absolute path. */
+  readonly sourcesFile?: string;
   /** Serves the console page. @default false */
   readonly console?: boolean;
   /** Rebuilds and redeploys when the code changes. @default false */

@@ -8,6 +8,7 @@ import { startConsoleServer } from './console/console-server.ts';
 import { createDeployment } from './deployment.ts';
 import { followChanges } from './follow-changes.ts';
 import { DEFAULT_POOL } from './functions/function-pool.ts';
+import { INSPECT_POOL, requireInspectPorts } from './functions/inspect.ts';
 import { startHttpFront } from './http/http-front.ts';
 import type { LocalAws } from './local-aws.ts';
 import type { LocalAwsOptions } from './local-aws-options.ts';
@@ -42,8 +43,10 @@ export async function startLocalAws(options: LocalAwsOptions = {}): Promise<Loca
 }
 
 async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalAws> {
-  const { stateFile = STATE_FILE, onNotice = () => {} } = options;
+  const { stateFile = STATE_FILE, onNotice = () => {}, inspectPort } = options;
   if (stateFile !== false) await refuseSecondRunner(stateFile);
+  if (inspectPort !== undefined) await requireInspectPorts(inspectPort);
+  const pool = { ...options.pool, ...(inspectPort !== undefined && INSPECT_POOL) };
 
   const guardian = startGuardian();
   cleanup.add(() => guardian.stop());
@@ -56,9 +59,10 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   cleanup.add(() => front.close());
 
   onNotice({ kind: 'progress', text: 'building the functions and the stack' });
-  const { dataDirectory, dynamodbEndpoint, context = {}, directory = process.cwd(), receiver } = options;
+  const { dataDirectory, dynamodbEndpoint, directory = process.cwd(), receiver, sourcesFile } = options;
+  const context = { ...options.context, ...(inspectPort !== undefined && { 'oncehook:inspect': 'true' }) };
   const run = { workDirectory, guardian, context };
-  const stack = options.stack?.(run) ?? createAppStack({ ...run, directory, receiver });
+  const stack = options.stack?.(run) ?? createAppStack({ ...run, directory, receiver, sourcesFile });
   const [built, services] = await Promise.all([
     stack.build(),
     startServices({ place: PLACE, dataDirectory, dynamodbEndpoint, cleanup }),
@@ -75,7 +79,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     place: PLACE,
     services,
     codeDirectory: join(workDirectory, 'code'),
-    pool: options.pool ?? {},
+    pool,
     beforeAnswer: options.beforeAnswer,
     guardian,
     cleanup,
@@ -101,7 +105,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     iam,
     invoke: fleet.invoke,
     sqs: services.sqs,
-    mostBatches: Math.min(MOST_BATCHES, options.pool?.maxInstances ?? MOST_BATCHES),
+    mostBatches: Math.min(MOST_BATCHES, pool.maxInstances ?? MOST_BATCHES),
     schedules: options.schedules ?? true,
     positionsFile: dataDirectory === undefined ? undefined : join(dataDirectory, 'stream-positions.json'),
     // Long enough to read a log by; Lambda says no figure.
@@ -124,6 +128,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     eventSources,
     importedTables: options.tables ?? {},
     secretValues: options.secrets ?? {},
+    inspectPort,
     onWarning: sayOnce((text) => onNotice({ kind: 'warning', text })),
   });
 

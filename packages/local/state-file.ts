@@ -26,12 +26,20 @@ export type LocalState = Pick<
   | 'apiKeysId'
   | 'metricNamespace'
 > & {
+  /** The format version. Files without one are version 1. */
+  readonly v?: 1;
+  /** Absent if the app uses an earlier version of the construct. */
+  readonly sourceSnapshots?: readonly string[];
   /** Of the process that started it. */
   readonly pid: number;
 };
 
 /** What the state file says of a local AWS that this process runs. */
 export const stateOf = (aws: LocalAws): LocalState => ({
+  v: 1,
+  ...(aws.sources[0]?.snapshot !== undefined && {
+    sourceSnapshots: aws.sources.flatMap(({ snapshot }) => snapshot ?? []),
+  }),
   apiUrl: aws.apiUrl,
   webhooksUrl: aws.webhooksUrl,
   consoleUrl: aws.consoleUrl,

@@ -148,7 +148,7 @@ describe('npm start', () => {
   it('prints the webhook URLs and what to try next, and Ctrl-C leaves nothing behind', async () => {
     // It needs no program but Node.
     const runner = startRunner(['--port', '0'], { PATH: '/nowhere', JAVA_HOME: '/nowhere' });
-    await runner.until('Ctrl-C ends it.');
+    await runner.until('Press Ctrl-C to stop.');
     const state = readState();
     const outcomes = await sendTwice(state, 'evt_1');
     await runner.until('duplicate');
@@ -187,7 +187,7 @@ describe('npm start', () => {
 
     it('leaves no process and no port behind when it is killed, nor by Ctrl-C without its guardian', async () => {
       const killed = start();
-      await killed.until('Ctrl-C ends it.');
+      await killed.until('Press Ctrl-C to stop.');
       const before = readState();
       const unanswered = sendSlow(before, 'msg_killed');
       await gate.arrival();
@@ -203,7 +203,7 @@ describe('npm start', () => {
       for (const url of [before.apiUrl, ...Object.values(before.endpoints)]) expect(await answers(url)).toBe(false);
 
       const next = start();
-      await next.until('Ctrl-C ends it.');
+      await next.until('Press Ctrl-C to stop.');
       const after = readState();
       const crashed = sendSlow(after, 'msg_stopped');
       await gate.arrival(2);

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { cp, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createFunctionPool, type FunctionPool, type PoolDeps, type PoolSettings } from './function-pool.ts';
@@ -73,7 +74,7 @@ export function createFunctionFleet(codeDirectory: string, settings: PoolSetting
     async redeploy(functionKey) {
       let changed = false;
       for (const { spec, copy } of deployed.values()) {
-        if (spec.key !== functionKey || (await isSameFolder(spec.codeDirectory, copy))) continue;
+        if (spec.key !== functionKey || (await fingerprint(spec.codeDirectory)) === (await fingerprint(copy))) continue;
         await deployOne(spec);
         changed = true;
       }
@@ -90,12 +91,14 @@ const unknownFunction = (name: string): InvocationResult => ({
   reason: `there is no function ${name}`,
 });
 
-/** Whether two folders without folders in them hold the same files. */
-async function isSameFolder(one: string, other: string): Promise<boolean> {
-  const names = await readdir(one);
-  if ((await readdir(other)).length !== names.length) return false;
-  const same = await Promise.all(
-    names.map(async (name) => (await readFile(join(one, name))).equals(await readFile(join(other, name)))),
-  );
-  return !same.includes(false);
+/** Identifies the names and contents of the files in a folder and its subfolders. */
+async function fingerprint(folder: string): Promise<string> {
+  const digest = createHash('sha256');
+  for (const entry of await readdir(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    digest.update(entry.name);
+    if (entry.isDirectory()) digest.update(await fingerprint(path));
+    if (entry.isFile()) digest.update(await readFile(path));
+  }
+  return digest.digest('hex');
 }

@@ -73,6 +73,8 @@ export function createFunctionPool(
   const starting = new Set<Promise<unknown>>();
   /** Instances that have been asked for and are not ready yet. */
   let onTheWay = 0;
+  /** Code that failed to start is started again only for an invocation. */
+  let failedToStart = false;
 
   function serve(): void {
     while (waiting.length > 0) {
@@ -81,7 +83,10 @@ export function createFunctionPool(
       const next = takeFirst();
       if (next !== undefined) void instance.invoke(next.payload, next.trace).then(next.answer);
     }
-    while (waiting.length > onTheWay && onTheWay < STARTS_AT_ONCE && mayStart() > 0 && !closed) start();
+    // A debugger needs a process to attach to before the first invocation.
+    const spare = code.inspectPort !== undefined && alive.size === 0 && !failedToStart ? 1 : 0;
+    while (Math.max(waiting.length, spare) > onTheWay && onTheWay < STARTS_AT_ONCE && mayStart() > 0 && !closed)
+      start();
   }
 
   const mayStart = (): number => settings.maxInstances - alive.size - starting.size;
@@ -124,6 +129,7 @@ export function createFunctionPool(
         },
         (error: unknown) => {
           onTheWay -= 1;
+          failedToStart = true;
           takeFirst()?.answer({ kind: 'failed', reason: String(error) });
         },
       )
@@ -148,6 +154,7 @@ export function createFunctionPool(
     idle.push({
       instance,
       cancelEnd: timers.after(settings.idleMs, () => {
+        if (code.inspectPort !== undefined) return;
         leaveIdle(instance);
         void instance.kill();
       }),
@@ -156,10 +163,12 @@ export function createFunctionPool(
   }
 
   function onEnded(instance: Instance, initFailure: InvocationResult | undefined): void {
+    const startedFor = alive.get(instance) ?? code;
     alive.delete(instance);
     leaveIdle(instance);
     if (initFailure !== undefined) {
       onTheWay -= 1;
+      failedToStart = startedFor === code;
       // One failed start answers one request, so a module that cannot load is not started for ever.
       takeFirst()?.answer(initFailure);
     }
@@ -190,6 +199,8 @@ export function createFunctionPool(
     replace(spec) {
       code = spec;
       for (let old = takeIdle(); old !== undefined; old = takeIdle()) void old.kill();
+      failedToStart = false;
+      serve();
     },
     async close() {
       closed = true;

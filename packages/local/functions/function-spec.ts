@@ -11,6 +11,8 @@ export interface FunctionSpec {
   readonly handler: string;
   readonly timeoutMs: number;
   readonly memoryMb: number;
+  /** Port of Node's inspector; 0 picks a free one. Such a function is always running and never frozen. */
+  readonly inspectPort?: number;
   /** Whether it may go on calling itself. */
   readonly mayLoop: boolean;
   readonly logGroup: string;

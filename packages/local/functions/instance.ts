@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Callers } from '../gateway/callers.ts';
+import { LOOPBACK } from '../http/loopback-server.ts';
 import type { Guardian } from '../processes/guardian.ts';
 import { buildFunctionEnvironment, type Surroundings } from './function-environment.ts';
 import type { FunctionSpec } from './function-spec.ts';
@@ -84,6 +85,7 @@ const RUNTIME = fileURLToPath(new URL('runtime.mjs', import.meta.url));
 export async function startInstance(deps: InstanceDeps): Promise<Instance> {
   const { spec, events, logs } = deps;
   const id = randomUUID();
+  const isInspected = spec.inspectPort !== undefined;
   const caller = deps.callers.admit({ functionKey: spec.key, instanceId: id });
   let state: InstanceState = 'starting';
   let current: Running | undefined;
@@ -99,7 +101,7 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
       current?.end();
       events.onIdle(instance);
       // By now it may have been given the next invocation.
-      if (state === 'idle') child.kill('SIGSTOP');
+      if (state === 'idle' && !isInspected) child.kill('SIGSTOP');
     },
     onResponse(requestId, payload, memoryMb) {
       if (deps.beforeAnswer?.({ functionKey: spec.key, payload }) === 'kill') child.kill('SIGKILL');
@@ -111,7 +113,8 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
     },
   });
 
-  const child = spawn(process.execPath, [...heapOptions(spec.memoryMb), RUNTIME], {
+  const inspect = isInspected ? [`--inspect=${LOOPBACK}:${spec.inspectPort}`] : [];
+  const child = spawn(process.execPath, [...heapOptions(spec.memoryMb), ...inspect, RUNTIME], {
     cwd: spec.codeDirectory,
     // Its own group: Ctrl-C in the terminal is for the runner, which then ends its instances.
     detached: true,
@@ -125,13 +128,18 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
   deps.guardian.guard(child);
   caller.runsIn(child);
   for (const output of [child.stdout, child.stderr]) {
-    createInterface({ input: output }).on('line', (text) => log('function', text));
+    createInterface({ input: output }).on('line', (text) => {
+      // After a crash, Node would keep the process, and with it the invocation, until the debugger detaches.
+      if (isInspected && text.startsWith('Waiting for the debugger to disconnect')) child.kill('SIGKILL');
+      else log('function', text);
+    });
   }
 
+  const initTimeoutMs = isInspected ? spec.timeoutMs : INIT_TIMEOUT_MS;
   const initTimer = setTimeout(() => {
-    initError = `the module did not load within ${INIT_TIMEOUT_MS / 1000} s`;
+    initError = `the module did not load within ${initTimeoutMs / 1000} s`;
     child.kill('SIGKILL');
-  }, INIT_TIMEOUT_MS);
+  }, initTimeoutMs);
 
   const gone = exitOf(child).then(async (exit) => {
     const how = exit + memoryExcess;

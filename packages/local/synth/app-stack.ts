@@ -1,4 +1,6 @@
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
+import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Guardian } from '../processes/guardian.ts';
 import { findReceiver } from '../template/receiver.ts';
 import { resourcesOf } from '../template/resource-types.ts';
@@ -12,6 +14,8 @@ export interface AppStackOptions {
   readonly directory: string;
   /** Path of the receiver's construct. @default the only one */
   readonly receiver: string | undefined;
+  /** Passed to the app as `ONCEHOOK_SOURCES`. */
+  readonly sourcesFile?: string | undefined;
   /** A folder of this run's own. */
   readonly workDirectory: string;
   readonly context: Readonly<Record<string, string>>;
@@ -25,6 +29,7 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
   async function build(): Promise<BuiltStack> {
     const stacks = await synthesize({ ...app, outDir: join(workDirectory, 'cdk.out') }, guardian);
     latest = takeReceiver(stacks, findReceiver(stacks, receiver));
+    if (app.sourcesFile !== undefined) requireBundled(app.sourcesFile, latest);
     return latest;
   }
 
@@ -67,6 +72,11 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
       };
     },
   };
+}
+
+function requireBundled(file: string, { receiver }: BuiltStack): void {
+  if (existsSync(file) && receiver.inputs.includes(realpathSync(file))) return;
+  throw new UserError(`This CDK app does not support --sources. Set the construct's entry prop to ${file} instead.`);
 }
 
 const sourceFiles = (built: BuiltStack | undefined): readonly string[] =>

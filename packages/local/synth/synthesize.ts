@@ -14,6 +14,8 @@ export interface SynthesisOptions {
   readonly directory: string;
   /** Gets what the app makes. */
   readonly outDir: string;
+  /** Passed to the app as `ONCEHOOK_SOURCES`. */
+  readonly sourcesFile?: string | undefined;
   /** Settings on top of `cdk.json`, as `-c key=value` gives them to `cdk`. */
   readonly context: Readonly<Record<string, string>>;
 }
@@ -36,6 +38,7 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
       ...process.env,
       // The Node.js that runs this one, and the app's own tools, as in a script of npm.
       PATH: [dirname(process.execPath), join(directory, 'node_modules/.bin'), process.env['PATH']].join(delimiter),
+      ...(options.sourcesFile !== undefined && { ONCEHOOK_SOURCES: options.sourcesFile }),
       CDK_OUTDIR: outDir,
       CDK_DEFAULT_ACCOUNT: LOCAL_ACCOUNT_ID,
       CDK_DEFAULT_REGION: LOCAL_REGION,

@@ -11,6 +11,8 @@ export interface SourceDescription {
   readonly secret: SecretFormat;
   /** Event types that have a handler. */
   readonly types: readonly string[];
+  /** The encoded source, from which the CLI works without loading the application. */
+  readonly snapshot?: string;
 }
 
 /** What a receiver says of itself. Names and URLs may be CloudFormation's references. */
@@ -100,5 +102,6 @@ function decodeSource(source: Readonly<Record<string, unknown>>): SourceDescript
     // Written by the same version, which was looked at.
     secret: secret as unknown as SecretFormat,
     types: listOf(source['types']).map(String),
+    ...(typeof source['snapshot'] === 'string' && { snapshot: source['snapshot'] }),
   };
 }

@@ -1,0 +1,42 @@
+/** `--inspect`: each function that runs handlers gets one long-lived process with a debugger port. */
+import { createServer } from 'node:http';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { closeServer, listenOnLoopback } from '../http/loopback-server.ts';
+import type { StackSpec } from '../template/stack-spec.ts';
+import type { PoolSettings } from './function-pool.ts';
+
+/** In port order. */
+const INSPECTED = ['receive', 'work', 'consume'];
+
+/** Finite, because an event's lease lasts as long: a process killed at a breakpoint blocks its event until then. */
+const TIMEOUT_MS = 60 * 60_000;
+
+/** A second instance could not open the port, so invocations wait for the first. */
+export const INSPECT_POOL: Partial<PoolSettings> = { maxInstances: 1, waitMs: TIMEOUT_MS };
+
+const portAt = (firstPort: number, offset: number): number => (firstPort === 0 ? 0 : firstPort + offset);
+
+/** Adds debugger ports to the stack, and extends the timeouts that would end a paused invocation. */
+export function withInspector(stack: StackSpec, firstPort: number): StackSpec {
+  const routes = stack.httpApi.routes.map((route) => ({
+    ...route,
+    target: { ...route.target, timeoutMs: TIMEOUT_MS },
+  }));
+  const functions = stack.functions.map((spec) => {
+    const offset = INSPECTED.indexOf(spec.key);
+    return offset < 0 ? spec : { ...spec, timeoutMs: TIMEOUT_MS, inspectPort: portAt(firstPort, offset) };
+  });
+  return { ...stack, functions, httpApi: { ...stack.httpApi, routes } };
+}
+
+/** @throws UserError if a debugger port is unavailable. Node would run the function without a debugger. */
+export async function requireInspectPorts(firstPort: number): Promise<void> {
+  for (const offset of INSPECTED.keys()) {
+    const port = portAt(firstPort, offset);
+    const server = createServer();
+    await listenOnLoopback(server, port).catch(() => {
+      throw new UserError(`Debugger port ${port} is unavailable. Pass the first of three free ports: --inspect PORT`);
+    });
+    await closeServer(server);
+  }
+}
