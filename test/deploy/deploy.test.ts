@@ -13,7 +13,7 @@ const signingSecret = `whsec_${randomBytes(24).toString('base64')}`;
 let place: Place;
 beforeAll(async () => {
   place = await openPlace();
-  await deployedApp(place, root, '', '').succeed('npx cdk bootstrap');
+  await deployedApp(place, root, '', '').succeed('npx cdk bootstrap --no-notices');
 });
 afterAll(() => place.close());
 

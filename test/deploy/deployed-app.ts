@@ -33,7 +33,7 @@ export function deployedApp(place: Place, folder: string, stack: string, signing
     async deploy(): Promise<void> {
       const file = join(outdir, 'outputs.json');
       await succeed(
-        `npx cdk deploy --require-approval never --output ${join(outdir, 'cdk.out')} --outputs-file ${file}`,
+        `npx cdk deploy --no-notices --require-approval never --output ${join(outdir, 'cdk.out')} --outputs-file ${file}`,
       );
       outputs = JSON.parse(readFileSync(file, 'utf8'))[stack];
     },

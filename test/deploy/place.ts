@@ -42,7 +42,7 @@ async function startEmulator(): Promise<Place> {
   guardian.removeAtEnd(folder);
   const port = await freePort();
   const now = Date.now();
-  const { certificate, privateKey } = selfSigned('localhost', new Date(now - DAY_MS), new Date(now + DAY_MS), [
+  const { certificate, privateKey } = await selfSigned('localhost', new Date(now - DAY_MS), new Date(now + DAY_MS), [
     '127.0.0.1',
     '*.execute-api.localhost',
   ]);
@@ -59,6 +59,10 @@ async function startEmulator(): Promise<Place> {
     AWS_ACCESS_KEY_ID: 'test',
     AWS_SECRET_ACCESS_KEY: 'test',
     AWS_REGION: REGION,
+    AWS_EC2_METADATA_DISABLED: 'true',
+    CDK_DISABLE_CLI_TELEMETRY: 'true',
+    CDK_DISABLE_VERSION_CHECK: 'true',
+    npm_config_update_notifier: 'false',
     AWS_CA_BUNDLE: certificateFile,
     NODE_EXTRA_CA_CERTS: certificateFile,
     NODE_OPTIONS: `--import=${join(import.meta.dirname, 'localhost.mjs')}`,
