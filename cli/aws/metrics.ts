@@ -7,7 +7,7 @@ import { type MetricName, SOURCE_DIMENSION } from '../../lambda/contract.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { explaining } from './explain-error.ts';
 
-export interface MetricWish {
+export interface MetricQuery {
   readonly name: MetricName;
   readonly statistic: 'Sum' | 'Maximum';
 }
@@ -19,57 +19,69 @@ export interface MetricPeriod {
   readonly stepSeconds: number;
 }
 
-export type Metrics = ReturnType<typeof createCloudWatchMetrics>;
+export interface DataPoint {
+  readonly atMs: number;
+  readonly value: number;
+}
 
-/** The metrics in CloudWatch. */
-export const createCloudWatchMetrics = (
-  client: Pick<CloudWatchClient, 'send'>,
-  namespace: string,
-  isLocal: boolean,
-) => ({
-  /**
-   * Data points in no order, in the order of the wishes; none where nothing was measured.
-   *
-   * @param source Absent for the total over all sources.
-   * @throws UserError when CloudWatch cannot be asked.
-   */
-  read: (
-    wishes: readonly MetricWish[],
-    source: string | undefined,
-    period: MetricPeriod,
-  ): Promise<readonly (readonly number[])[]> =>
+/**
+ * Returns one unordered list of data points per query. Periods without data have no point.
+ *
+ * @param source Absent for the total over all sources.
+ * @throws UserError if CloudWatch is unavailable.
+ */
+export type SeriesReader<Point = DataPoint> = (
+  queries: readonly MetricQuery[],
+  source: string | undefined,
+  period: MetricPeriod,
+) => Promise<readonly (readonly Point[])[]>;
+
+export interface Metrics {
+  /** Reads values without their timestamps. */
+  readonly read: SeriesReader<number>;
+}
+
+type Client = Pick<CloudWatchClient, 'send'>;
+
+export function createCloudWatchMetrics(client: Client, namespace: string, isLocal: boolean): Metrics {
+  const readSeries = createSeriesReader(client, namespace, isLocal);
+  return { read: async (...query) => (await readSeries(...query)).map((points) => points.map(({ value }) => value)) };
+}
+
+export const createSeriesReader =
+  (client: Client, namespace: string, isLocal: boolean): SeriesReader =>
+  (queries, source, period) =>
     explaining(
       { service: 'cloudwatch', action: 'GetMetricData', resource: `the metrics of ${namespace}`, isLocal },
       async () => {
-        const points: number[][] = wishes.map(() => []);
+        const points: DataPoint[][] = queries.map(() => []);
         let next: string | undefined;
         do {
-          const answer = await client.send(
+          const response = await client.send(
             new GetMetricDataCommand({
-              ...buildQuery(namespace, wishes, source, period),
+              ...buildQuery(namespace, queries, source, period),
               ...(next === undefined ? {} : { NextToken: next }),
             }),
           );
-          for (const { Id: id = '', Values: values = [] } of answer.MetricDataResults ?? []) {
-            points[Number(id.slice(1))]?.push(...values);
+          for (const { Id: id = '', Values: values = [], Timestamps: times = [] } of response.MetricDataResults ?? []) {
+            points[Number(id.slice(1))]?.push(...values.map((value, n) => ({ atMs: Number(times[n]), value })));
           }
-          next = answer.NextToken;
+          next = response.NextToken;
         } while (next !== undefined);
         return points;
       },
-    ),
-});
+    );
 
 /** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_GetMetricData.html */
 const buildQuery = (
   namespace: string,
-  wishes: readonly MetricWish[],
+  queries: readonly MetricQuery[],
   source: string | undefined,
   { from, to, stepSeconds }: MetricPeriod,
 ): GetMetricDataCommandInput => ({
   StartTime: new Date(from),
   EndTime: new Date(to),
-  MetricDataQueries: wishes.map(({ name, statistic }, n) => ({
+  MetricDataQueries: queries.map(({ name, statistic }, n) => ({
     // Ids begin with a lower-case letter.
     Id: `m${n}`,
     MetricStat: {

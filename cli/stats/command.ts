@@ -1,69 +1,65 @@
 import type { Command } from 'commander';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { knownSource } from '../known-source.ts';
+import { requireSourceName } from '../known-source.ts';
 import { lastOption, openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
-import { readStats } from './stats.ts';
+import { SUMMARY_METRICS, statsAsJson, statsAsText } from './report.ts';
+import { periodOf, readStats } from './stats.ts';
 
 interface StatsOptions extends PlaceOptions {
   readonly last: DurationMs;
   readonly source?: string;
+  readonly all?: true;
 }
 
 export function addStatsCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
-  withPlaceOptions(program.command('stats'), 'one JSON object')
-    .summary('dedup hits and the other counts of a period')
-    .description('Counts of a period from CloudWatch: duplicates first.')
+  withPlaceOptions(program.command('stats'), 'print every metric as one JSON object')
+    .summary('show event counts and dedup hits per source')
+    .description('Shows a per-source summary from CloudWatch, followed by any other non-zero metrics.')
     .addOption(lastOption(LONGEST))
-    .option('--source <source>', 'of one source (default: of all together)')
+    .option('--source <source>', 'show only this source')
+    .option('--all', 'list every metric, including those at zero')
     .addHelpText('after', HELP)
     .action(async (options: StatsOptions) => end(await runStats(options, context)));
 }
 
 const HELP = `
-CloudWatch may not have counted yet what happened in the last two minutes.
+Columns:
+  Received    verified events, including duplicates
+  Processed   events applied by a handler
+  Duplicates  dedup hits: repeats of a finished event
+  Ignored     events without a handler
+  Failed      failed attempts; one event can have several
+  Parked      events that are no longer retried
+  Rejected    invalid requests, such as a wrong signature
+
+CloudWatch metrics can lag by about two minutes.
 
 Exit codes:
-  0  done
-  1  refused
+  0  success
+  1  invalid input, or the metrics could not be read
 
 Examples:
   npx oncehook stats
   npx oncehook stats --last 1h --source stripe --stack Webhooks
   npx oncehook stats --last 7d --stack Webhooks --json`;
 
-/** As long as CloudWatch keeps any data point. */
+/** CloudWatch's longest retention. */
 const LONGEST = days(455);
 
 async function runStats(options: StatsOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const { source } = options;
-  if (source !== undefined) knownSource(await context.loadSources(), source);
   const deployment = await openPlace(options, context);
-  const stats = await readStats(await deployment.metrics(), clock.now(), source, options.last);
-  if (options.json === true) terminal.print(JSON.stringify(asJson(stats, source)));
-  else for (const line of asText(stats, source)) terminal.print(line);
+  requireSourceName(deployment, options.source);
+  const metrics = await deployment.metrics();
+  const period = periodOf(clock.now(), options.last);
+  const total = await readStats(metrics, period, options.source);
+  if (options.json === true) {
+    terminal.print(JSON.stringify(statsAsJson(total)));
+    return EXIT.done;
+  }
+  const sources = options.source === undefined ? deployment.sourceNames : [];
+  const bySource = await Promise.all(sources.map((source) => readStats(metrics, period, source, SUMMARY_METRICS)));
+  for (const line of statsAsText(total, bySource, options.all === true)) terminal.print(line);
   return EXIT.done;
-}
-
-type Stats = Awaited<ReturnType<typeof readStats>>;
-
-const asJson = ({ from, to, stats, duplicateRate }: Stats, source: string | undefined) => ({
-  source: source ?? null,
-  from,
-  to,
-  duplicateRate: duplicateRate ?? null,
-  metrics: Object.fromEntries(stats.map(({ name, value }) => [name, value ?? null])),
-});
-
-function asText({ from, to, stats, duplicateRate }: Stats, source: string | undefined): readonly string[] {
-  const width = Math.max(...stats.map(({ name }) => name.length));
-  return [
-    `${source ?? 'all sources'}, ${from} to ${to}`,
-    ...stats.map(({ name, statistic, value }, n) => {
-      const shown = (value === undefined ? '-' : String(value)).padStart(10);
-      const rate = n === 0 && duplicateRate !== undefined ? `  ${duplicateRate.toFixed(1)} % of received` : '';
-      return `${name.padEnd(width)}  ${shown}${rate}${statistic === 'Maximum' ? '  highest' : ''}`;
-    }),
-  ];
 }

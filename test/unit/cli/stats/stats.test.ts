@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { Metrics } from '../../../../cli/aws/metrics.ts';
 import { METRICS, TOTALS_ONLY } from '../../../../lambda/contract.ts';
 import { days, hours } from '../../../../lambda/core/time.ts';
 import { T0 } from '../../../support/manual-clock.ts';
@@ -16,20 +17,49 @@ const run = async (...args: readonly string[]) => {
 };
 
 describe('stats', () => {
-  it('begin with the duplicates and their share of what was received', async () => {
-    scene.points.set(METRICS.duplicates, [7, 5]).set(METRICS.received, [30, 20]).set(METRICS.outboxLagMs, [80, 210, 9]);
+  it('leads with one row per source, then explains the other non-zero metrics', async () => {
+    const points: Record<string, Record<string, number[]>> = {
+      stripe: { Received: [30, 15], Processed: [33], Duplicates: [7, 5] },
+      github: { Received: [5], Failed: [2] },
+      total: { Received: [50], Processed: [33], Duplicates: [12], Failed: [2], OutboxLagMs: [80, 210, 9] },
+    };
+    const metrics: Metrics = {
+      read: async (queries, source = 'total') => queries.map(({ name }) => points[source]?.[name] ?? []),
+    };
+    const { openDeployment } = scene.operate().context;
+    const operator = scene.operate({
+      openDeployment: async (place) => ({ ...(await openDeployment(place)), metrics: async () => metrics }),
+    });
 
-    const { code, printed } = await run();
+    expect(await operator.run('stats')).toBe(0);
 
-    expect(code).toBe(0);
-    expect(printed[0]).toBe('all sources, 2026-11-30T00:00:00.000Z to 2026-12-01T00:00:00.000Z');
-    expect(printed[1]).toMatch(/^Duplicates +12 {2}24\.0 % of received$/);
-    expect(printed[2]).toMatch(/^Received +50$/);
-    expect(printed.find((line) => line.startsWith('OutboxLagMs'))).toMatch(/ 210 {2}highest$/);
-    expect(printed.find((line) => line.startsWith('OutboxOldestMs'))).toMatch(/ - {2}highest$/);
+    expect(operator.printed).toEqual([
+      'Source       Received  Processed  Duplicates  Ignored  Failed  Parked  Rejected',
+      'stripe             45         33          12        0       0       0         0',
+      'github              5          0           0        0       2       0         0',
+      'bazaar              0          0           0        0       0       0         0',
+      'All sources        50         33          12        0       2       0         0',
+      '',
+      'Dedup hits: 12 (24.0% of received)',
+      'Period: 2026-11-30T00:00:00.000Z to 2026-12-01T00:00:00.000Z',
+      '',
+      'OutboxLagMs  210  longest delay from commit to dispatch',
+    ]);
   });
 
-  it('say every metric there is, in JSON too', async () => {
+  it('shows a single row with --source', async () => {
+    const { printed } = await run('--source', 'github');
+
+    expect(printed.slice(1, 4)).toEqual([expect.stringMatching(/^github /), '', 'Dedup hits: 0 (no events received)']);
+  });
+
+  it('lists every metric with --all', async () => {
+    const { printed } = await run('--all');
+
+    expect(printed.map((line) => line.split(' ')[0])).toEqual(expect.arrayContaining(Object.values(METRICS)));
+  });
+
+  it('includes every metric in JSON', async () => {
     scene.points.set(METRICS.duplicates, [1]);
 
     const { printed } = await run('--json');
@@ -40,7 +70,7 @@ describe('stats', () => {
     expect(stats.metrics).toMatchObject({ Duplicates: 1, Received: 0, OutboxLagMs: null });
   });
 
-  it('of a source leave out what is known in total alone', async () => {
+  it('omits total-only metrics for a source', async () => {
     const { printed } = await run('--json', '--source', 'stripe');
 
     const { source, metrics } = JSON.parse(printed[0] ?? '');
@@ -55,13 +85,13 @@ describe('stats', () => {
     ['4h', 300, T0 - hours(4)],
     ['62d', 300, T0 - days(62)],
     ['63d', 3600, T0 - days(63)],
-  ])('of the last %s come in steps of %i s', async (last, stepSeconds, from) => {
-    await run('--last', last);
+  ])('reads the last %s in steps of %i s', async (last, stepSeconds, from) => {
+    await run('--last', last, '--json');
 
     expect(scene.asked).toEqual([{ source: undefined, period: { from, to: T0, stepSeconds } }]);
   });
 
-  it('begin with a whole step, so that none is cut', async () => {
+  it('starts on a step boundary', async () => {
     scene.clock.advance(61_000);
 
     await run('--last', '4h');
@@ -69,16 +99,16 @@ describe('stats', () => {
     expect(scene.asked[0]?.period.from).toBe(T0 - hours(4));
   });
 
-  it.each(['0h', '24', '-1h', '456d', '1w', ''])('are refused for the period %j', async (last) => {
+  it.each(['0h', '24', '-1h', '456d', '1w', ''])('rejects the period %j', async (last) => {
     const { code, noted } = await run(`--last=${last}`);
 
     expect([code, scene.asked]).toEqual([1, []]);
-    expect(noted.at(-1)).toContain('see npx oncehook stats --help');
+    expect(noted.at(-1)).toContain('npx oncehook stats --help');
   });
 
-  it('are refused for a source that is not declared', async () => {
+  it('rejects a source that is not declared', async () => {
     const { code, noted } = await run('--source', 'gitlab');
 
-    expect([code, noted]).toEqual([1, ['oncehook: no such source: there are stripe, github, bazaar']]);
+    expect([code, noted.at(-1)]).toEqual([1, expect.stringContaining('Available sources: stripe, github, bazaar')]);
   });
 });
