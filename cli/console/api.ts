@@ -1,0 +1,161 @@
+/** The JSON exchanged by the console's server and browser app. Times are ISO 8601 unless a name has a unit. */
+
+export interface Session {
+  /** The stack or emulator, for display. */
+  readonly name: string;
+  readonly isLocal: boolean;
+  /** Whether `state.json` and `api/send` are available. */
+  readonly hasEmulator: boolean;
+  readonly hasHistory: boolean;
+  readonly canWrite: boolean;
+  readonly operator: string;
+  readonly refreshMs: number;
+  readonly sources: readonly { readonly name: string; readonly url: string }[];
+  readonly statuses: readonly string[];
+}
+
+/** Chart periods. Each step is a resolution that CloudWatch still has at that age. */
+export const PERIODS = {
+  '15m': { seconds: 900, stepSeconds: 60 },
+  '1h': { seconds: 3600, stepSeconds: 60 },
+  '24h': { seconds: 86_400, stepSeconds: 900 },
+  '7d': { seconds: 604_800, stepSeconds: 7200 },
+  '30d': { seconds: 2_592_000, stepSeconds: 21_600 },
+} as const;
+
+export type Period = keyof typeof PERIODS;
+
+/** One value per entry of `Traffic.timesMs`. */
+export interface SourceTraffic {
+  readonly source: string;
+  readonly received: number[];
+  readonly duplicates: number[];
+  readonly failed: number[];
+  readonly rejected: number[];
+}
+
+export interface Traffic {
+  readonly timesMs: number[];
+  readonly sources: readonly SourceTraffic[];
+}
+
+export interface Alarm {
+  readonly name: string;
+  readonly severity: string;
+  readonly description: string;
+  readonly since: string | undefined;
+}
+
+export interface QueueDepths {
+  readonly deadLetters: number;
+}
+
+export interface EventKey {
+  readonly source: string;
+  readonly eventId: string;
+}
+
+export interface Failure {
+  readonly name: string;
+  readonly message: string;
+  /** `file:line:column` in the user's code. */
+  readonly location?: string;
+  readonly stack?: readonly string[];
+  readonly causes?: readonly Failure[];
+}
+
+export interface EventRow extends EventKey {
+  readonly key: string;
+  readonly type: string;
+  readonly status: string;
+  readonly receivedAt: string;
+  readonly attempts: number;
+  readonly tags: readonly string[];
+  readonly lastError: Failure | null;
+  readonly parkReason: string | null;
+  readonly payload: 'stored' | 'erased' | 'none';
+}
+
+export interface EventPage {
+  readonly events: readonly EventRow[];
+  readonly cursor: string | undefined;
+}
+
+export interface EventDetails extends EventRow {
+  readonly processedAt: string | null;
+  readonly expiresAt: string | null;
+  /** JSON text, because the browser would round large integers when parsing it. */
+  readonly result: string | null;
+  readonly failures: readonly { readonly at: string; readonly attempt: number; readonly error: Failure }[];
+  readonly actions: readonly {
+    readonly action: string;
+    readonly at: string;
+    readonly by: string;
+    readonly reason: string;
+  }[];
+}
+
+/** Response header of `api/payload`: the event's zero-based position in its batch. */
+export const BATCH_INDEX_HEADER = 'x-batch-index';
+
+export interface ParkedEvents {
+  readonly events: readonly EventRow[];
+  readonly isTruncated: boolean;
+}
+
+export interface ActionResult {
+  readonly key: string;
+  readonly ok: boolean;
+  readonly message: string;
+}
+
+export interface Delivery extends EventKey {
+  /** Counts from 1 since the emulator started. */
+  readonly number: number;
+  readonly at: string;
+  readonly outcome: string;
+  readonly type: string;
+  readonly reason: string;
+  readonly durationMs: number | undefined;
+  /** False for rejected requests and outbox messages, which have no event page. */
+  readonly isEvent: boolean;
+}
+
+export interface TableView {
+  readonly key: string;
+  readonly name: string;
+  readonly columns: readonly string[];
+  /** One string per column, empty where the item lacks the attribute. */
+  readonly rows: readonly (readonly string[])[];
+  /** Whether the table has more items. */
+  readonly more: boolean;
+}
+
+export interface EmulatorState {
+  readonly sources: readonly { readonly name: string; readonly url: string; readonly types: readonly string[] }[];
+  readonly counts: Readonly<Record<string, number>>;
+  readonly deliveries: readonly Delivery[];
+  readonly tables: readonly TableView[];
+}
+
+/** Enough to show deduplication. `oncehook send` takes more. */
+export const MAX_SAMPLE_DELIVERIES = 20;
+
+/** An empty `eventId` or `body` is generated. */
+export interface Sample extends EventKey {
+  readonly type: string;
+  readonly body: string;
+  readonly times: number;
+}
+
+export interface SampleResult {
+  readonly source: string;
+  readonly notes: readonly string[];
+  readonly responses: readonly {
+    readonly n: number;
+    readonly status: number;
+    readonly outcome: string | null;
+    readonly eventIds: readonly string[];
+    readonly durationMs: number;
+  }[];
+}

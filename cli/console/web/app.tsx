@@ -1,0 +1,105 @@
+import type { FunctionComponent, VNode } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import type { Session } from '../api.ts';
+import { SearchBox } from './components/search-box.tsx';
+import { Empty, Loaded } from './components/states.tsx';
+import { ThemeSelect } from './components/theme-select.tsx';
+import { href, useRoute, type ViewProps } from './route.ts';
+import { useResource } from './use-resource.ts';
+import { Deliveries } from './views/deliveries.tsx';
+import { EventView } from './views/event.tsx';
+import { Events } from './views/events.tsx';
+import { Overview } from './views/overview.tsx';
+import { Parked } from './views/parked.tsx';
+import { Send } from './views/send.tsx';
+import { Tables } from './views/tables.tsx';
+
+interface View {
+  readonly name: string;
+  readonly title: string;
+  readonly Component: FunctionComponent<ViewProps>;
+  /** The navigation entry to highlight, for a view that has none. */
+  readonly parent?: string;
+}
+
+const VIEWS: readonly View[] = [
+  { name: 'overview', title: 'Overview', Component: Overview },
+  { name: 'events', title: 'Events', Component: Events },
+  { name: 'event', title: 'Event', Component: EventView, parent: 'events' },
+  { name: 'parked', title: 'Parked', Component: Parked },
+];
+
+const EMULATOR_VIEWS: readonly View[] = [
+  { name: 'deliveries', title: 'Deliveries', Component: Deliveries },
+  { name: 'tables', title: 'Tables', Component: Tables },
+  { name: 'send', title: 'Send', Component: Send },
+];
+
+/** Picks up sources added while the emulator runs. It makes no AWS request. */
+const SESSION_REFRESH_MS = 5000;
+
+export function App(): VNode {
+  const resource = useResource<Session>('api/session', SESSION_REFRESH_MS);
+  const session = resource.data;
+  const { view, query } = useRoute();
+  const views = session?.hasEmulator ? [...VIEWS, ...EMULATOR_VIEWS] : VIEWS;
+  const current = views.find(({ name }) => name === view);
+  const main = useRef<HTMLElement>(null);
+  const previous = useRef(view);
+
+  useEffect(() => {
+    document.title = `${current?.title ?? 'Console'} · Oncehook`;
+    if (previous.current === view) return;
+    previous.current = view;
+    // A followed link disappears with its view, which would send keyboard users back to the top.
+    if (document.activeElement === document.body) main.current?.focus();
+    scrollTo(0, 0);
+  }, [view, current]);
+
+  return (
+    <>
+      <header class="top">
+        <button type="button" class="skip" onClick={() => main.current?.focus()}>
+          Skip to content
+        </button>
+        <div class="top-row">
+          <a class="brand" href={href('overview')}>
+            <img src="icon.svg" alt="" width="26" height="26" />
+            Oncehook
+          </a>
+          <span class="target">
+            {session?.name}
+            {session?.isLocal === false && (
+              <span class={session.canWrite ? 'badge warning' : 'badge'}>
+                {session.canWrite ? 'Writes allowed' : 'Read-only'}
+              </span>
+            )}
+            {resource.error !== undefined && <span class="badge bad">Disconnected</span>}
+          </span>
+          <SearchBox query={view === 'events' ? query : {}} hasHistory={session?.hasHistory ?? true} />
+          <ThemeSelect />
+        </div>
+        <nav aria-label="Main">
+          {views
+            .filter(({ parent }) => parent === undefined)
+            .map(({ name, title }) => (
+              <a key={name} href={href(name)} aria-current={name === (current?.parent ?? view) ? 'page' : undefined}>
+                {title}
+              </a>
+            ))}
+        </nav>
+      </header>
+      <main ref={main} tabIndex={-1}>
+        {session === undefined ? (
+          <Loaded resource={resource}>{() => null}</Loaded>
+        ) : current === undefined ? (
+          <Empty title="Page not found">
+            <a href={href('overview')}>Go to the overview</a>
+          </Empty>
+        ) : (
+          <current.Component session={session} query={query} />
+        )}
+      </main>
+    </>
+  );
+}

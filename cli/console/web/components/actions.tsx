@@ -1,0 +1,186 @@
+import type { VNode } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { ActionResult, EventRow, Session } from '../../api.ts';
+import { plural, visible } from '../format.ts';
+import { messageOf, post } from '../request.ts';
+
+/** The events are fixed when the dialog opens, so a live update cannot add to what the operator confirms. */
+export interface Action {
+  readonly kind: 'redrive' | 'discard';
+  readonly events: readonly EventRow[];
+}
+
+const TEXTS = {
+  redrive: {
+    verb: 'Redrive',
+    done: 'Redrove',
+    effect: 'Each event returns to the queue and runs with the deployed handler. The inbox still deduplicates it.',
+  },
+  discard: {
+    verb: 'Discard',
+    done: 'Discarded',
+    effect: 'Each event is removed from the dead-letter queue without being applied. It cannot be redriven afterwards.',
+  },
+};
+
+/** Park reasons that need an explicit decision, as the CLI's flags do. */
+const DECISIONS = [
+  {
+    kind: 'redrive',
+    reason: 'expired',
+    name: 'processExpired',
+    label: 'Include events older than the dedup window. I have checked that they were never applied.',
+  },
+  {
+    kind: 'redrive',
+    reason: 'ambiguous-id',
+    name: 'processAmbiguous',
+    label: 'Include events with an ambiguous ID. I have checked that they are not duplicates.',
+  },
+  {
+    kind: 'discard',
+    reason: 'possibly-applied',
+    name: 'possiblyApplied',
+    label: 'Include events that PostgreSQL may have committed. Their outbox messages will not be sent.',
+  },
+];
+
+/** How many IDs the confirmation lists. */
+const PREVIEW = 5;
+
+interface ButtonsProps {
+  readonly session: Session;
+  readonly events: readonly EventRow[];
+  readonly onChoose: (action: Action) => void;
+}
+
+export const ActionButtons = ({ session: { canWrite }, events, onChoose }: ButtonsProps): VNode => (
+  <>
+    <button type="button" disabled={!canWrite} onClick={() => onChoose({ kind: 'discard', events })}>
+      Discard
+    </button>
+    <button type="button" class="primary" disabled={!canWrite} onClick={() => onChoose({ kind: 'redrive', events })}>
+      Redrive
+    </button>
+  </>
+);
+
+export const ReadOnlyNotice = (): VNode => (
+  <p class="notice">
+    This console is read-only. To redrive or discard, restart it with <code>--allow-writes</code>.
+  </p>
+);
+
+export function ActionDialog({
+  kind,
+  events,
+  session,
+  onClose,
+}: Action & { readonly session: Session; readonly onClose: () => void }): VNode {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const close = useRef<HTMLButtonElement>(null);
+  const [{ results, error, isRunning = false }, setProgress] = useState<{
+    results?: readonly ActionResult[];
+    error?: string;
+    isRunning?: boolean;
+  }>({});
+  const { verb, done, effect } = TEXTS[kind];
+  const title = `${verb} ${plural(events.length, 'event')}`;
+  const decisions = DECISIONS.filter(
+    (each) => each.kind === kind && events.some((event) => (event.parkReason ?? event.status) === each.reason),
+  );
+
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => {
+    if (results !== undefined || error !== undefined) close.current?.focus();
+  }, [results, error]);
+
+  async function confirm(event: Event & { readonly currentTarget: HTMLFormElement }): Promise<void> {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    const options = Object.fromEntries([...form, ...decisions.map(({ name }) => [name, form.has(name)])]);
+    setProgress({ isRunning: true });
+    try {
+      setProgress({
+        results: await post<readonly ActionResult[]>(`api/${kind}`, { ...options, keys: events.map(({ key }) => key) }),
+      });
+    } catch (failure) {
+      setProgress({ error: messageOf(failure) });
+    }
+  }
+
+  const question = (
+    <>
+      <p>
+        <strong>{session.name}:</strong> {effect}
+      </p>
+      <pre class="stack">
+        {events.slice(0, PREVIEW).map(({ source, eventId }) => `${source} ${visible(eventId)}\n`)}
+        {events.length > PREVIEW && `and ${events.length - PREVIEW} more`}
+      </pre>
+      {kind === 'discard' && (
+        <label>
+          Reason
+          <input name="reason" required />
+        </label>
+      )}
+      {kind === 'discard' && (
+        <label>
+          Your name
+          <input name="by" required defaultValue={session.operator} />
+        </label>
+      )}
+      {decisions.map(({ name, label }) => (
+        <label key={name} class="decision">
+          <input type="checkbox" name={name} />
+          {label}
+        </label>
+      ))}
+    </>
+  );
+  return (
+    <dialog
+      ref={dialog}
+      aria-labelledby="action-title"
+      onClose={onClose}
+      onCancel={(event) => isRunning && event.preventDefault()}
+    >
+      <form class="column" onSubmit={confirm}>
+        <h2 id="action-title">{title}</h2>
+        {results === undefined ? question : <Results done={done} results={results} />}
+        {isRunning && <progress aria-label="In progress" />}
+        {error !== undefined && (
+          <p class="notice bad" role="alert">
+            {error}
+          </p>
+        )}
+        <div class="row buttons">
+          <button ref={close} type="button" disabled={isRunning} onClick={() => dialog.current?.close()}>
+            {results === undefined ? 'Cancel' : 'Close'}
+          </button>
+          {results === undefined && (
+            <button type="submit" class={kind === 'discard' ? 'danger' : 'primary'} disabled={isRunning}>
+              {title}
+            </button>
+          )}
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+function Results({ done, results }: { readonly done: string; readonly results: readonly ActionResult[] }): VNode {
+  const skipped = results.filter(({ ok }) => !ok);
+  return (
+    <div class="column" role="status">
+      <p class={skipped.length === 0 ? 'notice good' : 'notice warning'}>
+        {done} {results.length - skipped.length} of {plural(results.length, 'event')}.
+      </p>
+      {skipped.map(({ key, message }) => (
+        <p key={key}>
+          <code>{visible(key)}</code>: {visible(message)}
+        </p>
+      ))}
+    </div>
+  );
+}

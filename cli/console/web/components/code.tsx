@@ -1,0 +1,90 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { visible } from '../format.ts';
+import { indentJson, pageOffsets } from '../payload-text.ts';
+import { Scrollable } from './layout.tsx';
+
+/** Shows text, indented and highlighted if it is JSON. Long text is paged, with a search over all pages. */
+export function Code({ text: raw, label }: { readonly text: string; readonly label: string }): VNode {
+  const { text, isJson, offsets } = useMemo(() => {
+    const json = indentJson(raw);
+    const shown = visible(json ?? raw);
+    return { text: shown, isJson: json !== undefined, offsets: pageOffsets(shown) };
+  }, [raw]);
+  const [{ page, match }, setPosition] = useState<{ page: number; match?: { at: number; term: string } }>({ page: 0 });
+  const input = useRef<HTMLInputElement>(null);
+  const pre = useRef<HTMLPreElement>(null);
+
+  const content = useMemo(() => {
+    const [start, end] = [offsets[page], offsets[page + 1]];
+    if (match === undefined || match.at < 0) return isJson ? highlight(text.slice(start, end)) : text.slice(start, end);
+    return (
+      <>
+        {text.slice(start, match.at)}
+        <mark>{match.term}</mark>
+        {text.slice(match.at + match.term.length, end)}
+      </>
+    );
+  }, [text, isJson, offsets, page, match]);
+  useLayoutEffect(() => {
+    pre.current?.parentElement?.scrollTo(0, 0);
+    pre.current?.querySelector('mark')?.scrollIntoView({ block: 'nearest' });
+  }, [content]);
+
+  function findNext(event: Event): void {
+    event.preventDefault();
+    const term = input.current?.value ?? '';
+    const next = text.indexOf(term, match?.term === term ? match.at + 1 : 0);
+    const at = next < 0 ? text.indexOf(term) : next;
+    if (term === '') setPosition({ page });
+    else setPosition({ page: at < 0 ? page : offsets.findLastIndex((offset) => offset <= at), match: { at, term } });
+  }
+
+  return (
+    <div class="code">
+      {offsets.length > 1 && (
+        <div class="card-head spread">
+          <form class="row" onSubmit={findNext}>
+            <input ref={input} aria-label={`Find in ${label}`} placeholder={`Find in ${label}`} />
+            <button type="submit">Find next</button>
+            <span role="status">{match?.at === -1 && 'No match'}</span>
+          </form>
+          <div class="row">
+            <span class="muted">
+              Part {page + 1} of {offsets.length}
+            </span>
+            <button type="button" disabled={page === 0} onClick={() => setPosition({ page: page - 1 })}>
+              Previous
+            </button>
+            <button
+              type="button"
+              disabled={page === offsets.length - 1}
+              onClick={() => setPosition({ page: page + 1 })}
+            >
+              Next
+            </button>
+          </div>
+        </div>
+      )}
+      <Scrollable label={label}>
+        <pre ref={pre}>{content}</pre>
+      </Scrollable>
+    </div>
+  );
+}
+
+/** Captures the value at the end of an indented line. A line cut by a page break does not match and stays plain. */
+const LINE = /^( *(?:"(?:[^"\\]|\\.)*": )?)(".*"|[-\d][\d.eE+-]*|true|false|null)(,?\n?)$/;
+
+const highlight = (json: string): ComponentChildren =>
+  json.split(/(?<=\n)/).map((line) => {
+    const [, before, value, after] = LINE.exec(line) ?? [];
+    if (value === undefined) return line;
+    return [
+      before,
+      <span key="value" class={value.startsWith('"') ? 'string' : 'literal'}>
+        {value}
+      </span>,
+      after,
+    ];
+  });

@@ -1,0 +1,66 @@
+import type { VNode } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { navigate, type ViewProps } from '../route.ts';
+
+/** The URL holds UTC; `datetime-local` inputs hold the browser's time. */
+function toLocalTime(iso: string): string {
+  const date = new Date(iso);
+  const localMs = date.getTime() - date.getTimezoneOffset() * 60_000;
+  return Number.isNaN(localMs) ? '' : new Date(localMs).toISOString().slice(0, 16);
+}
+
+/** The fields are uncontrolled, so that a live update does not reset what the operator is typing. */
+export function Filters({ session, query }: ViewProps): VNode {
+  const container = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    for (const field of container.current?.querySelectorAll<HTMLInputElement>('[name]') ?? []) {
+      const value = query[field.name] ?? '';
+      const shown = field.type === 'datetime-local' ? toLocalTime(value) : value;
+      if (field.value !== shown) field.value = shown;
+    }
+  }, [query]);
+
+  function apply({
+    currentTarget: { name, type, value },
+  }: {
+    readonly currentTarget: HTMLInputElement | HTMLSelectElement;
+  }): void {
+    const isTime = type === 'datetime-local' && value !== '';
+    navigate('events', { ...query, cursor: undefined, [name]: isTime ? new Date(value).toISOString() : value.trim() });
+  }
+
+  return (
+    <div class="filters" ref={container}>
+      <label>
+        Source
+        <select name="source" onChange={apply}>
+          <option value="">All sources</option>
+          {session.sources.map(({ name }) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </label>
+      <label>
+        Status
+        <select name="status" onChange={apply}>
+          <option value="">All statuses</option>
+          {session.statuses.map((status) => (
+            <option key={status}>{status}</option>
+          ))}
+        </select>
+      </label>
+      <label>
+        From
+        <input name="from" type="datetime-local" max="9999-12-31T23:59" onChange={apply} />
+      </label>
+      <label>
+        To
+        <input name="to" type="datetime-local" max="9999-12-31T23:59" onChange={apply} />
+      </label>
+      <label>
+        Type
+        <input name="type" placeholder="All types" spellcheck={false} onChange={apply} />
+      </label>
+    </div>
+  );
+}

@@ -1,0 +1,69 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { formatNumber, visible } from '../format.ts';
+import { href } from '../route.ts';
+
+const TONES = {
+  good: ['processed', 'consumed', 'delivered', 'dispatched'],
+  info: ['duplicate', 'queued', 'claimed', 'cleared', 'pending', 'in-progress'],
+  warning: ['failed', 'expired', 'retry-later'],
+  bad: ['parked', 'rejected', 'unauthenticated', 'malformed', 'unreadable', 'store-down'],
+};
+
+export function Status({ value }: { readonly value: string }): VNode {
+  const [tone = ''] = Object.entries(TONES).find(([, statuses]) => statuses.includes(value)) ?? [];
+  return <span class={`badge ${tone}`}>{value}</span>;
+}
+
+const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' });
+
+/** Local time, with UTC in the tooltip. */
+export const Time = ({ at }: { readonly at: string }): VNode => (
+  <time dateTime={at} title={at}>
+    {Number.isNaN(Date.parse(at)) ? at : TIME.format(new Date(at))}
+  </time>
+);
+
+export const Tags = ({ tags }: { readonly tags: readonly string[] }): VNode => (
+  <span class="tags">
+    {tags.map((tag) => (
+      <a key={tag} href={href('events', { q: tag })}>
+        {visible(tag)}
+      </a>
+    ))}
+  </span>
+);
+
+export const Figure = ({
+  label,
+  value,
+  note,
+}: {
+  readonly label: string;
+  readonly value: number;
+  readonly note?: string;
+}): VNode => (
+  <li class="card figure">
+    <span>{label}</span>
+    <strong>{formatNumber(value)}</strong>
+    <small class="muted">{note}</small>
+  </li>
+);
+
+export function CopyButton({ text, label }: { readonly text: string; readonly label: string }): VNode {
+  const [caption, setCaption] = useState('Copy');
+  async function copy(): Promise<void> {
+    setCaption(
+      await navigator.clipboard.writeText(text).then(
+        () => 'Copied',
+        () => 'Copy failed',
+      ),
+    );
+    setTimeout(() => setCaption('Copy'), 2000);
+  }
+  return (
+    <button type="button" class="small" aria-label={`${caption} ${label}`} aria-live="polite" onClick={copy}>
+      {caption}
+    </button>
+  );
+}

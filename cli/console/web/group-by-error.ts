@@ -1,0 +1,31 @@
+import type { EventRow } from '../api.ts';
+import { PARK_REASONS } from './explanations.ts';
+
+export interface ErrorGroup {
+  readonly id: string;
+  readonly title: string;
+  readonly location: string | undefined;
+  readonly reason: string | undefined;
+  readonly events: EventRow[];
+  /** Whether the messages differ in the parts that the title masks. */
+  readonly varies: boolean;
+}
+
+/** Words with a digit are usually IDs or amounts, which would give each event a group of its own. */
+const mask = (message: string): string => message.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? '…' : word));
+
+/** Groups events by error, source line and park reason, the largest group first. */
+export function groupByError(events: readonly EventRow[]): readonly ErrorGroup[] {
+  const groups = new Map<string, ErrorGroup>();
+  for (const event of events) {
+    const { lastError: error, parkReason } = event;
+    const reason = parkReason === null ? undefined : (PARK_REASONS[parkReason] ?? parkReason);
+    const title = error === null ? (reason ?? 'No error recorded') : `${error.name}: ${error.message}`;
+    const pattern = error === null ? title : `${error.name}: ${mask(error.message)}`;
+    const id = JSON.stringify([pattern, error?.location, reason]);
+    const group = groups.get(id) ?? { id, title, location: error?.location, reason, events: [], varies: false };
+    group.events.push(event);
+    groups.set(id, group.title === title ? group : { ...group, title: pattern, varies: true });
+  }
+  return [...groups.values()].sort((a, b) => b.events.length - a.events.length || a.id.localeCompare(b.id));
+}

@@ -1,0 +1,53 @@
+import { useEffect, useState } from 'preact/hooks';
+import { messageOf, request } from './request.ts';
+
+export interface Resource<Data> {
+  /** The last successful response for this path. A failed refresh keeps it. */
+  readonly data?: Data;
+  readonly error?: string;
+  reload(): void;
+}
+
+const readJson = (response: Response) => response.json();
+
+/**
+ * Loads `path`, and again `refreshMs` after each response. Hidden tabs do not refresh, because AWS bills for reads.
+ *
+ * @param read Must keep its identity between renders.
+ */
+export function useResource<Data>(
+  path: string,
+  refreshMs?: number,
+  read: (response: Response) => Promise<Data> = readJson,
+): Resource<Data> {
+  const [state, setState] = useState<{ path: string; data?: Data; error?: string }>({ path });
+  const [reloads, setReloads] = useState(0);
+
+  useEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    let timer: number | undefined;
+
+    async function load(): Promise<void> {
+      try {
+        const data = await read(await request(path, { signal }));
+        if (!signal.aborted) setState({ path, data });
+      } catch (error) {
+        if (!signal.aborted) setState((last) => ({ ...(last.path === path && last), path, error: messageOf(error) }));
+      }
+      if (refreshMs !== undefined && !signal.aborted) timer = setTimeout(loadWhenVisible, refreshMs);
+    }
+    function loadWhenVisible(): void {
+      if (document.hidden) document.addEventListener('visibilitychange', load, { once: true, signal });
+      else void load();
+    }
+
+    void load();
+    return () => {
+      controller.abort();
+      clearTimeout(timer);
+    };
+  }, [path, refreshMs, read, reloads]);
+
+  return { ...(state.path === path && state), reload: () => setReloads((count) => count + 1) };
+}

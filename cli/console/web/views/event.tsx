@@ -1,0 +1,113 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { EventDetails } from '../../api.ts';
+import { type Action, ActionButtons, ActionDialog, ReadOnlyNotice } from '../components/actions.tsx';
+import { Code } from '../components/code.tsx';
+import { Card, PageHeading } from '../components/layout.tsx';
+import { Payload } from '../components/payload.tsx';
+import { HistoryOff, Loaded } from '../components/states.tsx';
+import { Timeline } from '../components/timeline.tsx';
+import { CopyButton, Status, Tags, Time } from '../components/values.tsx';
+import { PARK_REASONS, STATUS_MEANINGS } from '../explanations.ts';
+import { visible } from '../format.ts';
+import { withQuery } from '../request.ts';
+import { href, type ViewProps } from '../route.ts';
+import { useResource } from '../use-resource.ts';
+
+export function EventView({ session, query: { source, eventId } }: ViewProps): VNode {
+  const resource = useResource<EventDetails>(withQuery('api/event', { source, eventId }), session.refreshMs);
+  const [action, setAction] = useState<Action>();
+  const { data } = resource;
+  const isParked = data?.status === 'parked';
+
+  function closeDialog(): void {
+    setAction(undefined);
+    resource.reload();
+  }
+
+  return (
+    <>
+      <PageHeading
+        title={
+          <span class="row">
+            <span>{visible(data?.type ?? '') || 'Event'}</span> {data !== undefined && <Status value={data.status} />}
+          </span>
+        }
+        actions={isParked && <ActionButtons session={session} events={[data]} onChoose={setAction} />}
+      >
+        {data === undefined ? visible(eventId ?? '') : STATUS_MEANINGS[data.status]}
+      </PageHeading>
+      {isParked && !session.canWrite && <ReadOnlyNotice />}
+      {!session.hasHistory && <HistoryOff />}
+      <Loaded resource={resource}>
+        {(event) => (
+          <div class="with-sidebar" key={event.key}>
+            <Facts event={event} />
+            <div class="column">
+              <Timeline event={event} />
+              {event.result !== null && (
+                <Card title="Result">
+                  <Code text={event.result} label="result" />
+                </Card>
+              )}
+              {event.payload === 'stored' && <Payload source={event.source} eventId={event.eventId} />}
+              {event.payload === 'erased' && <p class="notice">An operator erased the payload.</p>}
+              {event.payload === 'none' && session.hasHistory && (
+                <p class="notice">
+                  No payload is stored. It has expired, or history was off for this source when the event arrived.
+                </p>
+              )}
+            </div>
+          </div>
+        )}
+      </Loaded>
+      {action !== undefined && <ActionDialog {...action} session={session} onClose={closeDialog} />}
+    </>
+  );
+}
+
+function Facts({ event }: { readonly event: EventDetails }): VNode {
+  const { source, eventId, tags, parkReason, processedAt, expiresAt } = event;
+  return (
+    <Card title="Details">
+      <dl class="facts">
+        <Fact name="Event ID">
+          <span class="spread">
+            <code>{visible(eventId)}</code>
+            <CopyButton text={eventId} label="event ID" />
+          </span>
+        </Fact>
+        <Fact name="Source">
+          <a href={href('events', { source })}>{source}</a>
+        </Fact>
+        {tags.length > 0 && (
+          <Fact name="Tags">
+            <Tags tags={tags} />
+          </Fact>
+        )}
+        <Fact name="Attempts">{event.attempts}</Fact>
+        {parkReason !== null && <Fact name="Park reason">{PARK_REASONS[parkReason] ?? parkReason}</Fact>}
+        <Fact name="Received">
+          <Time at={event.receivedAt} />
+        </Fact>
+        {processedAt !== null && (
+          <Fact name="Processed">
+            <Time at={processedAt} />
+          </Fact>
+        )}
+        {expiresAt !== null && (
+          <Fact name="Kept until">
+            <Time at={expiresAt} />
+          </Fact>
+        )}
+      </dl>
+    </Card>
+  );
+}
+
+const Fact = ({ name, children }: { readonly name: string; readonly children: ComponentChildren }): VNode => (
+  <div>
+    <dt>{name}</dt>
+    <dd>{children}</dd>
+  </div>
+);

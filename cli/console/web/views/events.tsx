@@ -1,0 +1,90 @@
+import type { VNode } from 'preact';
+import { useRef, useState } from 'preact/hooks';
+import type { EventPage } from '../../api.ts';
+import { EventTable } from '../components/event-table.tsx';
+import { Filters } from '../components/filters.tsx';
+import { PageHeading } from '../components/layout.tsx';
+import { Empty, HistoryOff, Loaded } from '../components/states.tsx';
+import { plural, visible } from '../format.ts';
+import { withQuery } from '../request.ts';
+import { href, navigate, type ViewProps } from '../route.ts';
+import { useResource } from '../use-resource.ts';
+
+export function Events({ session, query }: ViewProps): VNode {
+  const { cursor, ...filters } = query;
+  const { q } = filters;
+  const isFiltered = Object.keys(filters).length > 0;
+  const [isLive, setLive] = useState(true);
+  const page = useResource<EventPage>(withQuery('api/events', query), isLive ? session.refreshMs : undefined);
+  // Cursors only lead forward, so remember the page that each came from.
+  const previous = useRef(new Map<string | undefined, string | undefined>()).current;
+
+  function goForward(): void {
+    previous.set(page.data?.cursor, cursor);
+    navigate('events', { ...filters, cursor: page.data?.cursor });
+  }
+
+  const actions = (
+    <>
+      {isFiltered && <a href={href('events')}>Clear filters</a>}
+      <button type="button" class="live" aria-pressed={isLive} onClick={() => setLive(!isLive)}>
+        Live updates
+      </button>
+    </>
+  );
+  const order = session.hasHistory
+    ? 'Newest first. Duplicate deliveries are listed once.'
+    : 'Inbox records, sorted within each page.';
+  return (
+    <>
+      <PageHeading title="Events" actions={actions}>
+        {q === undefined ? (
+          order
+        ) : (
+          <>
+            Results for <code>{visible(q)}</code>
+          </>
+        )}
+      </PageHeading>
+      {!session.hasHistory && <HistoryOff />}
+      <Filters session={session} query={query} />
+      <div class="card">
+        <Loaded resource={page}>
+          {({ events, cursor: next }) => {
+            if (events.length > 0) return <EventTable label="Events" events={events} showsErrors />;
+            if (next !== undefined)
+              return <Empty title="No matches on this page">Select Next to keep searching.</Empty>;
+            if (cursor !== undefined) return <Empty title="No more events" />;
+            if (isFiltered)
+              return <Empty title="No matching events">IDs, tags and types must match exactly, including case.</Empty>;
+            return (
+              <Empty title="No events yet">
+                {session.hasEmulator ? (
+                  <a href={href('send')}>Send a sample event</a>
+                ) : (
+                  'Give your provider its webhook URL from the overview.'
+                )}
+              </Empty>
+            );
+          }}
+        </Loaded>
+        <div class="card-foot spread">
+          <span class="muted">{page.data !== undefined && plural(page.data.events.length, 'event')}</span>
+          <div class="row">
+            <button
+              type="button"
+              class="small"
+              disabled={cursor === undefined}
+              onClick={() => navigate('events', { ...filters, cursor: previous.get(cursor) })}
+            >
+              {cursor === undefined || previous.has(cursor) ? 'Previous' : 'First page'}
+            </button>
+            <button type="button" class="small" disabled={page.data?.cursor === undefined} onClick={goForward}>
+              Next
+            </button>
+          </div>
+        </div>
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,115 @@
+import type { VNode } from 'preact';
+import { type Alarm, PERIODS, type QueueDepths, type SourceTraffic, type Traffic } from '../../api.ts';
+import { Chart, sum } from '../components/chart.tsx';
+import { Card, PageHeading } from '../components/layout.tsx';
+import { Loaded } from '../components/states.tsx';
+import { CopyButton, Figure, Time } from '../components/values.tsx';
+import { plural } from '../format.ts';
+import { withQuery } from '../request.ts';
+import { href, type ViewProps } from '../route.ts';
+import { useResource } from '../use-resource.ts';
+
+/** CloudWatch has one data point per minute and bills for each read. */
+const CLOUDWATCH_REFRESH_MS = 60_000;
+
+export function Overview({ session, query }: ViewProps): VNode {
+  const { period = session.isLocal ? '15m' : '24h' } = query;
+  const refreshMs = session.isLocal ? session.refreshMs : CLOUDWATCH_REFRESH_MS;
+  const traffic = useResource<Traffic>(withQuery('api/traffic', { period }), refreshMs);
+  const queues = useResource<QueueDepths>('api/queues', refreshMs);
+  const { timesMs = [], sources = [] } = traffic.data ?? {};
+  const periods = (
+    <nav class="segments" aria-label="Period">
+      {Object.keys(PERIODS).map((name) => (
+        <a key={name} href={href('overview', { period: name })} aria-current={name === period}>
+          {name}
+        </a>
+      ))}
+    </nav>
+  );
+
+  return (
+    <>
+      <PageHeading title="Overview" actions={periods}>
+        {session.isLocal
+          ? 'Traffic by source. The local emulator does not evaluate alarms.'
+          : 'Traffic by source. CloudWatch metrics can lag by a few minutes.'}
+      </PageHeading>
+      {!session.isLocal && <Alarms />}
+      <Loaded resource={traffic}>{() => <Totals sources={sources} />}</Loaded>
+      <Loaded resource={queues}>
+        {({ deadLetters }) =>
+          deadLetters > 0 && (
+            <p class="notice warning spread">
+              <span>The dead-letter queue holds {plural(deadLetters, 'message')}.</span>
+              <a href={href('parked')}>Review parked events</a>
+            </p>
+          )
+        }
+      </Loaded>
+      <div class="sources">
+        {session.sources.map(({ name, url }) => {
+          const counts = sources.find(({ source }) => source === name);
+          return (
+            <Card key={name} title={name} actions={<a href={href('events', { source: name })}>View events</a>}>
+              {counts !== undefined && <Chart timesMs={timesMs} traffic={counts} />}
+              <div class="card-foot url">
+                <code>{url}</code>
+                <CopyButton text={url} label={`${name} webhook URL`} />
+              </div>
+            </Card>
+          );
+        })}
+      </div>
+    </>
+  );
+}
+
+function Totals({ sources }: { readonly sources: readonly SourceTraffic[] }): VNode {
+  const total = (key: Exclude<keyof SourceTraffic, 'source'>): number => sum(sources.flatMap((source) => source[key]));
+  const [received, duplicates] = [total('received'), total('duplicates')];
+  const share =
+    received === 0 ? 'Duplicates not applied again' : `${((100 * duplicates) / received).toFixed(1)}% of received`;
+  return (
+    <ul class="figures">
+      <Figure label="Received" value={received} note="Verified events" />
+      <Figure label="Dedup hits" value={duplicates} note={share} />
+      <Figure label="Failed attempts" value={total('failed')} note="Retried or parked" />
+      <Figure label="Rejected" value={total('rejected')} note="Invalid signature or request" />
+    </ul>
+  );
+}
+
+function Alarms(): VNode {
+  const alarms = useResource<readonly Alarm[]>('api/alarms', CLOUDWATCH_REFRESH_MS);
+  return (
+    <Loaded resource={alarms}>
+      {(firing) =>
+        firing.length === 0 ? (
+          <p class="notice good">No alarms are firing.</p>
+        ) : (
+          <Card title={`${plural(firing.length, 'alarm')} firing`}>
+            <ul class="list">
+              {firing.map(({ name, severity, description, since }) => (
+                <li key={name}>
+                  <div class="spread">
+                    <span class="row">
+                      <strong>{name}</strong>
+                      <span class="badge bad">{severity}</span>
+                    </span>
+                    {since !== undefined && (
+                      <span class="muted">
+                        Since <Time at={since} />
+                      </span>
+                    )}
+                  </div>
+                  <p class="muted">{description}</p>
+                </li>
+              ))}
+            </ul>
+          </Card>
+        )
+      }
+    </Loaded>
+  );
+}
