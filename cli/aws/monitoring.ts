@@ -1,0 +1,49 @@
+import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
+import type { Alarm } from '../console/api.ts';
+import { explaining } from './explain-error.ts';
+import { createSeriesReader, type SeriesReader } from './metrics.ts';
+import { clientConfig, type Place } from './place.ts';
+import { receiverOf } from './resources.ts';
+import { readStack } from './stack.ts';
+
+/** A receiver's time series and alarms. Both methods throw a UserError if CloudWatch is unavailable. */
+export interface Monitoring {
+  readonly readSeries: SeriesReader;
+  /** Empty for the local emulator, which does not evaluate alarms. */
+  firingAlarms(): Promise<readonly Alarm[]>;
+}
+
+export function createMonitoring(place: Place, namespace: string): Monitoring {
+  const client = new CloudWatchClient(clientConfig(place, 'cloudwatch'));
+  const isLocal = place.kind === 'local';
+  let prefix: string | undefined;
+  return {
+    readSeries: createSeriesReader(client, namespace, isLocal),
+    firingAlarms: () =>
+      explaining({ service: 'cloudwatch', action: 'DescribeAlarms', resource: 'this account', isLocal }, async () => {
+        if (isLocal) return [];
+        prefix ??= await alarmPrefix(place);
+        const alarms: MetricAlarm[] = [];
+        for await (const page of paginateDescribeAlarms({ client }, { AlarmNamePrefix: prefix, StateValue: 'ALARM' })) {
+          alarms.push(...(page.MetricAlarms ?? []));
+        }
+        return ownAlarms(alarms, prefix);
+      }),
+  };
+}
+
+/** Alarms are named `<stack>[-<receiver>]-<alarm>`. */
+async function alarmPrefix(place: Extract<Place, { kind: 'stack' }>): Promise<string> {
+  const { outputs } = await readStack(clientConfig(place, 'cloudformation'), place.stack);
+  const receiver = receiverOf(place.stack, outputs, place.receiver);
+  const stack = /:stack\/([^/]+)/.exec(place.stack)?.[1] ?? place.stack;
+  return receiver === '' ? `${stack}-` : `${stack}-${receiver}-`;
+}
+
+/** The prefix `Shop-` also matches the stack `Shop-staging`, so the name in the description must follow it directly. */
+export const ownAlarms = (alarms: readonly MetricAlarm[], prefix: string): readonly Alarm[] =>
+  alarms.flatMap(({ AlarmName: name = '', AlarmDescription: text = '', StateUpdatedTimestamp: since }) => {
+    const [, kind, severity = '', description = ''] = /^(\w+)\. Severity: (\w+)\. (.*)$/s.exec(text) ?? [];
+    if (kind === undefined || !name.startsWith(prefix + kind)) return [];
+    return [{ name: name.slice(prefix.length), severity, description, since: since?.toISOString() }];
+  });
