@@ -7,6 +7,7 @@
 import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
+import { buildConsole } from './build-console.ts';
 import { buildRuntime } from './build-runtime.ts';
 import { declarationsOf } from './declarations.ts';
 import { noticesOf } from './notices.ts';
@@ -30,7 +31,7 @@ const common = {
   legalComments: 'none',
   logLevel: 'warning',
 } satisfies BuildOptions;
-const doors = await build({
+const library = await build({
   ...common,
   entryPoints: Object.values(ENTRY_POINTS),
   outExtension: { '.js': '.cjs' },
@@ -38,6 +39,7 @@ const doors = await build({
   external: Object.keys(manifest.peerDependencies),
   define: { 'import.meta.filename': '__filename', 'import.meta.dirname': '__dirname' },
 });
+const web = await buildConsole();
 const program = await build({
   ...common,
   entryPoints: ['bin/oncehook.ts'],
@@ -45,6 +47,7 @@ const program = await build({
   format: 'esm',
   // A short command loads little: each client of the SDK is a file of its own.
   splitting: true,
+  plugins: [web.plugin],
   chunkNames: 'cli/[name]-[hash]',
   // Names stay: errors are known by them.
   minifyWhitespace: true,
@@ -59,7 +62,10 @@ for (const [file, text] of files) {
   writeFileSync(join(folder, file), text);
 }
 writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf([runtime, doors.metafile, program.metafile], root));
+writeFileSync(
+  join(folder, 'THIRD-PARTY-NOTICES.txt'),
+  noticesOf([runtime, library.metafile, program.metafile, web.metafile], root),
+);
 for (const file of ['LICENSE', 'NOTICE', 'bin/require-node.cjs']) copyFileSync(join(root, file), join(folder, file));
 const start = readFileSync(join(root, 'bin/oncehook.cjs'), 'utf8').replace('./oncehook.ts', './oncehook.mjs');
 writeFileSync(join(folder, 'bin/oncehook.cjs'), start, { mode: 0o755 });
