@@ -1,28 +1,38 @@
 import { BatchGetItemCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb';
+import { fullJitter } from '../../core/backoff.ts';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import type { ListedRow } from '../../core/inbox/inbox-record.ts';
+import type { Clock } from '../../core/ports.ts';
+import { milliseconds, seconds } from '../../core/time.ts';
+import { systemChance, systemClock } from '../system.ts';
 import { decodeListed } from './inbox-record.ts';
 import type { WireItem } from './wire-item.ts';
 
 /**
- * Rows of the inbox by their keys, strongly consistent; what there is not is left out. One request, but where DynamoDB answers a
- * part.
+ * Reads inbox records by key with strong consistency. Absent records are omitted.
  *
  * @param keys At most `MAX_KEYS_AT_ONCE`.
  */
 export type ReadRecords = (keys: readonly string[]) => Promise<ReadonlyMap<string, ListedRow>>;
 
 export const createReadRecords =
-  (client: Pick<DynamoDBClient, 'send'>, table: string): ReadRecords =>
+  (
+    client: Pick<DynamoDBClient, 'send'>,
+    table: string,
+    clock: Pick<Clock, 'sleep'> = systemClock,
+    random: () => number = systemChance.random,
+  ): ReadRecords =>
   async (keys) => {
     const rows = new Map<string, ListedRow>();
     let left = [...new Set(keys)].map((key): WireItem => encodeItem({ id: key }));
-    while (left.length > 0) {
+    for (let round = 0; left.length > 0; round += 1) {
+      // Unprocessed keys mean that the table is throttled.
+      if (round > 0) await clock.sleep(fullJitter(round - 1, milliseconds(50), seconds(2), random()));
       const answer = await client.send(
         new BatchGetItemCommand({ RequestItems: { [table]: { Keys: left, ConsistentRead: true } } }),
       );
       for (const item of answer.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', decodeListed(item));
-      // At least one was read: where none can be, DynamoDB refuses the request, and the SDK waits.
+      // The loop ends, because DynamoDB fails a request of which it can read nothing.
       left = answer.UnprocessedKeys?.[table]?.Keys ?? [];
     }
     return rows;
