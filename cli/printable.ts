@@ -8,3 +8,6 @@ export const printable = (text: string): string =>
 /** Text as one word for a shell, in quotes only where it needs them: what is shown is copied into the next command. */
 export const shellWord = (text: string): string =>
   /^[\w@%+:,./-][\w@%+:,./#=-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+
+/** A count with its noun: `1 event`, `2 events`. */
+export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -8,7 +8,7 @@ export async function readApiKey(
   { title }: ProviderApi,
   { terminal, apiKey }: Pick<Context, 'terminal' | 'apiKey'>,
 ): Promise<string> {
-  const key = apiKey() ?? (await readSecret(terminal, `API key of ${title}`));
-  if (key === '') throw new UserError('there is no API key: set ONCEHOOK_API_KEY, or pipe it in');
+  const key = apiKey() ?? (await readSecret(terminal, `${title} API key`));
+  if (key === '') throw new UserError('No API key. Set ONCEHOOK_API_KEY, or pipe the key to standard input.');
   return key;
 }

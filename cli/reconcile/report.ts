@@ -12,36 +12,37 @@ export interface Subject {
   readonly sender: string;
 }
 
-/** The line that a person signs, and below it each event that is not applied, with why. */
+/** Keeps the text report manageable. JSON output has no limit. */
+const MAX_LINES = 10_000;
+
+/** A summary, then each unapplied event and each gap in coverage. */
 export function reconciledAsText(
   subject: Subject,
-  { sent, counts, unapplied, ignored }: Reconciled,
+  { sent, counts, unapplied, ignored, gaps }: Reconciled,
 ): readonly string[] {
   const { source, period, sender } = subject;
   const parts = FATES.flatMap((fate) => {
     const count = counts.get(fate) ?? 0;
     return count > 0 || fate === 'applied' || fate === 'missing' ? [`${number(count)} ${fate}`] : [];
   });
-  const kept = unapplied.length + [...ignored.values()].reduce((sum, count) => sum + count, 0);
-  const left = sent - (counts.get('applied') ?? 0) - kept;
+  const left = unapplied.length - MAX_LINES;
   return [
-    `${source}, last ${lengthOf(period)}: ${[`${number(sent)} sent`, ...parts].join(', ')}`,
-    `${toIso(period.from)} to ${toIso(period.to)}, by the list of ${printable(sender)}`,
-    ...unapplied.map(asLine),
-    ...[...ignored].map(([type, count]) =>
-      printable(`ignored     ${number(count)} of type ${type}: it has no handler`),
-    ),
-    ...(left > 0 ? [`and ${number(left)} more: choose a shorter period to see them`] : []),
+    `${source}, last ${lengthOf(period)}: ${[`${number(sent)} sent`, ...parts].join(', ')}${gaps.length > 0 ? ' (incomplete)' : ''}`,
+    `${toIso(period.from)} to ${toIso(period.to)}, listed by ${printable(sender)}`,
+    ...unapplied.slice(0, MAX_LINES).map(asLine),
+    ...[...ignored].map(([type, count]) => printable(`ignored      ${number(count)} of type ${type}: no handler`)),
+    ...(left > 0 ? [`and ${number(left)} more; use --json to list all`] : []),
+    ...gaps.map((gap) => printable(`gap          ${gap}`)),
   ];
 }
 
 const asLine = ({ eventId, type, sentAt, fate }: Unapplied): string =>
-  printable(`${fate.is.padEnd(10)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${type}): ${fate.why}`);
+  printable(`${fate.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${type}): ${fate.why}`);
 
 /** For scripts: an object for each event that is not applied, for each type without a handler, and the sum. */
 export function reconciledAsJson(
   { source, period, sender }: Subject,
-  { sent, counts, unapplied, ignored }: Reconciled,
+  { sent, counts, unapplied, ignored, gaps }: Reconciled,
 ): readonly string[] {
   return [
     ...unapplied.map(({ eventId, type, sentAt, fate }) => ({
@@ -60,6 +61,7 @@ export function reconciledAsJson(
       to: toIso(period.to),
       sent,
       ...Object.fromEntries(FATES.map((fate) => [fate, counts.get(fate) ?? 0])),
+      gaps,
     },
   ].map((line) => JSON.stringify(line));
 }
@@ -69,5 +71,7 @@ const number = (count: number): string => count.toLocaleString('en-US');
 function lengthOf({ from, to }: Period): string {
   const length = to - from;
   if (length > days(1) && length % days(1) === 0) return `${length / days(1)} days`;
-  return length % hours(1) === 0 ? `${length / hours(1)} h` : `${length / 60_000} min`;
+  const minutes = (length % hours(1)) / 60_000;
+  if (length < hours(1)) return `${minutes} min`;
+  return `${Math.floor(length / hours(1))} h${minutes === 0 ? '' : ` ${minutes} min`}`;
 }

@@ -26,6 +26,7 @@ export function createReconcileFunction(config: Environment<'reconcile'>, parts:
     webhooksUrl: config.webhooksUrl,
     window: dedupWindow(config.dedupWindowDays),
     apiKeys: createApiKeys(secrets, config.apiKeysId),
+    history: undefined,
     inbox: {
       readMany: (keys) =>
         readRecords(keys).catch((error) => {

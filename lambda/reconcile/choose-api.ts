@@ -5,44 +5,44 @@ import { api as github } from '../providers/apis/github.ts';
 import { api as paypal } from '../providers/apis/paypal.ts';
 import { api as stripe } from '../providers/apis/stripe.ts';
 import type { ProviderApi } from '../providers/engine/provider-api.ts';
-import { endpointFinder, type FindEndpoint } from './endpoint.ts';
+import { endpointFinder, type FindEndpoints } from './endpoint.ts';
 
 /** By the name of the preset. */
 const APIS: Readonly<Record<string, ProviderApi>> = { github, paypal, stripe };
 
 export const knownApis: readonly ProviderApi[] = Object.values(APIS);
 
-export const longestReach = milliseconds(Math.max(...knownApis.map(({ reach }) => reach)));
+export const longestRetention = milliseconds(Math.max(...knownApis.map(({ retention }) => retention)));
 
-/** How the provider of a source is asked, as far as that is known before it is. */
+/** The API of a source's provider. */
 export interface ChosenApi {
   readonly api: ProviderApi;
-  /** Where it is, without a slash at the end. */
+  /** The base URL, without a trailing slash. */
   readonly url: string;
-  readonly findEndpoint: FindEndpoint;
+  readonly findEndpoints: FindEndpoints;
 }
 
 /**
- * @param wish What somebody says in the place of the source's own options.
+ * @param overrides Command-line values, which take precedence over the source's options.
  * @throws UserError where a source cannot be reconciled, or not for so long.
  */
 export function chooseApi(
   source: Source,
   last: DurationMs,
-  wish: { readonly endpoint?: string | undefined; readonly apiUrl?: string | undefined } = {},
+  overrides: { readonly endpoint?: string | undefined; readonly apiUrl?: string | undefined } = {},
 ): ChosenApi {
   const api = apiOf(source, last);
   return {
     api,
-    url: apiUrl(api, source, wish.apiUrl ?? source.reconcileApiUrl),
-    findEndpoint: endpointFinder(api, wish.endpoint ?? source.reconcileEndpoint),
+    url: apiUrl(api, source, overrides.apiUrl ?? source.reconcileApiUrl),
+    findEndpoints: endpointFinder(api, overrides.endpoint ?? source.reconcileEndpoint),
   };
 }
 
-/** How far back a run on a schedule looks: what is missing is told for a day at least. */
+/** The period of a scheduled run. A missing event is reported for at least a day. */
 export const lookBackOf = (every: DurationMs): DurationMs => milliseconds(Math.max(days(1), 2 * every));
 
-/** @throws UserError where a source says how it is reconciled, and cannot be. */
+/** @throws UserError when a source has reconcile options that cannot work. */
 export function checkReconcile(source: Source): void {
   const { name, reconcileEvery: every, reconcileEndpoint: endpoint, reconcileApiUrl: url } = source;
   if (every === undefined && endpoint === undefined && url === undefined) return;
@@ -50,7 +50,7 @@ export function checkReconcile(source: Source): void {
     const { api } = chooseApi(source, lookBackOf(every ?? days(1)));
     if (every !== undefined && api.endpoint.kind === 'named' && api.endpoint.unscheduled === endpoint) {
       throw new UserError(
-        `${api.title} shows ${endpoint} only to a token that lives some minutes: leave reconcileEvery out, and ask with oncehook reconcile`,
+        `${api.title} requires a short-lived token for ${endpoint}. Remove reconcileEvery and run oncehook reconcile instead.`,
       );
     }
   } catch (error) {
@@ -62,16 +62,16 @@ function apiOf({ name, provider, id }: Source, last: DurationMs): ProviderApi {
   const api = Object.hasOwn(APIS, provider.name) ? APIS[provider.name] : undefined;
   if (api === undefined) {
     const titles = knownApis.map(({ title }) => title).join(', ');
-    throw new UserError(`${provider.name} cannot be asked what it sent: only ${titles} can`);
+    throw new UserError(`Reconciliation does not support ${provider.name}. Supported providers: ${titles}.`);
   }
   if (id !== undefined && !api.listsBodies) {
     throw new UserError(
-      `${name} names its events itself, by the option id, and the list of ${api.title} has no bodies to name them by`,
+      `Source "${name}" has an id function, but ${api.title} does not list the payloads that it needs.`,
     );
   }
-  if (last > api.reach) {
+  if (last > api.retention) {
     throw new UserError(
-      `the list of ${api.title} goes back ${api.reach / days(1)} days: say --last ${api.reach / days(1)}d`,
+      `${api.title} keeps events for ${api.retention / days(1)} days. Use --last ${api.retention / days(1)}d or less.`,
     );
   }
   return api;
@@ -82,5 +82,5 @@ function apiUrl(api: ProviderApi, { provider }: Source, wanted: string | undefin
   if (wanted === undefined) return provider.testMode === true ? api.url.test : api.url.live;
   const isSafe = /^(https:\/\/|http:\/\/(127\.0\.0\.1|localhost)(:\d+)?(\/|$))/.test(wanted);
   if (isSafe && URL.canParse(wanted)) return wanted.replace(/\/+$/, '');
-  throw new UserError('the URL of the API begins with https://: the API key is sent there');
+  throw new UserError('The API URL must start with https://, because the API key is sent to it.');
 }

@@ -1,17 +1,13 @@
-/**
- * What became of an event that its provider sent. A row of the inbox says it. An event without one may have no handler, may
- * wait in the events queue or in its DLQ, or may be so old that its row is gone; only when it is in none of these places is it
- * missing. One that came before its type had a handler is so too: nothing remembers since when there is one.
- */
+/** The status of a listed event, from its inbox record or, without one, from the event history and the DLQ. */
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import type { ListedRow } from '../core/inbox/inbox-record.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
-import { isKeptWithoutRule, isWanted } from '../process/rule-for.ts';
+import { isWanted } from '../process/rule-for.ts';
 
-/** In the order in which they are counted up. */
+/** In the order of the summary line. */
 export const FATES = [
   'applied',
   'superseded',
@@ -22,8 +18,10 @@ export const FATES = [
   'expired',
   'cleared',
   'ignored',
+  'discarded',
   'refused',
   'forgotten',
+  'unconfirmed',
   'missing',
 ] as const;
 
@@ -31,12 +29,12 @@ export type FateName = (typeof FATES)[number];
 
 export interface Fate {
   readonly is: FateName;
-  /** For a person. */
+  /** An explanation for the operator. */
   readonly why: string;
 }
 
 export function fateOfRow(listed: ListedRow, now: EpochMs): Fate {
-  if (listed.kind === 'unreadable') return { is: 'failed', why: `its row cannot be read: ${listed.reason}` };
+  if (listed.kind === 'unreadable') return { is: 'failed', why: `its record is unreadable: ${listed.reason}` };
   const { row, lastError, history } = listed.record;
   const error = lastError === undefined ? '' : `${lastError.name}: ${lastError.message}`;
   switch (row.status) {
@@ -49,49 +47,50 @@ export function fateOfRow(listed: ListedRow, now: EpochMs): Fate {
     case 'claimed':
       return row.leaseUntil !== undefined && row.leaseUntil > now
         ? { is: 'running', why: `until ${toIso(row.leaseUntil)} at the latest` }
-        : { is: 'failed', why: 'its last attempt ended without a word; the next copy is applied' };
+        : { is: 'failed', why: 'the last attempt crashed or timed out' };
     case 'failed':
-      return { is: 'failed', why: `${error}; it is tried again` };
+      return { is: 'failed', why: `${error}; it will be retried` };
     case 'parked':
       return { is: 'parked', why: error };
     case 'cleared':
-      return { is: 'cleared', why: `by ${history.at(-1)?.by}; its next delivery is applied` };
+      return { is: 'cleared', why: `by ${history.at(-1)?.by}; the next delivery will be applied` };
     default:
       return assertNever(row.status);
   }
 }
 
-/** Where an event without a row may be. */
+/** Where else an event without an inbox record may be. */
 export interface OtherPlaces {
   readonly window: DedupWindow | undefined;
-  /**
-   * How many messages were in the events queue before any row was read: an event that was among them, and has no row, still
-   * is.
-   */
+  /** The depth of the events queue before the first inbox read. */
   readonly queued: number;
-  /** Why an event is in the DLQ; `undefined` when it is not there. */
+  /** Why an event is in the DLQ, or `undefined` if it is not. */
   reasonInDlq(event: InboundEvent): Promise<string | undefined>;
 }
 
-/** @param isAcknowledged What the provider knows of it. */
+/**
+ * `missing` is provisional here; `resend-safety.ts` may change it to `unconfirmed`.
+ *
+ * @param recorded The event's state in the event history, if it is there.
+ */
 export async function fateWithoutRow(
   source: Source,
   event: InboundEvent,
-  isAcknowledged: boolean | undefined,
+  recorded: string | undefined,
   now: EpochMs,
-  { window, queued, reasonInDlq }: OtherPlaces,
+  { window, reasonInDlq }: OtherPlaces,
 ): Promise<Fate> {
-  if (!isWanted(source, event)) return { is: 'ignored', why: 'no handler for its type' };
+  if (!isWanted(source, event) || recorded === 'ignored') return { is: 'ignored', why: '' };
+  if (recorded === 'discarded') return DISCARDED;
   const reason = await reasonInDlq(event);
-  if (reason === 'expired') return { is: 'expired', why: 'it may have been older than the dedup window; in the DLQ' };
-  if (reason !== undefined) return { is: 'parked', why: reason };
+  if ((reason ?? recorded) === 'expired') return { is: 'expired', why: 'older than the dedup window when received' };
+  if (reason !== undefined || recorded === 'parked') return { is: 'parked', why: reason ?? 'kept in event history' };
   if (window !== undefined && mayBeForgotten(event, now, window)) {
-    return { is: 'forgotten', why: 'older than the dedup window: nobody can tell any more' };
+    return { is: 'forgotten', why: 'older than the dedup window, so its record may have expired' };
   }
-  // What is worked on in the request has a row before it is queued, but where time was short; then one that is sent again is
-  // a duplicate.
-  const isQueuedFirst = source.process === 'queued' || isKeptWithoutRule(source, event);
-  return isQueuedFirst && queued > 0 && isAcknowledged !== false
-    ? { is: 'queued', why: `it may be among the ${queued} in the events queue` }
-    : { is: 'missing', why: 'it never arrived, or before its type had a handler' };
+  if (recorded === 'queued') return { is: 'queued', why: 'according to event history' };
+  if (recorded !== undefined) return { is: 'unconfirmed', why: 'received, but its inbox record has expired' };
+  return { is: 'missing', why: 'not received' };
 }
+
+export const DISCARDED: Fate = { is: 'discarded', why: 'by an operator' };

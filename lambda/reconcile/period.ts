@@ -1,13 +1,14 @@
-import { type DurationMs, type EpochMs, epochMs, plus, seconds } from '../core/time.ts';
+import { type DurationMs, type EpochMs, epochMs, seconds } from '../core/time.ts';
 import type { Period } from '../providers/engine/provider-api.ts';
 
 /**
- * What a comparison looks at. It ends with a whole minute, which a person can write down.
+ * The period to check, in whole minutes.
  *
- * @param onItsWay What was sent so short a time ago may not have come yet, and is left out.
+ * @param inFlight The most recent time, which is left out because its events may still arrive.
+ * @param retention How far back the provider's list goes. The period never starts earlier.
  */
-export function periodUntil(now: EpochMs, last: DurationMs, onItsWay: DurationMs): Period {
+export function periodUntil(now: EpochMs, last: DurationMs, inFlight: DurationMs, retention: DurationMs): Period {
   const minute = seconds(60);
-  const to = epochMs(Math.floor((now - onItsWay) / minute) * minute);
-  return { from: plus(to, -last), to };
+  const to = epochMs(Math.floor((now - inFlight) / minute) * minute);
+  return { from: epochMs(Math.max(to - last, Math.ceil((now - retention) / minute) * minute)), to };
 }

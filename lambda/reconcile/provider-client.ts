@@ -1,9 +1,7 @@
 /**
- * How a provider's API is asked, whichever it is. The key is in a header of requests to the API's own address and nowhere
- * else. Of the answer to a refused request only the name of the missing right is shown.
+ * The HTTP client for providers' APIs. The API key goes only to the API's origin, and error bodies are never shown.
  *
- * A request that only reads is sent again when no answer came, or part of one. One that has an event sent again is not: it
- * may have been heard. A provider that asks to slow down has done nothing, so then both wait and go on.
+ * Reads are retried after any transient failure. A resend is retried only after a rate limit, since otherwise it may have succeeded.
  */
 import type { Get, HttpAnswer, Post } from '../core/http.ts';
 import type { Clock } from '../core/ports.ts';
@@ -23,7 +21,9 @@ export type ResendEnding =
   | { readonly kind: 'accepted' }
   /** The provider does not have the event any more. */
   | { readonly kind: 'gone' }
-  /** It may have been heard, or not. */
+  /** The provider declined this event; others may still succeed. */
+  | { readonly kind: 'rejected'; readonly status: number }
+  /** The request may or may not have succeeded. */
   | { readonly kind: 'unclear'; readonly reason: string };
 
 export interface ProviderAccess {
@@ -33,8 +33,7 @@ export interface ProviderAccess {
   readonly key: string;
 }
 
-/** How it is reached. */
-export interface ProviderWay {
+export interface ProviderTransport {
   readonly get: Get;
   readonly post: Post;
   readonly clock: Clock;
@@ -43,24 +42,28 @@ export interface ProviderWay {
 /** Attempts at one request, the first included. */
 const MAX_TRIES = 5;
 
-/** Whoever is asked to wait longer can as well come back. */
+/** A longer rate limit fails the run instead. */
 const LONGEST_WAIT = seconds(120);
 
 type Answered = Extract<HttpAnswer, { kind: 'answered' }>;
 
 /** @throws UserError for what can be no key, and when it is not exchanged for a token. */
 export async function openProvider(
-  { get, post, clock }: ProviderWay,
+  transport: ProviderTransport,
   { api, url, key }: ProviderAccess,
 ): Promise<ProviderClient> {
+  const { clock } = transport;
+  const get = followingRedirects(transport.get);
+  const post = followingRedirects(transport.post);
   // The error of a header that cannot be sent would show it.
-  if (!/^[\x21-\x7e]+$/.test(key)) throw new UserError('the API key has characters that no key has');
+  if (!/^[\x21-\x7e]+$/.test(key))
+    throw new UserError('The API key contains spaces or non-ASCII characters. Copy it again.');
   // Node requires no user agent, but GitHub does: https://docs.github.com/en/rest/using-the-rest-api/getting-started-with-the-rest-api
   const headers = { 'user-agent': 'oncehook', ...api.headers };
   const authorization = api.tokenPath === undefined ? `Bearer ${key}` : `Bearer ${await exchange(api.tokenPath)}`;
 
   async function exchange(path: string): Promise<string> {
-    const answer = await untilAnswered(() =>
+    const answer = await withRetries(() =>
       post({
         url: `${url}${path}`,
         headers: {
@@ -74,44 +77,45 @@ export async function openProvider(
     return nameAt(answer.body, 'access_token');
   }
 
-  /** Sends what may be sent twice. */
-  async function untilAnswered(send: () => Promise<HttpAnswer>): Promise<Answered & { readonly body: unknown }> {
+  /** Only for idempotent requests. */
+  async function withRetries(send: () => Promise<HttpAnswer>): Promise<Answered & { readonly body: unknown }> {
     let reason = '';
     for (let n = 1; n <= MAX_TRIES; n += 1) {
-      const answer = await slowly(send);
+      const answer = await withinRateLimit(send);
       if (answer.kind === 'answered' && answer.status < 500) {
-        if (!isSuccess(answer)) throw refusalOf(api, answer);
+        if (!isSuccess(answer)) throw errorOf(api, answer);
         const body = readJson(answer.text);
         if (body !== undefined) return { ...answer, body };
-        reason = 'part of an answer came';
-      } else reason = answer.kind === 'answered' ? `it answered ${answer.status}` : answer.reason;
+        reason = 'incomplete response';
+      } else reason = answer.kind === 'answered' ? `HTTP ${answer.status}` : answer.reason;
       if (n < MAX_TRIES) await clock.sleep(seconds(2 ** (n - 1)));
     }
-    throw new UserError(`${api.title} could not be asked, so nothing can be told: ${reason}. Run it again later`);
+    throw new UserError(`The ${api.title} API is unavailable: ${reason}. Try again later.`);
   }
 
   /** Waits where the provider asks for it. @throws UserError when that is too long. */
-  async function slowly(send: () => Promise<HttpAnswer>): Promise<HttpAnswer> {
+  async function withinRateLimit(send: () => Promise<HttpAnswer>): Promise<HttpAnswer> {
     for (let n = 1; ; n += 1) {
       const answer = await send();
       const wait = answer.kind === 'answered' ? waitOf(answer, clock, n) : undefined;
       if (wait === undefined) return answer;
       if (n === MAX_TRIES || wait > LONGEST_WAIT) {
-        throw new UserError(
-          `${api.title} asks to wait for ${Math.ceil(wait / 1000)} s: run it again then, and it goes on`,
-        );
+        throw new UserError(`${api.title} rate limit reached. Try again in ${Math.ceil(wait / 1000)} s.`);
       }
       await clock.sleep(wait);
     }
   }
 
+  let hasResent = false;
   return {
     async get(path) {
-      const answer = await untilAnswered(() => get({ url: `${url}${path}`, headers: { ...headers, authorization } }));
+      const answer = await withRetries(() => get({ url: `${url}${path}`, headers: { ...headers, authorization } }));
       return { path, body: answer.body, headers: answer.headers };
     },
     async resend({ path, contentType, body }) {
-      const answer = await slowly(() =>
+      if (hasResent && api.resendInterval !== undefined) await clock.sleep(api.resendInterval);
+      hasResent = true;
+      const answer = await withinRateLimit(() =>
         post({
           url: `${url}${path}`,
           headers: { ...headers, authorization, 'content-type': contentType },
@@ -119,13 +123,34 @@ export async function openProvider(
         }),
       );
       if (answer.kind === 'unreachable') return { kind: 'unclear', reason: answer.reason };
-      if (answer.status >= 500) return { kind: 'unclear', reason: `it answered ${answer.status}` };
+      if (answer.status >= 500) return { kind: 'unclear', reason: `HTTP ${answer.status}` };
       if (isSuccess(answer)) return { kind: 'accepted' };
       if (api.isGone(answer.status, readJson(answer.text))) return { kind: 'gone' };
-      throw refusalOf(api, answer);
+      if ([400, 409, 410, 422].includes(answer.status)) return { kind: 'rejected', status: answer.status };
+      throw errorOf(api, answer);
     },
   };
 }
+
+/** A renamed GitHub repository takes one. */
+const MAX_REDIRECTS = 3;
+
+/** Follows redirects within the same origin, keeping the method. */
+const followingRedirects =
+  <Request extends { readonly url: string }>(send: (request: Request) => Promise<HttpAnswer>) =>
+  async (request: Request): Promise<HttpAnswer> => {
+    let { url } = request;
+    for (let redirects = 0; ; redirects += 1) {
+      const answer = await send({ ...request, url });
+      if (answer.kind !== 'answered' || ![301, 302, 307, 308].includes(answer.status)) return answer;
+      const { location } = answer.headers;
+      const target = location !== undefined && URL.canParse(location, url) ? new URL(location, url) : undefined;
+      if (target?.origin !== new URL(url).origin || redirects === MAX_REDIRECTS) {
+        throw new UserError("The provider's API redirected to another origin, or too often. Check the API URL.");
+      }
+      url = target.href;
+    }
+  };
 
 const isSuccess = ({ status }: Answered): boolean => status >= 200 && status <= 299;
 
@@ -152,31 +177,32 @@ function readJson(text: string): unknown {
  * @see https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api
  * @see https://docs.stripe.com/rate-limits
  */
-function waitOf({ status, headers }: Answered, clock: Pick<Clock, 'now'>, n: number): DurationMs | undefined {
+function waitOf({ status, headers, text }: Answered, clock: Pick<Clock, 'now'>, n: number): DurationMs | undefined {
   if (status !== 429 && status !== 403) return undefined;
   const { 'retry-after': after = '', 'x-ratelimit-remaining': left, 'x-ratelimit-reset': reset = '' } = headers;
   if (/^\d{1,6}$/.test(after)) return seconds(Number(after));
   if (left === '0' && /^\d{10}$/.test(reset)) {
     return seconds(Math.max(1, Math.ceil((epochMs(Number(reset) * 1000) - clock.now()) / 1000)));
   }
+  if (/secondary rate limit/i.test(text)) return seconds(60 * 2 ** (n - 1));
   return status === 429 ? seconds(2 ** n) : undefined;
 }
 
-function refusalOf({ title, rights }: ProviderApi, { status, text }: Answered): UserError {
+function errorOf({ title, permissions }: ProviderApi, { status, text }: Answered): UserError {
   switch (status) {
     case 401:
-      return new UserError(`${title} does not know this API key (401)`);
+      return new UserError(`${title} rejected the API key (401). Check that it is complete and has not expired.`);
     case 403: {
       // Stripe names it: https://github.com/stripe/stripe-cli/pull/2017
       const [, right] = /'([a-z_]{1,60}_(?:read|write))'/.exec(text) ?? [];
-      const missing = right === undefined ? '' : `, and misses ${right}`;
-      return new UserError(`this API key has too few rights at ${title} (403)${missing}. It needs: ${rights}`);
+      const missing = right === undefined ? '' : `: ${right}`;
+      return new UserError(`The ${title} API key lacks a permission (403)${missing}. It needs ${permissions}.`);
     }
     case 404:
       return new UserError(
-        `${title} has no such thing, or does not show it to this API key (404). The key needs: ${rights}`,
+        `${title} returned 404. Check the endpoint ID and the API URL. The API key needs ${permissions}.`,
       );
     default:
-      return new UserError(`${title} refused the request (${status}), so nothing was done by it`);
+      return new UserError(`${title} rejected the request (${status}). Check the endpoint ID and the API URL.`);
   }
 }

@@ -1,11 +1,8 @@
 /**
- * A run on a schedule: what the provider of a source sent, against the inbox.
+ * The scheduled reconciliation of one source.
  *
- * It changes nothing, and receives no message: that would hide it from operators. So of an event without a row it has to do
- * with less than the command line, which looks into the DLQ. What was sent in the last hour is left to the next run. Until then an
- * event may wait for its first attempt, or for its provider to send it again; where one waits longer, another alarm
- * rings. What is older and has no row never arrived, but for the events that go to the DLQ without one, and those that came
- * before their type had a handler.
+ * Unlike the CLI, it never receives from the DLQ, which would hide messages from operators. It leaves the last hour to the next
+ * run, since those events may be waiting in the queue or for a provider retry; a longer wait fires another alarm.
  */
 import type { ApiKeys } from '../adapters/secrets/api-keys.ts';
 import type { ReconcileTelemetry } from '../adapters/telemetry/reconcile-telemetry.ts';
@@ -19,10 +16,10 @@ import { isKeptWithoutRule } from '../process/rule-for.ts';
 import { chooseApi, lookBackOf } from './choose-api.ts';
 import type { OtherPlaces } from './fate.ts';
 import { periodUntil } from './period.ts';
-import { openProvider, type ProviderWay } from './provider-client.ts';
+import { openProvider, type ProviderTransport } from './provider-client.ts';
 import { type ReconcileDeps, type Reconciled, reconcile } from './reconcile.ts';
 
-export interface ReconcileSourceDeps extends ProviderWay, Pick<ReconcileDeps, 'inbox'> {
+export interface ReconcileSourceDeps extends ProviderTransport, Pick<ReconcileDeps, 'inbox' | 'history'> {
   readonly sources: Sources;
   readonly apiKeys: ApiKeys;
   readonly window: DedupWindow;
@@ -35,18 +32,18 @@ export interface ReconcileSourceDeps extends ProviderWay, Pick<ReconcileDeps, 'i
 
 export type ReconcileSource = (name: string, invocation: Invocation) => Promise<void>;
 
-const ON_ITS_WAY = hours(1);
+const IN_FLIGHT = hours(1);
 
-/** @throws UserError in one line when nothing can be told, so that the run counts as failed. */
+/** @throws UserError when the run cannot complete, so that the invocation fails. */
 export const createReconcileSource =
   (deps: ReconcileSourceDeps): ReconcileSource =>
   async (name, { signal }) => {
     const { clock, telemetry } = deps;
     const startedAt = clock.now();
     try {
-      const { sent, counts, unapplied } = await compare(deps, name, signal);
+      const { sent, counts, unapplied, gaps } = await compare(deps, name, signal);
       const missing = unapplied.filter(({ fate }) => fate.is === 'missing').map(({ eventId }) => eventId);
-      telemetry.compared({ source: name, sent, counts, missing, duration: between(startedAt, clock.now()) });
+      telemetry.compared({ source: name, sent, counts, missing, gaps, duration: between(startedAt, clock.now()) });
     } catch (error) {
       if (!(error instanceof UserError || isOncehookError(error))) throw error;
       throw new UserError(`${name} was not reconciled: ${oneLine(error)}`);
@@ -54,20 +51,20 @@ export const createReconcileSource =
   };
 
 async function compare(deps: ReconcileSourceDeps, name: string, interruption: AbortSignal): Promise<Reconciled> {
-  const { clock, inbox, window } = deps;
+  const { clock, inbox, history, window } = deps;
   const source = deps.sources.get(name);
-  if (source?.reconcileEvery === undefined) throw new UserError('it has no reconcileEvery');
+  if (source?.reconcileEvery === undefined) throw new UserError('The source has no reconcileEvery option.');
   const last = lookBackOf(source.reconcileEvery);
-  const { api, url, findEndpoint } = chooseApi(source, last);
+  const { api, url, findEndpoints } = chooseApi(source, last);
   const client = await openProvider(deps, { api, url, key: await deps.apiKeys.keyOf(name) });
-  const endpoint = await findEndpoint(client, `${deps.webhooksUrl}/${name}`, ({ id }) => id);
+  const endpoints = await findEndpoints(client, `${deps.webhooksUrl}/${name}`, ({ id }) => id);
 
   const places = { window, queued: 0, reasonInDlq: guessReason(source, deps.depthOfDlq) };
   const reconciled = await reconcile(
-    { source, api, endpoint, client, inbox, places, clock, interruption, onProgress: () => {} },
-    periodUntil(clock.now(), last, ON_ITS_WAY),
+    { source, api, endpoints, client, inbox, history, places, clock, interruption, onProgress: () => {} },
+    periodUntil(clock.now(), last, IN_FLIGHT, api.retention),
   );
-  if (reconciled === undefined) throw new UserError('it sent more than can be compared in the time of a function');
+  if (reconciled === undefined) throw new UserError('The function timed out. Run oncehook reconcile instead.');
   return reconciled;
 }
 

@@ -1,91 +1,159 @@
 /**
- * Reconcile: what the provider sent is what was applied.
- *
- * The provider's list is read a page at a time, and the inbox a hundred events at a time, whatever the pages hold. Of an
- * applied event only its count is kept; of the others as many are kept as a person may want to see, so the memory does not
- * grow with the length of the list.
+ * Compares the provider's event list with the inbox, a hundred events at a time. Applied and ignored events are only counted, so
+ * memory grows with the number of unapplied events, not with the list.
  */
 import type { ReadRecords } from '../adapters/dynamodb/read-records.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import { stringifyJson } from '../core/encoding/json.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { MAX_KEYS_AT_ONCE } from '../core/inbox/inbox-record.ts';
+import { type ListedRow, MAX_KEYS_AT_ONCE } from '../core/inbox/inbox-record.ts';
 import type { Clock } from '../core/ports.ts';
 import type { EpochMs } from '../core/time.ts';
-import type { Endpoint, Period, ProviderApi, SentEvent } from '../providers/engine/provider-api.ts';
-import { typesAt } from '../providers/engine/read-location.ts';
+import { isKeptWithoutRule, isWanted } from '../process/rule-for.ts';
+import type { Period, ProviderApi, SentEvent } from '../providers/engine/provider-api.ts';
 import { identify } from '../receive/identify.ts';
-import { type Fate, type FateName, fateOfRow, fateWithoutRow, type OtherPlaces } from './fate.ts';
+import { type Coverage, coverageOf } from './coverage.ts';
+import type { Endpoints } from './endpoint.ts';
+import { DISCARDED, type Fate, type FateName, fateOfRow, fateWithoutRow, type OtherPlaces } from './fate.ts';
+import { type ListedEvent, listEvents } from './list-events.ts';
 import type { ProviderClient } from './provider-client.ts';
+import { type Evidence, reasonForDoubt, recordedSinceMs } from './resend-safety.ts';
 
-/** An event that was sent and is not applied. */
-export interface Unapplied {
-  /** As the inbox calls it; of one that nobody can name, as the provider does. */
+/** A listed event that is neither applied nor ignored. */
+export interface Unapplied extends Pick<ListedEvent, 'sentAt' | 'handle' | 'endpoint' | 'delivery'> {
+  /** The inbox's ID, or the provider's if the event cannot be identified. */
   readonly eventId: string;
   readonly type: string;
-  readonly sentAt: EpochMs;
-  readonly handle: SentEvent['handle'];
+  /** Whether the receiver acknowledges it before it has an inbox record. */
+  readonly isQueuedFirst: boolean;
   readonly fate: Fate;
 }
 
-export interface Reconciled {
+export interface Reconciled extends Coverage {
   readonly sent: number;
   readonly counts: ReadonlyMap<FateName, number>;
-  /** As the provider lists them, as far as they are kept; without those that have no handler. */
+  /** In the provider's order. */
   readonly unapplied: readonly Unapplied[];
-  /** Events without a handler, by type. */
+  /** The number of ignored events by type. */
   readonly ignored: ReadonlyMap<string, number>;
+  /** How many ignored events have a handler now. */
+  readonly backfillable: number;
 }
-
-/** More than anybody reads, and little to keep. */
-const MOST_KEPT = 10_000;
 
 export interface ReconcileDeps {
   readonly source: Source;
   readonly api: ProviderApi;
-  readonly endpoint: Endpoint;
+  readonly endpoints: Endpoints;
   readonly client: Pick<ProviderClient, 'get'>;
   readonly inbox: { readonly readMany: ReadRecords };
+  /** `undefined` when event history is off. */
+  readonly history:
+    | { readMany(keys: readonly string[]): Promise<ReadonlyMap<string, { readonly state: string }>> }
+    | undefined;
   readonly places: OtherPlaces;
+  /** When the receiver was first deployed, if known. */
+  readonly createdAt?: EpochMs | undefined;
   readonly clock: Pick<Clock, 'now'>;
   readonly interruption: AbortSignal;
   readonly onProgress: (sent: number) => void;
 }
 
 /**
- * Changes nothing.
+ * Finds the status of every event of a period. Writes nothing.
  *
- * @returns `undefined` when it was interrupted: of half a list nothing can be told.
- * @throws UserError when provider or inbox cannot be asked.
+ * @returns `undefined` if interrupted, because a partial list proves nothing.
+ * @throws UserError when the provider or the inbox cannot be read.
  */
 export async function reconcile(deps: ReconcileDeps, period: Period): Promise<Reconciled | undefined> {
-  const { source, inbox, places, clock, interruption, onProgress } = deps;
+  const { source, api, endpoints, places, createdAt, clock, interruption, onProgress } = deps;
+  const coverage = coverageOf(source, api, endpoints.own);
   const counts = new Map<FateName, number>();
   const ignored = new Map<string, number>();
-  const unapplied: Unapplied[] = [];
+  const provisional: Unapplied[] = [];
   let sent = 0;
-  for await (const batch of inBatches(sentEvents(deps, period), MAX_KEYS_AT_ONCE)) {
-    const named = batch.map((each) => ({ ...each, ...nameOf(source, each) }));
-    const rows = await inbox.readMany(named.flatMap(({ event }) => (event === undefined ? [] : [event.key])));
-    for (const { event, problem, sentAt, handle, isAcknowledged } of named) {
-      const row = event === undefined ? undefined : rows.get(event.key);
-      let fate: Fate;
-      if (event === undefined) fate = { is: 'refused', why: problem };
-      else if (row !== undefined) fate = fateOfRow(row, clock.now());
-      else fate = await fateWithoutRow(source, event, isAcknowledged, clock.now(), places);
+  let backfillable = 0;
+  let sinceMs = Number.POSITIVE_INFINITY;
+  for await (const batch of inBatches(listEvents({ ...deps, ...coverage, ...endpoints }, period), MAX_KEYS_AT_ONCE)) {
+    for await (const { event, row, fate, sentAt, handle, endpoint, delivery } of lookUp(deps, batch)) {
       const type = event?.types[0] ?? 'of no type';
-      addOne(counts, fate.is);
-      if (fate.is === 'ignored') addOne(ignored, type);
-      else if (fate.is !== 'applied' && unapplied.length < MOST_KEPT) {
-        unapplied.push({ eventId: event?.eventId ?? handle, type, sentAt, handle, fate });
+      sinceMs = Math.min(sinceMs, recordedSinceMs(row, clock.now()));
+      if (fate.is === 'ignored') {
+        addOne(ignored, type);
+        if (event !== undefined && isWanted(source, event)) backfillable += 1;
+      }
+      if (fate.is === 'applied' || fate.is === 'ignored') addOne(counts, fate.is);
+      else {
+        const isQueuedFirst = source.process === 'queued' || (event !== undefined && isKeptWithoutRule(source, event));
+        provisional.push({
+          eventId: event?.eventId ?? handle,
+          type,
+          sentAt,
+          handle,
+          endpoint,
+          delivery,
+          isQueuedFirst,
+          fate,
+        });
       }
     }
-    // At the end, because the look into the DLQ may have been broken off.
+    // Checked last, because an interruption may have cut the DLQ scan short.
     if (interruption.aborted) return undefined;
     sent += batch.length;
     onProgress(sent);
   }
-  return { sent, counts, unapplied, ignored };
+  const evidence = { source, now: clock.now(), window: places.window, createdAt, recordedSinceMs: sinceMs };
+  const unapplied = markUnconfirmed(markQueued(provisional, places.queued), evidence);
+  for (const { fate } of unapplied) addOne(counts, fate.is);
+  return { ...coverage, sent, counts, unapplied, ignored, backfillable };
+}
+
+type LookedUp = ListedEvent & Named & { readonly row?: ListedRow | undefined; readonly fate: Fate };
+
+async function* lookUp(
+  { source, inbox, history, places, clock }: ReconcileDeps,
+  batch: readonly ListedEvent[],
+): AsyncIterable<LookedUp> {
+  const named = batch.map((each) => ({ ...each, ...nameOf(source, each) }));
+  const events = named.flatMap(({ event }) => event ?? []);
+  const rows = await inbox.readMany(events.map(({ key }) => key));
+  const open = events.filter((event) => isWanted(source, event) && isAbsentOrParked(rows.get(event.key)));
+  const records = open.length === 0 ? undefined : await history?.readMany([...new Set(open.map(({ key }) => key))]);
+  for (const each of named) {
+    if (each.event === undefined) {
+      yield { ...each, fate: { is: 'refused', why: each.problem } };
+      continue;
+    }
+    const row = rows.get(each.event.key);
+    const recorded = records?.get(each.event.key)?.state;
+    if (row === undefined)
+      yield { ...each, fate: await fateWithoutRow(source, each.event, recorded, clock.now(), places) };
+    else yield { ...each, row, fate: recorded === 'discarded' ? DISCARDED : fateOfRow(row, clock.now()) };
+  }
+}
+
+const isAbsentOrParked = (listed: ListedRow | undefined): boolean =>
+  listed === undefined || (listed.kind === 'row' && listed.record.row.status === 'parked');
+
+/** The queue explains acknowledged events without a record only if it is deep enough to hold all of them. */
+function markQueued(events: readonly Unapplied[], depth: number): readonly Unapplied[] {
+  const mayWait = ({ fate, delivery, isQueuedFirst }: Unapplied): boolean =>
+    fate.is === 'missing' && delivery === 'acknowledged' && isQueuedFirst;
+  if (events.filter(mayWait).length > depth) return events;
+  const fate: Fate = { is: 'queued', why: `it may be among the ${depth} in the events queue` };
+  return events.map((event) => (mayWait(event) ? { ...event, fate } : event));
+}
+
+/** Events with one ID are one change, so doubt about any of them applies to all. */
+function markUnconfirmed(events: readonly Unapplied[], evidence: Evidence): readonly Unapplied[] {
+  const doubts = new Map<string, string>();
+  for (const event of events) {
+    const doubt = event.fate.is === 'missing' ? reasonForDoubt(event, evidence) : event.fate.why;
+    if (doubt !== undefined) doubts.set(event.eventId, doubt);
+  }
+  return events.map((event) => {
+    const why = event.fate.is === 'missing' ? doubts.get(event.eventId) : undefined;
+    return why === undefined ? event : { ...event, fate: { is: 'unconfirmed', why } };
+  });
 }
 
 function addOne<Name>(counts: Map<Name, number>, name: Name): void {
@@ -96,7 +164,7 @@ type Named =
   | { readonly event: InboundEvent; readonly problem?: never }
   | { readonly event: undefined; readonly problem: string };
 
-/** Names an event as the receiver does when it comes. */
+/** Identifies an event as the receiver would. */
 function nameOf(source: Source, { headers, body, sentAt }: SentEvent): Named {
   const bytes = Buffer.from(stringifyJson(body));
   const identified = identify(source, { headers, body: bytes, receivedAt: sentAt }, bytes);
@@ -108,31 +176,11 @@ function nameOf(source: Source, { headers, body, sentAt }: SentEvent): Named {
   return { event: undefined, problem: item?.reason ?? 'it has no event' };
 }
 
-/** What the endpoint was sent. One page is asked for when the one before it is done with. */
-async function* sentEvents(
-  { source, api, client, endpoint }: Pick<ReconcileDeps, 'source' | 'api' | 'client' | 'endpoint'>,
-  period: Period,
-): AsyncIterable<readonly SentEvent[]> {
-  const { types = ['*'], madeAt = 0 } = endpoint;
-  const isSent = ({ headers, body, sentAt }: SentEvent): boolean =>
-    sentAt >= madeAt &&
-    (types.includes('*') || typesAt(source.provider, headers, body).some((type) => types.includes(type)));
-  for (let path: string | undefined = api.firstPage(endpoint, period); path !== undefined; ) {
-    const { events, next } = api.readPage(await client.get(path), period);
-    yield events.filter(isSent);
-    path = next;
+async function* inBatches<T>(items: AsyncIterable<T>, length: number): AsyncIterable<readonly T[]> {
+  const batch: T[] = [];
+  for await (const item of items) {
+    batch.push(item);
+    if (batch.length === length) yield batch.splice(0);
   }
-}
-
-/** The same events in lists of this length, but for the last one. */
-async function* inBatches<T>(lists: AsyncIterable<readonly T[]>, length: number): AsyncIterable<readonly T[]> {
-  let held: readonly T[] = [];
-  for await (const list of lists) {
-    held = [...held, ...list];
-    while (held.length >= length) {
-      yield held.slice(0, length);
-      held = held.slice(length);
-    }
-  }
-  if (held.length > 0) yield held;
+  if (batch.length > 0) yield batch;
 }

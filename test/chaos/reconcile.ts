@@ -36,7 +36,7 @@ export async function reconcileStripe(
   const sent = events.filter(({ source }) => source === 'stripe');
   const stripe = await startProviderApi('stripe', aws.webhookUrl('stripe'));
   const at = plus(systemClock.now(), -hours(1));
-  stripe.events.push(...sent.map(({ id }) => ({ id, type: 'invoice.paid', at })));
+  stripe.events.push(...sent.map(({ id }) => ({ id, type: 'invoice.paid', at, isAcknowledged: false })));
   stripe.onResend = async ({ id }) => {
     for (const event of sent.filter((each) => each.id === id)) await send(event);
   };

@@ -51,7 +51,10 @@ it('an event that never arrived is missed until it was sent again', async () => 
   const deliver = (id: string) =>
     send(aws.apiUrl, 'stripe', stripeDelivery(aws.secrets['stripe']?.[0] ?? '', id, 'cus_1', 5));
   const at = plus(systemClock.now(), -hours(2));
-  api.events.push({ id: 'evt_1', type: 'invoice.paid', at }, { id: 'evt_2', type: 'invoice.paid', at });
+  api.events.push(
+    { id: 'evt_1', type: 'invoice.paid', at },
+    { id: 'evt_2', type: 'invoice.paid', at, isAcknowledged: false },
+  );
   await deliver('evt_1');
 
   const withoutKey = await aws.fireSchedule('reconcile');

@@ -113,6 +113,7 @@ const github: Api = ({ method, path, query }, memory) => {
     const event = events.find((_event, n) => attemptId(n) === attempt);
     return resendOr(answer({ message: 'Not Found' }, 404), 202, event, memory);
   }
+  if (`${path}/deliveries` === hook) return answer({ id: 42, active: true, events: ['*'] });
   if (path !== hook) return undefined;
   const size = Number(query.get('per_page') ?? 30);
   const first = Number(query.get('cursor')?.slice(2) ?? 0);

@@ -1,7 +1,20 @@
-import { days } from '../../core/time.ts';
+import { days, seconds } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
 import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
 import { valueAt } from '../engine/read-location.ts';
+
+const APP_HOOK = 'app/hook';
+
+/** Events that GitHub sends without a subscription. */
+const ALWAYS_SENT = new Set([
+  'ping',
+  'installation',
+  'installation_repositories',
+  'github_app_authorization',
+  'check_run',
+  'check_suite',
+  'marketplace_purchase',
+]);
 
 /**
  * GitHub's list of deliveries of one webhook, of a repository, an organisation or an App.
@@ -28,15 +41,27 @@ export const api: ProviderApi = {
   title: 'GitHub',
   url: { live: 'https://api.github.com', test: 'https://api.github.com' },
   headers: { accept: 'application/vnd.github+json', 'x-github-api-version': '2022-11-28' },
-  rights: 'the permission Webhooks to read; for --resend, to write',
-  reach: days(3),
-  blindSpot: "GitHub's list goes back 3 days, and has no event that GitHub never sent, such as one over 25 MB",
+  permissions: 'Read on Webhooks; for --resend, Write on Webhooks',
+  retention: days(3),
+  blindSpot: 'GitHub does not list events that it never sent, such as those over 25 MB.',
+  // https://docs.github.com/en/rest/using-the-rest-api/best-practices-for-using-the-rest-api
+  resendInterval: seconds(1),
   listsBodies: false,
   endpoint: {
     kind: 'named',
     form: /^(repos\/[\w.-]+\/[\w.-]+\/hooks\/\d+|orgs\/[\w.-]+\/hooks\/\d+|app\/hook)$/,
     example: 'repos/OWNER/REPOSITORY/hooks/ID, orgs/ORGANISATION/hooks/ID or app/hook',
-    unscheduled: 'app/hook',
+    unscheduled: APP_HOOK,
+    path: (id) => (id === APP_HOOK ? '/app' : `/${id}`),
+    read: (id, body) => ({
+      id,
+      types: listAt(body, 'events').map(String),
+      isDisabled: valueAt(body, ['active']) === false,
+    }),
+  },
+  subscriptionOf(type) {
+    const [event = type] = type.split('.');
+    return ALWAYS_SENT.has(event) ? undefined : event;
   },
   firstPage: ({ id }) => `/${id}/deliveries?per_page=100`,
   readPage({ path, body, headers }, { from, to }) {
@@ -45,15 +70,18 @@ export const api: ProviderApi = {
       body: attempt,
       sentAt: momentAt(attempt, 'delivered_at'),
       handle: nameAt(attempt, 'id'),
-      isAcknowledged: /^2/.test(nameAt(attempt, 'status_code')),
+      deliveryId: nameAt(attempt, 'guid'),
+      pendingEndpoints: /^2/.test(nameAt(attempt, 'status_code')) ? 0 : 1,
+      isRedelivery: valueAt(attempt, ['redelivery']) === true,
     }));
-    const events = attempts.filter(
-      ({ body: attempt, sentAt }) => valueAt(attempt, ['redelivery']) !== true && sentAt >= from && sentAt < to,
-    );
+    const events = attempts.filter(({ isRedelivery, sentAt }) => !isRedelivery && sentAt >= from && sentAt < to);
+    const redelivered = attempts
+      .filter(({ isRedelivery, pendingEndpoints }) => isRedelivery && pendingEndpoints === 0)
+      .map(({ deliveryId }) => deliveryId);
     const isBefore = attempts.length > 0 && attempts.every(({ sentAt }) => sentAt < from);
     const cursor = /[?&]cursor=([^&>]+)[^>]*>; *rel="next"/.exec(headers['link'] ?? '')?.[1];
     const next = `${path.replace(/&cursor=.*$/, '')}&cursor=${cursor}`;
-    return { events, next: isBefore || cursor === undefined ? undefined : next };
+    return { events, redelivered, next: isBefore || cursor === undefined ? undefined : next };
   },
   resend: ({ id }, { handle }) => ({
     path: `/${id}/deliveries/${handle}/attempts`,

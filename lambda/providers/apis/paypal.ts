@@ -24,9 +24,9 @@ export const api: ProviderApi = {
   url: { live: 'https://api-m.paypal.com', test: 'https://api-m.sandbox.paypal.com' },
   headers: {},
   tokenPath: '/v1/oauth2/token',
-  rights: "the app's client id and secret, as CLIENT_ID:SECRET",
-  reach: days(30),
-  blindSpot: "PayPal's list is of the whole app: it may have events that were sent to another webhook alone",
+  permissions: "the app's client ID and secret, as CLIENT_ID:SECRET",
+  retention: days(30),
+  blindSpot: 'PayPal lists the events of the whole app, including those sent only to another webhook.',
   listsBodies: true,
   endpoint: {
     kind: 'listed',

@@ -1,7 +1,7 @@
 import { days, type EpochMs } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
 import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
-import { valueAt } from '../engine/read-location.ts';
+import { textAt, valueAt } from '../engine/read-location.ts';
 
 /** Most types that one request may name (documented). */
 const MAX_TYPES = 20;
@@ -10,8 +10,8 @@ const MAX_TYPES = 20;
  * Stripe's list of events, and the request with which its command line has one sent again.
  *
  * - `GET /v1/events` goes back 30 days, 100 events a page at most, the newest first; `created` limits it to a period,
- *   `types` to 20 types (documented). An event has the body that its endpoint gets. `pending_webhooks` does not
- *   tell whether ours has it: it counts all endpoints, and is 0 as well where there was none (the first documented).
+ *   `types` to 20 types (documented). Bodies are in the account's API version, which may not be the endpoint's
+ *   (stripe/stripe-cli#306). `pending_webhooks` counts all endpoints (documented), and 0 does not prove delivery.
  * - `GET /v1/webhook_endpoints` has each endpoint's URL, types, when it was created and whether it is enabled (types read in the official SDK,
  *   stripe 23.1.0). The events of thin event destinations and of connected accounts are in neither list.
  * - `POST /v1/events/<id>/retry` with `webhook_endpoint` is what `stripe events resend` sends (read in its source). It is
@@ -31,10 +31,10 @@ export const api: ProviderApi = {
   title: 'Stripe',
   url: { live: 'https://api.stripe.com', test: 'https://api.stripe.com' },
   headers: {},
-  rights: 'Read on Events and on Webhook Endpoints; for --resend, Write on Events',
-  reach: days(30),
-  blindSpot:
-    "Stripe's list has no thin events, none of connected accounts, and none that the endpoint was not subscribed to",
+  permissions: 'Read on Events and on Webhook Endpoints; for --resend, Write on Events',
+  retention: days(30),
+  blindSpot: 'Stripe does not list thin events or events of connected accounts.',
+  unlistedTypes: /^v\d+\./,
   listsBodies: true,
   endpoint: {
     kind: 'listed',
@@ -44,11 +44,14 @@ export const api: ProviderApi = {
         id: nameAt(endpoint, 'id'),
         url: nameAt(endpoint, 'url'),
         types: listAt(endpoint, 'enabled_events').map(String),
-        madeAt: momentAt(endpoint, 'created'),
-        isOff: valueAt(endpoint, ['status']) === 'disabled',
+        createdAt: momentAt(endpoint, 'created'),
+        isDisabled: valueAt(endpoint, ['status']) === 'disabled',
+        isLive: booleanOf(valueAt(endpoint, ['livemode'])),
+        isConnect: typeof valueAt(endpoint, ['application']) === 'string',
+        apiVersion: apiVersionOf(endpoint),
       })),
   },
-  firstPage({ types = [] }, { from, to }) {
+  firstPage({ types }, { from, to }) {
     const query = new URLSearchParams({
       limit: '100',
       'created[gte]': inSeconds(from),
@@ -63,6 +66,8 @@ export const api: ProviderApi = {
       body: event,
       sentAt: momentAt(event, 'created'),
       handle: nameAt(event, 'id'),
+      pendingEndpoints: numberOf(valueAt(event, ['pending_webhooks'])),
+      apiVersion: apiVersionOf(event),
     }));
     const last = events.at(-1);
     if (last === undefined || valueAt(body, ['has_more']) !== true) return { events, next: undefined };
@@ -80,3 +85,9 @@ export const api: ProviderApi = {
 };
 
 const inSeconds = (at: EpochMs): string => String(at / 1000);
+
+const apiVersionOf = (object: unknown): string | undefined => textAt({ json: ['api_version'] }, {}, object);
+
+const booleanOf = (value: unknown): boolean | undefined => (typeof value === 'boolean' ? value : undefined);
+
+const numberOf = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);

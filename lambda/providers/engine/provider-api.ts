@@ -1,91 +1,112 @@
 /**
- * How a provider is asked what it sent, and to send one of it again. A preset whose provider has such an API has it beside
- * itself, in `apis/<name>.ts`. The command line and the `reconcile` function use it. No other function has it in its bundle, so
- * it must not be imported by a preset.
- *
- * Here are paths and how answers are read. Who asks, how often and with which key is not known here.
+ * A provider's API for listing and redelivering events: request paths and response parsing, without any I/O. Implementations are
+ * in `apis/`. Presets must not import them, so that only the CLI and the reconcile function bundle them.
  */
 import type { DurationMs, EpochMs } from '../../core/time.ts';
 
 export interface ProviderApi {
-  /** The provider's name as it is written. */
+  /** The provider's display name. */
   readonly title: string;
-  /** Without a slash at the end. `test` is for presets in test mode. */
+  /** Base URLs without a trailing slash. `test` is for presets in test mode. */
   readonly url: { readonly live: string; readonly test: string };
   /** Lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
-  /**
-   * Where a key `<client id>:<secret>` is exchanged for a token, as OAuth's client credentials. Without it the key itself
-   * is the token.
-   */
+  /** The OAuth path that exchanges `<client id>:<secret>` for a token. Without it, the key is the bearer token. */
   readonly tokenPath?: string;
-  /** The fewest rights that a key needs, as the provider calls them. */
-  readonly rights: string;
-  /** How far back its list goes. */
-  readonly reach: DurationMs;
-  /** What its list cannot know, as a sentence. */
+  /** The minimum permissions of an API key, in the provider's terms. */
+  readonly permissions: string;
+  /** How far back the event list goes. */
+  readonly retention: DurationMs;
+  /** What the list omits, as a sentence. */
   readonly blindSpot: string;
-  /** Whether the list has the events themselves, or only tells of them. */
+  /** Whether the list includes payloads. */
   readonly listsBodies: boolean;
-  readonly endpoint: EndpointNaming;
-  /** Path of the first page of what was sent within a period. */
-  firstPage(endpoint: Endpoint, period: Period): string;
-  /** @throws UserError for an answer that is no such page. */
+  /** Event types that the list never includes. */
+  readonly unlistedTypes?: RegExp;
+  /** The pause that the provider requires between resend requests. */
+  readonly resendInterval?: DurationMs;
+  readonly endpoint: ListedEndpoints | NamedEndpoint;
+  /** The subscription that delivers a type, or `undefined` if it needs none. @default the type itself */
+  subscriptionOf?(type: string): string | undefined;
+  /** The path of the first page of events in a period. */
+  firstPage(endpoint: Pick<Endpoint, 'id' | 'types'>, period: Period): string;
+  /** @throws UserError for an unexpected response. */
   readPage(page: ApiPage, period: Period): SentPage;
-  /** The POST that has an event sent again to the endpoint. */
+  /** The POST that redelivers an event to an endpoint. */
   resend(endpoint: Endpoint, event: Pick<SentEvent, 'handle'>): ResendRequest;
-  /** Whether this answer to it says that the provider does not have the event any more. */
+  /** Whether a resend response means that the provider no longer has the event. */
   isGone(status: number, body: unknown): boolean;
 }
 
-/** How the endpoint that the events go to is found at the provider. */
-export type EndpointNaming =
-  /** Among those that the provider lists at a path: by its URL, or by its id where somebody names it. */
-  | { readonly kind: 'listed'; readonly path: string; read(body: unknown): readonly Endpoint[] }
-  /** Somebody has to name it, in this form. `unscheduled` is one whose keys live too briefly to be kept for a schedule. */
-  | { readonly kind: 'named'; readonly form: RegExp; readonly example: string; readonly unscheduled: string };
+/** The provider lists an account's endpoints, and keeps one event list for all of them. */
+interface ListedEndpoints {
+  readonly kind: 'listed';
+  readonly path: string;
+  read(body: unknown): readonly Endpoint[];
+}
 
-/** An endpoint as its provider knows it. */
+/** The user names the endpoint, which has its own event list. */
+interface NamedEndpoint {
+  readonly kind: 'named';
+  readonly form: RegExp;
+  readonly example: string;
+  /** An endpoint whose tokens expire too soon for a schedule. */
+  readonly unscheduled: string;
+  /** The path of the endpoint's settings. */
+  path(id: string): string;
+  read(id: string, body: unknown): Endpoint;
+}
+
+/** A webhook endpoint as configured at the provider. */
 export interface Endpoint {
   readonly id: string;
   readonly url?: string;
-  /** Event types that are sent to it; `*` among them, or no list, for all. */
-  readonly types?: readonly string[];
-  /** When it was made; nothing from before was sent to it. */
-  readonly madeAt?: EpochMs;
-  /** Whether the provider has switched it off. */
-  readonly isOff?: boolean;
+  /** Subscribed event types; `*` is all of them. */
+  readonly types: readonly string[];
+  readonly createdAt?: EpochMs;
+  readonly isDisabled?: boolean;
+  readonly isLive?: boolean | undefined;
+  /** It receives events of connected accounts, which the event list omits. */
+  readonly isConnect?: boolean;
+  /** The API version of its payloads, if pinned. */
+  readonly apiVersion?: string | undefined;
 }
 
-/** In whole seconds. `to` is the first moment that is not in it. */
+/** In whole seconds; `to` is exclusive. */
 export interface Period {
   readonly from: EpochMs;
   readonly to: EpochMs;
 }
 
 export interface ApiPage {
-  /** The one that was asked for. */
+  /** The requested path. */
   readonly path: string;
   readonly body: unknown;
   /** Lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** A page may have fewer events than fit, or none: the last one is that without a next. */
+/** A page of events, newest first. Only the last page has no `next`; any page may be empty. */
 export interface SentPage {
   readonly events: readonly SentEvent[];
+  /** Delivery IDs with a successful redelivery. The original may be on a later page. */
+  readonly redelivered?: readonly string[];
   readonly next: string | undefined;
 }
 
-/** An event as the list tells of it, in the form in which the preset reads a delivery. */
+/** A listed event, shaped like a delivery so that the preset can identify it. */
 export interface SentEvent {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: unknown;
   readonly sentAt: EpochMs;
-  /** What the provider calls it when it is to send it again. */
+  /** The ID used to resend it. */
   readonly handle: string;
-  /** Whether the provider saw a success; absent where its list does not say. */
-  readonly isAcknowledged?: boolean;
+  /** The ID shared by all attempts, if the list has an entry per attempt. */
+  readonly deliveryId?: string;
+  /** How many endpoints have not acknowledged it, if the list reports that. */
+  readonly pendingEndpoints?: number | undefined;
+  /** The API version of the listed body. */
+  readonly apiVersion?: string | undefined;
 }
 
 export interface ResendRequest {

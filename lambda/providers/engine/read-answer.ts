@@ -25,4 +25,4 @@ export function momentAt(body: unknown, ...path: readonly string[]): EpochMs {
 }
 
 const strange = (missing: string): UserError =>
-  new UserError(`the provider's API answered without ${missing}: it may have changed, so nothing can be told`);
+  new UserError(`Unexpected response from the provider's API: no ${missing}. Check the API URL, or update Oncehook.`);

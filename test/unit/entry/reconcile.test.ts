@@ -60,7 +60,7 @@ async function aComparedSource(
     deliver,
     /** Stripe tells of an event of some hours ago. */
     remember: (id: string, hoursAgo: number, type = HANDLED): Remembered => {
-      const event = { id, type, at: plus(clock.now(), -hours(hoursAgo)) };
+      const event = { id, type, at: plus(clock.now(), -hours(hoursAgo)), isAcknowledged: false };
       api.events.push(event);
       return event;
     },
@@ -85,6 +85,28 @@ describe('a run on a schedule', () => {
       { level: 'ERROR', source: 'stripe', sent: 2, applied: 1, missing: 1, missingEvents: 'evt_2', Missing: 1 },
       { level: 'INFO', source: 'stripe', sent: 2, applied: 2, Missing: 0 },
     ]);
+  });
+
+  it.each([
+    ['rejected', { body: { livemode: true } }, { refused: 1 }],
+    ['unconfirmed', { isAcknowledged: true }, { unconfirmed: 1 }],
+  ])('reports a problem for an event that is %s', async (_status, event, counts) => {
+    const { run, clock } = await aComparedSource();
+    api.events.push({ id: 'evt_1', type: HANDLED, at: plus(clock.now(), -hours(2)), ...event });
+
+    await run();
+
+    expect(lines()).toMatchObject([{ level: 'ERROR', ...counts, Missing: 0, ReconcileProblems: 1 }]);
+  });
+
+  it('reports a problem when the endpoint is not subscribed to a handled type', async () => {
+    const { run } = await aComparedSource();
+    const data = [{ id: 'we_1', url: api.webhookUrl, created: 0, enabled_events: ['charge.refunded'] }];
+    api.interfere = ({ path }) => (path === '/v1/webhook_endpoints' ? { status: 200, body: { data } } : undefined);
+
+    await run();
+
+    expect(lines()).toMatchObject([{ level: 'ERROR', ReconcileProblems: 1, gaps: expect.stringContaining(HANDLED) }]);
   });
 
   it('looks back a day, but for the last hour', async () => {
@@ -149,7 +171,7 @@ describe('a run on a schedule', () => {
     await run();
     await hub.close();
 
-    expect(hub.requests).toEqual(['GET /repos/octo/shop/hooks/42/deliveries']);
+    expect(hub.requests).toEqual(['GET /repos/octo/shop/hooks/42', 'GET /repos/octo/shop/hooks/42/deliveries']);
   });
 
   it('receives no message, and reads the inbox a hundred events at a time', async () => {
@@ -168,9 +190,9 @@ describe('a run that can tell nothing fails in one line, and the next one goes o
   const written = collectWrittenLines();
 
   it.each([
-    ['a long wait', { status: 429, headers: { 'retry-after': '900' }, body: '' }, 'Stripe asks to wait for 900 s'],
-    ['half a page', { status: 200, body: '{"data":[{"id":"evt_1","ty' }, 'part of an answer came'],
-    ['too few rights', { status: 403, body: { error: API_KEY } }, 'this API key has too few rights at Stripe'],
+    ['a long wait', { status: 429, headers: { 'retry-after': '900' }, body: '' }, 'Try again in 900 s'],
+    ['half a page', { status: 200, body: '{"data":[{"id":"evt_1","ty' }, 'incomplete response'],
+    ['too few permissions', { status: 403, body: { error: API_KEY } }, 'lacks a permission'],
   ])('after %s', async (_what, answer, said) => {
     const { remember, run } = await aComparedSource();
     remember('evt_1', 2);
@@ -199,7 +221,7 @@ describe('a run that can tell nothing fails in one line, and the next one goes o
 
     const failed = await run().catch((error: Error) => error);
 
-    expect(String(failed)).toMatch(/Stripe has no endpoint with the URL .*\/stripe\. Say which .*: we_1$/);
+    expect(String(failed)).toMatch(/Stripe has no endpoint with the URL .*\/stripe\. Set --endpoint.*: we_1$/);
   });
 
   it('for want of time, and does not tell of half a list', async () => {
@@ -207,7 +229,7 @@ describe('a run that can tell nothing fails in one line, and the next one goes o
     remember('evt_1', 2);
     interruption.abort();
 
-    await expect(run()).rejects.toThrow('more than can be compared in the time of a function');
+    await expect(run()).rejects.toThrow('The function timed out');
     expect(written).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { createGet, createPost } from '../../../../lambda/adapters/http/request.ts';
-import { hours, plus, seconds } from '../../../../lambda/core/time.ts';
+import { hours, plus, seconds, toIso } from '../../../../lambda/core/time.ts';
 import { defineSources, github, paypal, stripe } from '../../../../lambda/oncehook.ts';
 import { anEvent } from '../../../support/events.ts';
 import { T0 } from '../../../support/manual-clock.ts';
@@ -31,19 +31,28 @@ export async function aProvider(name: ApiName) {
   return {
     ...scene,
     api,
-    /** The provider tells of events, each an hour before the last, and the newest first. */
+    /** Adds events to the provider's list, each a minute before the previous one. They are unacknowledged by default. */
     remember: (...events: readonly Partial<Remembered>[]) => {
       for (const event of events) {
         const n = api.events.length + 1;
-        api.events.push({ id: `evt_${n}`, type: HANDLED[name], at: plus(T0, -n * 60_000 - 120_000), ...event });
+        api.events.push({
+          id: `evt_${n}`,
+          type: HANDLED[name],
+          at: plus(T0, -n * 60_000 - 120_000),
+          isAcknowledged: false,
+          ...event,
+        });
       }
     },
     /** The events came and were applied: the first by the protocol, the others by a copy of its row. */
     apply: async (...eventIds: readonly [string, ...string[]]) => {
-      const [first, ...others] = eventIds;
+      const [first] = eventIds;
       await scene.protocol.process(anEvent({ source: name, eventId: first, types: [HANDLED[name]] }), credit());
       const row = (await scene.stage.items('inbox')).find(({ eventId }) => eventId === first);
-      for (const eventId of others) await scene.stage.put('inbox', { ...row, id: `${name}#${eventId}`, eventId });
+      for (const eventId of eventIds) {
+        const processedAt = toIso(api.events.find(({ id }) => id === eventId)?.at ?? T0);
+        await scene.stage.put('inbox', { ...row, id: `${name}#${eventId}`, eventId, processedAt });
+      }
     },
     /** @param source @default the one of this provider */
     reconcile: async (

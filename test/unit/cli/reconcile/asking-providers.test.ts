@@ -13,7 +13,7 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
 
   /** Of more events than two pages hold, five were never acknowledged and never came. */
   async function sendMany(): Promise<void> {
-    scene.remember(...Array.from({ length: 250 }, (_, n) => (n % 50 === 7 ? { isAcknowledged: false } : {})));
+    scene.remember(...Array.from({ length: 250 }, (_, n) => ({ isAcknowledged: n % 50 !== 7 })));
     const came = scene.api.events.filter(({ isAcknowledged }) => isAcknowledged !== false).map(({ id }) => id);
     await scene.apply('evt_1', ...came.slice(1));
   }
@@ -66,24 +66,12 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
   });
 
   it.each([
-    [
-      'half a page, again and again',
-      { status: 200, body: '[{"id":' },
-      'could not be asked, so nothing can be told: part of an answer came',
-    ],
-    [
-      'an error of its own, again and again',
-      { status: 503, body: '' },
-      'could not be asked, so nothing can be told: it answered 503',
-    ],
-    [
-      'a wait that is long',
-      { status: 429, headers: { 'retry-after': '900' }, body: '' },
-      'asks to wait for 900 s: run it again then',
-    ],
-    ['a key with too few rights', { status: 403, body: {} }, 'has too few rights'],
-    ['no such list', { status: 404, body: {} }, 'does not show it to this API key'],
-    ['something else', { status: 200, body: '{"object":"teapot"}' }, 'answered without'],
+    ['half a page, again and again', { status: 200, body: '[{"id":' }, 'API is unavailable: incomplete response'],
+    ['an error of its own, again and again', { status: 503, body: '' }, 'API is unavailable: HTTP 503'],
+    ['a wait that is long', { status: 429, headers: { 'retry-after': '900' }, body: '' }, 'Try again in 900 s'],
+    ['a key with too few permissions', { status: 403, body: {} }, 'lacks a permission'],
+    ['no such list', { status: 404, body: {} }, 'returned 404'],
+    ['something else', { status: 200, body: '{"object":"teapot"}' }, 'Unexpected response'],
   ])('tells nothing for %s, in one line', async (_what, answer, said) => {
     scene.api.interfere = ({ path }) => (isList(path) ? answer : undefined);
 
@@ -111,13 +99,13 @@ describe('asking a provider', () => {
 
     const { code, asked } = await scene.reconcile([], { ...KEY, typed: API_KEY });
 
-    expect([code, asked]).toEqual([0, ['API key of Stripe (not shown): ']]);
+    expect([code, asked]).toEqual([0, ['Stripe API key (not shown): ']]);
   });
 
   it.each([
-    ['none', '', 'there is no API key'],
-    ['another one', 'rk_test_another', 'Stripe does not know this API key (401)'],
-    ['one that cannot be sent', 'rk_test_…', 'the API key has characters that no key has'],
+    ['none', '', 'No API key'],
+    ['another one', 'rk_test_another', 'Stripe rejected the API key (401)'],
+    ['one that cannot be sent', 'rk_test_…', 'non-ASCII characters'],
   ])('ends with one line for a key that is %s', async (_what, stdin, said) => {
     scene = await aProvider('stripe');
 
@@ -144,7 +132,7 @@ describe('asking a provider', () => {
 
     const { noted } = await scene.reconcile();
 
-    expect(noted.at(-1)).toContain('and misses webhook_read. It needs: Read on Events');
+    expect(noted.at(-1)).toContain('webhook_read. It needs Read on Events');
     expect(noted.at(-1)).not.toContain('rk_test');
   });
 
@@ -187,14 +175,14 @@ describe('a source that cannot be reconciled', () => {
   });
 
   it.each([
-    ['of a provider without such an API', ['bazaar'], 'standard-webhooks cannot be asked what it sent'],
-    ['for longer than the list goes back', ['github', '--last', '4d'], 'goes back 3 days: say --last 3d'],
+    ['of a provider without such an API', ['bazaar'], 'does not support standard-webhooks'],
+    ['for longer than the list goes back', ['github', '--last', '4d'], 'Use --last 3d'],
+    ['of GitHub, without its webhook', ['github'], 'reconcileEndpoint, to repos/OWNER/REPOSITORY/hooks/ID'],
     [
-      'of GitHub, without its webhook',
-      ['github'],
-      'say which with --endpoint, or reconcileEndpoint on the source, as repos/OWNER/REPOSITORY/hooks/ID',
+      'by an address that is not encrypted',
+      ['stripe', '--api-url', 'http://api.example.test'],
+      'must start with https://',
     ],
-    ['by an address that is not encrypted', ['stripe', '--api-url', 'http://api.example.test'], 'begins with https://'],
   ])('is refused before a key is asked for: %s', async (_what, args, said) => {
     const operator = scene.operate({ typed: API_KEY });
 
@@ -207,6 +195,6 @@ describe('a source that cannot be reconciled', () => {
   it('is refused where it names events by a body that GitHub does not list', async () => {
     const { noted } = await scene.reconcile([], {}, 'shop');
 
-    expect(noted.at(-1)).toContain('shop names its events itself');
+    expect(noted.at(-1)).toContain('has an id function');
   });
 });

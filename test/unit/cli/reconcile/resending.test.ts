@@ -19,7 +19,7 @@ describe('having events sent again', () => {
     const { code, noted } = await scene.reconcile();
 
     expect([code, resent()]).toEqual([2, []]);
-    expect(noted.at(-1)).toBe('to have Stripe send these 2 again, add --resend');
+    expect(noted.at(-1)).toBe('Add --resend to have Stripe resend 2 events.');
   });
 
   it('asks for those that never arrived, and for cleared ones, and for no other', async () => {
@@ -29,8 +29,8 @@ describe('having events sent again', () => {
 
     const { code, noted } = await scene.reconcile(['--resend', '--yes']);
 
-    expect([code, resent()]).toEqual([2, ['evt_2', 'evt_4']]);
-    expect(noted.at(-1)).toMatch(/^2 sent again by Stripe\. What came is applied when you reconcile again/);
+    expect([code, resent()]).toEqual([2, ['evt_4', 'evt_2']]);
+    expect(noted.at(-1)).toMatch(/^Stripe resent 2 of 2 events\. Reconcile again/);
   });
 
   it.each([
@@ -62,11 +62,9 @@ describe('having events sent again', () => {
     const second = await scene.reconcile(['--resend', '--yes']);
 
     expect(runs).toBeGreaterThan(1);
-    expect(first.noted.at(-1)).toContain(
-      '1 sent again by Stripe, interrupted before the other 2: run it again to go on',
-    );
-    expect(second.noted).toContain('evt_1: it was asked for within the last hour, so not again');
-    expect(resent()).toEqual(['evt_1', 'evt_2', 'evt_3']);
+    expect(first.noted.at(-1)).toContain('Stripe resent 1 of 3 events. Interrupted');
+    expect(second.noted).toContain('evt_3: skipped, already requested within the last hour');
+    expect(resent()).toEqual(['evt_3', 'evt_2', 'evt_1']);
   });
 
   it('leaves out what has arrived since it was told', async () => {
@@ -84,7 +82,7 @@ describe('having events sent again', () => {
     });
 
     expect(resent()).toEqual(['evt_1']);
-    expect(noted).toContain('evt_2: it has arrived meanwhile');
+    expect(noted).toContain('evt_2: skipped, it has arrived');
   });
 
   it('says what its provider has no more, and goes on with the others', async () => {
@@ -96,8 +94,8 @@ describe('having events sent again', () => {
 
     const { noted } = await scene.reconcile(['--resend', '--yes']);
 
-    expect(noted).toContain('evt_deleted: Stripe does not have it any more');
-    expect(noted.at(-1)).toMatch(/^1 sent again by Stripe/);
+    expect(noted).toContain('evt_deleted: Stripe no longer has this event');
+    expect(noted.at(-1)).toMatch(/^Stripe resent 1 of/);
   });
 
   it('asks once where nobody knows whether it was heard, and again after being told to slow down', async () => {
@@ -112,8 +110,8 @@ describe('having events sent again', () => {
 
     const { noted } = await scene.reconcile(['--resend', '--yes']);
 
-    expect(noted).toContain('evt_1: it may have been sent again, or not: it answered 502');
-    expect(resent()).toEqual(['evt_1', 'evt_2', 'evt_2']);
+    expect(noted).toContain('evt_2: result unknown: HTTP 502');
+    expect(resent()).toEqual(['evt_2', 'evt_1', 'evt_1']);
   });
 
   it('asks again, once the key may, for what was refused', async () => {
@@ -124,7 +122,7 @@ describe('having events sent again', () => {
 
     const { noted } = await scene.reconcile(['--resend', '--yes']);
 
-    expect(noted.at(-1)).toMatch(/^2 sent again by Stripe/);
+    expect(noted.at(-1)).toMatch(/^Stripe resent 2 of/);
   });
 
   it('ends with one line when the key may not, or when Stripe does not know the request any more', async () => {
@@ -138,7 +136,7 @@ describe('having events sent again', () => {
 
     expect([forbidden.code, unknown.code]).toEqual([1, 1]);
     expect(forbidden.noted.at(-1)).toContain('for --resend, Write on Events');
-    expect(unknown.noted.at(-1)).toContain('Stripe has no such thing');
-    expect(resent()).toEqual(['evt_1', 'evt_1']);
+    expect(unknown.noted.at(-1)).toContain('Stripe returned 404');
+    expect(resent()).toEqual(['evt_2', 'evt_2']);
   });
 });

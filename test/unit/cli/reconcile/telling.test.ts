@@ -26,7 +26,7 @@ describe('reconciling a source', () => {
     expect(code).toBe(0);
     expect(printed).toEqual([
       'stripe, last 24 h: 3 sent, 3 applied, 0 missing',
-      '2026-11-29T23:59:00.000Z to 2026-11-30T23:59:00.000Z, by the list of Stripe for we_1',
+      '2026-11-29T23:59:00.000Z to 2026-11-30T23:59:00.000Z, listed by Stripe for we_1',
     ]);
   });
 
@@ -65,20 +65,6 @@ describe('reconciling a source', () => {
     expect(printed[2]).toContain('evt_first');
   });
 
-  it('leaves out what was sent before the endpoint was made', async () => {
-    const [made, before] = [ago(2), plus(ago(2), -1000)];
-    const url = 'https://api.example.test/webhooks/stripe';
-    const endpoint = { id: 'we_1', url, created: made / 1000, enabled_events: ['*'] };
-    scene.api.interfere = ({ path }) =>
-      path === '/v1/webhook_endpoints' ? { status: 200, body: { data: [endpoint] } } : undefined;
-    scene.remember({ id: 'evt_first', at: made }, { id: 'evt_before', at: before });
-
-    const { printed } = await scene.reconcile();
-
-    expect(printed[0]).toBe('stripe, last 24 h: 1 sent, 0 applied, 1 missing');
-    expect(printed[2]).toContain('evt_first');
-  });
-
   it('says what the list cannot know, and what the endpoint is not sent', async () => {
     const endpoint = {
       id: 'we_1',
@@ -93,11 +79,11 @@ describe('reconciling a source', () => {
 
     const { printed, noted } = await scene.reconcile();
 
-    const notes = noted.join('\n');
-    expect(printed[0]).toBe('stripe, last 24 h: 1 sent, 0 applied, 1 ignored, 0 missing');
-    expect(notes).toContain("note: Stripe's list has no thin events");
-    expect(notes).toContain('Stripe has switched the endpoint off');
-    expect(notes).toContain('the endpoint is not subscribed to them: invoice.paid');
+    const notes = [...printed, ...noted].join('\n');
+    expect(printed[0]).toBe('stripe, last 24 h: 1 sent, 0 applied, 1 ignored, 0 missing (incomplete)');
+    expect(notes).toContain('note: Stripe does not list thin events');
+    expect(notes).toContain('The endpoint is disabled');
+    expect(notes).toContain('not subscribed to these handled types: invoice.paid');
   });
 });
 
@@ -120,7 +106,7 @@ describe('an interrupted look into the DLQ', () => {
     });
 
     expect([code, printed]).toEqual([1, []]);
-    expect(noted.at(-1)).toContain('interrupted, so nothing can be told');
+    expect(noted.at(-1)).toContain('Interrupted before the check was complete');
   });
 });
 
@@ -138,7 +124,7 @@ describe('every state that an event can be in', () => {
       { id: 'newer' },
       { id: 'superseded' },
       { id: 'running' },
-      { id: 'queued' },
+      { id: 'queued', isAcknowledged: true },
       { id: 'failed' },
       { id: 'parked' },
       { id: 'expired' },
@@ -164,20 +150,20 @@ describe('every state that an event can be in', () => {
 
     expect([code, printed[0]]).toEqual([
       2,
-      'github, last 3 days: 12 sent, 2 applied, 1 superseded, 1 running, 1 queued, 1 failed, 1 parked, 1 expired, ' +
+      'github, last 71 h 59 min: 12 sent, 2 applied, 1 superseded, 1 running, 1 queued, 1 failed, 1 parked, 1 expired, ' +
         '1 cleared, 1 ignored, 1 forgotten, 1 missing',
     ]);
-    expect(printed.slice(2).map((line) => line.replace(/ {2}2026-\S+ /, ''))).toEqual([
+    expect(printed.slice(2).map((line) => line.replace(/ {3}2026-\S+ /, ''))).toEqual([
       'superseded superseded (push): a newer event was applied',
       'running    running (push): until 2026-12-01T00:00:11.000Z at the latest',
       'queued     queued (push): it may be among the 1 in the events queue',
-      'failed     failed (push): Error: the ledger is closed; it is tried again',
+      'failed     failed (push): Error: the ledger is closed; it will be retried',
       'parked     parked (push): Permanent: no such account',
-      'expired    expired (push): it may have been older than the dedup window; in the DLQ',
-      'cleared    cleared (push): by robin; its next delivery is applied',
-      'missing    missing (push): it never arrived, or before its type had a handler',
-      'forgotten  forgotten (push): older than the dedup window: nobody can tell any more',
-      'ignored     1 of type issues.opened: it has no handler',
+      'expired    expired (push): older than the dedup window when received',
+      'cleared    cleared (push): by robin; the next delivery will be applied',
+      'missing    missing (push): not received',
+      'forgotten  forgotten (push): older than the dedup window, so its record may have expired',
+      'ignored      1 of type issues.opened: no handler',
     ]);
     expect(queues.events.visible()).toHaveLength(1);
   });
@@ -189,7 +175,7 @@ describe('an event that is kept for want of a handler', () => {
     const sources = defineSources({
       stripe: { provider: stripe(), unhandled: 'park', on: { 'invoice.paid': handle } },
     });
-    scene.remember({ id: 'evt_kept', type: 'charge.refunded' }, { id: 'evt_lost' });
+    scene.remember({ id: 'evt_kept', isAcknowledged: true, type: 'charge.refunded' }, { id: 'evt_lost' });
     scene.queues.events.put('a message that only a worker may receive');
 
     const { printed } = await scene.reconcile([], { loadSources: async () => sources });

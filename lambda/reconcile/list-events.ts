@@ -1,0 +1,74 @@
+import type { Source } from '../authoring/define-sources.ts';
+import { UserError } from '../core/user-error.ts';
+import { matchesType } from '../core/wildcard.ts';
+import type { Endpoint, Period, ProviderApi, SentEvent } from '../providers/engine/provider-api.ts';
+import { typesAt } from '../providers/engine/read-location.ts';
+import type { Coverage } from './coverage.ts';
+import type { ProviderClient } from './provider-client.ts';
+
+/** What the provider reports about an event's delivery to the source. */
+export type DeliveryReport = 'acknowledged' | 'unacknowledged' | 'unknown' | 'before-endpoint';
+
+export interface ListedEvent extends SentEvent {
+  /** Where a resend goes. */
+  readonly endpoint: Endpoint;
+  readonly delivery: DeliveryReport;
+}
+
+interface Listing extends Pick<Coverage, 'checked'> {
+  readonly source: Source;
+  readonly api: ProviderApi;
+  readonly client: Pick<ProviderClient, 'get'>;
+  /** The account's endpoints that deliver elsewhere. */
+  readonly others: readonly Endpoint[];
+}
+
+/** Lists the events that the checked endpoints subscribe to, newest first. Pages are fetched on demand. */
+export async function* listEvents(listing: Listing, period: Period): AsyncIterable<ListedEvent> {
+  const { source, api, client, checked, others } = listing;
+  const types = [...new Set(checked.flatMap((endpoint) => endpoint.types))];
+  const redelivered = new Set<string>();
+  for (let path: string | undefined = api.firstPage({ id: checked[0].id, types }, period); path !== undefined; ) {
+    const page = api.readPage(await client.get(path), period);
+    for (const id of page.redelivered ?? []) redelivered.add(id);
+    for (const event of page.events) {
+      const eventTypes = typesAt(source.provider, event.headers, event.body);
+      const subscribes = (each: Endpoint): boolean =>
+        each.isConnect !== true &&
+        each.types.some((key) => key === '*' || eventTypes.some((type) => matchesType(key, type)));
+      // An endpoint's own list holds what it was sent, whatever it subscribes to today.
+      const own = api.endpoint.kind === 'named' ? checked : checked.filter(subscribes);
+      const [endpoint] = own;
+      if (endpoint === undefined) continue;
+      if (source.id !== undefined) requireSameVersion(api, event, own);
+      const isRedelivered = redelivered.has(event.deliveryId ?? '');
+      yield {
+        ...event,
+        endpoint,
+        delivery: isRedelivered ? 'acknowledged' : reportOf(event, own, others.filter(subscribes)),
+      };
+    }
+    path = page.next;
+  }
+}
+
+function reportOf(
+  { sentAt, pendingEndpoints }: SentEvent,
+  own: readonly Endpoint[],
+  others: readonly Endpoint[],
+): DeliveryReport {
+  const existed = ({ createdAt }: Endpoint): boolean => createdAt === undefined || createdAt <= sentAt;
+  if (!own.some(existed)) return 'before-endpoint';
+  if (pendingEndpoints === 0) return 'acknowledged';
+  // The count covers the whole account, so it says something about ours only when every endpoint is pending.
+  return (pendingEndpoints ?? 0) >= [...own, ...others].filter(existed).length ? 'unacknowledged' : 'unknown';
+}
+
+/** A custom ID computed from another version's body may name the wrong inbox record. */
+function requireSameVersion({ title }: ProviderApi, { apiVersion: listed }: SentEvent, own: readonly Endpoint[]): void {
+  const other = own.find(({ apiVersion = listed }) => apiVersion !== listed);
+  if (listed === undefined || other === undefined) return;
+  throw new UserError(
+    `${title} lists events in API version ${listed}, but ${other.id} receives ${other.apiVersion}, so the source's id function may return different IDs. Use one version for the account and the endpoint.`,
+  );
+}
