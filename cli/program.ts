@@ -6,6 +6,7 @@ import { addFlagAliases } from './flag-aliases.ts';
 import { addInboxCommand } from './inbox/command.ts';
 import { addInitCommand } from './init/command.ts';
 import { addOutboxCommand } from './outbox/command.ts';
+import { addPostgresCommand } from './postgres/command.ts';
 import { addReconcileCommand } from './reconcile/command.ts';
 import { addSecretCommand } from './secret/command.ts';
 import { addSendCommand } from './send/command.ts';
@@ -47,6 +48,7 @@ export function createProgram(base: Context, end: (code: ExitCode) => void): Com
   addOutboxCommand(program, context, end);
   addReconcileCommand(program, context, end);
   addDoctorCommand(program, context, end);
+  addPostgresCommand(program, context, end);
   addFlagAliases(program);
   return program;
 }

@@ -65,6 +65,19 @@ export async function openDeployment(place: Place) {
       ]);
       return createStoredBodies(new S3Client(clientConfig(place, 's3')), isLocal);
     }),
+    /** `undefined` when event history is off. */
+    history: once(async () => {
+      const { historyTable: table, bodiesBucket } = resources;
+      if (table === undefined || bodiesBucket === undefined) return undefined;
+      const [{ createOperatorHistory }, { createHistoryObjects }] = await Promise.all([
+        import('./operator-history.ts'),
+        import('./history-objects.ts'),
+      ]);
+      return createOperatorHistory(
+        { client: await dynamodb(), table, isLocal },
+        createHistoryObjects(clientConfig(place, 's3'), bodiesBucket, isLocal),
+      );
+    }),
     metrics: once(async () => {
       const [{ CloudWatchClient }, { createCloudWatchMetrics }] = await Promise.all([
         import('@aws-sdk/client-cloudwatch'),

@@ -57,6 +57,7 @@ export async function anOperatorOfADeployment({
     inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
     outbox: async () => createOperatorOutbox({ client, table: TABLES.outbox, isLocal: false }),
     queue: async (name) => queues[name],
+    history: async () => undefined,
     bodies: async () => bodies,
     metrics: async () => ({
       async read(wishes, source, period) {
