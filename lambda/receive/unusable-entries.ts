@@ -1,7 +1,7 @@
-import type { IdentifiedItem } from './identify.ts';
+type Entry = { readonly kind: 'event' } | { readonly kind: 'unusable'; readonly reason: string };
 
 /** Which entries of a list nobody can use, by their places from 0, and why; `undefined` when there are none. */
-export function describeUnusable(items: readonly IdentifiedItem[]): string | undefined {
+export function describeUnusable(items: readonly Entry[]): string | undefined {
   const runs: { readonly reason: string; readonly from: number; to: number }[] = [];
   for (const [place, item] of items.entries()) {
     if (item.kind === 'event') continue;

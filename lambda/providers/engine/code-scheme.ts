@@ -1,7 +1,6 @@
 import type { DocumentAnswer, DocumentRequest } from '../../core/document.ts';
 import type { EpochMs } from '../../core/time.ts';
 import type { SecretFormat, Verification } from './scheme.ts';
-import type { MAX_UNPROVEN_BYTES } from './unproven-body.ts';
 
 /** What a request is verified by. */
 export interface CodeRequest {
@@ -40,7 +39,7 @@ export interface CodeScheme {
   /** Lower-case names of the headers without which nothing is genuine; a request that lacks one costs no secret read. */
   readonly requires: readonly string[];
   /**
-   * Whether the scheme looks into no body, but hashes it at most. Any other is given no more than {@link MAX_UNPROVEN_BYTES}.
+   * Whether the scheme looks into no body, but hashes it at most. Any other is given no more than 1 MiB.
    *
    * @default false
    */

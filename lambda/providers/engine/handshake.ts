@@ -1,5 +1,5 @@
 import type { DocumentRequest } from '../../core/document.ts';
-import type { Location } from './preset.ts';
+import type { Location } from './location.ts';
 
 /** Where a signed handshake shows that it is one: a value that no event has there. A number is compared by its digits. */
 export interface HandshakeMark {

@@ -1,4 +1,5 @@
-import type { Location } from './preset.ts';
+/** Where a value is in a delivery: a header (lower-case name), or a path into the parsed body. */
+export type Location = { readonly header: string } | { readonly json: readonly string[] };
 
 /**
  * A {@link Location} as people write it: `header:x-event-id`, or `$.data.id` for a field of the

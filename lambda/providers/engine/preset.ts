@@ -2,10 +2,10 @@ import type { BodyVersion } from '../../core/handler/handler.ts';
 import type { DurationMs } from '../../core/time.ts';
 import type { CodeScheme } from './code-scheme.ts';
 import type { Handshake } from './handshake.ts';
+import type { Location } from './location.ts';
 import type { Scheme } from './scheme.ts';
 
-/** Where in a delivery a value is: a header (lower-case name), or a path into the parsed body. */
-export type Location = { readonly header: string } | { readonly json: readonly string[] };
+export type { Location };
 
 /**
  * Where the event's own time is, of several locations the first that has one, and how it is written. A date where a

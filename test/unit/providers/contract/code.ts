@@ -2,8 +2,7 @@ import { expect, it } from 'vitest';
 import { decodeSecret } from '../../../../lambda/providers/engine/secret-key.ts';
 import type { CodeSender } from '../../../support/code-senders.ts';
 import { verdictOf } from '../../../support/verdict.ts';
-import type { Verify } from './preset.ts';
-import type { Sent } from './senders.ts';
+import type { Sent, Verify } from './senders.ts';
 
 /** What more holds for a scheme that is code. */
 export function testCode({ preset, publish, secret }: CodeSender, genuine: Sent, verify: Verify): void {

@@ -1,7 +1,6 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import type { AnyPreset } from '../../../../lambda/providers/engine/preset.ts';
-import type { Verification } from '../../../../lambda/providers/engine/scheme.ts';
 import type { CodeSender } from '../../../support/code-senders.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { type VerdictCase, verdictOf } from '../../../support/verdict.ts';
@@ -10,10 +9,7 @@ import { PUBLIC_URL } from './delivery.ts';
 import { type Names, testNames } from './names.ts';
 import { testSample } from './sample.ts';
 import { testScheme } from './scheme.ts';
-import { prove, type SchemeSender, type Sent } from './senders.ts';
-
-/** Asks for a verdict on the genuine delivery, or on what became of it. */
-export type Verify = (changes?: Partial<VerdictCase>) => Verification;
+import { prove, type SchemeSender, type Sent, type Verify } from './senders.ts';
 
 /** What headers that authenticate are called, where a scheme that is code does not say which they are. */
 const PROOF = /sig|authorization|verification|cert|algo/;

@@ -6,7 +6,7 @@ import { decodeSecret, examineSecret } from '../../../../lambda/providers/engine
 import { T0 } from '../../../support/manual-clock.ts';
 import { rejected } from '../../../support/verdict.ts';
 import { PUBLIC_URL } from './delivery.ts';
-import type { Verify } from './preset.ts';
+import type { Verify } from './senders.ts';
 import { prove, type SchemeSender, type Sent } from './senders.ts';
 
 const FAR_SECONDS = 10 * 365 * 86_400;

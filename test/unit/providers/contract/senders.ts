@@ -2,8 +2,9 @@ import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { createSchemeSigner } from '../../../../cli/send/signer.ts';
 import { toEpochSeconds } from '../../../../lambda/core/time.ts';
 import { signedBytes } from '../../../../lambda/providers/engine/digest.ts';
-import type { Scheme } from '../../../../lambda/providers/engine/scheme.ts';
+import type { Scheme, Verification } from '../../../../lambda/providers/engine/scheme.ts';
 import { T0 } from '../../../support/manual-clock.ts';
+import type { VerdictCase } from '../../../support/verdict.ts';
 import { PUBLIC_URL } from './delivery.ts';
 
 /** A provider whose scheme is data, as the tests play it. */
@@ -80,3 +81,6 @@ export function prove({ signWith, secret }: SchemeSender, scheme: Scheme, body: 
   if (typeof time?.from === 'object' && 'header' in time.from) headers[time.from.header] = timestamp;
   return { headers, body };
 }
+
+/** Asks for a verdict on the genuine delivery, or on what became of it. */
+export type Verify = (changes?: Partial<VerdictCase>) => Verification;
