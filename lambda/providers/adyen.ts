@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto';
 import { MAX_EVENTS } from './engine/batch.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { joinedIf } from './engine/event-name.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
@@ -38,9 +39,10 @@ export function adyen(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     name: 'adyen',
     scheme: { kind: 'code', requires: [], secret: SECRET, verify },
     batch: ['notificationItems'],
-    id: [
-      [{ json: [ITEM, 'eventCode'] }, { json: [ITEM, 'pspReference'] }, { json: [ITEM, 'success'] }],
-      [{ json: [ITEM, 'eventCode'] }, { json: [ITEM, 'pspReference'] }],
+    id: [joinedIf(isReport, [...RESULT, { json: [ITEM, 'merchantAccountCode'] }]), RESULT, EVENT],
+    earlierIdRules: [
+      { version: 1, id: [EVENT] },
+      { version: 2, id: [RESULT, EVENT] },
     ],
     type: [[{ json: [ITEM, 'eventCode'] }]],
     eventTime: { from: { json: [ITEM, 'eventDate'] }, unit: 'iso8601' },
@@ -58,6 +60,12 @@ export function adyen(options: NoOptions = {}): ProviderPreset<CodeScheme> {
 
 /** What an entry of the list holds its item in. */
 export const ITEM = 'NotificationRequestItem';
+
+const EVENT = [{ json: [ITEM, 'eventCode'] }, { json: [ITEM, 'pspReference'] }];
+const RESULT = [{ json: [ITEM, 'eventCode'] }, { json: [ITEM, 'pspReference'] }, { json: [ITEM, 'success'] }];
+
+/** A report's `pspReference` is a file name, and each merchant account numbers its own files. */
+const isReport = (body: unknown): boolean => valueAt(body, [ITEM, 'eventCode']) === 'REPORT_AVAILABLE';
 
 /** Adyen makes keys of 32 bytes; one of less than 16 was cut off when it was copied. */
 const SECRET: SecretFormat = { encoding: 'hex', minKeyBytes: 16 };

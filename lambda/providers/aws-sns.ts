@@ -42,6 +42,7 @@ export function awsSns(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     type: [[{ json: ['Type'] }]],
     eventTime: { from: { json: ['Timestamp'] }, unit: 'iso8601' },
     deadlineSeconds: 15,
+    controlTypes: ['UnsubscribeConfirmation'],
     retryHorizonHours: 1,
     redelivers: true,
     handshake: [

@@ -32,6 +32,7 @@ export function bitbucket(options: NoOptions = {}): ProviderPreset & KnownTypes<
     type: [[{ header: 'x-event-key' }]],
     headers: ['x-attempt-number', 'x-event-key', 'x-hook-uuid', 'x-request-uuid'],
     deadlineSeconds: 10,
+    controlTypes: ['diagnostics:ping'],
     retryHorizonHours: 72,
     redelivers: false,
   });

@@ -216,7 +216,8 @@ export type HubspotEventType =
   | 'deal.deletion'
   | 'deal.propertyChange'
   | 'ticket.creation'
-  | 'ticket.propertyChange';
+  | 'ticket.propertyChange'
+  | 'workflow';
 
 export type ZendeskEventType =
   | 'zen:event-type:ticket.comment_added'
@@ -284,6 +285,13 @@ export type MetaEventType =
   | 'messages.read'
   | 'messages.sent'
   | 'messages.text'
+  | 'messaging.deleted'
+  | 'messaging.delivery'
+  | 'messaging.echo'
+  | 'messaging.message'
+  | 'messaging.postback'
+  | 'messaging.reaction'
+  | 'messaging.read'
   | 'phone_number_quality_update';
 
 export type MailgunEventType =
@@ -324,6 +332,7 @@ export type TwitchEventType =
   | 'channel.subscription.gift'
   | 'channel.subscription.message'
   | 'channel.update'
+  | 'revocation'
   | 'stream.offline'
   | 'stream.online'
   | 'user.update';

@@ -48,6 +48,7 @@ export function github<Event extends NamedPayload = never>(
       'x-github-hook-installation-target-type',
     ],
     deadlineSeconds: 10,
+    controlTypes: ['ping', 'meta'],
     retryHorizonHours: 72,
     redelivers: false,
   });

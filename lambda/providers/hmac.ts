@@ -70,6 +70,8 @@ export function hmac(options: HmacOptions): ProviderPreset {
       signs,
       secret: { ...CHOSEN_TEXT, encoding: secretEncoding },
     },
+    // Nothing says that an unknown sender's equal entries are duplicates.
+    ...(given.batch !== undefined && { unnamed: options.id === 'batch-position' ? 'position' : 'occurrence' }),
     commasInHeaders: true,
     headers,
   });
@@ -107,7 +109,10 @@ function rules() {
     lenient: oneOf(true, false),
     signs: oneOf('wire', 'inflated'),
     body: oneOf('json', 'json-or-form-payload'),
-    id: { ...locations, read: (given: unknown) => (given === 'body-hash' ? [] : locations.read(given)) },
+    id: {
+      ...locations,
+      read: (given: unknown) => (given === 'body-hash' || given === 'batch-position' ? [] : locations.read(given)),
+    },
     type: oneOrMore(locations, locations.what),
     eventTime: optional(eventTime),
     batch: optional(textOf('$ or a path such as $.events', parsePath)),

@@ -24,6 +24,7 @@ export function intercom(options: NoOptions = {}): ProviderPreset & KnownTypes<I
     type: [[{ json: ['topic'] }]],
     eventTime: { from: { json: ['created_at'] }, unit: 's' },
     deadlineSeconds: 5,
+    controlTypes: ['ping'],
     retryHorizonHours: 24,
     redelivers: true,
   });

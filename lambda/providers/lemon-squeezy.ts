@@ -32,6 +32,7 @@ export function lemonSqueezy(options: NoOptions = {}): ProviderPreset & KnownTyp
       ],
       CHANGE,
     ],
+    earlierIdRules: [{ version: 1, id: [CHANGE] }],
     type: [[{ json: ['meta', 'event_name'] }]],
     eventTime: { from: { json: ['data', 'attributes', 'updated_at'] }, unit: 'iso8601' },
     headers: ['x-event-name'],

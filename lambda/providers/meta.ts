@@ -1,5 +1,6 @@
 import { optional, textOf } from '../core/options.ts';
 import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { messageId, messagingTypes, splitEntries, withoutEntry } from './engine/meta-entries.ts';
 import type { KnownTypes, Location, ProviderPreset } from './engine/preset.ts';
 import type { MetaEventType } from './event-types.ts';
 
@@ -54,7 +55,8 @@ export function meta(options: MetaOptions = {}): ProviderPreset & KnownTypes<Met
   return definePreset({
     name: 'meta',
     scheme: hmacScheme({ header: 'x-hub-signature-256', format: { kind: 'prefixed', prefix: 'sha256=' } }),
-    batch: ['entry', '*', 'changes'],
+    batch: ['entry'],
+    split: splitEntries,
     explode: [MESSAGES, STATUSES],
     id: [
       { json: [...MESSAGES, '0', 'id'] },
@@ -62,7 +64,13 @@ export function meta(options: MetaOptions = {}): ProviderPreset & KnownTypes<Met
       status('recipient_participant_user_id'),
       status('payment.transaction.id', 'payment.transaction.status'),
       status(),
+      { derive: messageId },
     ],
+    earlierIdRules: [
+      { version: 1, id: [{ json: [...MESSAGES, '0', 'id'] }, status()], body: withoutEntry },
+      { version: 2, body: withoutEntry },
+    ],
+    classify: messagingTypes,
     type: [
       [{ json: ['field'] }, { json: [...MESSAGES, '0', 'type'] }],
       [{ json: ['field'] }, { json: [...STATUSES, '0', 'status'] }],

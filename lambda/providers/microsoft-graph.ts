@@ -3,7 +3,7 @@ import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-sche
 import { definePreset, optionsOf } from './engine/define-preset.ts';
 import { isSameText, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
-import { valueAt } from './engine/read-location.ts';
+import { textAt, valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { decodeSecret } from './engine/secret-key.ts';
 import { unprovenJson } from './engine/unproven-body.ts';
@@ -44,8 +44,14 @@ export function microsoftGraph(options: NoOptions = {}): ProviderPreset<CodeSche
       ],
     ],
     unnamed: 'delivery',
-    type: [[{ json: ['lifecycleEvent'] }], [{ json: ['changeType'] }]],
+    earlierIdRules: [{ version: 1, id: [{ json: ['id'] }] }],
+    classify(body) {
+      const lifecycleEvent = textAt({ json: ['lifecycleEvent'] }, {}, body);
+      return lifecycleEvent === undefined ? undefined : [lifecycleEvent];
+    },
+    type: [[{ json: ['changeType'] }]],
     deadlineSeconds: 3,
+    controlTypes: ['missed', 'reauthorizationRequired', 'subscriptionRemoved'],
     retryHorizonHours: 4,
     redelivers: true,
     handshake: [{ kind: 'echo-query', method: 'POST', parameter: 'validationToken' }],

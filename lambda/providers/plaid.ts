@@ -55,9 +55,11 @@ export function plaid(options: PlaidOptions = {}): ProviderPreset<CodeScheme> {
     },
     id: [[{ json: ['webhook_code'] }, { json: ['transfer_id'] }]],
     unnamed: 'delivery',
+    earlierIdRules: [{ version: 1, id: [] }],
     type: [[{ json: ['webhook_type'] }, { json: ['webhook_code'] }]],
     eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },
     deadlineSeconds: 10,
+    controlTypes: ['ITEM.WEBHOOK_UPDATE_ACKNOWLEDGED'],
     retryHorizonHours: 24,
     redelivers: true,
   });

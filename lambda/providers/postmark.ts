@@ -25,16 +25,14 @@ import type { SecretFormat } from './engine/scheme.ts';
 export function postmark(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   const named = (...names: readonly string[]) => names.map((name) => ({ json: [name] }));
   optionsOf('postmark', options, {});
+  const bounce = named('RecordType', 'MessageID', 'ID');
+  const timed = (time: string) => named('RecordType', 'MessageID', 'Recipient', time);
+  const [delivery, open, change] = [timed('DeliveredAt'), timed('ReceivedAt'), timed('ChangedAt')];
   return definePreset({
     name: 'postmark',
     scheme: { kind: 'code', requires: [HEADER], leavesBodyClosed: true, secret: SECRET, verify },
-    id: [
-      named('RecordType', 'MessageID', 'ID'),
-      named('RecordType', 'MessageID', 'Recipient', 'DeliveredAt'),
-      named('RecordType', 'MessageID', 'Recipient', 'ReceivedAt', 'OriginalLink'),
-      named('RecordType', 'MessageID', 'Recipient', 'ReceivedAt'),
-      named('RecordType', 'MessageID', 'Recipient', 'ChangedAt'),
-    ],
+    id: [bounce, delivery, [...open, ...named('OriginalLink')], open, change],
+    earlierIdRules: [{ version: 1, id: [bounce, delivery, open, change] }],
     type: [named('RecordType')],
     defaultType: 'Inbound',
     retryHorizonHours: 11,

@@ -25,6 +25,7 @@ export function razorpay(options: NoOptions = {}): ProviderPreset & KnownTypes<R
     name: 'razorpay',
     scheme: hmacScheme({ header: 'x-razorpay-signature', secret: CHOSEN_TEXT }),
     id: [...MONEY.map(about), { header: 'x-razorpay-event-id' }],
+    earlierIdRules: [{ version: 1, id: [{ header: 'x-razorpay-event-id' }], onOtherBody: 'duplicate' }],
     type: [[{ json: ['event'] }]],
     eventTime: { from: { json: ['created_at'] }, unit: 's' },
     headers: ['x-razorpay-event-id'],

@@ -51,6 +51,8 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
     name: 'shopify',
     scheme: hmacScheme({ header: `${start}-hmac-sha256`, encoding: 'base64' }),
     id: family === 'events' ? [delivery, ...byEvent] : [...byEvent, delivery],
+    earlierIdRules:
+      family === 'events' ? [{ version: 1, id: [...byEvent, delivery], onOtherBody: 'distinct' }] : undefined,
     type: [[topic]],
     eventTime: { from: { header: `${start}-triggered-at` }, unit: 'iso8601' },
     headers: [...HEADERS.map((name) => `${start}-${name}`)],

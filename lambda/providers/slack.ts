@@ -44,6 +44,7 @@ export function slack(options: NoOptions = {}): ProviderPreset & KnownTypes<Slac
     eventTime: { from: { json: ['event_time'] }, unit: 's' },
     headers: ['x-slack-request-timestamp', 'x-slack-retry-num', 'x-slack-retry-reason'],
     deadlineSeconds: 3,
+    controlTypes: ['app_rate_limited'],
     retryHorizonHours: 24,
     redelivers: true,
     handshake: [{ kind: 'echo-field', mark: { at: { json: ['type'] }, is: 'url_verification' }, field: ['challenge'] }],

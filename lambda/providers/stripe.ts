@@ -84,6 +84,7 @@ export function stripe<Event extends { readonly type: string } = never>(
       ['data', 'object', 'payment_intent'],
       ['related_object', 'id'],
     ],
+    controlTypes: ['v2.core.event_destination.ping'],
     retryHorizonHours: 72,
     redelivers: true,
     testMode: mode === 'test',

@@ -2,9 +2,11 @@ import { createHash, createHmac } from 'node:crypto';
 import { stringify as legacyQuery, parse as parseLegacyQuery } from 'node:querystring';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { joinedIf } from './engine/event-name.ts';
 import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
-import type { NoOptions, ProviderPreset } from './engine/preset.ts';
+import type { EarlierIdRule, NoOptions, ProviderPreset } from './engine/preset.ts';
+import { textAt, valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { unprovenForm } from './engine/unproven-body.ts';
 
@@ -42,14 +44,55 @@ export function twilio(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     name: 'twilio',
     scheme: { kind: 'code', requires: [HEADER], signsUrl: true, secret: SECRET, verify },
     body: 'json-or-form',
-    id: [],
-    type: [[{ json: ['MessageStatus'] }], [{ json: ['SmsStatus'] }], [{ json: ['CallStatus'] }]],
-    defaultType: 'received',
+    batch: [],
+    optionalBatch: true,
+    id: [joinedIf(isStreamEvent, [{ json: ['id'] }])],
+    earlierIdRules: earlierIdRules(),
+    classify: (body) => (isIncomingMessage(body) ? ['received'] : undefined),
+    type: [...STATUS, [{ json: ['EventType'] }], [{ json: ['type'] }]],
+    defaultType: 'callback',
+    controlTypes: [TEST_EVENT],
+    eventTime: { from: { json: ['time'] }, unit: 'iso8601' },
     headers: ['i-twilio-idempotency-token'],
     deadlineSeconds: 15,
     retryHorizonHours: 4,
     redelivers: false,
   });
+}
+
+const STATUS = [[{ json: ['MessageStatus'] }], [{ json: ['SmsStatus'] }], [{ json: ['CallStatus'] }]];
+
+/** Its `id` is the account SID, the same for every test. */
+const TEST_EVENT = 'com.twilio.eventstreams.test-event';
+
+const has = (body: unknown, name: string): boolean => valueAt(body, [name]) !== undefined;
+
+function isStreamEvent(body: unknown): boolean {
+  const type = textAt({ json: ['type'] }, {}, body);
+  return type?.startsWith('com.twilio.') === true && type !== TEST_EVENT;
+}
+
+/** For an incoming message that lacks the usual `SmsStatus=received`. */
+const isIncomingMessage = (body: unknown): boolean =>
+  has(body, 'Body') && !['MessageStatus', 'SmsStatus', 'CallStatus', 'EventType'].some((name) => has(body, name));
+
+function earlierIdRules(): readonly EarlierIdRule[] {
+  const common = { unsplit: true, type: STATUS, defaultType: 'received' };
+  return [
+    {
+      ...common,
+      version: 1,
+      id: [
+        [{ json: ['MessageSid'] }, { json: ['MessageStatus'] }],
+        [{ json: ['MessageSid'] }, { json: ['SmsStatus'] }],
+        [{ json: ['CallSid'] }, { json: ['CallStatus'] }],
+        { header: 'i-twilio-idempotency-token' },
+      ],
+      // A message reaches each status once. A call has many callbacks with one status.
+      onOtherBody: (body) => (has(body, 'CallStatus') ? 'ambiguous' : 'duplicate'),
+    },
+    { ...common, version: 2, id: [] },
+  ];
 }
 
 const HEADER = 'x-twilio-signature';
@@ -90,8 +133,24 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
   if (verdict.kind === 'rejected') return verdict;
   const bodyHash = createHash('sha256').update(request.body).digest('hex');
   return bodyHashes.every((one) => isSameText(bodyHash, one))
-    ? { ...verdict, signedText }
+    ? { ...verdict, signedText, ...originalOf(signedText.slice(0, signedText.length - parameters.length), parameters) }
     : rejected('body_hash_mismatch');
+}
+
+/**
+ * The signed text of the request that a fallback request repeats: without `ErrorCode` and `ErrorUrl`, if the URL that failed is
+ * this one, with or without its query. It reads the signed text, not the form, so moving a field boundary cannot change the ID.
+ */
+function originalOf(signedUrl: string, parameters: string): { readonly originalText: string } | undefined {
+  const error = [...parameters.matchAll(/ErrorCode\d+ErrorUrl/g)].at(-1);
+  if (error === undefined) return undefined;
+  const rest = parameters.slice(error.index + error[0].length);
+  for (const url of [signedUrl, signedUrl.replace(/\?.*/, '')]) {
+    const failed = signedUrls(url).find((spelling) => rest.startsWith(spelling));
+    if (failed !== undefined)
+      return { originalText: url + parameters.slice(0, error.index) + rest.slice(failed.length) };
+  }
+  return undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
+import { valueAt } from './engine/read-location.ts';
 import type { TwitchEventType } from './event-types.ts';
 
 /**
@@ -33,6 +34,8 @@ export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<Twi
     }),
     id: [{ header: 'twitch-eventsub-message-id' }],
     type: [[{ json: ['subscription', 'type'] }]],
+    classify: (body, headers) => (isRevocation(body, headers) ? ['revocation'] : undefined),
+    controlTypes: ['revocation'],
     eventTime: { from: { header: 'twitch-eventsub-message-timestamp' }, unit: 'iso8601' },
     headers: [
       'twitch-eventsub-message-id',
@@ -52,4 +55,11 @@ export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<Twi
       },
     ],
   });
+}
+
+/** The message type header is unsigned, so the signed body decides where it can. */
+function isRevocation(body: unknown, headers: Readonly<Record<string, string>>): boolean {
+  if ((valueAt(body, ['event']) ?? valueAt(body, ['events']) ?? null) !== null) return false;
+  const status = valueAt(body, ['subscription', 'status']) ?? 'enabled';
+  return status !== 'enabled' || headers['twitch-eventsub-message-type'] === 'revocation';
 }

@@ -35,6 +35,9 @@ export function zendesk(options: NoOptions = {}): ProviderPreset & KnownTypes<Ze
       { json: ['id'], where: { json: ['type'], begins: 'zen:event-type:' } },
       { header: 'x-zendesk-webhook-invocation-id' },
     ],
+    earlierIdRules: [
+      { version: 1, id: [{ json: ['id'] }, { header: 'x-zendesk-webhook-invocation-id' }], onOtherBody: 'distinct' },
+    ],
     type: [[{ json: ['type'] }]],
     eventTime: { from: { json: ['time'] }, unit: 'iso8601' },
     headers: ['x-zendesk-account-id', 'x-zendesk-webhook-id', 'x-zendesk-webhook-invocation-id'],

@@ -1,5 +1,7 @@
 import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { joinedIf } from './engine/event-name.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
+import { valueAt } from './engine/read-location.ts';
 import type { ZoomEventType } from './event-types.ts';
 
 /**
@@ -29,7 +31,10 @@ export function zoom(options: NoOptions = {}): ProviderPreset & KnownTypes<ZoomE
       timestamp: { from: { header: 'x-zm-request-timestamp' }, unit: 's', toleranceSeconds: 300 },
       signed: [{ text: 'v0:' }, 'timestamp', { text: ':' }, 'body'],
     }),
-    id: [],
+    id: ['uuid', 'session_id'].map((name) =>
+      joinedIf(hasDownload, [{ json: ['event'] }, { json: ['event_ts'] }, { json: ['payload', 'object', name] }]),
+    ),
+    earlierIdRules: [{ version: 2, id: [] }],
     type: [[{ json: ['event'] }]],
     eventTime: { from: { json: ['event_ts'] }, unit: 'ms' },
     headers: ['x-zm-request-timestamp', 'x-zm-trackingid'],
@@ -47,3 +52,7 @@ export function zoom(options: NoOptions = {}): ProviderPreset & KnownTypes<ZoomE
     ],
   });
 }
+
+/** A retry may carry a new download token, so the body hash does not identify these events. */
+const hasDownload = (body: unknown): boolean =>
+  valueAt(body, ['download_token']) !== undefined || valueAt(body, ['event']) === 'recording.completed';

@@ -1,21 +1,16 @@
 /**
- * Identify: which events are in the delivery, and what is each one's name?
+ * Identify: finds the events in a verified delivery and gives each its ID and types.
  *
- * Two copies of an event must get one name, and two events never. The name is the provider's id
- * where it gives one; otherwise the hash of the signed bytes: a canonical form would round numbers
- * and could make two events one, and what nobody signed, as a compression may be, could make one two.
- *
- * An entry of a list that cannot be used takes none of the others with it, and asks for no redelivery: that would bring
- * the same. It is kept with the delivery as a whole, which has a name of its own for that.
+ * An unusable entry of a batch does not affect the others and does not fail the request, because a retry would bring the same
+ * entry. It is parked with the whole delivery, which has an ID of its own for that purpose.
  */
-import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
+import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
-import { bodyEventId, inboxEventId, inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
-import { summarise } from '../core/outcome.ts';
-import type { EpochMs } from '../core/time.ts';
+import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';
-import { idAt, repeatedHeader } from '../providers/engine/event-name.ts';
+import { repeatedHeader } from '../providers/engine/event-name.ts';
 import { typesAt, valueAt } from '../providers/engine/read-location.ts';
+import { batchId, createCollisionMarker, type IdContext, idsOf } from './event-id.ts';
 import { eventTimeAt } from './event-time.ts';
 import { type ParsedBody, parseBody } from './parse-body.ts';
 import { describeUnusable } from './unusable-entries.ts';
@@ -23,7 +18,12 @@ import { describeUnusable } from './unusable-entries.ts';
 export type IdentifiedItem =
   | { readonly kind: 'event'; readonly event: InboundEvent }
   /** `reason` is for operators alone. */
-  | { readonly kind: 'unusable'; readonly reason: string };
+  | {
+      readonly kind: 'unusable';
+      readonly reason: string;
+      /** Set for a single event that is not meant for this source and is acknowledged anyway. */
+      readonly ignored?: { readonly eventId: string; readonly type: string };
+    };
 
 export interface IdentifiedDelivery {
   readonly kind: 'identified';
@@ -43,57 +43,59 @@ export type Identified =
 /** What all events of a delivery have in common. */
 type Delivery = Pick<InboundEvent, 'source' | 'rawBody' | 'bodyHash' | 'contentEncoding' | 'headers' | 'receivedAt'>;
 
-/**
- * @param plainBytes The body after inflating.
- * @param signedText What was signed, where that is not the body.
- */
+/** What is known about a delivery besides its bytes. */
+export interface IdentifyOptions {
+  /** From verification, where the signed text is not the body. */
+  readonly signedText?: string | undefined;
+  readonly originalText?: string | undefined;
+  /** The hash of `signedText`, for a queued delivery: the text itself is not kept. */
+  readonly signedHash?: string | undefined;
+  /** See {@link IdContext.isUpgrade}. */
+  readonly isUpgrade?: boolean;
+}
+
+/** @param plainBytes The body after inflating. */
 export function identify(
   source: Source,
   request: Pick<InboundRequest, 'headers' | 'body' | 'receivedAt'>,
   plainBytes: Uint8Array,
-  signedText?: string,
+  options: IdentifyOptions = {},
 ): Identified {
   const { provider } = source;
-  const isBatch = provider.batch !== undefined;
-  const repeated = repeatedHeader(provider, request.headers);
+  const { headers: allHeaders, body: rawBody, receivedAt } = request;
+  const repeated = repeatedHeader(provider, allHeaders);
   const parsed: ParsedBody =
     repeated === undefined ? parseBody(provider, plainBytes) : { kind: 'malformed', reason: `${repeated} came twice` };
-  if (parsed.kind === 'malformed' && !isBatch) return parsed;
+  if (parsed.kind === 'malformed' && provider.batch === undefined) return parsed;
   if (parsed.kind === 'parsed' && parsed.items.length > MAX_EVENTS) return { kind: 'too-large' };
 
-  const { headers, body, receivedAt } = request;
-  const bodyHash = sha256Hex(body);
-  const signed = signedText ?? (provider.scheme.signs === 'inflated' ? plainBytes : body);
-  const signedHash = signed === body ? bodyHash : sha256Hex(signed);
-  const fallbackIdOf: FallbackId = (itemIndex, occurredAt) => {
-    const id = bodyEventId(signedHash, itemIndex);
-    return provider.unnamed === 'delivery' && occurredAt === undefined ? `${id}_${receivedAt}` : id;
-  };
-  const delivery: Delivery = {
-    source: source.name,
-    rawBody: body,
-    bodyHash,
-    contentEncoding: headers['content-encoding'],
-    headers: Object.fromEntries(
-      provider.headers.flatMap((name) => (headers[name] === undefined ? [] : [[name, headers[name]]])),
-    ),
+  const bodyHash = sha256Hex(rawBody);
+  const headers = Object.fromEntries(
+    provider.headers.flatMap((name) => (allHeaders[name] === undefined ? [] : [[name, allHeaders[name]]])),
+  );
+  const contentEncoding = allHeaders['content-encoding'];
+  const delivery: Delivery = { source: source.name, rawBody, bodyHash, contentEncoding, headers, receivedAt };
+  const hashes = hashesOf(provider.scheme.signs === 'inflated' ? sha256Hex(plainBytes) : bodyHash, options);
+  const value = parsed.kind === 'parsed' ? parsed.value : undefined;
+  const context = {
+    source,
+    headers,
+    allHeaders,
     receivedAt,
+    value,
+    hashes,
+    isUpgrade: options.isUpgrade === true,
+    occurrences: provider.unnamed === 'occurrence' ? new Map<string, number>() : undefined,
   };
 
-  const items: readonly IdentifiedItem[] =
-    parsed.kind === 'malformed'
-      ? [{ kind: 'unusable', reason: parsed.reason }]
-      : parsed.items.map((item, n) => {
-          return identifyOne(source, delivery, headers, {
-            itemIndex: isBatch ? n : undefined,
-            body: item,
-            fallbackIdOf,
-          });
-        });
+  const items = identifyItems(context, delivery, parsed);
+  const isBatch = parsed.kind === 'malformed' || parsed.isBatch;
   const [first] = items;
-  if (!isBatch && first?.kind === 'unusable') return { kind: 'malformed', reason: first.reason };
+  if (provider.batch === undefined && first?.kind === 'unusable' && first.ignored === undefined) {
+    return { kind: 'malformed', reason: first.reason };
+  }
 
-  const eventId = fallbackIdOf('all', undefined);
+  const eventId = batchId(context);
   const whole: InboundEvent = {
     ...delivery,
     eventId,
@@ -105,66 +107,42 @@ export function identify(
   return { kind: 'identified', items, isBatch, whole };
 }
 
-/** Names an event to which its provider gives no name. What tells when it happened tells it from the next equal one. */
-type FallbackId = (itemIndex: InboundEvent['itemIndex'], occurredAt: EpochMs | undefined) => string;
-
-interface Item {
-  readonly itemIndex: number | undefined;
-  readonly body: unknown;
-  readonly fallbackIdOf: FallbackId;
+function hashesOf(body: string, { signedText, originalText, signedHash = body }: IdentifyOptions): IdContext['hashes'] {
+  const signed = signedText === undefined ? signedHash : sha256Hex(signedText);
+  return { body, signed, original: originalText === undefined ? signed : sha256Hex(originalText) };
 }
 
-/** @param allHeaders Those of the request; handlers do not see all of them. */
+const unusable = (reason: string): IdentifiedItem => ({ kind: 'unusable', reason });
+
+function identifyItems(context: IdContext, delivery: Delivery, parsed: ParsedBody): readonly IdentifiedItem[] {
+  if (parsed.kind === 'malformed') return [unusable(parsed.reason)];
+  if (!parsed.isBatch) return [identifyOne(context, delivery, parsed.value, undefined)];
+  const items = parsed.items.map((body, itemIndex) => identifyOne(context, delivery, body, itemIndex));
+  const mark = createCollisionMarker(items.flatMap((item) => (item.kind === 'event' ? [item.event] : [])));
+  return items.map((item) => (item.kind === 'event' ? { kind: 'event', event: mark(item.event) } : item));
+}
+
 function identifyOne(
-  source: Source,
+  context: IdContext,
   delivery: Delivery,
-  allHeaders: InboundRequest['headers'],
-  { itemIndex, body, fallbackIdOf }: Item,
+  body: unknown,
+  itemIndex: number | undefined,
 ): IdentifiedItem {
-  const unusable = (reason: string): IdentifiedItem => ({ kind: 'unusable', reason });
+  if (body === undefined) return unusable('the entry has no list of events');
+  const { source, allHeaders } = context;
   const { provider } = source;
-  const [mostSpecific, ...others] = typesAt(provider, allHeaders, body);
-  if (mostSpecific === undefined) return unusable('the event has no type');
+  const [type, ...baseTypes] = typesAt(provider, allHeaders, body);
+  const needsOwnType = provider.optionalBatch === true && itemIndex !== undefined;
+  if (type === undefined || (needsOwnType && type === provider.defaultType)) return unusable('the event has no type');
   const { only } = provider;
-  const said = only === undefined ? undefined : valueAt(body, only.json);
-  if (only !== undefined && said !== undefined && said !== only.is) return unusable(only.otherwise);
+  const flag = only === undefined ? undefined : valueAt(body, only.json);
+  const isExcluded = only !== undefined && flag !== undefined && flag !== only.is;
+  if (isExcluded && (only.ignore !== true || itemIndex !== undefined)) return unusable(only.otherwise);
 
-  const { headers } = delivery;
   const occurredAt = provider.eventTime === undefined ? undefined : eventTimeAt(provider.eventTime, allHeaders, body);
-  const given = idAt(provider, allHeaders, body);
-  const providerId = given === undefined ? fallbackIdOf(itemIndex, occurredAt) : inboxEventId(given);
-  const named = nameBySource(source, { source: source.name, id: providerId, type: mostSpecific, body, headers });
-  if ('problem' in named) return unusable(named.problem);
-  const { eventId } = named;
-  return {
-    kind: 'event',
-    event: {
-      ...delivery,
-      eventId,
-      key: inboxKey(source.name, eventId),
-      types: [mostSpecific, ...others],
-      body,
-      itemIndex,
-      occurredAt,
-    },
-  };
-}
-
-/** The name that the source's own `id` gives the event, or the provider's where it has none. */
-function nameBySource(
-  source: Source,
-  event: IdentifiableEvent,
-): { readonly eventId: string } | { readonly problem: string } {
-  if (source.id === undefined) return { eventId: event.id };
-  let id: unknown;
-  try {
-    id = source.id(event);
-  } catch (error) {
-    const { name, message } = summarise(error);
-    return { problem: `the id override of the source failed: ${name}: ${message}` };
-  }
-  if (id === event.id) return { eventId: event.id };
-  return typeof id === 'string' && id.trim() !== ''
-    ? { eventId: inboxEventId(id) }
-    : { problem: 'the id override of the source gave no text' };
+  const entry = { body, types: [type, ...baseTypes] as const, itemIndex, occurredAt };
+  const ids = idsOf(context, entry);
+  if ('problem' in ids) return unusable(ids.problem);
+  if (isExcluded) return { kind: 'unusable', reason: only.otherwise, ignored: { eventId: ids.eventId, type } };
+  return { kind: 'event', event: { ...delivery, ...entry, ...ids, key: inboxKey(source.name, ids.eventId) } };
 }

@@ -1,22 +1,22 @@
 import { parseJson } from '../core/encoding/json.ts';
-import { eventsAt } from '../providers/engine/batch.ts';
+import { type Batching, eventsAt, isBatchBody } from '../providers/engine/batch.ts';
 import { formObject, looksLikeJson } from '../providers/engine/form.ts';
 import type { ProviderPreset } from '../providers/engine/preset.ts';
 
 export type ParsedBody =
   /** The items of a batch, or the one body. */
-  | { readonly kind: 'parsed'; readonly items: readonly unknown[] }
+  | { readonly kind: 'parsed'; readonly items: readonly unknown[]; readonly isBatch: boolean; readonly value: unknown }
   /** `reason` is for the log alone. */
   | { readonly kind: 'malformed'; readonly reason: string };
 
 /** What is in a delivery, event by event. @param bytes After inflating. */
-export function parseBody(provider: Pick<ProviderPreset, 'body' | 'batch' | 'explode'>, bytes: Uint8Array): ParsedBody {
+export function parseBody(provider: Pick<ProviderPreset, 'body'> & Batching, bytes: Uint8Array): ParsedBody {
   const body = readBody(provider, bytes);
   if (body === undefined) return { kind: 'malformed', reason: 'the body is not JSON' };
   const items = eventsAt(provider, body.value);
   return items === undefined
     ? { kind: 'malformed', reason: 'the body has no list of events' }
-    : { kind: 'parsed', items };
+    : { kind: 'parsed', items, isBatch: isBatchBody(provider, body.value), value: body.value };
 }
 
 /**

@@ -58,7 +58,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
       if (handshake !== undefined) return handshake.kind === 'rejected' ? reject(handshake.rejection) : handshake;
     }
 
-    const identified = identify(source, request, inflated.bytes, verified.signedText);
+    const identified = identify(source, request, inflated.bytes, verified);
     if (identified.kind !== 'identified') return reject(identified);
 
     const endings: TimedEnding[] = [];

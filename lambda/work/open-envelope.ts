@@ -15,6 +15,7 @@ import { typesAt } from '../providers/engine/read-location.ts';
 import { type IdentifiedDelivery, identify } from '../receive/identify.ts';
 import { inflate } from '../receive/inflate.ts';
 import { parseBody } from '../receive/parse-body.ts';
+import { hashesUrl, needsUpgrade, upgradeEnvelope } from './upgrade-envelope.ts';
 
 export type Opened =
   | { readonly kind: 'event'; readonly event: InboundEvent }
@@ -22,7 +23,11 @@ export type Opened =
   | IdentifiedDelivery
   | { readonly kind: 'body-gone' | 'malformed' };
 
-export type OpenEnvelope = (source: Source, envelope: Envelope) => Promise<Opened>;
+export interface OpenEnvelope {
+  (source: Source, envelope: Envelope): Promise<Opened>;
+  /** Re-identifies an envelope of an earlier release, and returns any other as it is. @throws OncehookError `QUEUE_UNAVAILABLE` */
+  upgrade(source: Source, envelope: Envelope): Promise<Envelope>;
+}
 
 /**
  * So many, because deliveries of several senders mix in the queue; no more, because the largest takes some 30 MB with
@@ -40,6 +45,8 @@ interface Delivery {
   readonly plainBytes: Uint8Array;
   /** What is in it, event by event; absent until the first is wanted. */
   events?: readonly unknown[];
+  /** Its events as re-identified for the envelopes of one request. */
+  upgraded?: { readonly request: string; readonly opened: Opened };
 }
 
 export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope {
@@ -64,7 +71,19 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
     return delivery;
   }
 
-  return async (source, envelope) => {
+  async function upgrade(source: Source, envelope: Envelope): Promise<Envelope> {
+    if (!needsUpgrade(source, envelope)) return envelope;
+    const delivery = await deliveryOf(source, envelope);
+    if (typeof delivery === 'string') return envelope;
+    const request = JSON.stringify([envelope.receivedAt, envelope.headers]);
+    if (delivery.upgraded?.request !== request) {
+      delivery.upgraded = { request, opened: identifyAgain(source, envelope, delivery, true) };
+    }
+    const { opened } = delivery.upgraded;
+    return opened.kind === 'identified' ? upgradeEnvelope(source, envelope, opened) : envelope;
+  }
+
+  async function open(source: Source, envelope: Envelope): Promise<Opened> {
     const delivery = await deliveryOf(source, envelope);
     if (typeof delivery === 'string') return { kind: delivery };
     const { itemIndex } = envelope;
@@ -78,7 +97,9 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
     const isAnother =
       itemIndex !== undefined && typesAt(source.provider, envelope.headers, body)[0] !== envelope.types[0];
     return isAnother ? { kind: 'malformed' } : { kind: 'event', event: fromEnvelope(envelope, delivery, body) };
-  };
+  }
+
+  return Object.assign(open, { upgrade });
 }
 
 /**
@@ -94,14 +115,18 @@ function copyOf(item: unknown): unknown {
   }
 }
 
-/**
- * With the same names as at first: all headers that names are made of were kept, and who sends lists signs the body itself.
- */
-function identifyAgain(source: Source, envelope: Envelope, { rawBody, plainBytes }: Delivery): Opened {
+/** Gives the same IDs as at receipt: the headers in them were kept, and the hash of a signed URL is in the envelope's ID. */
+function identifyAgain(
+  source: Source,
+  envelope: Envelope,
+  { rawBody, plainBytes }: Delivery,
+  isUpgrade = false,
+): Opened {
   const { headers, contentEncoding, receivedAt } = envelope;
   const encoding = contentEncoding === undefined ? {} : { 'content-encoding': contentEncoding };
   const request = { headers: { ...headers, ...encoding }, body: rawBody, receivedAt };
-  const identified = identify(source, request, plainBytes);
+  const signedHash = hashesUrl(source) ? /^body_([0-9a-f]{64})/.exec(envelope.eventId)?.[1] : undefined;
+  const identified = identify(source, request, plainBytes, { signedHash, isUpgrade });
   return identified.kind === 'identified' ? identified : { kind: 'malformed' };
 }
 

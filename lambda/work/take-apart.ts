@@ -23,12 +23,14 @@ interface TakeApartDeps {
 export async function takeApart(
   { events, telemetry, onEndings }: TakeApartDeps,
   source: Source,
-  { body, force }: Envelope,
-  { items }: IdentifiedDelivery,
+  { body, force, types: queuedAs }: Envelope,
+  { items, whole }: IdentifiedDelivery,
 ): Promise<boolean> {
   const usable = items.flatMap((item) => (item.kind === 'event' ? [item.event] : []));
+  // An earlier release accepted the whole batch for one handler. Entries without one now are parked, not ignored.
+  const wasOneEvent = queuedAs[0] !== whole.types[0];
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
-    isWanted(source, event) ? 'wanted' : 'ignored',
+    wasOneEvent || isWanted(source, event) ? 'wanted' : 'ignored',
   );
   await onEndings?.(source, [
     ...wanted.map((event) => ({ event, outcome: { kind: 'queued', because: 'by-choice', attempt: 0 } as const })),

@@ -2,6 +2,7 @@
  * Takes the events out of a body that carries several. Receiver and command line both split with this
  * file.
  */
+import { isRecord } from './body-path.ts';
 import type { ProviderPreset } from './preset.ts';
 import { valueAt } from './read-location.ts';
 
@@ -10,31 +11,41 @@ type Path = readonly string[];
 /** Most events of one delivery: each becomes a message and an invocation. */
 export const MAX_EVENTS = 5000;
 
-/** The events in a body, in its order; `undefined` when the list that the preset promises is not there. */
-export function eventsAt(
-  { batch, explode }: Pick<ProviderPreset, 'batch' | 'explode'>,
-  body: unknown,
-): readonly unknown[] | undefined {
-  if (batch === undefined) return [body];
+/** The preset fields that decide how a body is split. */
+export type Batching = Pick<ProviderPreset, 'batch' | 'optionalBatch' | 'split' | 'explode'>;
+
+/** Whether the body is a batch rather than a single event. */
+export const isBatchBody = ({ batch, optionalBatch }: Batching, body: unknown): boolean =>
+  batch !== undefined && !(optionalBatch === true && isRecord(body) && entriesAt(body, batch) === undefined);
+
+/**
+ * The events in a body, or `undefined` if the batch is missing. An entry in which no events were found is an `undefined`
+ * element at the end, so that it is parked and the others keep the positions that queued messages refer to.
+ */
+export function eventsAt(preset: Batching, body: unknown): readonly unknown[] | undefined {
+  const { batch = [], split, explode } = preset;
+  if (!isBatchBody(preset, body)) return [body];
   const entries = entriesAt(body, batch);
-  return explode === undefined ? entries : entries?.flatMap((entry) => exploded(entry, explode));
+  if (entries === undefined) return undefined;
+  const events = split?.(entries) ?? entries;
+  return explode === undefined ? events : events.flatMap((event) => exploded(event, explode));
 }
 
-/** After a `*` an entry may be the value itself; an entry that has nothing at the rest of the path is none. */
+/** After a `*`, a single value counts as an array of one. */
 function entriesAt(body: unknown, path: Path): readonly unknown[] | undefined {
   const star = path.indexOf('*');
   const list = valueAt(body, star < 0 ? path : path.slice(0, star));
   if (!Array.isArray(list)) return undefined;
   if (star < 0) return list;
   const rest = path.slice(star + 1);
-  const found = list.map((entry: unknown) =>
+  const found = list.flatMap((entry: unknown) =>
     rest.includes('*') ? entriesAt(entry, rest) : listed(valueAt(entry, rest)),
   );
-  const isList = list.length === 0 || found.some((entries) => entries !== undefined);
-  return isList ? found.flatMap((entries) => entries ?? []) : undefined;
+  return [...found.filter((entry) => entry !== undefined), ...found.filter((entry) => entry === undefined)];
 }
 
-const listed = (value: unknown): readonly unknown[] | undefined =>
+/** A value as an array: itself if it is one. */
+export const listed = (value: unknown): readonly unknown[] | undefined =>
   value === undefined || Array.isArray(value) ? value : [value];
 
 /** One copy of the entry for each element of its arrays; the entry itself where they are all empty or absent. */

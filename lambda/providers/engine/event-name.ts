@@ -1,16 +1,29 @@
-/**
- * The name that a provider gives an event. Two different things that happened never share one, and one thing keeps its name
- * over every retry; `docs/reference/providers.md` says for each preset why that holds.
- */
+/** Reads the ID that a provider gives an event. `docs/reference/providers.md` explains each preset's choice. */
 import type { IdLocation, Location, ProviderPreset } from './preset.ts';
 import { textAt, valueAt } from './read-location.ts';
 
 type Headers = Readonly<Record<string, string>>;
 
-/** The event's id as its provider gives it, `undefined` when it gives none. */
-export function idAt(preset: Pick<ProviderPreset, 'id'>, headers: Headers, body: unknown): string | undefined {
-  for (const location of preset.id) {
-    const id = isJoined(location) ? joinedAt(location, headers, body) : singleAt(location, headers, body);
+type Read = (location: Location) => string | undefined;
+
+/** The event's ID as its provider gives it, or `undefined`. */
+export const idAt = (preset: Pick<ProviderPreset, 'id'>, headers: Headers, body: unknown): string | undefined =>
+  firstId(
+    preset.id,
+    body,
+    (at) => givenAt(at, headers, body),
+    (at) => partAt(at, headers, body),
+  );
+
+/** The ID as rule version 1 read it: placeholders counted as values, and booleans did not. */
+export function literalIdAt(preset: Pick<ProviderPreset, 'id'>, headers: Headers, body: unknown): string | undefined {
+  const read: Read = (at) => textAt(at, headers, body);
+  return firstId(preset.id, body, read, read);
+}
+
+function firstId(locations: readonly IdLocation[], body: unknown, read: Read, readPart: Read): string | undefined {
+  for (const location of locations) {
+    const id = isJoined(location) ? joinId(location.map(readPart)) : singleAt(location, body, read);
     if (id !== undefined) return id;
   }
   return undefined;
@@ -35,12 +48,13 @@ type SingleLocation = Exclude<IdLocation, readonly Location[]>;
 /** Whether several values name an event together. */
 export const isJoined = (location: IdLocation): location is readonly Location[] => Array.isArray(location);
 
-function singleAt(location: SingleLocation, headers: Headers, body: unknown): string | undefined {
+function singleAt(location: SingleLocation, body: unknown, read: Read): string | undefined {
+  if ('derive' in location) return location.derive(body);
   if ('where' in location) {
     const { json, begins } = location.where;
-    if (textAt({ json }, headers, body)?.startsWith(begins) !== true) return undefined;
+    if (read({ json })?.startsWith(begins) !== true) return undefined;
   }
-  return givenAt(location, headers, body);
+  return read(location);
 }
 
 /** What joins the parts of an id. */
@@ -50,8 +64,7 @@ const JOINT = '|';
 export const withNextPart = (parts: string): string => parts + JOINT;
 
 /** The joint is escaped where a part contains it, so that no two lists of parts give one id. */
-function joinedAt(locations: readonly Location[], headers: Headers, body: unknown): string | undefined {
-  const parts = locations.map((location) => partAt(location, headers, body));
+function joinId(parts: readonly (string | undefined)[]): string | undefined {
   if (parts.includes(undefined)) return undefined;
   return parts.map((part = '') => part.replaceAll('%', '%25').replaceAll(JOINT, '%7C')).join(JOINT);
 }
@@ -64,6 +77,14 @@ function partAt(location: Location, headers: Headers, body: unknown): string | u
 
 /** What a program writes where it had no value. As an id it would make all that its sender sends one event. */
 const NO_VALUE: readonly string[] = ['undefined', 'null', 'NaN', '[object Object]', 'None'];
+
+/** Whether a part of the ID is such a placeholder. */
+export const hasPlaceholder = (id: string): boolean => id.split(JOINT).some((part) => NO_VALUE.includes(part.trim()));
+
+/** An ID of several body fields, used only for the bodies that pass `test`. */
+export const joinedIf = (test: (body: unknown) => boolean, parts: readonly Location[]): IdLocation => ({
+  derive: (body) => (test(body) ? idAt({ id: [parts] }, {}, body) : undefined),
+});
 
 function givenAt(location: Location, headers: Headers, body: unknown): string | undefined {
   const text = textAt(location, headers, body);

@@ -38,7 +38,7 @@ export interface HmacOptions {
    * header is signed only where it is `idHeader`. `body-hash` is for senders without ids: equal bodies
    * are then one event, however often it happened.
    */
-  readonly id: LocationText | 'body-hash' | readonly LocationText[];
+  readonly id: LocationText | 'body-hash' | 'batch-position' | readonly LocationText[];
   /**
    * Where the event type is, most specific first. A list inside the list is joined with dots, and passed
    * over where a part of it is absent.

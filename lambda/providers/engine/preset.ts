@@ -1,3 +1,4 @@
+import type { EarlierId } from '../../core/event.ts';
 import type { BodyVersion } from '../../core/handler/handler.ts';
 import type { DurationMs } from '../../core/time.ts';
 import type { CodeScheme } from './code-scheme.ts';
@@ -7,118 +8,145 @@ import type { Scheme } from './scheme.ts';
 
 export type { Location };
 
-/**
- * Where the event's own time is, of several locations the first that has one, and how it is written. A date where a
- * number is due is understood too, and the other way round.
- */
+/** Where the event's own time is. Dates and numbers are both accepted, whatever the unit. */
 export interface EventTime {
+  /** Of several locations, the first with a value is used. */
   readonly from: Location | readonly Location[];
   readonly unit: 's' | 'ms' | 'iso8601';
 }
 
-/** A name of an event: one value, or several that only together tell it from others. */
-export type IdLocation = Location | LocationWhere | readonly Location[];
+/** Where an event ID is: one value, several that are joined with `|`, or a function of the body. */
+export type IdLocation = Location | LocationWhere | DerivedId | readonly Location[];
 
-/** A value that names the event only in bodies of one kind: where the text at `where` begins so. */
+/** A body field that is the ID only if the string at `where` has the given prefix. */
 export interface LocationWhere {
   readonly json: readonly string[];
   readonly where: { readonly json: readonly string[]; readonly begins: string };
 }
 
-/** How the body becomes JSON. Preset and signed bytes decide, never the content type, which nobody signs. */
-export type BodyFormat =
-  /** JSON, whatever the content type says. */
-  | 'json'
-  /** A form with one field `payload` where the text begins with `payload=`, as no JSON does; else JSON. */
-  | 'json-or-form-payload'
-  /** JSON where the text begins as a JSON object or array does, else a form: an object of texts, a repeated field a list. */
-  | 'json-or-form';
+/** An ID that locations cannot express. */
+export interface DerivedId {
+  /** Returns `undefined` to try the next location. Must be deterministic and must not throw. */
+  readonly derive: (body: unknown) => string | undefined;
+}
 
 /**
- * A provider, as data: how its deliveries are verified, where identity is, and how it
- * behaves. Every fact has its source in the preset's docstring.
+ * How the signed bytes become `event.body`. `Content-Type` is unsigned and therefore ignored. All formats except `raw` reject
+ * text that is not UTF-8.
+ *
+ * - `json`: parsed JSON.
+ * - `json-or-form-payload`: JSON, or a form that starts with `payload=` and holds JSON in that field.
+ * - `json-or-form`: a JSON object or array, otherwise a form as an object of strings. A repeated field becomes an array.
+ * - `text`: a string, for example XML.
+ * - `raw`: a `Uint8Array`, for example multipart.
  */
+export type BodyFormat = 'json' | 'json-or-form-payload' | 'json-or-form' | 'text' | 'raw';
+
+/** How an earlier release identified a preset's events. Omitted fields are the same as today. */
+export interface EarlierIdRule extends Partial<Pick<ProviderPreset, 'id' | 'type' | 'defaultType'>> {
+  /** The last rule version that worked this way. */
+  readonly version: number;
+  /** What a row under the earlier ID means if its body hash differs. @default 'ambiguous' */
+  readonly onOtherBody?: EarlierId['onOtherBody'] | ((body: unknown) => EarlierId['onOtherBody']);
+  /** Whether a whole batch was one event. */
+  readonly unsplit?: boolean;
+  /** Restores the body that a source's `id` function received then. */
+  readonly body?: (body: unknown) => unknown;
+}
+
+/** Describes a provider: how its deliveries are verified, how its events are identified, and the response it expects. */
 export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
-  /** Lower case, for messages and for choosing a sample. */
+  /** Lower case. Appears in messages and selects the samples of `oncehook send`. */
   readonly name: string;
   readonly scheme: AScheme;
   readonly body: BodyFormat;
-  /** The first location that holds a value is the event id; none means a hash of what was signed. */
+  /** The first location with a value gives the event ID. If none has one, `unnamed` applies. */
   readonly id: readonly IdLocation[];
+  /** Rules of earlier releases, oldest first. Event IDs are stored data, so a changed rule is kept here. */
+  readonly earlierIdRules?: readonly EarlierIdRule[] | undefined;
   /**
-   * What names an event without an id. `body`: equal bodies are one event. `delivery`: every delivery is
-   * one, for senders whose equal bodies say again and again that something changed; a body that says when, by
-   * `eventTime`, still names its event.
+   * How an event without an ID is identified.
+   *
+   * - `body`: by the hash of the body or batch entry, so equal ones are duplicates.
+   * - `occurrence`: the same, but equal entries within one batch are numbered and remain separate events.
+   * - `position`: by the hash of the delivery and the position in its batch.
+   * - `delivery`: every delivery is a new event, unless it has an `eventTime`. For "something changed" notifications.
    *
    * @default 'body'
    */
-  readonly unnamed?: 'body' | 'delivery';
+  readonly unnamed?: 'body' | 'occurrence' | 'position' | 'delivery';
   /**
-   * Whether a header with the id or the type may hold a comma. In all others a comma joins the values of a header
-   * that came twice, and such a delivery is malformed.
+   * Whether an ID or type header may contain a comma. Otherwise a comma means a repeated header, which is malformed.
    *
    * @default false
    */
   readonly commasInHeaders?: boolean;
-  /**
-   * Most specific first; each entry is one or more locations whose values are joined with
-   * a dot. An entry of which a part is absent is passed over.
-   */
+  /** Event types, most specific first. Each entry's values are joined with a dot; an entry with a missing value is skipped. */
   readonly type: readonly (readonly Location[])[];
-  /** The type of an event that says none. Without it such an event is malformed. */
+  /** Returns types that locations cannot express, or `undefined` to use `type`. Must not throw. */
+  readonly classify?: (body: unknown, headers: Readonly<Record<string, string>>) => readonly string[] | undefined;
+  /** The type of an event that has none. Without it such an event is malformed. */
   readonly defaultType?: string;
   /** Types of control messages, such as pings and revocations. Only an exact key in `on` matches them, never a wildcard. */
   readonly controlTypes?: readonly string[];
   /** Body paths of the default history tags, such as customer and order IDs: at most five. A source's `tags` replaces them. */
   readonly tags?: readonly (readonly string[])[];
   /**
-   * For a provider that tells of one change in two forms: what the types of the one have before those of the other. An
-   * event of which only the other form has a handler is parked and not ignored.
+   * The type prefix that distinguishes two forms of one change, such as Stripe's thin and snapshot events. An event is parked
+   * rather than ignored if only its other form has a handler.
    */
   readonly otherFormPrefix?: string;
   readonly eventTime?: EventTime | undefined;
-  /**
-   * Path of the array of events in the body; absent when a delivery is one event. `[]` is the body itself,
-   * and `*` every entry of the array that is there.
-   */
+  /** Path of the array of events, if deliveries are batches. `[]` is the body itself; `*` is every element of an array. */
   readonly batch?: readonly string[] | undefined;
-  /**
-   * Paths in one entry of the batch to arrays whose entries are events of their own: the entry is repeated
-   * for each, with that one alone in its array.
-   */
+  /** Whether a body without that array is a single event. `defaultType` then applies only to such bodies. @default false */
+  readonly optionalBatch?: boolean;
+  /** Paths of arrays within a batch entry. Each element becomes an event: the entry with only that element in the array. */
   readonly explode?: readonly (readonly string[])[];
-  /** Headers a handler may see, lower case. Never one that authenticates. */
-  readonly headers: readonly string[];
-  /** Status of a successful answer. */
-  readonly successStatus: 200 | 204;
-  /** Whether its answers have no body, whatever the status. @default false */
-  readonly emptyAnswers?: boolean | undefined;
-  /** How long the provider waits for an answer, where it says so. */
-  readonly deadline: DurationMs | undefined;
   /**
-   * Over how long the provider sends one event again by itself; where the event carries no time
-   * of its own, also at the press of a button. A later copy that shows its age is told by that.
+   * Turns batch entries into events, before `explode`. An `undefined` event is parked as unusable. Queued messages refer to
+   * events by position, so a later version may only append.
    */
+  readonly split?: (entries: readonly unknown[]) => readonly unknown[];
+  /** Lower-case names of the headers that handlers see and queues keep. Never list one that authenticates. */
+  readonly headers: readonly string[];
+  /** HTTP status of a successful response. */
+  readonly successStatus: 200 | 204;
+  /** A fixed body for successful responses, in place of the JSON outcome. */
+  readonly successBody?: { readonly contentType: string; readonly text: string } | undefined;
+  /** Whether responses have an empty body, whatever the status. @default false */
+  readonly emptyAnswers?: boolean | undefined;
+  /** How long the provider waits for a response, if known. */
+  readonly deadline: DurationMs | undefined;
+  /** How long the provider retries an event. Includes manual resends if events have no time of their own. */
   readonly retryHorizon: DurationMs;
-  /** Whether the provider sends again by itself when it sees no success. */
+  /** Whether the provider retries failed deliveries automatically. */
   readonly redelivers: boolean;
-  /** How the provider checks that the endpoint is ours; a request that fits one is answered and is no event. */
+  /** The provider's URL checks. A matching request gets its response and is not an event. */
   readonly handshake?: readonly Handshake[] | undefined;
-  /** What an event of this source says of itself; one that says otherwise is refused as malformed. */
-  readonly only?: { readonly json: readonly string[]; readonly is: boolean; readonly otherwise: string } | undefined;
-  /** The version that the handlers of the source are written for, where events say theirs. */
+  /** A flag in the body that must have this value if present. Other events are rejected with the reason `otherwise`. */
+  readonly only?:
+    | {
+        readonly json: readonly string[];
+        readonly is: boolean;
+        readonly otherwise: string;
+        /** Acknowledges and ignores them instead, unless they are batch entries. */
+        readonly ignore?: boolean;
+      }
+    | undefined;
+  /** The API version that the handlers expect. Events that state another version are parked. */
   readonly version?: BodyVersion | undefined;
-  /** Whether it takes events of the provider's test mode alone, which a stage for real events should not. */
+  /** Whether the preset accepts only test-mode events, which is a mistake in production. */
   readonly testMode?: boolean;
 }
 
-/** A preset whatever its scheme is: data, or code where no data can say it. */
+/** A preset with any kind of signature scheme. */
 export type AnyPreset = ProviderPreset<Scheme | CodeScheme>;
 
-/** The options of a preset about whose provider nothing has to be chosen. */
+/** The options of a preset that has none. */
 export type NoOptions = Readonly<Record<string, never>>;
 
-/** Event types that an editor offers for the `on` of a source; any other text is a type as well. No preset holds them. */
+/** Event types that editors suggest as keys of `on`. Other strings are valid too. Exists only at the type level. */
 export interface KnownTypes<Type extends string> {
   readonly knownTypes?: Type;
 }

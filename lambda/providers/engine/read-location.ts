@@ -33,14 +33,16 @@ export function firstTextAt(locations: readonly Location[], headers: Headers, bo
 
 /** The event's types, most specific first; empty when it has none. */
 export function typesAt(
-  preset: Pick<ProviderPreset, 'type' | 'defaultType'>,
+  preset: Pick<ProviderPreset, 'type' | 'defaultType' | 'classify'>,
   headers: Headers,
   body: unknown,
 ): readonly string[] {
-  const types = preset.type.flatMap((locations) => {
-    const parts = locations.map((location) => textAt(location, headers, body));
-    return parts.includes(undefined) ? [] : [parts.join('.')];
-  });
+  const types =
+    preset.classify?.(body, headers) ??
+    preset.type.flatMap((locations) => {
+      const parts = locations.map((location) => textAt(location, headers, body));
+      return parts.includes(undefined) ? [] : [parts.join('.')];
+    });
   return types.length > 0 || preset.defaultType === undefined ? [...new Set(types)] : [preset.defaultType];
 }
 

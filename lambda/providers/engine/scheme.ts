@@ -166,5 +166,7 @@ export type Verification =
        * id, so that all of them are copies.
        */
       readonly signedText?: string;
+      /** The signed text of the request that this one repeats with additions. It replaces `signedText` in the event ID. */
+      readonly originalText?: string | undefined;
     }
   | { readonly kind: 'rejected'; readonly reason: RejectionReason };

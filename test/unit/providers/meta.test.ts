@@ -45,19 +45,19 @@ describe('events of several messages in one WhatsApp change', () => {
     const events = eventsOf(change({ messages: [message('m1'), message('m2')], statuses: [] }));
 
     expect(events.map(({ body }) => body)).toEqual([
-      change({ messages: [message('m1')], statuses: [] }),
-      change({ messages: [message('m2')], statuses: [] }),
+      { ...change({ messages: [message('m1')], statuses: [] }), entry: { id: '1' } },
+      { ...change({ messages: [message('m2')], statuses: [] }), entry: { id: '1' } },
     ]);
   });
 
-  it('that is neither is one event, named by the delivery and its place', () => {
+  it('that is neither is one event, identified by its content', () => {
     expect(namesIn(change({}), { field: 'account_update', value: { event: 'VERIFIED' } })).toEqual([
-      expect.stringMatching(/^body_[0-9a-f]{64}_0$/),
-      expect.stringMatching(/^body_[0-9a-f]{64}_1$/),
+      expect.stringMatching(/^body_[0-9a-f]{64}$/),
+      expect.stringMatching(/^body_[0-9a-f]{64}$/),
     ]);
   });
 
-  it.each(['{}', '{"entry":{}}', '{"entry":[{"messaging":[]}]}', '[]'])('are not looked for in %s', (body) => {
+  it.each(['{}', '{"entry":{}}', '[]'])('are not looked for in %s', (body) => {
     expect(identified(source, { body })).toMatchObject({
       items: [{ kind: 'unusable', reason: 'the body has no list of events' }],
     });

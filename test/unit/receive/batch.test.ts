@@ -63,14 +63,17 @@ describe('a batch', () => {
     });
   });
 
-  it('names an event without an id by the delivery and its place in it', async () => {
+  it('identifies entries without an ID by their content, and numbers equal ones', async () => {
     const receiver = await make();
     const body = JSON.stringify([item(undefined), item(undefined)]);
 
     const answer = await receiver.sendSigned('batch', { body });
 
     expect(bodyOf(answer)).toMatchObject({
-      events: [{ eventId: `body_${sha256Hex(body)}_0` }, { eventId: `body_${sha256Hex(body)}_1` }],
+      events: [
+        { eventId: `body_${sha256Hex('{"type":"note"}')}` },
+        { eventId: `body_${sha256Hex('{"type":"note"}')}_1` },
+      ],
     });
   });
 

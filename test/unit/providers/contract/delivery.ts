@@ -31,7 +31,7 @@ export function sourceOf(provider: AnyPreset, type = 'x'): Source {
 export function identified(source: Source, { headers = {}, body, signedText }: Delivery, receivedAt = T0): Identified {
   const isSent = typeof body === 'string' || body instanceof Uint8Array;
   const bytes = Buffer.from(isSent ? body : JSON.stringify(body));
-  return identify(source, { headers, body: bytes, receivedAt }, bytes, signedText);
+  return identify(source, { headers, body: bytes, receivedAt }, bytes, { signedText });
 }
 
 /** The events among that. */

@@ -1,0 +1,64 @@
+/** Splits and classifies the entries of Meta's batches. Every event has the shape `{ field, value, entry }`. */
+import { listed } from './batch.ts';
+import { isRecord } from './body-path.ts';
+import { idAt } from './event-name.ts';
+import { valueAt } from './read-location.ts';
+
+/** The arrays in which Messenger and Instagram deliver conversations. */
+const CHANNELS = ['messaging', 'standby'];
+
+/** Fields that any messaging event may have. The remaining object names its kind. */
+const COMMON_FIELDS = ['sender', 'recipient', 'prior_message'];
+
+/** All `changes` come first: queued messages of earlier releases count positions among those alone. */
+export const splitEntries = (entries: readonly unknown[]): readonly unknown[] => [
+  ...entries.flatMap((entry) => (listed(valueAt(entry, ['changes'])) ?? []).map((change) => withEntry(change, entry))),
+  ...entries.flatMap(otherEvents),
+];
+
+function otherEvents(entry: unknown): readonly unknown[] {
+  if (!isRecord(entry)) return [undefined];
+  if (['changes', ...CHANNELS].every((name) => entry[name] === undefined)) {
+    return ['field' in entry ? withEntry(pick(entry, ['field', 'value']), entry) : undefined];
+  }
+  // A messaging event has its own timestamp. The entry's time is left out because it may change when events are regrouped.
+  return CHANNELS.flatMap((field) =>
+    (listed(entry[field]) ?? []).map((value) =>
+      isRecord(value) ? { field, value, entry: pick(entry, ['id']) } : null,
+    ),
+  );
+}
+
+const withEntry = (change: unknown, entry: unknown): unknown =>
+  isRecord(change) && isRecord(entry) ? { ...change, entry: pick(entry, ['id', 'time']) } : change;
+
+/** A change as earlier releases passed it on. */
+export const withoutEntry = (change: unknown): unknown =>
+  isRecord(change) ? Object.fromEntries(Object.entries(change).filter(([name]) => name !== 'entry')) : change;
+
+const pick = (record: Record<string, unknown>, names: readonly string[]): Record<string, unknown> =>
+  Object.fromEntries(names.filter((name) => name in record).map((name) => [name, record[name]]));
+
+/** The types of a messaging event, such as `messaging.postback` and `messaging`. */
+export function messagingTypes(event: unknown): readonly string[] | undefined {
+  const channel = CHANNELS.find((name) => name === valueAt(event, ['field']));
+  const value = valueAt(event, ['value']);
+  if (channel === undefined || !isRecord(value)) return undefined;
+  const kind = kindOf(value);
+  return kind === undefined ? [channel] : [`${channel}.${kind}`, channel];
+}
+
+function kindOf(value: Record<string, unknown>): string | undefined {
+  if (valueAt(value, ['message', 'is_deleted']) === true) return 'deleted';
+  if (valueAt(value, ['message', 'is_echo']) === true) return 'echo';
+  return ['message', 'postback', ...Object.keys(value)].find(
+    (name) => !COMMON_FIELDS.includes(name) && isRecord(value[name]),
+  );
+}
+
+/** The ID of a message. Its echo, deletion and standby copy have the same `mid`, so the type is part of the ID. */
+export function messageId(event: unknown): string | undefined {
+  const type = messagingTypes(event)?.[0];
+  const mid = idAt({ id: [{ json: ['value', 'message', 'mid'] }] }, {}, event);
+  return type === undefined || mid === undefined ? undefined : `${mid}|${type}`;
+}

@@ -1,0 +1,146 @@
+/**
+ * Event IDs under the current rule and under the rules of earlier releases.
+ *
+ * IDs are stored data. A rule version covers all presets; each preset keeps its own changes in `earlierIdRules`, and the
+ * changes common to all are here:
+ *
+ * 1. Commit f4b8760. Placeholders such as `null` were IDs. An event without an ID had the hash of the body and its position.
+ * 2. Commit 7e2a0ef. Placeholders are skipped. The hash is of the signed text where that is not the body.
+ * 3. A batch entry without an ID has the hash of its own content, because providers regroup entries when they retry.
+ */
+import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
+import { stringifyJson } from '../core/encoding/json.ts';
+import type { EarlierId, InboundEvent } from '../core/event.ts';
+import { bodyEventId, inboxEventId, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { summarise } from '../core/outcome.ts';
+import { hasPlaceholder, idAt, literalIdAt } from '../providers/engine/event-name.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
+import { typesAt } from '../providers/engine/read-location.ts';
+
+const ID_RULE = 3;
+const EARLIER_VERSIONS = [2, 1];
+
+/** The parts of a delivery that IDs depend on. */
+export interface IdContext extends Pick<InboundEvent, 'headers' | 'receivedAt'> {
+  readonly source: Source;
+  /** Including those that handlers do not see. */
+  readonly allHeaders: InboundEvent['headers'];
+  /** The whole parsed body. */
+  readonly value: unknown;
+  /** SHA-256 of the signed body, of the signed text, and of the signed text of the original request. Usually all equal. */
+  readonly hashes: { readonly body: string; readonly signed: string; readonly original: string };
+  /** Set for a delivery that an earlier release queued. Every ID it may have had is wanted then. */
+  readonly isUpgrade: boolean;
+  /** How many entries so far had each content hash. Present only where equal entries are numbered. */
+  readonly occurrences: Map<string, number> | undefined;
+}
+
+type Entry = Pick<InboundEvent, 'body' | 'types' | 'itemIndex' | 'occurredAt'>;
+
+type Ids = Pick<InboundEvent, 'eventId' | 'idRule' | 'earlierIds'>;
+type Problem = { readonly problem: string };
+
+/** Whether earlier releases may have identified or classified the preset's events differently. */
+export const hasChangedRules = ({ earlierIdRules, batch, classify }: AnyPreset): boolean =>
+  earlierIdRules !== undefined || batch !== undefined || classify !== undefined;
+
+/** The event's current ID, and its earlier IDs where they differ. */
+export function idsOf(context: IdContext, entry: Entry): Ids | Problem {
+  const { source, allHeaders, headers } = context;
+  const { provider } = source;
+  const { body, types } = entry;
+  const given = idAt(provider, allHeaders, body);
+  const id = given === undefined ? hashId(context, entry) : inboxEventId(given);
+  if (id === undefined) return { problem: 'the entry has no ID and is nested too deeply to hash' };
+  const current = applyOverride(source, { source: source.name, id, type: types[0], body, headers });
+  if ('problem' in current) return current;
+  if (!hasChangedRules(provider) && literalIdAt(provider, allHeaders, body) === given) return current;
+
+  const earlierIds: EarlierId[] = [];
+  for (const version of source.legacyIds === false && !context.isUpgrade ? [] : EARLIER_VERSIONS) {
+    const earlier = earlierId(context, entry, version);
+    if (earlier === undefined || [current, ...earlierIds].some(({ eventId }) => eventId === earlier.eventId)) continue;
+    earlierIds.push(earlier);
+  }
+  return { ...current, idRule: ID_RULE, ...(earlierIds.length > 0 && { earlierIds }) };
+}
+
+/** The ID of a batch as a whole, under which its unusable entries are parked. */
+export function batchId({ source, hashes, receivedAt }: IdContext): string {
+  const id = bodyEventId(hashes.signed, 'all');
+  return source.provider.unnamed === 'delivery' ? `${id}_${receivedAt}` : id;
+}
+
+function hashId(
+  { source, hashes, receivedAt, occurrences }: IdContext,
+  { body, itemIndex, occurredAt }: Entry,
+): string | undefined {
+  const { unnamed } = source.provider;
+  if (itemIndex === undefined || unnamed === 'position' || unnamed === 'delivery') {
+    const id = bodyEventId(hashes.original, itemIndex);
+    return unnamed === 'delivery' && occurredAt === undefined ? `${id}_${receivedAt}` : id;
+  }
+  try {
+    const hash = sha256Hex(stringifyJson(body));
+    const repeats = occurrences?.get(hash);
+    occurrences?.set(hash, (repeats ?? 0) + 1);
+    return bodyEventId(hash, repeats);
+  } catch {
+    return undefined;
+  }
+}
+
+function earlierId(context: IdContext, entry: Entry, version: number): EarlierId | undefined {
+  const { source, allHeaders, headers, hashes } = context;
+  const { provider } = source;
+  const rule = provider.earlierIdRules?.find((earlier) => earlier.version >= version);
+  const isUnsplit = rule?.unsplit === true && entry.itemIndex !== undefined;
+  const body = isUnsplit ? context.value : (rule?.body?.(entry.body) ?? entry.body);
+  const given = (version === 1 ? literalIdAt : idAt)({ id: rule?.id ?? provider.id }, allHeaders, body);
+
+  const hash = version === 1 ? hashes.body : hashes.signed;
+  let id = given === undefined ? bodyEventId(hash, isUnsplit ? undefined : entry.itemIndex) : inboxEventId(given);
+  if (given === undefined && provider.unnamed === 'delivery' && (version === 1 || entry.occurredAt === undefined)) {
+    // The ID held the time of receipt, so a new delivery cannot have a row under it.
+    if (!context.isUpgrade) return undefined;
+    id = `${id}_${context.receivedAt}`;
+  }
+  const [type = entry.types[0]] =
+    rule?.type === undefined ? [] : typesAt({ ...rule, type: rule.type }, allHeaders, body);
+  const named = applyOverride(source, { source: source.name, id, type, body, headers });
+  if ('problem' in named) return undefined;
+
+  const verdict =
+    given === undefined ? 'duplicate' : hasPlaceholder(given) ? 'distinct' : (rule?.onOtherBody ?? 'ambiguous');
+  const onOtherBody = typeof verdict === 'function' ? verdict(body) : verdict;
+  return { ...named, idRule: version, onOtherBody, ...(isUnsplit && { shared: 'delivery' }) };
+}
+
+/** Returns a function that marks the earlier IDs which an event shares with other events of its batch. */
+export function createCollisionMarker(events: readonly InboundEvent[]): (event: InboundEvent) => InboundEvent {
+  const holders = new Map<string, Set<string>>();
+  for (const event of events) {
+    for (const { eventId } of [event, ...(event.earlierIds ?? [])]) {
+      holders.set(eventId, (holders.get(eventId) ?? new Set<string>()).add(event.eventId));
+    }
+  }
+  const mark = ({ shared = 'collision', ...earlier }: EarlierId): EarlierId =>
+    holders.get(earlier.eventId)?.size === 1 ? earlier : { ...earlier, shared };
+  return (event) => (event.earlierIds === undefined ? event : { ...event, earlierIds: event.earlierIds.map(mark) });
+}
+
+/** The ID that the source's own `id` function gives the event, if it has one. */
+function applyOverride(source: Source, event: IdentifiableEvent): { readonly eventId: string } | Problem {
+  if (source.id === undefined) return { eventId: event.id };
+  let id: unknown;
+  try {
+    id = source.id(event);
+  } catch (error) {
+    const { name, message } = summarise(error);
+    return { problem: `the id override of the source failed: ${name}: ${message}` };
+  }
+  if (id === event.id) return { eventId: event.id };
+  return typeof id === 'string' && id.trim() !== ''
+    ? { eventId: inboxEventId(id) }
+    : { problem: 'the id override of the source gave no text' };
+}

@@ -1,0 +1,45 @@
+/**
+ * Re-identifies an event that an earlier release queued.
+ *
+ * Its message carries an earlier ID and may have no inbox row yet. Processed under that ID, it would not be recognised as the
+ * same event as a redelivery, which gets the current ID.
+ */
+import type { Source } from '../authoring/define-sources.ts';
+import type { InboundEvent } from '../core/event.ts';
+import type { Envelope } from '../core/queue/envelope.ts';
+import { hasPlaceholder } from '../providers/engine/event-name.ts';
+import { hasChangedRules } from '../receive/event-id.ts';
+import type { IdentifiedDelivery } from '../receive/identify.ts';
+
+/** Whether the envelope's ID or types may come from an earlier rule. Whole batches are identified when they are split. */
+export const needsUpgrade = ({ provider }: Source, { idRule, itemIndex, eventId }: Envelope): boolean =>
+  idRule === undefined && itemIndex !== 'all' && (hasChangedRules(provider) || hasPlaceholder(eventId));
+
+/** Whether IDs may depend on the request URL, which envelopes do not keep. */
+export const hashesUrl = ({ provider: { scheme } }: Source): boolean =>
+  scheme.kind === 'code' && scheme.signsUrl === true;
+
+/**
+ * The envelope as this release would have queued it. It keeps its ID unless a known rule reproduces that ID, which proves that
+ * the event at its position is the same one and that the source still identifies events in the same way.
+ */
+export function upgradeEnvelope(
+  source: Source,
+  envelope: Envelope,
+  { items, isBatch, whole }: IdentifiedDelivery,
+): Envelope {
+  if (isBatch && envelope.itemIndex === undefined) {
+    if (source.provider.optionalBatch !== true) return envelope;
+    // The batch was queued as one event. It keeps that type, which tells `takeApart` that it had a handler.
+    return { ...envelope, eventId: whole.eventId, itemIndex: 'all' };
+  }
+  const item = items[Number(envelope.itemIndex ?? 0)];
+  if (item?.kind !== 'event') return envelope;
+  const { eventId, idRule, earlierIds, types } = item.event;
+  if (!hashesUrl(source) && hasHadId(item.event, envelope.eventId))
+    return { ...envelope, eventId, idRule, earlierIds, types };
+  return isBatch ? envelope : { ...envelope, types };
+}
+
+const hasHadId = (event: InboundEvent, id: string): boolean =>
+  [event, ...(event.earlierIds ?? [])].some(({ eventId }) => eventId === id);
