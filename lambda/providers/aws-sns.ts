@@ -52,7 +52,11 @@ export function awsSns(options: NoOptions = {}): ProviderPreset<CodeScheme> {
 }
 
 /** An ARN; `arn:aws:sns:us-east-1:123456789012:a` has 36 characters. */
-const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 30 };
+const SECRET: SecretFormat = {
+  encoding: 'utf8',
+  minKeyBytes: 30,
+  shape: { pattern: '^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[^:]+$', description: 'the ARN of the topic' },
+};
 
 const ARN = /^arn:(aws|aws-cn|aws-us-gov):sns:([a-z]{2}(?:-[a-z]+)+-\d):\d{12}:[A-Za-z0-9_.-]+$/;
 const CERTIFICATE_PATH = /^\/SimpleNotificationService-[A-Za-z0-9]{1,64}\.pem$/;

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { PaddleEventType } from './event-types.ts';
 
@@ -27,6 +27,10 @@ export function paddle(options: NoOptions = {}): ProviderPreset & KnownTypes<Pad
       format: { kind: 'pairs', separator: ';', signatureKey: 'h1', timestampKey: 'ts' },
       timestamp: { from: 'signature', unit: 's', toleranceSeconds: { past: 5, future: 300 } },
       signed: ['timestamp', { text: ':' }, 'body'],
+      secret: {
+        ...MADE_TEXT,
+        shape: { pattern: '^pdl_ntfset_', description: 'an endpoint secret key that starts with pdl_ntfset_' },
+      },
     }),
     id: [{ json: ['event_id'] }],
     type: [[{ json: ['event_type'] }]],

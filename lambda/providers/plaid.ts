@@ -69,7 +69,11 @@ const HOSTS = { production: 'production.plaid.com', sandbox: 'sandbox.plaid.com'
 const HEADER = 'plaid-verification';
 
 /** Plaid's ids have 24 hex digits and its secrets 30 (recalled, not confirmed). */
-const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 24 };
+const SECRET: SecretFormat = {
+  encoding: 'utf8',
+  minKeyBytes: 24,
+  shape: { pattern: '^[^:]+:.', description: 'CLIENT_ID:SECRET' },
+};
 
 const BASE64URL = /^[A-Za-z0-9_-]+$/;
 const KEY_ID = /^[A-Za-z0-9_-]{1,64}$/;

@@ -43,7 +43,11 @@ export function postmark(options: NoOptions = {}): ProviderPreset<CodeScheme> {
 const HEADER = 'authorization';
 
 /** A user, a colon and a password that people choose; it is compared, so nobody can guess at it but by asking here. */
-const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 14 };
+const SECRET: SecretFormat = {
+  encoding: 'utf8',
+  minKeyBytes: 14,
+  shape: { pattern: ':', description: 'USER:PASSWORD, as in the webhook URL' },
+};
 
 /** @see https://www.rfc-editor.org/rfc/rfc7617 */
 const BASIC = /^basic +([A-Za-z0-9+/]+={0,2})$/i;

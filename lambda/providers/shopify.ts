@@ -1,5 +1,5 @@
 import { oneOf } from '../core/options.ts';
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { ShopifyEventType } from './event-types.ts';
 
@@ -49,7 +49,14 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
   ];
   return definePreset({
     name: 'shopify',
-    scheme: hmacScheme({ header: `${start}-hmac-sha256`, encoding: 'base64' }),
+    scheme: hmacScheme({
+      header: `${start}-hmac-sha256`,
+      encoding: 'base64',
+      secret: {
+        ...MADE_TEXT,
+        shape: { pattern: '^(?!shp(at|ca|pa)_)', description: 'the client secret, not an access token' },
+      },
+    }),
     id: family === 'events' ? [delivery, ...byEvent] : [...byEvent, delivery],
     earlierIdRules:
       family === 'events' ? [{ version: 1, id: [...byEvent, delivery], onOtherBody: 'distinct' }] : undefined,

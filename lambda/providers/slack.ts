@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SlackEventType } from './event-types.ts';
 
@@ -33,6 +33,10 @@ export function slack(options: NoOptions = {}): ProviderPreset & KnownTypes<Slac
       format: { kind: 'prefixed', prefix: 'v0=' },
       timestamp: { from: { header: 'x-slack-request-timestamp' }, unit: 's', toleranceSeconds: 300 },
       signed: [{ text: 'v0:' }, 'timestamp', { text: ':' }, 'body'],
+      secret: {
+        ...MADE_TEXT,
+        shape: { pattern: '^(?!xox[a-z]-|xapp-)', description: 'the signing secret, not an API token' },
+      },
     }),
     body: 'json-or-form-payload',
     id: [{ json: ['event_id'] }, [{ json: ['type'] }, { json: ['team_id'] }, { json: ['minute_rate_limited'] }]],

@@ -1,5 +1,5 @@
 import { oneOf, optional, textOf } from '../core/options.ts';
-import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
 import type { StripeEventType } from './event-types.ts';
@@ -72,6 +72,13 @@ export function stripe<Event extends { readonly type: string } = never>(
       format: { kind: 'pairs', separator: ',', signatureKey: 'v1', timestampKey: 't' },
       timestamp: { from: 'signature', unit: 's', toleranceSeconds: 300 },
       signed: ['timestamp', { text: '.' }, 'body'],
+      secret: {
+        ...MADE_TEXT,
+        shape: {
+          pattern: '^whsec_[A-Za-z0-9+/=_-]+$',
+          description: 'an endpoint signing secret that starts with whsec_',
+        },
+      },
     }),
     id: [{ json: ['id'] }],
     type: [[{ json: ['type'] }]],

@@ -99,7 +99,11 @@ const HEADER = 'x-twilio-signature';
 const SETTINGS_HEADER = 'x-twilio-webhooks-signature-settings';
 
 /** An auth token has 32 hex digits (recalled, not confirmed), so one below 16 was cut off when it was copied. */
-const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
+const SECRET: SecretFormat = {
+  encoding: 'utf8',
+  minKeyBytes: 16,
+  shape: { pattern: '^(?!(AC|SK)[0-9a-f]{32}$)', description: 'the auth token, not an account or API key SID' },
+};
 
 const SIGNATURE_LENGTH = { sha1: 28, sha256: 44 } as const;
 

@@ -69,7 +69,7 @@ export const refusalOf = (preset: string, problems: readonly string[]): UserErro
  * Text that the provider makes. There is no key of less than 16 bytes among them, so a shorter one was cut off when it was
  * copied.
  */
-const MADE_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
+export const MADE_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
 
 /**
  * Text that people choose themselves, of 112 bits and more: below that NIST disallows keys for making an HMAC. Whoever sees

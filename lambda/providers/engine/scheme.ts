@@ -50,9 +50,10 @@ export interface SecretFormat {
   readonly minKeyBytes: number;
   /** The format of the provider's secrets. The CLI checks it before storing a secret; verification does not. */
   readonly shape?: {
-    readonly pattern: RegExp;
+    /** The source of a regular expression. */
+    readonly pattern: string;
     /** Completes the sentence "Expected …". */
-    readonly expected: string;
+    readonly description: string;
   };
   /** The "secret" is the sender's public key: 32 bytes for Ed25519, an SPKI in DER for ECDSA. */
   readonly publicKey?: PublicKeyKind;
