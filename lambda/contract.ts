@@ -207,5 +207,10 @@ export const OPERATOR_ACTIONS = {
   secrets: ['secretsmanager:DescribeSecret', 'secretsmanager:GetSecretValue', 'secretsmanager:PutSecretValue'],
   workFunction: ['lambda:GetFunctionConfiguration'],
   /** These have no resource: who may ask them at all may ask them of the whole account. */
-  account: ['cloudwatch:DescribeAlarms', 'cloudwatch:GetMetricData', 'lambda:ListEventSourceMappings'],
+  account: [
+    'cloudwatch:DescribeAlarms',
+    'cloudwatch:GetMetricData',
+    'lambda:GetAccountSettings',
+    'lambda:ListEventSourceMappings',
+  ],
 } as const;
