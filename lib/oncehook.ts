@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { Stage } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { UserError } from '../lambda/core/user-error.ts';
-import { type BundledFunctions, bundleFunctions } from './bundling/bundle.ts';
+import { bundleFunctions } from './bundling/bundle.ts';
+import type { BundledFunctions } from './bundling/job.ts';
 import { checkProps } from './config/validate-props.ts';
 import { Receiver, type ReceiverOptions } from './receiver.ts';
 

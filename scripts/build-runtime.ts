@@ -2,7 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { isBuiltin } from 'node:module';
 import { join, resolve } from 'node:path';
 import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild';
-import { ENTRY_NAME, FUNCTIONS, ON_DEMAND_FILE } from '../lib/bundling/bundle.ts';
+import { BUNDLER_FILE, ENTRY_NAME, FUNCTIONS, ON_DEMAND_FILE } from '../lib/bundling/functions.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
@@ -22,7 +22,7 @@ export interface BuildRuntimeOptions {
  */
 export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions): Promise<Metafile> {
   await rm(outdir, { recursive: true, force: true });
-  const [{ metafile }, { metafile: onDemand }] = await Promise.all([
+  const [{ metafile }, { metafile: onDemand }, { metafile: bundler }] = await Promise.all([
     build({
       ...COMMON,
       entryPoints: {
@@ -33,6 +33,9 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       outdir: resolve(outdir),
       outExtension: { '.js': '.mjs' },
       splitting: true,
+      // The final bundle keeps identifiers, for the user's sake. Whitespace stays here, because the @__PURE__ comments go with it.
+      minifyIdentifiers: true,
+      minifySyntax: true,
       plugins: [...plugins, leaveEntry, leaveOnDemand, withoutUnused, standIns, builtIns, versionOnly],
     }),
     // Minified here, because nothing is joined to it.
@@ -43,11 +46,17 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       minify: true,
       plugins: [versionOnly],
     }),
+    build({
+      ...COMMON,
+      entryPoints: ['lib/bundling/bundler.ts'],
+      outfile: resolve(outdir, BUNDLER_FILE),
+      target: 'node20',
+    }),
   ]);
   // What a function does not use of these modules is left out of it, with all that they would do by themselves.
   await writeFile(join(outdir, 'package.json'), JSON.stringify({ sideEffects: false }));
   return {
-    inputs: { ...metafile.inputs, ...onDemand.inputs },
+    inputs: { ...metafile.inputs, ...onDemand.inputs, ...bundler.inputs },
     outputs: { ...metafile.outputs, ...onDemand.outputs },
   };
 }

@@ -35,6 +35,8 @@ export interface EntryDescription {
 /** What is the matter with a module; the end of a sentence that begins with its name. */
 export interface EntryProblem {
   readonly problem: string;
+  /** If the import threw: the stack as `file:line:column`, innermost first. */
+  readonly frames?: readonly string[];
 }
 
 /** Describes a module by its exports. */

@@ -1,8 +1,10 @@
 /**
- * The program that tells a synth what the user's module declares. It runs with that module in it, as the functions do,
- * and answers on file descriptor 3: the module may print what it likes.
+ * Reports to synthesis what the user's entry declares. It is bundled with the entry, like the functions, and responds on
+ * file descriptor 3 because the entry may write to stdout.
  */
+
 import { writeSync } from 'node:fs';
+import { mapStack } from '../adapters/source-map.ts';
 import { describeEntry, type EntryDescription, type EntryProblem } from '../authoring/describe-entry.ts';
 import { UserError } from '../core/user-error.ts';
 import { checkReconcile } from '../reconcile/choose-api.ts';
@@ -15,18 +17,20 @@ async function describe(): Promise<EntryDescription | EntryProblem> {
     if (!('problem' in described)) for (const source of module.sources.values()) checkReconcile(source);
     return described;
   } catch (error) {
-    return { problem: `cannot be loaded: ${reasonOf(error)}` };
+    return problemOf(error);
   }
 }
 
-/** What was thrown, and where, unless it is a definition that says for itself what is wrong with it. */
-function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  if (error instanceof UserError) return error.message;
-  const [, place] = /([^\s()]+:\d+:\d+)\)?$/m.exec(error.stack ?? '') ?? [];
-  return `${error.name}: ${error.message}${place === undefined ? '' : ` (${place})`}`;
+function problemOf(error: unknown): EntryProblem {
+  if (error instanceof UserError) return { problem: `cannot be loaded: ${error.message}` };
+  const stack = mapStack(error instanceof Error ? (error.stack ?? '') : '');
+  const frames = [...stack.matchAll(/^ +at (?:.*? \(|async )?(.+:\d+:\d+)\)?$/gm)].map(([, position = '']) => position);
+  const cause = error instanceof Error && error.cause instanceof Error ? `\nCaused by ${error.cause}` : '';
+  return { problem: `cannot be loaded: ${String(error)}${cause}`, frames };
 }
 
+// Deep enough to reach the user's code from inside a library.
+Error.stackTraceLimit = 100;
 writeSync(3, JSON.stringify(await describe()));
 // The module may have begun something that would keep this process.
 process.exit();

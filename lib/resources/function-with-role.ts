@@ -15,7 +15,7 @@ import {
 import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type FunctionName, HANDLER } from '../bundling/bundle.ts';
+import { type FunctionName, HANDLER } from '../bundling/functions.ts';
 import type { Settings } from '../config/settings.ts';
 import { MAX_VARIABLE_BYTES, variableBytes } from '../config/variable-bytes.ts';
 import { acknowledge } from './acknowledge.ts';

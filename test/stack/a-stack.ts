@@ -8,7 +8,7 @@ import { defineSources, type Sources } from '../../lambda/authoring/define-sourc
 import { describeSources } from '../../lambda/authoring/describe-entry.ts';
 import { days, hours } from '../../lambda/core/time.ts';
 import type { ProviderPreset } from '../../lambda/providers/engine/preset.ts';
-import { FUNCTIONS } from '../../lib/bundling/bundle.ts';
+import { FUNCTIONS } from '../../lib/bundling/functions.ts';
 import { readContext } from '../../lib/config/settings.ts';
 import { Receiver } from '../../lib/receiver.ts';
 import { aFolder } from './a-folder.ts';

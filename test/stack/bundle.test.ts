@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Metafile } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type BundledFunctions, bundleFunctions } from '../../lib/bundling/bundle.ts';
-import { requireEsbuild } from '../../lib/bundling/require-esbuild.ts';
+import { bundleFunctions } from '../../lib/bundling/bundle.ts';
+import { findEsbuild } from '../../lib/bundling/find-esbuild.ts';
+import type { BundledFunctions } from '../../lib/bundling/job.ts';
 import { buildRuntime } from '../../scripts/build-runtime.ts';
 import { aFolder } from './a-folder.ts';
 
@@ -48,7 +49,7 @@ describe('the functions', () => {
     expect(readdirSync(bundles).toSorted()).toEqual(['consume', 'deliver', 'dispatch', 'receive', 'sweep', 'work']);
     expect(readdirSync(join(bundles, 'dispatch'))).toEqual(['index.mjs']);
     // The client for bodies that are too large for a message is loaded by few, and so not at the start.
-    expect(readdirSync(join(bundles, 'receive')).toSorted()).toEqual(['index.mjs', 's3-client.mjs']);
+    expect(readdirSync(join(bundles, 'receive')).toSorted()).toEqual(['index.mjs', 'index.mjs.map', 's3-client.mjs']);
   });
 
   it('are without the one for a consumer where there is none', () => {
@@ -190,28 +191,31 @@ describe('what a module declares', () => {
     [
       'that throws',
       `${SOURCES}\nthrow new TypeError('no such thing');`,
-      new RegExp(`webhooks\\.ts cannot be loaded: TypeError: no such thing \\(.*${tmpdir()}.*webhooks\\.ts:4:7\\)$`),
+      new RegExp(
+        `webhooks\\.ts cannot be loaded: TypeError: no such thing \\(.*${tmpdir()}.*webhooks\\.ts:4:7\\)$`,
+        'm',
+      ),
     ],
-    ['that ends the process', `${SOURCES}process.exit(3);`, /webhooks\.ts cannot be loaded: it ended with 3$/],
+    ['that ends the process', `${SOURCES}process.exit(3);`, /webhooks\.ts cannot be loaded: the process exited with 3/],
     [
       'that does not compile',
       'export const sources = ;',
       /webhooks\.ts does not build: .*webhooks\.ts:1:24: Unexpected ";"$/,
     ],
-  ])('by a module %s is refused in one line that says so', (_which, entry, reason) => {
+  ])('by a module %s is rejected with the cause', (_which, entry, reason) => {
     expect(() => joinEntry(entry)).toThrow(reason);
   });
 
   it('is asked of a module that is there', () => {
     expect(() => bundleFunctions({ entry: 'nowhere/webhooks.ts', runtime, outdir: aFolder() })).toThrow(
-      'there is no nowhere/webhooks.ts, which should export `sources`',
+      'nowhere/webhooks.ts does not exist. Set entry to the module that exports `sources`.',
     );
   });
 });
 
 it('an app without esbuild is told how to get it', () => {
-  expect(() => requireEsbuild([join(aFolder(), 'webhooks.ts')])).toThrow(
-    'there is no esbuild, which joins the functions: npm install --save-dev esbuild',
+  expect(() => findEsbuild([join(aFolder(), 'webhooks.ts')])).toThrow(
+    'esbuild is required to bundle handlers. Run: npm install --save-dev esbuild',
   );
 });
 
@@ -233,8 +237,7 @@ describe('a source that cannot be reconciled is refused by the synth', () => {
     ],
     ["provider: stripe(), reconcileApiUrl: 'http://stripe.example'", 'the URL of the API begins with https://'],
   ])('with %s', (options, said) => {
-    expect(() => joinEntry(reconciling(options))).toThrow(`source "shop" cannot be reconciled: `);
-    expect(() => joinEntry(reconciling(options))).toThrow(said);
+    expect(() => joinEntry(reconciling(options))).toThrow(new RegExp(`source "shop" cannot be reconciled: .*${said}`));
   });
 
   it('but not a GitHub App, which a person can ask about', () => {

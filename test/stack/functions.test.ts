@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readKnown } from '../../lambda/environment.ts';
-import { FUNCTIONS } from '../../lib/bundling/bundle.ts';
+import { FUNCTIONS } from '../../lib/bundling/functions.ts';
 import { aStack, DELIVERING, RECONCILING, type StackOptions } from './a-stack.ts';
 import { resourcesOfType } from './template.ts';
 

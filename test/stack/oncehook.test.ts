@@ -71,7 +71,7 @@ describe('a receiver of an entry', () => {
   });
 
   it.each([
-    ['nowhere/webhooks.ts', 'there is no nowhere/webhooks.ts, which should export `sources`'],
+    ['nowhere/webhooks.ts', 'nowhere/webhooks.ts does not exist. Set entry to the module that exports `sources`.'],
     [anEntry('export const source = 1;\n'), 'must export `sources`, made by defineSources(...)'],
   ])('is refused in a line for %s', (entry, message) => {
     expect(() => new Oncehook(theirStack(), 'Webhooks', { entry })).toThrow(message);

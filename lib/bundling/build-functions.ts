@@ -1,0 +1,79 @@
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { BuildOptions, Plugin } from 'esbuild';
+import { externalModules } from './external-modules.ts';
+import { ENTRY_NAME, ON_DEMAND_FILE } from './functions.ts';
+import type { BundleJob } from './job.ts';
+import { type Built, type Esbuild, runEsbuild } from './run-esbuild.ts';
+
+/** Bundles modules of the prebuilt runtime into memory, each as `<name>.mjs`. */
+export function buildFunctions(
+  esbuild: Esbuild,
+  job: BundleJob,
+  names: readonly string[],
+  options: BuildOptions = {},
+): Promise<Built> {
+  const { minify, sourceMap = true } = job.bundling;
+  return runEsbuild(esbuild, job.entry, job.bundling, {
+    entryPoints: names.map((name) => join(job.runtime, `${name}.mjs`)),
+    // Nothing is written here. It makes source paths relative to the app, so asset hashes do not depend on its location.
+    outdir: '.',
+    outExtension: { '.js': '.mjs' },
+    target: 'node24',
+    ...(minify === undefined ? { minifyWhitespace: true } : { minify }),
+    sourcemap: sourceMap && 'external',
+    sourcesContent: false,
+    define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' },
+    banner: { js: requireBanner(job) },
+    plugins: [linkRuntime(job), externalModules(job)],
+    ...options,
+  });
+}
+
+/** Whether CommonJS code requires a package that was resolved to an ES module. */
+export const requiresEsModule = ({ metafile: { inputs } }: Built): boolean =>
+  Object.values(inputs).some(({ imports }) =>
+    imports.some(
+      ({ kind, path }) => kind === 'require-call' && path.includes('node_modules/') && inputs[path]?.format === 'esm',
+    ),
+  );
+
+/** Connects the runtime and the entry, so that a function has one copy of Oncehook whichever the app would resolve. */
+const linkRuntime = ({ entry, runtime }: BundleJob): Plugin => ({
+  name: 'link-runtime',
+  setup({ onResolve, resolve: resolveImport }) {
+    // esbuild's resolver also reads the `sideEffects`, `type` and tsconfig that apply to the file.
+    const link = (file: string) => resolveImport(file, { kind: 'import-statement', resolveDir: runtime });
+
+    onResolve({ filter: new RegExp(`^${ENTRY_NAME}$`) }, () => link(resolve(entry)));
+    onResolve({ filter: new RegExp(`^\\./${ON_DEMAND_FILE}$`) }, ({ resolveDir }) =>
+      resolveDir === runtime ? { external: true } : undefined,
+    );
+    onResolve({ filter: /^oncehook(\/[a-z]+)?$/ }, ({ path }) => {
+      const file = join(runtime, `${path.split('/').at(-1)}.mjs`);
+      return existsSync(file) ? link(file) : undefined;
+    });
+    // Handlers in a clone of this repository may import it by its path.
+    onResolve({ filter: /^\..*\/oncehook\.ts$/ }, ({ path, resolveDir }) =>
+      resolve(resolveDir, path) === resolve(runtime, '../../lambda/oncehook.ts')
+        ? link(join(runtime, 'oncehook.mjs'))
+        : undefined,
+    );
+  },
+});
+
+/**
+ * Declares `require` for CommonJS packages, lazily, because creating it slows every cold start. esbuild reserves that name;
+ * any other top-level name could collide with the user's. On the host, `nodeModules` come from the app's folder.
+ */
+function requireBanner({ target, entry, bundling: { nodeModules = [] } }: BundleJob): string {
+  const fromApp =
+    target === 'host' && nodeModules.length > 0
+      ? `${JSON.stringify(nodeModules)}.some(name=>(id+'/').startsWith(name+'/'))?m().createRequire(${JSON.stringify(resolve(entry))}):`
+      : '';
+  return (
+    "const require=(()=>{let r;const m=()=>globalThis.process.getBuiltinModule('module')," +
+    `get=id=>${fromApp}r??=m().createRequire(import.meta.url),resolve=(id,options)=>get(id).resolve(id,options);` +
+    "return new globalThis.Proxy(()=>{},{apply:(_,__,[id])=>get(id)(id),get:(_,name)=>name=='resolve'?resolve:get()[name]})})();"
+  );
+}

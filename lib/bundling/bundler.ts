@@ -1,0 +1,63 @@
+/** The child process of `bundleFunctions`: `node bundler.mjs <path of esbuild>`, with JSON on stdin and stdout. */
+import { cpSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { buildFunctions, requiresEsModule } from './build-functions.ts';
+import { FUNCTIONS, type FunctionName } from './functions.ts';
+import { installModules, pinModules } from './install-modules.ts';
+import type { BundledFunctions, BundleJob } from './job.ts';
+import { loadEntry } from './load-entry.ts';
+import { type Esbuild, findEntry } from './run-esbuild.ts';
+import { writeFunction } from './write-function.ts';
+
+async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunctions> {
+  const entry = findEntry(job.entry);
+  const pinned = pinModules(job.bundling.nodeModules ?? [], dirname(entry));
+
+  // Packages' ES builds can be tree-shaken, which halves an AWS SDK client. But CommonJS code that requires one gets
+  // a namespace where it expects `module.exports`, so such an application is resolved in Node's order.
+  const buildProbe = (mainFields: string[]) =>
+    buildFunctions(esbuild, { ...job, target: 'host' }, ['describe'], {
+      mainFields,
+      target: `node${process.versions.node}`,
+    });
+  let mainFields = ['module', 'main'];
+  let probe = await buildProbe(mainFields);
+  if (requiresEsModule(probe)) {
+    mainFields = ['main', 'module'];
+    probe = await buildProbe(mainFields);
+  }
+  const declarations = loadEntry(job, probe);
+
+  const withUserCode: FunctionName[] = ['receive', 'work'];
+  if (declarations.consumer) withUserCode.push('consume');
+  if (declarations.sources.some((source) => source.reconcileEveryHours !== undefined)) withUserCode.push('reconcile');
+  const withoutUserCode: FunctionName[] = ['dispatch', 'sweep', 'deliver'];
+  const [application, internal] = await Promise.all([
+    buildFunctions(esbuild, job, withUserCode, { mainFields }),
+    buildFunctions(esbuild, { ...job, bundling: { minify: true, sourceMap: false } }, withoutUserCode),
+  ]);
+  const modules = job.target === 'host' ? undefined : installModules(pinned, job.target, dirname(entry));
+
+  for (const name of FUNCTIONS) rmSync(join(job.outdir, name), { recursive: true, force: true });
+  for (const name of withoutUserCode) writeFunction(job, internal, name, join(job.outdir, name));
+  for (const name of withUserCode) {
+    writeFunction(job, application, name, join(job.outdir, name));
+    if (modules !== undefined) cpSync(modules, join(job.outdir, name, 'node_modules'), { recursive: true });
+  }
+  const inputs = Object.keys(application.metafile.inputs)
+    .filter((path) => !/^[a-z-]{2,}:/.test(path))
+    .map((path) => resolve(path))
+    .filter((path) => dirname(path) !== job.runtime);
+  return { bundles: job.outdir, declarations, entry, inputs };
+}
+
+try {
+  const esbuild: Esbuild = createRequire(import.meta.url)(process.argv[2] ?? 'esbuild');
+  process.stdout.write(JSON.stringify(await bundle(esbuild, JSON.parse(await text(process.stdin)))));
+} catch (error) {
+  if (!(error instanceof UserError)) throw error;
+  process.stdout.write(JSON.stringify({ problem: error.message }));
+}

@@ -1,0 +1,131 @@
+/**
+ * Modules that stay outside the bundle: `externalModules`, `nodeModules` and layer paths.
+ *
+ * They are loaded with `require`, as in a NodejsFunction: `import` rejects paths without an extension and many named imports
+ * from CommonJS. ES modules keep their `import`, since Lambda disables `require` for them.
+ *
+ * On the host, a module that Lambda will have is loaded from this machine, or replaced by a placeholder if there is no copy.
+ * A module that Lambda will not have fails here as it would there.
+ */
+import { existsSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Plugin } from 'esbuild';
+import type { BundleJob } from './job.ts';
+import { findManifest, packageOf } from './packages.ts';
+
+type Job = Pick<BundleJob, 'entry' | 'bundling' | 'layers' | 'target'>;
+
+/** Where Lambda unpacks layers. @see https://docs.aws.amazon.com/lambda/latest/dg/packaging-layers.html */
+const LAYER_ROOT = '/opt/';
+const LAYER_MODULES = ['nodejs', 'nodejs/node24'];
+
+/** Marks this plugin's own calls to esbuild's resolver. */
+const OWN_CALL = Symbol('own call');
+
+export const externalModules = (job: Job): Plugin => ({
+  name: 'external-modules',
+  setup({ onResolve, onLoad, resolve: resolveImport }) {
+    const { externalModules: patterns = [], nodeModules = [] } = job.bundling;
+    const listed = [...patterns, ...nodeModules].map(
+      (pattern) => `^${pattern.replaceAll(/[^\w*/@-]/g, '\\$&').replace('*', '.*')}(/|$)`,
+    );
+    const isListed = (path: string) => listed.some((pattern) => new RegExp(pattern).test(path));
+    const find = (path: string, resolveDir: string) =>
+      resolveImport(path, { kind: 'import-statement', resolveDir, pluginData: OWN_CALL });
+
+    // Next.js's marker package throws in every other environment, although a function is a server.
+    onResolve({ filter: /^server-only$/ }, ({ path }) => ({ path, namespace: 'empty' }));
+    onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
+
+    onResolve({ filter: /./, namespace: 'external-import' }, ({ path }) => ({ path, namespace: 'external' }));
+    onResolve({ filter: /./, namespace: 'external' }, () => ({ external: true }));
+    onResolve(
+      { filter: new RegExp([`^${LAYER_ROOT}`, ...listed].join('|')) },
+      async ({ path, kind, resolveDir, pluginData }) => {
+        if (pluginData === OWN_CALL || isBuiltin(path) || path.startsWith('.')) return undefined;
+        if (kind === 'require-resolve') return { external: true };
+        // The app itself may be in /opt, or map a layer path in its tsconfig.
+        if (path.startsWith('/') && existsSync(path)) return undefined;
+        if (!isListed(path) && (await find(path, resolveDir)).errors.length === 0) return undefined;
+        if (kind === 'require-call') return { path, namespace: 'external' };
+
+        const copy = locate(job, path);
+        if (typeof copy === 'string') {
+          return job.target !== 'host' && path.endsWith('.mjs')
+            ? { external: true }
+            : { path, namespace: 'external-import' };
+        }
+        if (!copy.isEsModule) return { path, namespace: 'external-import' };
+        if (job.target !== 'host') return { external: true };
+        const { path: file, errors } = await find(copy.specifier, copy.folder);
+        return { path: pathToFileURL(file).href, external: true, errors };
+      },
+    );
+
+    // This step makes a default import honour `__esModule`, whatever the importer's package type.
+    onLoad({ filter: /./, namespace: 'external-import' }, ({ path }) => ({
+      contents: `export * from ${JSON.stringify(path)}; export { default } from ${JSON.stringify(path)};`,
+    }));
+    onLoad({ filter: /./, namespace: 'external' }, ({ path }) => {
+      const copy = job.target === 'host' ? locate(job, path) : 'absent';
+      if (copy === 'absent') return { contents: `module.exports = require(${JSON.stringify(path)});` };
+      if (copy === 'remote') return { contents: placeholderFor(path) };
+      const importer = JSON.stringify(join(copy.folder, 'index.js'));
+      return {
+        contents: `module.exports = require('node:module').createRequire(${importer})(${JSON.stringify(copy.specifier)});`,
+      };
+    });
+  },
+});
+
+interface LocalCopy {
+  /** The folder from which `specifier` resolves. */
+  readonly folder: string;
+  readonly specifier: string;
+  readonly isEsModule: boolean;
+}
+
+/** Finds this machine's copy of a module. `remote`: only Lambda may have it. `absent`: Lambda will not have it. */
+function locate({ entry, layers, bundling }: Job, path: string): LocalCopy | 'remote' | 'absent' {
+  const folders = layers.filter((layer) => layer !== null).toReversed();
+  const hasRemoteLayer = layers.includes(null);
+
+  if (path.startsWith(LAYER_ROOT)) {
+    const specifier = `./${path.slice(LAYER_ROOT.length)}`;
+    const folder = folders.find((layer) =>
+      ['', '.js', '.json'].some((end) => existsSync(join(layer, specifier + end))),
+    );
+    if (folder !== undefined) return { folder, specifier, isEsModule: path.endsWith('.mjs') };
+    return hasRemoteLayer ? 'remote' : 'absent';
+  }
+
+  const name = packageOf(path);
+  const inLayers = folders
+    .flatMap((layer) => LAYER_MODULES.map((folder) => join(layer, folder)))
+    .filter((folder) => existsSync(join(folder, 'node_modules', name)));
+  const isProvided =
+    inLayers.length > 0 || hasRemoteLayer || name.startsWith('@aws-sdk/') || bundling.nodeModules?.includes(name);
+  if (!isProvided) return 'absent';
+  // The app's copy comes first: a layer's native binaries are built for Lambda.
+  for (const folder of [dirname(resolve(entry)), ...inLayers]) {
+    const manifest = findManifest(name, folder);
+    if (manifest !== undefined) return { folder, specifier: path, isEsModule: manifest.type === 'module' };
+  }
+  return 'remote';
+}
+
+/** A module that tolerates any use during synthesis. Elsewhere, calling it throws. */
+const placeholderFor = (path: string): string => `
+  const call = () => {
+    if (process.env.ONCEHOOK_LOAD_CHECK) return anything;
+    throw new Error(${JSON.stringify(`${path} is not available on this machine. To run it locally, install it or use an asset layer.`)});
+  };
+  const anything = new Proxy(function () {}, {
+    get: (_, key) => (key === 'then' ? undefined : key === Symbol.toPrimitive ? () => '' : anything),
+    getPrototypeOf: () => anything,
+    apply: call,
+    construct: call,
+  });
+  module.exports = anything;`;

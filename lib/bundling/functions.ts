@@ -1,0 +1,16 @@
+/** The Lambda functions. Each has an entry module in `lambda/entry/`. */
+export const FUNCTIONS = ['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile'] as const;
+
+export type FunctionName = (typeof FUNCTIONS)[number];
+
+/** The `handler` export of `index.mjs` in a function's folder. */
+export const HANDLER = 'index.handler';
+
+/** The specifier under which the prebuilt runtime imports the user's entry module. */
+export const ENTRY_NAME = 'oncehook-entry';
+
+/** The S3 client, kept out of the bundles because few invocations need it. */
+export const ON_DEMAND_FILE = 's3-client.mjs';
+
+/** The compiled `bundler.ts`, in the runtime folder. */
+export const BUNDLER_FILE = 'bundler.mjs';

@@ -1,0 +1,29 @@
+import type { EntryDescription } from '../../lambda/authoring/describe-entry.ts';
+import type { BundlingOptions } from './options.ts';
+
+/** The bundler's input. It crosses a process boundary as JSON. */
+export interface BundleJob {
+  /** The user's entry module, absolute or relative to the working directory. */
+  readonly entry: string;
+  /** The folder that `scripts/build-runtime.ts` wrote. */
+  readonly runtime: string;
+  /** Receives one folder per function. */
+  readonly outdir: string;
+  readonly bundling: BundlingOptions;
+  /** The functions' environment variables; `null` where the value is known only after deployment. */
+  readonly environment: Readonly<Record<string, string | null>>;
+  /** The folder of each layer; `null` where its content is not on this machine. */
+  readonly layers: readonly (string | null)[];
+  /** Lambda's CPU in npm's terms, or `host` for functions that run on this machine and are never deployed. */
+  readonly target: 'arm64' | 'x64' | 'host';
+}
+
+export interface BundledFunctions {
+  /** Contains one folder per function. */
+  readonly bundles: string;
+  readonly declarations: EntryDescription;
+  /** The absolute path of the user's entry module. */
+  readonly entry: string;
+  /** The user's files in the bundles, for the local emulator to watch. */
+  readonly inputs: readonly string[];
+}

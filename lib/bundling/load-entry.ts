@@ -1,0 +1,102 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { EntryDescription, EntryProblem } from '../../lambda/authoring/describe-entry.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import type { BundleJob } from './job.ts';
+import { packageAt, packageOf } from './packages.ts';
+import type { Built } from './run-esbuild.ts';
+import { writeFunction } from './write-function.ts';
+
+/** Three times Lambda's limit for initialization, to allow for a busy build machine. */
+const TIMEOUT_SECONDS = 30;
+
+/**
+ * Runs the `describe` bundle and returns what the entry declares. It runs in an empty folder, away from the app's
+ * `node_modules`, so that a bundle which cannot load in Lambda does not load here either.
+ *
+ * @throws UserError with the original error, its position and the fix.
+ */
+export function loadEntry(job: BundleJob, built: Built): EntryDescription {
+  const folder = mkdtempSync(join(tmpdir(), 'oncehook-load-'));
+  try {
+    writeFunction(job, built, 'describe', folder);
+    const result = run(job, folder);
+    if (!('problem' in result)) return result;
+    throw new UserError(`${job.entry} ${explain(job, result)}`);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function run({ environment }: BundleJob, folder: string): EntryDescription | EntryProblem {
+  const literals = Object.entries(environment).flatMap(([name, value]) => (value === null ? [] : [[name, value]]));
+  const { output, stderr, error, status, signal } = spawnSync(process.execPath, ['index.mjs'], {
+    cwd: folder,
+    // NODE_OPTIONS may preload a layer's files, and pnpm points NODE_PATH at the app's packages.
+    env: {
+      ...process.env,
+      ...Object.fromEntries(literals),
+      NODE_OPTIONS: '',
+      NODE_PATH: '',
+      ONCEHOOK_LOAD_CHECK: 'true',
+    },
+    stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+    timeout: TIMEOUT_SECONDS * 1000,
+    killSignal: 'SIGKILL',
+    maxBuffer: Number.POSITIVE_INFINITY,
+    encoding: 'utf8',
+  });
+  const response = output?.[3] ?? '';
+  if (response !== '') return JSON.parse(response);
+  if (error !== undefined) {
+    if (signal === null) throw error;
+    return { problem: `cannot be loaded: the import took more than ${TIMEOUT_SECONDS} seconds`, frames: [] };
+  }
+  // Node prints the failing line of the bundle first, and its own version last.
+  const [reason = `the process exited with ${status ?? signal}. ${stderr.slice(-500)}`] =
+    /^\w*Error\b.*/m.exec(stderr) ?? [];
+  return { problem: `cannot be loaded: ${reason.trim()}`, frames: [] };
+}
+
+function explain(job: BundleJob, { problem, frames }: EntryProblem): string {
+  if (frames === undefined) return problem;
+  const positions = frames.filter((frame) => !/^[a-z-]{2,}:/.test(frame) && packageAt(frame) !== 'oncehook');
+  const own = positions.findIndex((frame) => packageAt(frame) === undefined);
+  const position = positions[own] ?? positions[0];
+  // The outermost package is the one that the application imports; helpers such as `bindings` are further in.
+  const library = packageAt(positions.at(own === -1 ? -1 : Math.max(own - 1, 0)) ?? '');
+  const [headline, ...details] = problem
+    .replace(/\nRequire stack:(\n- .*)+/, '')
+    .trim()
+    .split('\n');
+  return [
+    `${headline}${position === undefined ? '' : ` (${position})`}`,
+    ...details,
+    ...fixFor(job, problem, library),
+  ].join('\n');
+}
+
+/** How packages report that a file of theirs is missing, or that they need CommonJS's sloppy mode. */
+const NEEDS_OWN_FILES =
+  /ENOENT|Cannot find (module|package)|Could not (load|locate)|native|\.node\b|\.wasm\b|ReferenceError/i;
+
+function fixFor({ environment }: BundleJob, problem: string, library: string | undefined): readonly string[] {
+  if (NEEDS_OWN_FILES.test(problem)) {
+    const [, missing] = /Cannot find (?:module|package) '([@\w][^']*)'/.exec(problem) ?? [];
+    const name = missing === undefined ? library : packageOf(missing);
+    if (name !== undefined) return [`To deploy ${name} with its files, set bundling: { nodeModules: ['${name}'] }.`];
+    if (problem.includes("'/opt/")) return ['Add the layer that contains this file to the layers prop.'];
+    return problem.includes('ENOENT')
+      ? ['Only imported files are deployed. Import this file and set bundling.loader.']
+      : [];
+  }
+  const late = Object.keys(environment).filter((name) => environment[name] === null);
+  return [
+    `Synthesis imports the entry with the literal values of \`environment\`. These exist only after deployment: ${[...late, 'secret() values', 'table names'].join(', ')}.`,
+    'If a client needs one, create it on first use:',
+    '  let client: Client | undefined;',
+    "  const getClient = async () => (client ??= new Client(await secret('apiKey')));",
+  ];
+}

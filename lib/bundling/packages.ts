@@ -1,0 +1,29 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** The nearest `path` in `folder` or one of its parents. */
+export function findUp(path: string, folder: string): string | undefined {
+  if (existsSync(join(folder, path))) return join(folder, path);
+  return dirname(folder) === folder ? undefined : findUp(path, dirname(folder));
+}
+
+/** `@scope/name/sub` → `@scope/name`. */
+export const packageOf = (specifier: string): string =>
+  specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
+
+/** The innermost package of a path that passes through `node_modules`. */
+export const packageAt = (path: string): string | undefined =>
+  /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll('\\', '/'))?.[1];
+
+export interface Manifest {
+  readonly name: string;
+  readonly version: string;
+  readonly type?: string;
+  readonly optionalDependencies?: Readonly<Record<string, string>>;
+}
+
+/** The `package.json` of a package that is installed for code in `folder`. */
+export function findManifest(name: string, folder: string): Manifest | undefined {
+  const file = findUp(join('node_modules', name, 'package.json'), folder);
+  return file === undefined ? undefined : JSON.parse(readFileSync(file, 'utf8'));
+}
