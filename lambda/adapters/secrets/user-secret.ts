@@ -9,17 +9,15 @@ const FRESH_MS = 300_000;
 const known = new Map<string, { readonly until: number; readonly value: Promise<string> }>();
 
 /**
- * A secret that the construct was given: `secrets: { mail: this.mailKey }` there is `await secret('mail')` here. It is read
- * once in five minutes. What Secrets Manager keeps as JSON comes as that text. Outside of Lambda, in a test of a handler,
- * it is the key.
+ * Returns the value of a secret in the construct's `secrets` prop, as a string, cached for five minutes. Outside Lambda it
+ * returns the value passed to `testReceiver`, or else the key.
  *
- * @throws UserError in a deployed function that has no such secret; what the SDK throws when it cannot
- * be read, which is a failed attempt at the event.
+ * @throws If the key is unknown or the secret cannot be read. In a handler, that is a failed attempt.
  */
 export async function secret(key: string): Promise<string> {
   const id = process.env[userSecretVariable(key)];
   if (id === undefined) {
-    if (process.env['AWS_LAMBDA_FUNCTION_NAME'] === undefined) return key;
+    if (process.env['AWS_LAMBDA_FUNCTION_NAME'] === undefined) return process.env[`ONCEHOOK_TEST_SECRET_${key}`] ?? key;
     throw new UserError(`there is no secret ${key}: give it to the construct, in \`secrets\``);
   }
   const last = known.get(key);
