@@ -1,27 +1,16 @@
 import type { ITopic } from 'aws-cdk-lib/aws-sns';
 import type { SourceDescription } from '../lambda/authoring/describe-entry.ts';
-import type { Settings } from './config/settings.ts';
+import type { EventHistory } from './history/event-history.ts';
 import type { Ingress } from './ingress/ingress.ts';
 import type { Deliveries } from './outbox/deliveries.ts';
 import type { Outbox } from './outbox/outbox.ts';
 import type { Reconciliation } from './reconcile/reconciliation.ts';
 import type { FunctionWithRole } from './resources/function-with-role.ts';
 import type { IssuedSecret } from './resources/issued-secret.ts';
-import type { Storage } from './resources/storage.ts';
+import type { PartProps } from './resources/part-props.ts';
 import type { Retries } from './worker/retries.ts';
 
-/** What a part is made with that has to do with the tables. */
-export interface PartProps {
-  readonly settings: Settings;
-  readonly storage: Storage;
-}
-
-/** And a function that has to do with these queues. */
-export interface FunctionProps<Queues> extends PartProps {
-  readonly queues: Queues;
-}
-
-/** What a receiver is made of, for whatever tells people and programs of it. */
+/** A receiver's child constructs, for monitoring, outputs and the operator policy. */
 export interface Parts extends PartProps {
   readonly sources: readonly SourceDescription[];
   /** What comes before a source's name in its URL. */
@@ -37,6 +26,11 @@ export interface Parts extends PartProps {
   readonly deliveries: Deliveries | undefined;
   /** Absent in a receiver that asks no provider what it sent. */
   readonly reconciliation: Reconciliation | undefined;
+  readonly history: EventHistory | undefined;
   /** Is told of each alarm that rings. */
   readonly alarmTopic: ITopic | undefined;
 }
+
+/** Whether a handler or the consumer commits to PostgreSQL. */
+export const usesSql = ({ settings, sources }: Parts): boolean =>
+  settings.sqlConsumer || sources.some((source) => source.usesSql === true);

@@ -1,22 +1,21 @@
-import { Aws, RemovalPolicy } from 'aws-cdk-lib';
+import { RemovalPolicy } from 'aws-cdk-lib';
 import type { IHttpApi } from 'aws-cdk-lib/aws-apigatewayv2';
-import type { Alarm } from 'aws-cdk-lib/aws-cloudwatch';
-import type { ITable } from 'aws-cdk-lib/aws-dynamodb';
-import { Connections, type IConnectable, SecurityGroup } from 'aws-cdk-lib/aws-ec2';
+import type { Alarm, Metric } from 'aws-cdk-lib/aws-cloudwatch';
+import { Connections, type IConnectable } from 'aws-cdk-lib/aws-ec2';
 import type { IGrantable, IPrincipal } from 'aws-cdk-lib/aws-iam';
-import type { FunctionOptions } from 'aws-cdk-lib/aws-lambda';
-import type { ISecret } from 'aws-cdk-lib/aws-secretsmanager';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import type { EntryDescription } from '../lambda/authoring/describe-entry.ts';
-import { metricNamespace } from '../lambda/contract.ts';
+import { METRICS, type MetricName, webhookPath } from '../lambda/contract.ts';
+import { UserError } from '../lambda/core/user-error.ts';
 import { warnOfNetwork } from './config/network-warning.ts';
-import type { Settings, SettingsProps } from './config/settings.ts';
+import type { ReceiverProps } from './config/receiver-props.ts';
+import { resolveProps } from './config/resolve-props.ts';
 import { warnOfSources } from './config/source-warnings.ts';
-import { checkProps } from './config/validate-props.ts';
+import { EventHistory } from './history/event-history.ts';
 import { Ingress } from './ingress/ingress.ts';
 import { ReceiveFunction } from './ingress/receive.ts';
 import { AlarmTopic } from './monitoring/alarm-topic.ts';
+import { metricsIn } from './monitoring/metrics.ts';
 import { Observability } from './monitoring/observability.ts';
 import { addMetadata } from './operator/metadata.ts';
 import { OperatorPolicy } from './operator/operator-policy.ts';
@@ -25,100 +24,49 @@ import { ConsumeFunction } from './outbox/consume.ts';
 import { Deliveries } from './outbox/deliveries.ts';
 import { Outbox } from './outbox/outbox.ts';
 import type { Parts } from './parts.ts';
+import type { ReceiverMetricOptions } from './props.ts';
 import { Reconciliation } from './reconcile/reconciliation.ts';
 import { acknowledgeWildcard } from './resources/acknowledge.ts';
 import { secretGrants } from './resources/grants.ts';
 import { IssuedSecret } from './resources/issued-secret.ts';
 import { JointPrincipal } from './resources/joint-principal.ts';
 import { Storage } from './resources/storage.ts';
-import { besideStackName, ownPartOf } from './resources/unique-name.ts';
+import { readTables } from './resources/user-tables.ts';
 import { Retries } from './worker/retries.ts';
 
-/** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_PutMetricData.html */
-const MAX_NAMESPACE = 255;
-
-/** What a receiver may be told. */
-export interface ReceiverOptions
-  extends SettingsProps,
-    Pick<FunctionOptions, 'vpc' | 'vpcSubnets' | 'securityGroups' | 'allowPublicSubnet' | 'ipv6AllowedForDualStack'> {
-  /**
-   * Tables that your handlers write to, of this account and Region. A handler names one by its key: `tables.orders`. It may
-   * write, read and query items; grant more to the construct itself.
-   *
-   * @default none
-   */
-  readonly tables?: Readonly<Record<string, ITable>>;
-  /**
-   * Environment variables for your handlers. They are in the template for everybody to read: a key belongs into `secrets`.
-   *
-   * @default none
-   */
-  readonly environment?: Readonly<Record<string, string>>;
-  /**
-   * Secrets that your handlers read by their keys: `await secret('mail')`.
-   *
-   * @default none
-   */
-  readonly secrets?: Readonly<Record<string, ISecret>>;
-  /**
-   * Layers of the functions that run your code.
-   *
-   * @default none
-   */
-  readonly layers?: FunctionOptions['layers'];
-  /**
-   * An HTTP API of yours that gets a route for each source, in its stage `$default`. Its domain, its throttle and its access
-   * log hold for them, its authorizer does not: providers cannot sign in.
-   *
-   * @default one is made
-   */
-  readonly api?: IHttpApi;
-  /**
-   * What comes before a source's name in its URL. Two receivers that share an API need two.
-   *
-   * @default /webhooks
-   */
-  readonly path?: string;
-  /**
-   * What becomes of tables, queues, bucket, secret and logs when the stack is deleted. `RETAIN` also protects the tables
-   * from deletion; `DESTROY` leaves nothing, but for a bucket that still has objects.
-   *
-   * @default RemovalPolicy.RETAIN
-   */
-  readonly removalPolicy?: RemovalPolicy;
-}
-
-/** The functions, ready to be deployed, and what they declare. */
-export interface ReceiverProps extends ReceiverOptions {
-  readonly declarations: EntryDescription;
-  /** The folder that has one folder a function, each with its bundle. */
-  readonly bundles: string;
-  /** The user's module, for the command line to find. @default not said */
-  readonly entry?: string;
-  /** Every file that they are made of, for local AWS to follow. @default none */
-  readonly inputs?: readonly string[];
-}
-
-/**
- * A webhook receiver that applies each event once: composed here, defined in the constructs. It works in any stack, and
- * twice in one. What is granted to it, every function may do that runs your code: `bucket.grantRead(hooks)`.
- */
+/** Composes a receiver from functions that are already bundled. Use its subclass, `Oncehook`. */
 export class Receiver extends Construct implements IGrantable, IConnectable {
+  /** The roles of the functions that run your handlers: `bucket.grantRead(hooks)`. */
   readonly grantPrincipal: IPrincipal;
-  /** The HTTP API with the webhooks: yours, or the one that was made. */
+  /** The HTTP API that has the webhook routes. */
   readonly api: IHttpApi;
-  /** Where your handlers' messages arrive, for a consumer of yours. */
+  /** The queue that receives the messages of `work.emit`. */
   readonly outboxQueue: IQueue;
+  /** The dead-letter queue of parked events. */
+  readonly eventsDeadLetterQueue: IQueue;
+  /** The dead-letter queue of messages that a consumer failed. */
+  readonly outboxDeadLetterQueue: IQueue;
+  /** The dead-letter queue of outbound webhooks, if `deliverTo` is set. */
+  readonly deliveriesDeadLetterQueue: IQueue | undefined;
+  /** Every alarm, for adding your own actions. */
   readonly alarms: readonly Alarm[];
+  /** The CloudWatch namespace of the receiver's metrics. */
+  readonly metricNamespace: string;
+  /** The URLs to register with providers, by source name. */
+  readonly webhookUrls: Readonly<Record<string, string>>;
   readonly #connections: Connections | undefined;
 
   constructor(scope: Construct, id: string, props: ReceiverProps) {
     super(scope, id);
-    const { declarations, entry, inputs = [], tables = {}, api, path = '/webhooks' } = props;
-    const settings = this.readProps(props);
+    const { declarations, api, path = '/webhooks', initialPath = path } = props;
+    const settings = resolveProps(this, props);
     const sources = declarations.sources.map(({ name }) => name);
 
-    const storage = new Storage(this, 'Storage', { settings, tables });
+    const storage = new Storage(this, 'Storage', {
+      settings,
+      tables: readTables(props.tables),
+      definedTables: declarations.tables,
+    });
     const secret = new IssuedSecret(this, 'SigningSecret', {
       settings,
       description: 'Oncehook signing secrets by source; written by `oncehook secret`, never by a deploy',
@@ -134,7 +82,14 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
       deliverTo === undefined
         ? undefined
         : new Deliveries(this, 'Deliveries', { settings, deliverTo, outbox: outbox.queues, secret });
-    const ingress = new Ingress(this, 'Ingress', { settings, sources, receive: receive.lambda, api, path });
+    const ingress = new Ingress(this, 'Ingress', {
+      settings,
+      sources,
+      receive: receive.lambda,
+      api,
+      path,
+      initialPath,
+    });
     const everyHours = new Map(
       declarations.sources.flatMap(({ name, reconcileEveryHours: hours }) =>
         hours === undefined ? [] : [[name, hours]],
@@ -149,6 +104,18 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
             queues: retries.queues,
             everyHours,
             webhooksUrl: `${ingress.url}${path}`,
+          });
+    const history =
+      settings.history === false
+        ? undefined
+        : new EventHistory(this, 'History', {
+            settings,
+            storage,
+            days: settings.history === true ? settings.dedupWindowDays : settings.history.days,
+            bodies: retries.queues.bodies,
+            receive,
+            work: retries.work,
+            reconcile: reconciliation?.reconcile,
           });
     const alarms =
       settings.alarmEmail === undefined ? undefined : new AlarmTopic(this, 'Alarms', { email: settings.alarmEmail });
@@ -165,12 +132,13 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
       consume,
       deliveries,
       reconciliation,
+      history,
       alarmTopic: alarms?.topic,
     };
     const observability = new Observability(this, 'Observability', parts);
     const operator = new OperatorPolicy(this, 'Operator', parts);
     addOutputs(this, { ...parts, dashboardUrl: observability.dashboardUrl, operatorPolicyArn: operator.arn });
-    addMetadata(this, { ...parts, entry, inputs });
+    addMetadata(this, parts, props);
     warnOfSources(this, declarations.sources, settings.removalPolicy !== RemovalPolicy.DESTROY);
     warnOfNetwork(this, settings.network);
     const { securityGroups } = settings.network;
@@ -178,6 +146,11 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
 
     this.api = ingress.api;
     this.outboxQueue = outbox.queues.outbox;
+    this.eventsDeadLetterQueue = retries.queues.deadLetters;
+    this.outboxDeadLetterQueue = outbox.queues.deadLetters;
+    this.deliveriesDeadLetterQueue = deliveries?.queues.deadLetters;
+    this.metricNamespace = settings.metricNamespace;
+    this.webhookUrls = Object.fromEntries(sources.map((name) => [name, `${ingress.url}${webhookPath(name, path)}`]));
     this.alarms = observability.alarms;
     const yours = [receive, retries.work, ...(consume === undefined ? [] : [consume])];
     this.grantPrincipal = new JointPrincipal(yours.map(({ role }) => role));
@@ -197,35 +170,46 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
     return this.#connections;
   }
 
-  private readProps(props: ReceiverProps): Settings {
-    const { bundles, environment = {}, secrets = {}, layers = [], removalPolicy = RemovalPolicy.RETAIN } = props;
-    const { vpc, vpcSubnets, securityGroups, allowPublicSubnet, ipv6AllowedForDualStack } = props;
-    const checked = checkProps(this, props);
-    const ownPart = ownPartOf(this);
-    return {
-      ...checked,
-      ownPart,
-      metricNamespace: metricNamespace(
-        Aws.STACK_NAME,
-        besideStackName(this, ownPart, MAX_NAMESPACE - 'Oncehook//'.length),
-      ),
-      removalPolicy,
-      environment,
-      secrets: Object.fromEntries(Object.entries(secrets).map(([key, { secretArn }]) => [key, secretArn])),
-      layers,
-      bundles,
-      network:
-        vpc === undefined
-          ? {}
-          : {
-              vpc,
-              vpcSubnets,
-              securityGroups: securityGroups ?? [
-                new SecurityGroup(this, 'SecurityGroup', { vpc, description: 'Oncehook: the functions' }),
-              ],
-              allowPublicSubnet,
-              ipv6AllowedForDualStack,
-            },
-    };
+  /** The URL to register with a source's provider. Throws for an unknown source. */
+  webhookUrl(source: string): string {
+    const url = this.webhookUrls[source];
+    if (typeof url === 'string') return url;
+    throw new UserError(`unknown source "${source}"; the sources are ${Object.keys(this.webhookUrls).join(', ')}`);
+  }
+
+  /** Any of the receiver's metrics, over five minutes. Counts are summed; durations and gauges use the maximum. */
+  metric(name: MetricName, { source, ...options }: ReceiverMetricOptions = {}): Metric {
+    if (source !== undefined) this.webhookUrl(source);
+    return metricsIn(this.metricNamespace).named(name, source).with(options);
+  }
+
+  /** Verified events, including duplicates. */
+  metricReceived(options?: ReceiverMetricOptions): Metric {
+    return this.metric(METRICS.received, options);
+  }
+
+  /** Events applied. */
+  metricProcessed(options?: ReceiverMetricOptions): Metric {
+    return this.metric(METRICS.processed, options);
+  }
+
+  /** Dedup hits: events that were already finished. */
+  metricDuplicates(options?: ReceiverMetricOptions): Metric {
+    return this.metric(METRICS.duplicates, options);
+  }
+
+  /** Failed attempts. */
+  metricFailed(options?: ReceiverMetricOptions): Metric {
+    return this.metric(METRICS.failed, options);
+  }
+
+  /** Events moved to the dead-letter queue. */
+  metricParked(options?: ReceiverMetricOptions): Metric {
+    return this.metric(METRICS.parked, options);
+  }
+
+  /** Deliveries rejected, for example for an invalid signature. */
+  metricRejected(options?: ReceiverMetricOptions): Metric {
+    return this.metric(METRICS.rejected, options);
   }
 }

@@ -1,5 +1,8 @@
+import { isSqlHandler } from '../core/handler/sql-handler.ts';
 import { type DurationMs, hours } from '../core/time.ts';
 import type { Source, Sources } from './define-sources.ts';
+import { describeTables, type TableDefinitions } from './define-tables.ts';
+import { encodeSource } from './source-snapshot.ts';
 import { hasWholeSeconds } from './whole-seconds.ts';
 
 /** What the stack and local AWS have to know of a source: plain data. */
@@ -23,6 +26,10 @@ export interface SourceDescription {
   readonly types: readonly string[];
   /** Those whose order is likely a time in whole seconds, and drops the later of two changes within one. */
   readonly typesWithTies: readonly string[];
+  /** Whether a handler commits to PostgreSQL. */
+  readonly usesSql?: boolean;
+  /** The encoded source, from which the CLI works without the application's code. */
+  readonly snapshot?: string;
 }
 
 /** What a user's module declares. */
@@ -30,6 +37,10 @@ export interface EntryDescription {
   readonly sources: readonly SourceDescription[];
   /** Whether it has a consumer of the outbox queue. */
   readonly consumer: boolean;
+  /** Whether the consumer commits to PostgreSQL. */
+  readonly sqlConsumer?: boolean;
+  /** From the deprecated `defineTables`. */
+  readonly tables?: TableDefinitions | undefined;
 }
 
 /** What is the matter with a module; the end of a sentence that begins with its name. */
@@ -41,16 +52,25 @@ export interface EntryProblem {
 
 /** Describes a module by its exports. */
 export function describeEntry(exports: Readonly<Record<string, unknown>>): EntryDescription | EntryProblem {
-  const { sources, consumer } = exports;
+  const { sources, consumer, tables } = exports;
   if (!isSources(sources)) return { problem: 'must export `sources`, made by defineSources(...)' };
   if (consumer !== undefined && !isConsumer(consumer)) {
     return { problem: 'must export `consumer` made by onceConsumer(...), or none' };
   }
-  return { sources: describeSources(sources), consumer: consumer !== undefined };
+  return {
+    sources: describeSources(sources),
+    consumer: consumer !== undefined,
+    sqlConsumer: isSqlHandler(consumer?.handle),
+    tables: describeTables(tables),
+  };
 }
 
 export const describeSources = (sources: Sources): readonly SourceDescription[] =>
-  [...sources.values()].map(({ name, provider, onFailure, quietAfter, reconcileEvery, rules }) => ({
+  [...sources.values()].map(describeSource);
+
+function describeSource(source: Source): SourceDescription {
+  const { name, provider, onFailure, quietAfter, reconcileEvery, rules } = source;
+  return {
     name,
     provider: {
       name: provider.name,
@@ -65,12 +85,15 @@ export const describeSources = (sources: Sources): readonly SourceDescription[] 
     typesWithTies: [...rules].flatMap(([type, { order }]) =>
       order !== undefined && order.tie !== 'apply' && hasWholeSeconds(order.sequence, provider) ? [type] : [],
     ),
-  }));
+    usesSql: [...rules.values()].some(({ handle }) => isSqlHandler(handle)),
+    snapshot: encodeSource(source),
+  };
+}
 
 const inHours = (time: DurationMs | undefined): number | undefined =>
   time === undefined ? undefined : time / hours(1);
 
 const isSources = (value: unknown): value is Sources => value instanceof Map && value.size > 0;
 
-const isConsumer = (value: unknown): boolean =>
+const isConsumer = (value: unknown): value is { readonly handle: unknown } =>
   typeof value === 'object' && value !== null && typeof Reflect.get(value, 'handle') === 'function';

@@ -21,6 +21,7 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
   const buildProbe = (mainFields: string[]) =>
     buildFunctions(esbuild, { ...job, target: 'host' }, ['describe'], {
       mainFields,
+      sourcemap: 'external',
       target: `node${process.versions.node}`,
     });
   let mainFields = ['module', 'main'];

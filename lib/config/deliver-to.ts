@@ -1,5 +1,5 @@
 import { type DeliverTo, readTargets } from '../../lambda/authoring/read-targets.ts';
-import type { SettingRule } from './setting-rules.ts';
+import { fromJson, type SettingRule } from './setting-rules.ts';
 
 const ALLOWED =
   'an object by target, `{ "<name>": { "url": "https://…", "topics": ["…"], "timeoutSeconds": 10 } }`, or its JSON text';
@@ -7,21 +7,13 @@ const ALLOWED =
 /** What the setting `deliverTo` takes. A URL may have a key in it, so nothing that is refused is repeated. */
 export const deliverTo: SettingRule<DeliverTo> = {
   allowed: ALLOWED,
-  parse: (given) => (problemsOf(given).length === 0 ? (parsed(given) as DeliverTo) : undefined),
+  parse: (given) => (problemsOf(given).length === 0 ? (fromJson(given) as DeliverTo) : undefined),
   problemsOf,
 };
 
 function problemsOf(given: unknown): readonly string[] {
-  const value = parsed(given);
+  const value = fromJson(given);
   return isRecord(value) ? readTargets(value).problems : [`must be ${ALLOWED}`];
-}
-
-function parsed(given: unknown): unknown {
-  try {
-    return typeof given === 'string' ? JSON.parse(given) : given;
-  } catch {
-    return undefined;
-  }
 }
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>

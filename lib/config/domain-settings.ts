@@ -1,7 +1,7 @@
-import type { CheckedSettings, SettingsProps } from './settings.ts';
+import type { SettingsProps } from '../props.ts';
 
 /** What is wrong with the settings of a domain that each of them alone does not show. */
-export function domainProblems(settings: CheckedSettings): readonly string[] {
+export function domainProblems(settings: SettingsProps): readonly string[] {
   const { domainName, domainCertificateArn } = settings;
   const pair =
     (domainName === undefined) === (domainCertificateArn === undefined)

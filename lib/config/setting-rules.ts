@@ -41,6 +41,28 @@ export function oneOf<const Choice extends string | number | boolean>(
 
 export const yesOrNo: SettingRule<boolean> = oneOf(true, false);
 
+/** Parses a structured value that was passed on the command line. */
+export function fromJson(given: unknown): unknown {
+  try {
+    return typeof given === 'string' ? JSON.parse(given) : given;
+  } catch {
+    return undefined;
+  }
+}
+
+/** `{ days }` with no other key. */
+export function retention(min: number, max: number): SettingRule<{ readonly days: number }> {
+  const rule = wholeNumber(min, max);
+  return {
+    allowed: `\`{ days }\` with ${rule.allowed}`,
+    parse: (given) => {
+      const { days: value, ...others } = Object(fromJson(given));
+      const days = rule.parse(value);
+      return days === undefined || Object.keys(others).length > 0 ? undefined : { days };
+    },
+  };
+}
+
 /** Lambda's own word for it in code; a yes or a no in `cdk.json`. */
 export const tracingMode: SettingRule<Tracing> = {
   allowed: yesOrNo.allowed,
@@ -107,4 +129,10 @@ const MAX_EMAIL = 254;
 export const emailAddress = textOf(
   'one e-mail address',
   (text) => text.length <= MAX_EMAIL && /^[^\s@,;<>"]+@[^\s@,;<>"]+\.[a-z0-9-]+$/i.test(text),
+);
+
+/** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/cloudwatch_concepts.html#Namespace */
+export const namespace = textOf(
+  'up to 255 letters, digits, spaces and `.-_/#:`, starting with a letter or digit but not `AWS/`',
+  (text) => /^(?!AWS\/)[A-Za-z0-9][\w./#: -]{0,254}$/.test(text),
 );

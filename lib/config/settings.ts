@@ -1,15 +1,13 @@
 import { RemovalPolicy } from 'aws-cdk-lib';
-import type { FunctionOptions, ILayerVersion } from 'aws-cdk-lib/aws-lambda';
+import type { Architecture, FunctionOptions, ILayerVersion } from 'aws-cdk-lib/aws-lambda';
 import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import type { SettingsProps } from '../props.ts';
 import { windowProblems } from './dedup-window.ts';
 import { domainProblems, settingRegionsOf } from './domain-settings.ts';
 import { APP_SETTINGS, DEFAULT_STAGE, SETTINGS, type Setting, type Stage } from './known-settings.ts';
 
 type ValueOf<Of> = Of extends Setting<infer Value> ? Value : never;
-
-/** The settings as props of the construct: each may be left out. */
-export type SettingsProps = { readonly [Name in keyof typeof SETTINGS]?: ValueOf<(typeof SETTINGS)[Name]> };
 
 /** The settings, every one of them checked. Units are in the names. */
 export type CheckedSettings = { readonly [Name in keyof typeof SETTINGS]: ValueOf<(typeof SETTINGS)[Name]> };
@@ -30,8 +28,11 @@ export interface Settings extends CheckedSettings {
   >;
   /** What the functions have that run the user's code. */
   readonly environment: Readonly<Record<string, string>>;
-  /** ARNs by the keys that handlers know. */
+  /** Secret IDs by the keys that handlers know. */
   readonly secrets: Readonly<Record<string, string>>;
+  readonly architecture: Architecture;
+  /** Whether the consumer commits to PostgreSQL. */
+  readonly sqlConsumer: boolean;
   readonly layers: readonly ILayerVersion[];
 }
 
@@ -50,12 +51,17 @@ export interface AppSettings extends SettingsProps {
  * A context key of letters and digits alone is one of them. CDK's own keys all hold a colon, a slash, an `@` or a hyphen,
  * and so must a key of yours.
  *
- * @throws UserError when there is no such stage.
+ * @throws UserError for an unknown stage, and for a setting in another spelling, which would be ignored.
  */
 export function readContext(context: Readonly<Record<string, unknown>>): AppSettings {
   const settings: SettingsProps & { readonly stage?: unknown } = Object.fromEntries(
     Object.entries(context).filter(([name]) => /^[A-Za-z0-9]+$/.test(name)),
   );
+  const misspelt = Object.keys(context).flatMap((key) => {
+    const name = settingSpeltAs(key);
+    return name === undefined || name === key ? [] : `unknown setting ${key}; did you mean ${name}?`;
+  });
+  if (misspelt.length > 0) throw new UserError(misspelt.join('\n'));
   const { rule } = APP_SETTINGS.stage;
   const given = settings.stage ?? DEFAULT_STAGE;
   const stage = rule.parse(given);
@@ -84,7 +90,7 @@ export function readSettings(
     ...problems,
     ...Object.keys(given)
       .filter((name) => !Object.hasOwn(SETTINGS, name))
-      .map((name) => `unknown setting ${name}; known are ${Object.keys(SETTINGS).join(', ')}`),
+      .map((name) => `unknown setting ${name}; the settings are ${Object.keys(SETTINGS).join(', ')}`),
   ];
 
   const read = ([name, { rule, fallback }]: [string, Setting<unknown>]): [string, unknown] => {
@@ -100,4 +106,10 @@ export function readSettings(
 
   if (found.length > 0) throw new UserError(found.join('\n'));
   return settings;
+}
+
+/** The setting that differs from `key` only in case, punctuation or an `oncehook:` prefix. */
+function settingSpeltAs(key: string): string | undefined {
+  const letters = key.toLowerCase().replaceAll(/^@?oncehook|[^a-z0-9]/g, '');
+  return Object.keys({ ...APP_SETTINGS, ...SETTINGS }).find((name) => name.toLowerCase() === letters);
 }

@@ -1,10 +1,12 @@
 import { RemovalPolicy, Stack, Token, TokenComparison } from 'aws-cdk-lib';
 import type { ITable } from 'aws-cdk-lib/aws-dynamodb';
 import type { Construct } from 'constructs';
-import type { ReceiverProps } from '../receiver.ts';
+import type { SettingsProps } from '../props.ts';
+import { DEFAULT_ACTIONS, readTables } from '../resources/user-tables.ts';
 import { settingRegionsOf } from './domain-settings.ts';
 import { cdkProblems, cdkVersion } from './oldest-cdk.ts';
-import { type CheckedSettings, readSettings, type SettingsProps } from './settings.ts';
+import type { ReceiverProps } from './receiver-props.ts';
+import { type CheckedSettings, readSettings } from './settings.ts';
 
 /** The names of props that are of no use with an API of the user's, which has its own. */
 const OF_OUR_API = [
@@ -19,10 +21,15 @@ const OF_OUR_API = [
 const OTHERS: ReadonlySet<string> = new Set([
   'allowPublicSubnet',
   'api',
+  'architecture',
   'bundles',
+  'bundling',
+  'customerKey',
   'declarations',
+  'domainCertificate',
   'entry',
   'environment',
+  'initialPath',
   'inputs',
   'ipv6AllowedForDualStack',
   'layers',
@@ -43,28 +50,39 @@ const OTHERS: ReadonlySet<string> = new Set([
  * @returns the settings among them.
  * @throws UserError with a line for each problem.
  */
-export const checkProps = (
+export function checkProps(
   receiver: Construct,
-  props: Omit<ReceiverProps, 'bundles'>,
+  given: Omit<ReceiverProps, 'bundles'>,
   found: readonly string[] = [],
-): CheckedSettings =>
-  readSettings(
+): CheckedSettings {
+  const props = {
+    ...given,
+    customerKeyArn: given.customerKeyArn ?? given.customerKey?.keyArn,
+    domainCertificateArn: given.domainCertificateArn ?? given.domainCertificate?.certificateArn,
+  };
+  const arnProblems = (['customerKey', 'domainCertificate'] as const).flatMap((name) => {
+    if (given[name] === undefined) return [];
+    if (given[`${name}Arn`] !== undefined) return `set either ${name} or ${name}Arn, not both`;
+    if (props[`${name}Arn`] === undefined) return `${name} must be a CDK object; pass an ARN as ${name}Arn`;
+    return 'aliasName' in given[name] ? `${name} must be a key: IAM cannot grant the use of an alias` : [];
+  });
+  return readSettings(
     Object.fromEntries(Object.entries(props).filter(([name]) => !OTHERS.has(name))),
     props.declarations.sources,
-    [...cdkProblems(cdkVersion()), ...found, ...propProblems(receiver, props)],
+    [...cdkProblems(cdkVersion()), ...found, ...arnProblems, ...propProblems(receiver, props)],
   );
+}
 
 function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>): readonly string[] {
-  const { tables = {}, secrets = {}, environment = {}, path, api, removalPolicy, deliverTo, declarations } = props;
+  const { secrets = {}, environment = {}, path, initialPath, api, removalPolicy, deliverTo, declarations } = props;
   return [
     // The CDK's table asks for it.
     ...(props.customerKeyArn !== undefined && Token.isUnresolved(Stack.of(receiver).region)
       ? ['customerKeyArn needs a stack that says its Region: env: { region: … }']
       : []),
     ...(deliverTo !== undefined && declarations.consumer ? [TWO_CONSUMERS] : []),
-    ...badKeys('tables', tables),
+    ...tableProblems(receiver, props),
     ...badKeys('secrets', secrets),
-    ...Object.entries(tables).flatMap(([key, table]) => elsewhere(receiver, `tables.${key}`, table)),
     ...Object.entries(secrets).flatMap(([key, { secretArn }]) =>
       checkRegion(receiver, `secrets.${key}`, regionIn(secretArn)),
     ),
@@ -76,9 +94,12 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
           ? `environment.${name}: names with ONCEHOOK_ are the receiver's own`
           : `environment.${name}: a name is a letter and then letters, digits and _`,
       ),
-    ...(path === undefined || /^(\/[A-Za-z0-9._~-]+)+$/.test(path)
-      ? []
-      : [`path must begin with a slash and end without one, such as /webhooks; it is ${JSON.stringify(path)}`]),
+    ...Object.entries({ path, initialPath })
+      .filter(([, value]) => value !== undefined && !/^(\/[A-Za-z0-9._~-]+)+$/.test(value))
+      .map(
+        ([name, value]) =>
+          `${name} must begin with a slash and end without one, such as /webhooks; it is ${JSON.stringify(value)}`,
+      ),
     ...(api === undefined
       ? []
       : OF_OUR_API.filter((name) => props[name] !== undefined).map(
@@ -87,6 +108,36 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
     ...(removalPolicy === RemovalPolicy.SNAPSHOT
       ? ['removalPolicy must be RETAIN or DESTROY: queues have no snapshots']
       : []),
+  ];
+}
+
+const ACTIONS: readonly string[] = [...DEFAULT_ACTIONS, 'BatchGetItem'];
+
+function tableProblems(
+  receiver: Construct,
+  { tables = {}, declarations }: Omit<ReceiverProps, 'bundles'>,
+): readonly string[] {
+  const isTable = (value: unknown): boolean => typeof value === 'object' && value !== null && 'tableArn' in value;
+  const malformed = Object.entries(tables).filter(([, value]) => !isTable(value) && !isTable(Object(value).table));
+  if (malformed.length > 0) return malformed.map(([key]) => `tables.${key} must be a CDK table, or { table, actions }`);
+
+  const passed = readTables(tables);
+  const defined = Object.entries(declarations.tables ?? {}).map(([key, { actions = DEFAULT_ACTIONS }]) => ({
+    key,
+    actions,
+  }));
+  return [
+    ...badKeys('tables', { ...tables, ...declarations.tables }),
+    ...passed.flatMap(({ key, table }) => elsewhere(receiver, `tables.${key}`, table)),
+    ...defined
+      .filter(({ key }) => Object.hasOwn(tables, key))
+      .map(({ key }) => `tables.${key} is also declared by defineTables; remove one of the two`),
+    ...[...passed, ...defined]
+      .filter(
+        ({ actions }) =>
+          !Array.isArray(actions) || actions.length === 0 || actions.some((action) => !ACTIONS.includes(action)),
+      )
+      .map(({ key }) => `tables.${key}.actions must list one or more of ${ACTIONS.join(', ')}`),
   ];
 }
 

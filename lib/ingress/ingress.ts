@@ -50,6 +50,7 @@ export interface IngressProps {
   readonly api: IHttpApi | undefined;
   /** What comes before a source's name in its URL. */
   readonly path: string;
+  readonly initialPath: string;
 }
 
 /**
@@ -100,8 +101,11 @@ export class Ingress extends Construct {
         resourceName: `*/*${webhookPath('*', path)}`,
       }),
     });
+    // A new path needs new logical IDs. An unchanged path must keep its IDs: CloudFormation creates a replacement before it
+    // deletes the original, and API Gateway rejects two routes with one key.
+    const suffix = path === props.initialPath ? '' : encodeURIComponent(path);
     const routes = props.sources.map((source) =>
-      this.addRoute(`ANY ${webhookPath(source, path)}`, source, integration),
+      this.addRoute(`ANY ${webhookPath(source, path)}`, `Webhook-${source}${suffix}`, integration),
     );
     // A route answers as soon as it is there.
     for (const route of routes) route.node.addDependency(permission);
@@ -112,8 +116,8 @@ export class Ingress extends Construct {
     this.url = domain === undefined ? urlOf(api) : `https://${domain.name}`;
   }
 
-  private addRoute(routeKey: string, source: string, integration: HttpIntegration): CfnRoute {
-    const route = new CfnRoute(this, `Webhook-${source}`, {
+  private addRoute(routeKey: string, id: string, integration: HttpIntegration): CfnRoute {
+    const route = new CfnRoute(this, id, {
       apiId: integration.httpApi.apiId,
       // Any method: a handshake may be a GET, and a method nobody routes would get API Gateway's own 404.
       routeKey,

@@ -1,11 +1,11 @@
 import { Duration } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { writeEnvironment } from '../../lambda/environment.ts';
-import type { FunctionProps } from '../parts.ts';
 import { acknowledgeObjects } from '../resources/bodies.ts';
 import { FunctionWithRole } from '../resources/function-with-role.ts';
 import { receiveGrants } from '../resources/grants.ts';
 import type { IssuedSecret } from '../resources/issued-secret.ts';
+import type { FunctionProps } from '../resources/part-props.ts';
 import type { EventsQueues } from '../worker/events-queues.ts';
 
 export interface ReceiveFunctionProps extends FunctionProps<EventsQueues> {

@@ -1,5 +1,9 @@
 import { type IMetric, MathExpression, Metric, type MetricOptions, Stats } from 'aws-cdk-lib/aws-cloudwatch';
-import { METRICS, type MetricName, SOURCE_DIMENSION } from '../../lambda/contract.ts';
+import { METRICS, type MetricName, SOURCE_DIMENSION, TOTALS_ONLY } from '../../lambda/contract.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+
+/** Each run reports the current number, so a sum would count one item repeatedly. */
+const GAUGES: readonly MetricName[] = [METRICS.outboxStuck, METRICS.missing, METRICS.reconcileProblems];
 
 /** The metrics that the functions of a receiver write. */
 export type OwnMetrics = ReturnType<typeof metricsIn>;
@@ -16,6 +20,16 @@ export function metricsIn(namespace: string) {
   return {
     total,
     ofSource,
+    /** A metric with its usual statistic. @throws UserError for a series that is never emitted. */
+    named(name: MetricName, source: string | undefined): Metric {
+      const names = Object.values(METRICS);
+      if (!names.includes(name)) throw new UserError(`unknown metric ${name}; the metrics are ${names.join(', ')}`);
+      if (source !== undefined && TOTALS_ONLY.has(name)) throw new UserError(`${name} is not reported per source`);
+      return total(name, {
+        statistic: name.endsWith('Ms') || GAUGES.includes(name) ? Stats.MAXIMUM : Stats.SUM,
+        ...(source !== undefined && { dimensionsMap: { [SOURCE_DIMENSION]: source } }),
+      });
+    },
     /** The highest value over all sources in a period. */
     highest: (metricName: MetricName, label?: string): Metric =>
       total(metricName, { statistic: Stats.MAXIMUM, ...(label !== undefined && { label }) }),

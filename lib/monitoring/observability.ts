@@ -2,9 +2,11 @@ import { Aws, Duration, Fn } from 'aws-cdk-lib';
 import { Alarm, type AlarmProps, Dashboard } from 'aws-cdk-lib/aws-cloudwatch';
 import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
 import { Construct } from 'constructs';
+import { METRICS } from '../../lambda/contract.ts';
 import type { Parts } from '../parts.ts';
 import { besideStackName } from '../resources/unique-name.ts';
-import { alarmsOf, missingAlarm, quietAlarm, ringing } from './alarms.ts';
+import { quietAlarm, reconcileAlarm, thresholdAlarm } from './alarm-props.ts';
+import { alarmsOf } from './alarms.ts';
 import { metricsIn } from './metrics.ts';
 import { widgetsOf } from './widgets.ts';
 
@@ -38,12 +40,16 @@ export class Observability extends Construct {
       return alarm;
     };
     this.alarms = [
-      ...alarmsOf(parts, metrics).map((definition) => add(definition.name, ringing(definition))),
+      ...alarmsOf(parts, metrics).map((definition) => add(definition.name, thresholdAlarm(definition))),
       ...sources.flatMap(({ name, quietAfterHours: hours }) =>
         hours === undefined ? [] : [add(`Quiet-${name}`, quietAlarm(metrics, name, hours))],
       ),
       ...sources.flatMap(({ name, reconcileEveryHours: hours }) =>
-        hours === undefined ? [] : [add(`Missing-${name}`, missingAlarm(metrics, name))],
+        hours === undefined
+          ? []
+          : [METRICS.missing, METRICS.reconcileProblems].map((finding) =>
+              add(`${finding}-${name}`, reconcileAlarm(metrics, name, finding)),
+            ),
       ),
     ];
   }

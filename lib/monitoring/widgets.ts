@@ -7,7 +7,7 @@ import {
   Stats,
 } from 'aws-cdk-lib/aws-cloudwatch';
 import { LOG_FIELDS, METRICS, OUTCOME_MESSAGE } from '../../lambda/contract.ts';
-import type { Parts } from '../parts.ts';
+import { type Parts, usesSql } from '../parts.ts';
 import type { OwnMetrics } from './metrics.ts';
 
 const HEIGHT = 6;
@@ -103,6 +103,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
     [
       graph(8, 'Events queued, failed attempts, and events parked', {
         left: [total(METRICS.queued), total(METRICS.failed), total(METRICS.parked)],
+        ...(usesSql(parts) && { right: [total(METRICS.databaseUnavailable)] }),
       }),
       graph(8, 'Events queue: the oldest event that waits', {
         left: [events.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
@@ -170,6 +171,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
               left: parts.sources.flatMap(({ name, reconcileEveryHours: hours }) =>
                 hours === undefined ? [] : [ofSource(METRICS.missing, name, { statistic: Stats.MAXIMUM })],
               ),
+              right: [highest(METRICS.reconcileProblems)],
             }),
           ],
         ]),

@@ -1,45 +1,50 @@
+import { Stack } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
+import { snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
+import type { ReceiverProps } from '../config/receiver-props.ts';
 import type { Parts } from '../parts.ts';
 
-export interface MetadataProps extends Parts {
-  /** The user's module, if the functions are made with the construct. */
-  readonly entry: string | undefined;
-  /** Files that the functions are made of, if they are made with the construct. */
-  readonly inputs: readonly string[];
-}
-
 /**
- * Writes into the manifest, under the path of `scope`, what the receiver is made of. Local AWS finds it by this entry and
- * goes by it; a deploy does not look at it, and the template has none of it.
+ * Describes the receiver to tools: the template's metadata has the sources, for the CLI, and the cloud assembly's manifest has
+ * the resources, for the local emulator.
  */
-export function addMetadata(scope: Construct, props: MetadataProps): void {
-  const { settings, sources, path, entry, inputs, storage, secret, deliveries, reconciliation } = props;
-  const { queues: eventsQueues } = props.retries;
-  const { queues: outboxQueues } = props.outbox;
+export function addMetadata(scope: Construct, parts: Parts, { entry, inputs = [], secrets = {} }: ReceiverProps): void {
+  const { settings, sources, path, storage, secret, deliveries, reconciliation, history } = parts;
+  const { queues: eventsQueues } = parts.retries;
+  const { queues: outboxQueues } = parts.outbox;
+  Stack.of(scope).addMetadata(
+    snapshotsKey(settings.ownPart),
+    sources.map(({ snapshot }) => snapshot),
+  );
   scope.node.addMetadata('oncehook', {
     v: 1,
     sources,
     path,
     entry,
     inputs,
-    secrets: settings.secrets,
+    secrets: Object.fromEntries(Object.entries(secrets).map(([key, { secretArn }]) => [key, secretArn])),
     tables: {
       ...Object.fromEntries(storage.userTables.map(({ key, table }) => [key, table.tableName])),
       inbox: storage.inbox.tableName,
       outbox: storage.outbox.tableName,
       sequences: storage.sequences.tableName,
+      ...(history !== undefined && { 'event-history': history.table.tableName }),
     },
     queues: {
       events: eventsQueues.events.queueUrl,
       eventsDlq: eventsQueues.deadLetters.queueUrl,
       outbox: outboxQueues.outbox.queueUrl,
       outboxDlq: outboxQueues.deadLetters.queueUrl,
+      ...(history !== undefined && { history: history.queue.queueUrl }),
       ...(deliveries !== undefined && {
         deliveries: deliveries.queues.deliveries.queueUrl,
         deliveriesDlq: deliveries.queues.deadLetters.queueUrl,
       }),
     },
-    buckets: { bodies: eventsQueues.bodies.bucketName },
+    buckets: {
+      bodies: eventsQueues.bodies.bucketName,
+      ...(history !== undefined && { history: history.bucket.bucketName }),
+    },
     signingSecret: secret.arn,
     apiKeys: reconciliation?.apiKeys.arn,
     metricNamespace: settings.metricNamespace,

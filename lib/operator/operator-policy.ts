@@ -44,6 +44,7 @@ export class OperatorPolicy extends Construct {
         ...(reconciliation === undefined ? [] : [allow(can.secrets, reconciliation.apiKeys.arn)]),
         allow(can.workFunction, work.lambda.functionArn),
         allow(can.account, '*'),
+        ...(parts.history?.operatorGrants ?? []),
         ...onKey(storage),
       ],
     });

@@ -16,7 +16,7 @@ export interface OutputsProps extends Parts {
  * @throws UserError when the names of two sources, or of two tables, would be one output.
  */
 export function addOutputs(scope: Construct, props: OutputsProps): void {
-  const { settings, storage, ingress, deliveries, reconciliation, alarmTopic } = props;
+  const { settings, storage, ingress, deliveries, reconciliation, history, alarmTopic } = props;
   const { queues: eventsQueues } = props.retries;
   const { queues: outboxQueues } = props.outbox;
   const taken = new Set<string>();
@@ -60,6 +60,10 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
   if (deliveries !== undefined) {
     add('DeliveriesQueueUrl', deliveries.queues.deliveries.queueUrl, 'Messages that wait for their target');
     add('DeliveriesDlqUrl', deliveries.queues.deadLetters.queueUrl, 'Messages that their target did not take in a day');
+  }
+  if (history !== undefined) {
+    add('HistoryTableName', history.table.tableName, 'Event history table');
+    add('HistoryPayloadPolicyArn', history.payloadPolicyArn, 'IAM policy for operators who may read stored payloads');
   }
   add('DashboardUrl', props.dashboardUrl, 'Dedup hits and the rest');
   add('MetricNamespace', settings.metricNamespace, 'Where CloudWatch has its metrics');

@@ -1,9 +1,9 @@
 import { EventSourceMapping } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
 import { writeEnvironment } from '../../lambda/environment.ts';
-import type { FunctionProps } from '../parts.ts';
 import { FunctionWithRole } from '../resources/function-with-role.ts';
 import { consumeGrants } from '../resources/grants.ts';
+import type { FunctionProps } from '../resources/part-props.ts';
 import { CONSUMER_TIMEOUT, type OutboxQueues } from './outbox-queues.ts';
 
 /** As much as receive has by default: it runs a handler of the same kind. */

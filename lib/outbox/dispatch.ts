@@ -3,9 +3,9 @@ import { EventSourceMapping, FilterCriteria, StartingPosition } from 'aws-cdk-li
 import type { Construct } from 'constructs';
 import { OUTBOX } from '../../lambda/contract.ts';
 import { writeEnvironment } from '../../lambda/environment.ts';
-import type { FunctionProps } from '../parts.ts';
 import { FunctionWithRole } from '../resources/function-with-role.ts';
 import { dispatchGrants } from '../resources/grants.ts';
+import type { FunctionProps } from '../resources/part-props.ts';
 import type { OutboxQueues } from './outbox-queues.ts';
 
 /** Ten sends of ten and a hundred deletes take a few seconds; this leaves room for a slow SQS and its retries. */

@@ -1,8 +1,8 @@
 import { Duration } from 'aws-cdk-lib';
 import { type IQueue, RedrivePermission } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import type { PartProps } from '../parts.ts';
 import { addQueue, addQueueWithDlq } from '../resources/add-queue.ts';
+import type { PartProps } from '../resources/part-props.ts';
 
 /**
  * Receives before a message goes to the DLQ. AWS asks for at least 5, because an invocation that was throttled counts
@@ -11,6 +11,9 @@ import { addQueue, addQueueWithDlq } from '../resources/add-queue.ts';
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
  */
 const MAX_RECEIVES = 5;
+
+/** Covers a day of waiting for an unreachable database. The consumer itself dead-letters after five failed attempts. */
+const MAX_SQL_RECEIVES = 500;
 
 /** How long a consumer of the outbox queue may run: the stack's own, and, as far as the queue goes, one of yours. */
 export const CONSUMER_TIMEOUT = Duration.seconds(30);
@@ -30,7 +33,7 @@ export class OutboxQueues extends Construct {
       name: 'outbox',
       isFifo: settings.outboxFifo,
       readerTimeout: CONSUMER_TIMEOUT,
-      maxReceives: MAX_RECEIVES,
+      maxReceives: settings.sqlConsumer ? MAX_SQL_RECEIVES : MAX_RECEIVES,
     });
     this.outbox = queue;
     this.deadLetters = deadLetters;

@@ -1,6 +1,6 @@
 import { Construct } from 'constructs';
-import type { PartProps } from '../parts.ts';
 import { acknowledge } from '../resources/acknowledge.ts';
+import type { PartProps } from '../resources/part-props.ts';
 import { DispatchFunction } from './dispatch.ts';
 import { OutboxQueues } from './outbox-queues.ts';
 import { SweepFunction } from './sweep.ts';

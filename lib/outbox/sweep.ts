@@ -3,9 +3,9 @@ import { Rule, Schedule } from 'aws-cdk-lib/aws-events';
 import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import type { Construct } from 'constructs';
 import { writeEnvironment } from '../../lambda/environment.ts';
-import type { FunctionProps } from '../parts.ts';
 import { FunctionWithRole } from '../resources/function-with-role.ts';
 import { sweepGrants } from '../resources/grants.ts';
+import type { FunctionProps } from '../resources/part-props.ts';
 import type { OutboxQueues } from './outbox-queues.ts';
 
 const EVERY = Duration.minutes(1);

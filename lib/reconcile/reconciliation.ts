@@ -3,10 +3,10 @@ import { Rule, RuleTargetInput, Schedule } from 'aws-cdk-lib/aws-events';
 import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
 import { writeEnvironment } from '../../lambda/environment.ts';
-import type { FunctionProps } from '../parts.ts';
 import { FunctionWithRole } from '../resources/function-with-role.ts';
 import { reconcileGrants } from '../resources/grants.ts';
 import { IssuedSecret } from '../resources/issued-secret.ts';
+import type { FunctionProps } from '../resources/part-props.ts';
 import type { EventsQueues } from '../worker/events-queues.ts';
 
 /** The longest there is: a provider that asks to wait is waited for. */

@@ -1,9 +1,9 @@
 import { CfnElement, Duration, Stack } from 'aws-cdk-lib';
 import { BlockPublicAccess, Bucket, BucketEncryption, type IBucket, ObjectOwnership } from 'aws-cdk-lib/aws-s3';
 import { Construct, type IConstruct } from 'constructs';
-import type { PartProps } from '../parts.ts';
 import { acknowledge } from './acknowledge.ts';
 import { durabilityOf } from './durability.ts';
+import type { PartProps } from './part-props.ts';
 
 /** The 14 days of the events queue, the 14 of its DLQ, and two to spare: a body outlives the messages that name it, unless somebody puts one back to work at its end. */
 const KEPT = Duration.days(30);

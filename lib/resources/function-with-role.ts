@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import type { Duration } from 'aws-cdk-lib';
 import { Effect, PolicyDocument, PolicyStatement, Role, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import {
-  Architecture,
   Code,
   Function as LambdaFunction,
   LoggingFormat,
@@ -41,6 +40,9 @@ const IN_VPC = new PolicyStatement({
   resources: ['*'],
 });
 
+/** Three generated resource names and the retention, as JSON. */
+const HISTORY_VARIABLE_BYTES = 450;
+
 export interface FunctionWithRoleProps {
   readonly settings: Settings;
   readonly bundle: FunctionName;
@@ -72,7 +74,9 @@ export class FunctionWithRole extends Construct {
     const { network, tracing } = settings;
     const isInVpc = network.vpc !== undefined;
     const environment = { ...(runsHandlers && settings.environment), ...props.environment };
-    const bytes = variableBytes(environment);
+    // History adds its variable later.
+    const bytes =
+      variableBytes(environment) + (runsHandlers && settings.history !== false ? HISTORY_VARIABLE_BYTES : 0);
     if (bytes > MAX_VARIABLE_BYTES) {
       // Nothing else that is told to a function can be long.
       const [whose, advice] = runsHandlers
@@ -110,7 +114,7 @@ export class FunctionWithRole extends Construct {
     this.lambda = new LambdaFunction(this, 'Function', {
       description: props.description,
       runtime: NODE_24,
-      architecture: Architecture.ARM_64,
+      architecture: settings.architecture,
       code: Code.fromAsset(join(settings.bundles, props.bundle)),
       handler: HANDLER,
       timeout: props.timeout,

@@ -26,12 +26,6 @@ const KEY_ACTIONS = [
 ];
 
 /**
- * What a handler may do with a table of the user's: the writes of a transaction, and to look at items. More is granted to the
- * construct itself: `table.grant(hooks, 'dynamodb:Scan')`.
- */
-const USER_TABLE_ACTIONS = ['PutItem', 'UpdateItem', 'DeleteItem', 'ConditionCheckItem', 'GetItem', 'Query'];
-
-/**
  * What Lambda does with a queue in the name of the function that it calls with its messages.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
@@ -161,15 +155,15 @@ export const secretGrants = ({ secretArn, secretFullArn, encryptionKey }: ISecre
 const processGrants = (storage: Storage): readonly PolicyStatement[] => [
   ...inboxGrants(storage),
   onTable(storage.outbox.tableArn, ['PutItem']),
-  onTable(storage.sequences.tableArn, ['UpdateItem']),
+  onTable(storage.sequences.tableArn, ['GetItem', 'UpdateItem']),
 ];
 
 /** Claim, join (reads), commit and release; and what the author does in the commit. */
 const inboxGrants = (storage: Storage): readonly PolicyStatement[] => [
   onTable(storage.inbox.tableArn, ['PutItem', 'UpdateItem', 'GetItem']),
-  ...storage.userTables.flatMap(({ table }) => [
-    onTable(table.tableArn, USER_TABLE_ACTIONS),
-    onTable(`${table.tableArn}/index/*`, ['Query']),
+  ...storage.userTables.flatMap(({ table, actions }) => [
+    onTable(table.tableArn, actions),
+    ...(actions.includes('Query') ? [onTable(`${table.tableArn}/index/*`, ['Query'])] : []),
     ...(table.encryptionKey === undefined || table.encryptionKey.keyArn === storage.key?.keyArn
       ? []
       : [through('dynamodb', table.encryptionKey, KEY_ACTIONS)]),

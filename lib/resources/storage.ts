@@ -12,20 +12,17 @@ import {
 } from 'aws-cdk-lib/aws-dynamodb';
 import { type IKey, Key } from 'aws-cdk-lib/aws-kms';
 import { Construct } from 'constructs';
+import type { TableDefinitions } from '../../lambda/authoring/define-tables.ts';
 import { INBOX, OUTBOX, SEQUENCES } from '../../lambda/contract.ts';
 import type { Settings } from '../config/settings.ts';
 import { durabilityOf } from './durability.ts';
+import { addDefinedTables, type UserTable } from './user-tables.ts';
 
 export interface StorageProps {
   readonly settings: Settings;
-  /** The user's, by the keys that handlers know. */
-  readonly tables: Readonly<Record<string, ITable>>;
-}
-
-/** One of the user's tables. */
-export interface UserTable {
-  readonly key: string;
-  readonly table: ITable;
+  readonly tables: readonly UserTable[];
+  /** From the deprecated `defineTables`. */
+  readonly definedTables: TableDefinitions | undefined;
 }
 
 /**
@@ -80,7 +77,10 @@ export class Storage extends Construct {
       partitionKey: { name: SEQUENCES.partitionKey, type: AttributeType.STRING },
     });
 
-    this.userTables = Object.entries(props.tables).map(([key, table]) => ({ key, table }));
+    this.userTables = [
+      ...props.tables,
+      ...(props.definedTables === undefined ? [] : addDefinedTables(this, props.definedTables, everyTable)),
+    ];
   }
 
   /** What the functions are told of the tables. */

@@ -2,9 +2,9 @@ import { Duration } from 'aws-cdk-lib';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
-import type { PartProps } from '../parts.ts';
 import { addQueueWithDlq } from '../resources/add-queue.ts';
 import { Bodies } from '../resources/bodies.ts';
+import type { PartProps } from '../resources/part-props.ts';
 
 /**
  * A mere backstop, for a message that `work` never gets to judge. Attempts are counted on the event's row, where a

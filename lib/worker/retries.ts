@@ -1,5 +1,5 @@
 import { Construct } from 'constructs';
-import type { PartProps } from '../parts.ts';
+import type { PartProps } from '../resources/part-props.ts';
 import { EventsQueues } from './events-queues.ts';
 import { WorkFunction } from './work.ts';
 

@@ -2,10 +2,10 @@ import { Duration } from 'aws-cdk-lib';
 import { EventSourceMapping, RecursiveLoop } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
 import { writeEnvironment } from '../../lambda/environment.ts';
-import type { FunctionProps } from '../parts.ts';
 import { acknowledgeObjects } from '../resources/bodies.ts';
 import { FunctionWithRole } from '../resources/function-with-role.ts';
 import { workGrants } from '../resources/grants.ts';
+import type { FunctionProps } from '../resources/part-props.ts';
 import type { EventsQueues } from './events-queues.ts';
 
 /**

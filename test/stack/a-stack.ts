@@ -57,6 +57,7 @@ export interface StackOptions {
   /** Tables of the user's. @default `accounts` */
   readonly tables?: (stack: Stack) => Readonly<Record<string, ITable>>;
   readonly consumer?: boolean;
+  readonly sqlConsumer?: boolean;
   /** Whether a synth holds the template against AWS's schemas, as `npx cdk` does. It takes seconds. @default false */
   readonly validated?: boolean;
 }
@@ -121,7 +122,7 @@ export function aStack(options: StackOptions = {}) {
 function makeStack(options: StackOptions) {
   const app = new App({
     outdir: aFolder(),
-    context: { ...deployedContext, ...options.context },
+    context: { ...deployedContext, history: false, ...options.context },
     builtinCloudFormationValidation: options.validated ?? false,
     // Where each construct was made, which takes a quarter of the time.
     stackTraces: false,
@@ -135,7 +136,11 @@ function makeStack(options: StackOptions) {
   });
   const hooks = new Receiver(stack, 'Default', {
     ...settings,
-    declarations: { sources: describeSources(sources), consumer: options.consumer ?? true },
+    declarations: {
+      sources: describeSources(sources),
+      consumer: options.consumer ?? true,
+      sqlConsumer: options.sqlConsumer,
+    },
     bundles: standInBundles(),
     tables: options.tables?.(stack) ?? { accounts: aTable(stack, 'Accounts', 'accountId') },
   });

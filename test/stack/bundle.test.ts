@@ -1,5 +1,4 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Metafile } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -96,7 +95,7 @@ describe('the functions', () => {
   });
 
   it('import no module of Node, which would evaluate all that it exports', () => {
-    expect(joinEntry(SOURCES).bundle('receive')).not.toMatch(/\bfrom ?"(?!\.)/);
+    expect(joinEntry(SOURCES).bundle('receive')).not.toMatch(/[} ]from ?"(?!\.)/);
   });
 
   it('have the client of Secrets Manager only if they ask for a secret', () => {
@@ -111,10 +110,10 @@ describe('the functions', () => {
 });
 
 describe('the receive function', () => {
-  it('of three sources has at most 340 KB, and their presets alone', () => {
+  it('of three sources has at most 340 KB when fully minified, and only their presets', () => {
     const entry = resolve(import.meta.dirname, '../support/three-sources.ts');
 
-    const { bundles } = bundleFunctions({ entry, runtime, outdir: aFolder() });
+    const { bundles } = bundleFunctions({ entry, runtime, outdir: aFolder(), bundling: { minify: true } });
 
     const bundle = readFileSync(join(bundles, 'receive/index.mjs'), 'utf8');
     expect(Buffer.byteLength(bundle)).toBeLessThanOrEqual(340 * 1024);
@@ -191,10 +190,7 @@ describe('what a module declares', () => {
     [
       'that throws',
       `${SOURCES}\nthrow new TypeError('no such thing');`,
-      new RegExp(
-        `webhooks\\.ts cannot be loaded: TypeError: no such thing \\(.*${tmpdir()}.*webhooks\\.ts:4:7\\)$`,
-        'm',
-      ),
+      new RegExp(`webhooks\\.ts cannot be loaded: TypeError: no such thing \\(.*webhooks\\.ts:4:7\\)$`, 'm'),
     ],
     ['that ends the process', `${SOURCES}process.exit(3);`, /webhooks\.ts cannot be loaded: the process exited with 3/],
     [

@@ -22,6 +22,7 @@ describe('what receive may do', () => {
   it('is this, and nothing else', () => {
     expect(grantsTo(/^ReceiveRole/)).toEqual([
       'dynamodb:GetItem StorageInbox618003E1.Arn',
+      'dynamodb:GetItem StorageSequences3C9FFA4E.Arn',
       'dynamodb:PutItem StorageInbox618003E1.Arn',
       'dynamodb:PutItem StorageOutbox68CB6060.Arn',
       'dynamodb:UpdateItem StorageInbox618003E1.Arn',
@@ -73,6 +74,7 @@ describe('what work may do', () => {
   it('is this, and nothing else: not even the signing secrets', () => {
     expect(grantsTo(/^RetriesWorkRole/)).toEqual([
       'dynamodb:GetItem StorageInbox618003E1.Arn',
+      'dynamodb:GetItem StorageSequences3C9FFA4E.Arn',
       'dynamodb:PutItem StorageInbox618003E1.Arn',
       'dynamodb:PutItem StorageOutbox68CB6060.Arn',
       'dynamodb:UpdateItem StorageInbox618003E1.Arn',

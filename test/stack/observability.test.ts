@@ -54,7 +54,13 @@ describe('the dashboard', () => {
 
   it('shows every metric of the functions', () => {
     const deliverer = [METRICS.delivered, METRICS.deliveryFailed];
-    const shown = [...new Set(ours.map(([, name]) => name)), ...deliverer, METRICS.missing];
+    const shown = [
+      ...new Set(ours.map(([, name]) => name)),
+      ...deliverer,
+      METRICS.missing,
+      METRICS.reconcileProblems,
+      METRICS.databaseUnavailable,
+    ];
 
     expect(new Set(shown)).toEqual(new Set(Object.values(METRICS)));
     const delivering = widgetsOf(aStack(DELIVERING).template).map(({ properties }) =>
@@ -160,7 +166,7 @@ interface Alarm {
   readonly Dimensions?: readonly { readonly Name: string; readonly Value: unknown }[];
 }
 
-/** Its properties by the name it rings with. */
+/** Its properties by the name it fires with. */
 const alarms = new Map<string, Alarm>(
   Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).map(({ Properties }) => [
     Properties.AlarmDescription.split('.')[0],
@@ -174,7 +180,7 @@ describe('the alarms on our own metrics', () => {
     ['Failed', METRICS.failed, 'Sum', 1],
     ['OutboxStuck', METRICS.outboxStuck, 'Maximum', 1],
     ['OutboxOldest', METRICS.outboxOldestMs, 'Maximum', 600_000],
-  ])('%s rings over all sources', (name, MetricName, Statistic, Threshold) => {
+  ])('%s fires over all sources', (name, MetricName, Statistic, Threshold) => {
     expect(alarms.get(name)).toMatchObject({
       Namespace: { 'Fn::Join': ['', ['Oncehook/', { Ref: 'AWS::StackName' }]] },
       MetricName,
@@ -186,7 +192,7 @@ describe('the alarms on our own metrics', () => {
 });
 
 describe('a delivery that was neither applied nor queued', () => {
-  it('rings, whether a function lived to say so or not', () => {
+  it('fires, whether a function lived to say so or not', () => {
     expect(alarms.get('NotAcknowledged')).toMatchObject({
       Namespace: 'AWS/ApiGateway',
       MetricName: '5xx',
@@ -198,7 +204,7 @@ describe('a delivery that was neither applied nor queued', () => {
 });
 
 describe('a flood, and a throttle that turns deliveries away', () => {
-  it('rings, though no function is asked about what is throttled', () => {
+  it('fires, though no function is asked about what is throttled', () => {
     expect(alarms.get('ManyRefused')).toMatchObject({
       Namespace: 'AWS/ApiGateway',
       MetricName: '4xx',
@@ -209,7 +215,7 @@ describe('a flood, and a throttle that turns deliveries away', () => {
 });
 
 describe('an event in the events DLQ', () => {
-  it('rings again while there is as much time left as it has waited', () => {
+  it('fires again while there is as much time left as it has waited', () => {
     const retention = queue(template, 'RetriesQueuesDeadLetters').Properties.MessageRetentionPeriod;
 
     expect(alarms.get('EventsDlqAge')?.Threshold).toBe(7 * 86_400);
@@ -225,7 +231,7 @@ describe('the alarms on the metrics of AWS', () => {
     ['DispatchIteratorAge', 'AWS/Lambda', 'IteratorAge', 3_600_000, 'FunctionName', { Ref: /^OutboxDispatchFunction/ }],
     ['OutboxDlq', 'AWS/SQS', 'ApproximateNumberOfMessagesVisible', 1, 'QueueName', /^OutboxQueuesDeadLetters/],
     ['StreamFailures', 'AWS/SQS', 'ApproximateNumberOfMessagesVisible', 1, 'QueueName', /^OutboxQueuesStreamFailures/],
-  ])('%s rings at the worst of a period', (name, Namespace, MetricName, Threshold, Name, of) => {
+  ])('%s fires at the worst of a period', (name, Namespace, MetricName, Threshold, Name, of) => {
     const Value =
       of instanceof RegExp
         ? { 'Fn::GetAtt': [expect.stringMatching(of), 'QueueName'] }
@@ -242,7 +248,7 @@ describe('the alarms on the functions that apply events', () => {
     ['ReceiveThrottles', 'Throttles', /^ReceiveFunction/],
     ['WorkErrors', 'Errors', /^RetriesWorkFunction/],
     ['WorkThrottles', 'Throttles', /^RetriesWorkFunction/],
-  ])('%s rings at the first of a period', (name, MetricName, of) => {
+  ])('%s fires at the first of a period', (name, MetricName, of) => {
     expect(alarms.get(name)).toMatchObject({
       Namespace: 'AWS/Lambda',
       MetricName,
@@ -253,7 +259,7 @@ describe('the alarms on the functions that apply events', () => {
   });
 });
 
-describe('an alarm that rings', () => {
+describe('an alarm that fires', () => {
   it('tells nobody by itself', () => {
     for (const { Properties } of Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm'))) {
       expect(Properties.AlarmActions).toBeUndefined();
@@ -302,19 +308,17 @@ describe('every alarm', () => {
       ]),
     );
 
-    expect(described.get('OutboxOldest')).toContain(
-      'Rings at 600000 or more ms in five minutes, and when no data comes.',
-    );
+    expect(described.get('OutboxOldest')).toContain('Fires at 600000 or more ms in five minutes, or on missing data.');
     for (const [name, { Threshold, TreatMissingData }] of alarms) {
-      const missing = TreatMissingData === 'breaching' ? 'when' : 'not when';
+      const missing = TreatMissingData === 'breaching' ? ', or on missing data' : '';
 
       expect(described.get(name)).toMatch(
-        new RegExp(`Rings at ${Threshold} or more [a-z]+ in five minutes, and ${missing} no data comes\\.`),
+        new RegExp(`Fires at ${Threshold} or more [a-z]+ in five minutes${missing}\\.`),
       );
     }
   });
 
-  it.each([...alarms])('%s rings at its threshold, within five minutes', (_name, alarm) => {
+  it.each([...alarms])('%s fires at its threshold, within five minutes', (_name, alarm) => {
     expect(alarm).toMatchObject({
       ComparisonOperator: 'GreaterThanOrEqualToThreshold',
       EvaluationPeriods: 1,
@@ -335,30 +339,34 @@ describe('the runbook', () => {
   const runbook = readFileSync(resolve(import.meta.dirname, '../../docs/operations/runbook.md'), 'utf8');
 
   // The one with every alarm that there can be.
-  const full = aStack({ ...DELIVERING, ...RECONCILING }).template;
+  const full = aStack({
+    ...DELIVERING,
+    ...RECONCILING,
+    sqlConsumer: true,
+    context: { ...DELIVERING.context, history: true },
+  }).template;
 
   it.each(Object.values(resourcesOfType(full, 'AWS::CloudWatch::Alarm')))(
     'has a section for an alarm, under its name and with its severity',
     ({ Properties }) => {
       const [, name, severity, anchor] =
-        /^(\w+)\. Severity: (\w+)\. .*docs\/runbook\.md#(\w+)$/.exec(Properties.AlarmDescription) ?? [];
+        /^(\w+)\. Severity: (\w+)\. .*docs\/operations\/runbook\.md#(\w+)$/.exec(Properties.AlarmDescription) ?? [];
       const section = runbook.split(/^## /m).find((text) => text.startsWith(`${name}\n`));
 
       expect(JSON.stringify(Properties.AlarmName)).toMatch(new RegExp(`-${name}(-shop)?"`));
       expect(anchor).toBe(name?.toLowerCase());
       expect(section).toContain(`Severity: ${severity}.`);
-      expect(section?.match(/^### .*$/gm)).toEqual([
-        '### What it means',
-        '### How to look',
-        '### What to do',
-        '### What not to do',
-      ]);
+      expect(section).toMatch(/\*\*Diagnose\.\*\*.+\*\*Fix\.\*\*/s);
     },
   );
 
   it('has no section without an alarm', () => {
     const headings = [...runbook.matchAll(/^## (.*)$/gm)].map(([, heading]) => heading);
 
-    expect(headings).toEqual([...alarms.keys(), 'DeliveriesDlq', 'Quiet', 'Missing', 'ReconcileErrors']);
+    const names = Object.values(resourcesOfType(full, 'AWS::CloudWatch::Alarm')).map(
+      ({ Properties }) => Properties.AlarmDescription.split('.')[0],
+    );
+
+    expect(headings.toSorted()).toEqual(names.toSorted());
   });
 });

@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { App, type AppProps, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { cdkProblems, cdkVersion, OLDEST_CDK } from '../../lib/config/oldest-cdk.ts';
 import { Oncehook } from '../../lib/oncehook.ts';
 import { aFolder } from './a-folder.ts';
@@ -53,9 +53,12 @@ describe('a receiver of an entry', () => {
   });
 
   it('is the same code in every folder', () => {
+    const cwd = process.cwd();
+    onTestFinished(() => process.chdir(cwd));
     const codeIn = () => {
       const stack = theirStack();
-      new Oncehook(stack, 'Webhooks', { entry: anEntry(SOURCES) });
+      process.chdir(dirname(anEntry(SOURCES)));
+      new Oncehook(stack, 'Webhooks', { entry: 'webhooks.ts' });
       return lambda(Template.fromStack(stack), 'WebhooksReceive').Properties.Code;
     };
 

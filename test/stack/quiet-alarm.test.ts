@@ -30,7 +30,7 @@ describe('a source that must not be quiet', () => {
       TreatMissingData: 'breaching',
     });
     expect(JSON.stringify(alarm?.AlarmName)).toContain('-Quiet-patient"');
-    expect(alarm?.AlarmDescription).toContain('No event of patient came for 6 h');
+    expect(alarm?.AlarmDescription).toContain('Source patient received no event for 6 h');
   });
 
   it('may be quiet for a week, and for no hour more', () => {

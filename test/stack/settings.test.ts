@@ -177,7 +177,7 @@ describe('the address that alarms are mailed to', () => {
 describe('a misspelt setting', () => {
   it('is refused with the names there are', () => {
     expect(() => read({ recieveTimeoutSeconds: 5 })).toThrow(
-      /unknown setting recieveTimeoutSeconds; known are dedupWindowDays, /,
+      /unknown setting recieveTimeoutSeconds; the settings are dedupWindowDays, /,
     );
   });
 

@@ -1,6 +1,7 @@
 import { App, Stack } from 'aws-cdk-lib';
 import { describeSources } from '../../lambda/authoring/describe-entry.ts';
-import { Receiver, type ReceiverProps } from '../../lib/receiver.ts';
+import type { ReceiverProps } from '../../lib/config/receiver-props.ts';
+import { Receiver } from '../../lib/receiver.ts';
 import { aFolder } from './a-folder.ts';
 import { aPreset, someSources, standInBundles } from './a-stack.ts';
 

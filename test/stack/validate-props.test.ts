@@ -6,7 +6,7 @@ import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
 import { describe, expect, it } from 'vitest';
 import { describeSources } from '../../lambda/authoring/describe-entry.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { ReceiverProps } from '../../lib/receiver.ts';
+import type { ReceiverProps } from '../../lib/config/receiver-props.ts';
 import { aPreset, someSources } from './a-stack.ts';
 import { lambda } from './template.ts';
 import { receiver, theirStack } from './their-app.ts';

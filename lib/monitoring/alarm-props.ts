@@ -1,0 +1,78 @@
+import { Duration } from 'aws-cdk-lib';
+import { type AlarmProps, ComparisonOperator, type IMetric, TreatMissingData } from 'aws-cdk-lib/aws-cloudwatch';
+import { METRICS } from '../../lambda/contract.ts';
+import type { OwnMetrics } from './metrics.ts';
+
+/** One alarm. Its name is also that of its section in `docs/operations/runbook.md`. */
+export interface AlarmDefinition {
+  readonly name: string;
+  /** `high`: something is lost or late until somebody acts. `medium`: something else has stepped in. */
+  readonly severity: 'high' | 'medium';
+  /** One sentence. */
+  readonly meaning: string;
+  readonly metric: IMetric;
+  /** The threshold. @default 1 */
+  readonly atLeast?: number;
+  /** Consecutive five-minute periods at the threshold. @default 1 */
+  readonly periods?: number;
+  /** Of the threshold, in the plural. */
+  readonly unit: 'responses' | 'attempts' | 'errors' | 'events' | 'messages' | 'ms' | 'seconds' | 'throttles';
+  /** Also fires on missing data: for a metric that is sent as long as all is well. */
+  readonly firesWithoutData?: true;
+}
+
+/** The package is compiled, and ships its docs. A clone runs the TypeScript source. */
+const RUNBOOK = `${import.meta.filename.endsWith('.ts') ? '' : 'node_modules/oncehook/'}docs/operations/runbook.md`;
+
+/** The console parses the name and severity from this text. */
+const describe = (name: string, severity: AlarmDefinition['severity'], text: string): string =>
+  `${name}. Severity: ${severity}. ${text} Runbook: ${RUNBOOK}#${name.toLowerCase()}`;
+
+export function thresholdAlarm(definition: AlarmDefinition): AlarmProps {
+  const { name, severity, meaning, metric, atLeast = 1, periods = 1, unit, firesWithoutData } = definition;
+  const condition = `Fires at ${atLeast} or more ${unit} in five minutes${periods > 1 ? `, ${periods} times in a row` : ''}`;
+  return {
+    alarmDescription: describe(
+      name,
+      severity,
+      `${meaning} ${condition}${firesWithoutData ? ', or on missing data' : ''}.`,
+    ),
+    metric,
+    threshold: atLeast,
+    comparisonOperator: ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
+    evaluationPeriods: periods,
+    // SQS and Lambda report nothing for idle resources.
+    treatMissingData: firesWithoutData ? TreatMissingData.BREACHING : TreatMissingData.NOT_BREACHING,
+  };
+}
+
+/** Fires when a source has received no event for `hours`, at most 168. */
+export const quietAlarm = ({ named }: OwnMetrics, source: string, hours: number): AlarmProps => ({
+  alarmDescription: describe(
+    'Quiet',
+    'high',
+    `Source ${source} received no event for ${hours} h. Its provider may have disabled the endpoint.`,
+  ),
+  metric: named(METRICS.received, source).with({ period: Duration.hours(1) }),
+  threshold: 1,
+  comparisonOperator: ComparisonOperator.LESS_THAN_THRESHOLD,
+  evaluationPeriods: hours,
+  // An hour without events has no data point.
+  treatMissingData: TreatMissingData.BREACHING,
+});
+
+const FINDINGS = {
+  [METRICS.missing]: 'an event that the provider sent and that never arrived',
+  [METRICS.reconcileProblems]: 'unconfirmed or rejected events, or a misconfigured provider endpoint',
+};
+
+/** Fires from a reconciliation run that has a finding until a run that has none. */
+export const reconcileAlarm = ({ named }: OwnMetrics, source: string, name: keyof typeof FINDINGS): AlarmProps => ({
+  alarmDescription: describe(name, 'high', `Reconciliation of ${source} found ${FINDINGS[name]}.`),
+  metric: named(name, source),
+  threshold: 1,
+  comparisonOperator: ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
+  evaluationPeriods: 1,
+  // The state holds between runs.
+  treatMissingData: TreatMissingData.IGNORE,
+});

@@ -1,0 +1,326 @@
+import type { RemovalPolicy } from 'aws-cdk-lib';
+import type { IHttpApi } from 'aws-cdk-lib/aws-apigatewayv2';
+import type { ICertificate } from 'aws-cdk-lib/aws-certificatemanager';
+import type { MetricOptions } from 'aws-cdk-lib/aws-cloudwatch';
+import type { ITable } from 'aws-cdk-lib/aws-dynamodb';
+import type { ISecurityGroup, IVpc, SubnetSelection } from 'aws-cdk-lib/aws-ec2';
+import type { IKey } from 'aws-cdk-lib/aws-kms';
+import type { Architecture, ILayerVersion, Tracing } from 'aws-cdk-lib/aws-lambda';
+import type { ISecret } from 'aws-cdk-lib/aws-secretsmanager';
+import type { TableAction } from '../lambda/authoring/define-tables.ts';
+import type { DeliverTo } from '../lambda/authoring/read-targets.ts';
+import type { BundlingOptions } from './bundling/options.ts';
+
+/** The props of the `Oncehook` construct. */
+export interface OncehookProps extends SettingsProps {
+  /**
+   * The module that exports `sources` and, optionally, `consumer`. A relative path starts at the app's working
+   * directory. Synthesis imports it, so its top-level code must not call external services.
+   */
+  readonly entry: string;
+  /**
+   * How your code is bundled.
+   *
+   * @default all imports are bundled, with source maps
+   */
+  readonly bundling?: BundlingOptions;
+  /**
+   * Tables that handlers use as `tables.<key>`, in this account and Region. Handlers may put, update, delete, check,
+   * get and query items, and query indexes. Pass `{ table, actions }` for least privilege.
+   *
+   * @default none
+   */
+  readonly tables?: Readonly<Record<string, ITable | TableAccess>>;
+  /**
+   * Environment variables for your code. Literal values are also set during synthesis. They are visible in the
+   * template, so put credentials in `secrets`.
+   *
+   * @default none
+   */
+  readonly environment?: Readonly<Record<string, string>>;
+  /**
+   * Secrets that handlers read with `await secret('<key>')`.
+   *
+   * @default none
+   */
+  readonly secrets?: Readonly<Record<string, ISecret>>;
+  /**
+   * Lambda layers for the functions that run your code.
+   *
+   * @default none
+   */
+  readonly layers?: ILayerVersion[];
+  /**
+   * The functions' instruction set. Layers and native modules must match it.
+   *
+   * @default Architecture.ARM_64
+   */
+  readonly architecture?: Architecture;
+  /**
+   * An existing HTTP API that gets one route per source, in its `$default` stage. Its domain, throttling and access log
+   * apply. Its authorizer does not, because providers authenticate with signatures.
+   *
+   * @default a new HTTP API
+   */
+  readonly api?: IHttpApi;
+  /**
+   * The URL path before a source's name. Receivers that share an API need different paths. When you change it on a
+   * deployed stack, also set `initialPath`.
+   *
+   * @default /webhooks
+   */
+  readonly path?: string;
+  /**
+   * The `path` of the first deployment. Set it when you change `path`, and keep it. CloudFormation then replaces the
+   * routes instead of renaming them, which API Gateway can reject while the stage has throttle settings for the old
+   * names.
+   *
+   * @default the value of `path`
+   */
+  readonly initialPath?: string;
+  /**
+   * The certificate for `domainName`. An alternative to `domainCertificateArn`.
+   *
+   * @default none
+   */
+  readonly domainCertificate?: ICertificate;
+  /**
+   * The KMS key for the receiver's tables. An alternative to `customerKeyArn`.
+   *
+   * @default an AWS owned key
+   */
+  readonly customerKey?: IKey;
+  /**
+   * Whether tables, queues, buckets, secrets and logs outlive the stack. `RETAIN` also enables deletion protection on
+   * the tables. `DESTROY` deletes everything except a bucket that still has objects.
+   *
+   * @default RemovalPolicy.RETAIN
+   */
+  readonly removalPolicy?: RemovalPolicy;
+  /**
+   * The VPC for all functions. They need a NAT gateway, or endpoints for DynamoDB, S3, SQS and Secrets Manager.
+   *
+   * @default no VPC
+   */
+  readonly vpc?: IVpc;
+  /**
+   * The functions' subnets in `vpc`.
+   *
+   * @default the VPC's private subnets
+   */
+  readonly vpcSubnets?: SubnetSelection;
+  /**
+   * The functions' security groups in `vpc`.
+   *
+   * @default one new security group
+   */
+  readonly securityGroups?: ISecurityGroup[];
+  /**
+   * Allows public subnets, in which Lambda functions have no internet access.
+   *
+   * @default false
+   */
+  readonly allowPublicSubnet?: boolean;
+  /**
+   * Allows outbound IPv6 traffic from dual-stack subnets.
+   *
+   * @default false
+   */
+  readonly ipv6AllowedForDualStack?: boolean;
+}
+
+/** The props that are plain values. */
+export interface SettingsProps {
+  /**
+   * How many days an applied event is remembered. A later duplicate looks like a new event, so a window shorter than a
+   * provider's retry period is rejected. `forever` never deletes inbox rows. After an increase, existing rows keep
+   * their earlier expiry; see the upgrade guide.
+   *
+   * @default 14, or twice the longest retry period of the sources if that is longer
+   */
+  readonly dedupWindowDays?: number | 'forever';
+  /**
+   * Stores each event's payload, tags and failed attempts, for search, export, backfill and replay. `days` is the
+   * retention, and `true` uses the dedup window. Parked events do not expire.
+   *
+   * @default false
+   */
+  readonly history?: boolean | { readonly days: number };
+  /**
+   * The timeout of one delivery, including its handler, and so the length of its lease. No event is claimed with less
+   * than 2 seconds left, and API Gateway times out at 30.
+   *
+   * @default 10
+   */
+  readonly receiveTimeoutSeconds?: number;
+  /**
+   * The memory of the receive function. Lambda allocates CPU in proportion. The largest body needs 256 MB.
+   *
+   * @default 512
+   */
+  readonly receiveMemoryMb?: number;
+  /**
+   * Concurrency reserved for the receive function. It is also a cap: deliveries beyond it get a 5xx response. Lambda
+   * keeps 100 unreserved, so a new account, whose quota can be 10, needs a quota increase first.
+   *
+   * @default none; the function shares the account's concurrency
+   */
+  readonly receiveReservedConcurrency?: number;
+  /**
+   * The largest body, after decoding and decompression. A larger one gets a 413 response. The maximum fits Lambda's 6
+   * MB request limit as base64.
+   *
+   * @default 4194304
+   */
+  readonly maxBodyBytes?: number;
+  /**
+   * How long a duplicate waits for a running attempt to finish. It is capped at a third of the provider's timeout and
+   * by the function's remaining time.
+   *
+   * @default 1500
+   */
+  readonly joinMs?: number;
+  /**
+   * The number of attempts before an event is parked in the dead-letter queue. A crash counts; waiting for a concurrent
+   * attempt does not.
+   *
+   * @default 5
+   */
+  readonly maxAttempts?: number;
+  /**
+   * The longest delay after the first failed attempt. Retries use exponential backoff with jitter: the limit doubles
+   * each time, up to an hour. With the defaults, a failing event is parked within about 15 minutes.
+   *
+   * @default 60
+   */
+  readonly retryAfterSeconds?: number;
+  /**
+   * The timeout of one attempt at a queued event, and so the length of its lease. The queue's visibility timeout is six
+   * times this value, so a higher value delays recovery from a crash.
+   *
+   * @default 120
+   */
+  readonly workTimeoutSeconds?: number;
+  /**
+   * The memory of the worker function. Lambda allocates CPU in proportion.
+   *
+   * @default 512
+   */
+  readonly workMemoryMb?: number;
+  /**
+   * The most queued events processed at once. It keeps a backlog from exhausting the account's concurrency and
+   * throttling deliveries. The default handles 250 events per second at 200 ms each. With an account quota of 10, use 5
+   * or less.
+   *
+   * @default 50
+   */
+  readonly workConcurrency?: number;
+  /**
+   * Makes the outbox queue a FIFO queue. A group's messages are consumed one at a time in dispatch order, which is
+   * usually, but not always, commit order. A change replaces the queue and its dead-letter queue, so drain them first.
+   * Delete a retained queue before you change back.
+   *
+   * @default false
+   */
+  readonly outboxFifo?: boolean;
+  /**
+   * How long a due outbox message is left to the stream before the once-a-minute sweep sends it. A lower value sends
+   * more duplicates; a higher one delays messages that the stream missed.
+   *
+   * @default 120
+   */
+  readonly sweepAfterSeconds?: number;
+  /**
+   * Targets that receive outbox messages as signed webhooks. Each gets the `topics` it lists, or all, with a
+   * `timeoutSeconds` of 1 to 30. URLs must be HTTPS and public. It cannot be combined with a `consumer`.
+   *
+   * @default none
+   */
+  readonly deliverTo?: DeliverTo;
+  /**
+   * The retention of the function logs and the access log.
+   *
+   * @default 30
+   */
+  readonly logRetentionDays?: number;
+  /**
+   * Enables AWS X-Ray, which is billed per trace. Traces cover invocations and follow events through queues. They do
+   * not include the HTTP API or Oncehook's AWS calls. The CDK's `Tracing` values are accepted too.
+   *
+   * @default false
+   */
+  readonly tracing?: boolean | Tracing;
+  /**
+   * The CloudWatch namespace of the receiver's metrics. Receivers that share a namespace in one account and Region are
+   * counted together, also in their alarms.
+   *
+   * @default `Oncehook/<stack>/<construct ID>`, without the ID if it is `Default`
+   */
+  readonly metricNamespace?: string;
+  /**
+   * The address to notify when an alarm fires, once the SNS subscription is confirmed. The topic needs its own KMS key,
+   * at about $1 a month. Use the `AlarmTopicArn` output to add subscriptions.
+   *
+   * @default no notifications
+   */
+  readonly alarmEmail?: string;
+  /**
+   * The sustained rate limit of each source. Excess requests get a 429 response and are lost if the provider does not
+   * retry, so use it to cap cost, not to slow a provider. A sustained flood at the default costs about $70 a day and
+   * fires `ManyRefused`. The account's API Gateway quota (10,000, or 2,500 in some Regions) also applies.
+   *
+   * @default 500
+   */
+  readonly throttleRatePerSecond?: number;
+  /**
+   * The burst limit of each source. The default is the account quota in the smallest Regions; elsewhere the quota is
+   * 5,000.
+   *
+   * @default 1250
+   */
+  readonly throttleBurst?: number;
+  /**
+   * A custom domain for the webhook URLs. It requires a certificate. Point a CNAME or alias record at the
+   * `DomainTarget` output. The default endpoint is disabled unless `keepDefaultEndpoint` is set.
+   *
+   * @default `<id>.execute-api.<region>.amazonaws.com`
+   */
+  readonly domainName?: string;
+  /**
+   * An issued ACM certificate for `domainName`, in the stack's Region.
+   *
+   * @default none
+   */
+  readonly domainCertificateArn?: string;
+  /**
+   * Keeps the default endpoint enabled beside `domainName` while you move providers over. Remove it once the access log
+   * shows no traffic there, because it bypasses anything in front of your domain.
+   *
+   * @default false
+   */
+  readonly keepDefaultEndpoint?: boolean;
+  /**
+   * A customer managed KMS key for the receiver's tables. The stack must specify the key's Region in `env`, and the key
+   * policy must let IAM policies grant its use.
+   *
+   * @default an AWS owned key
+   */
+  readonly customerKeyArn?: string;
+}
+
+/** A table with explicit permissions. */
+export interface TableAccess {
+  readonly table: ITable;
+  /** The only actions that handlers are granted. `Query` includes indexes. `work.get` needs `GetItem` and `ConditionCheckItem`. */
+  readonly actions: readonly TableAction[];
+}
+
+/** The options of the construct's `metric…()` methods. */
+export interface ReceiverMetricOptions extends MetricOptions {
+  /**
+   * Limits the metric to one source.
+   *
+   * @default the total of all sources
+   */
+  readonly source?: string;
+}
