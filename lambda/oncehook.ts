@@ -1,6 +1,7 @@
 /**
- * Everything a handler author needs, from one module, and every type that the compiler may have to name in the declarations of
- * their own modules.
+ * The API for entry modules and handlers: sources, provider presets, consumers and their types.
+ *
+ * @module
  */
 export { secret } from './adapters/secrets/user-secret.ts';
 export {
@@ -11,6 +12,7 @@ export {
   type SourceDefinition,
   type Sources,
 } from './authoring/define-sources.ts';
+export { defineTables } from './authoring/define-tables.ts';
 export {
   type ConsumedMessage,
   type Consumer,
