@@ -60,7 +60,17 @@ export default defineConfig({
         test: { name: 'console', include: ['test/console/*.test.ts'], globalSetup: ['test/support/runtime-setup.ts'] },
       },
       { extends: true, test: { name: 'postgres', include: ['test/postgres/**/*.test.ts'], testTimeout: 300_000 } },
-      { test: { name: 'package', include: ['test/package/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 } },
+      {
+        test: { name: 'libraries', include: ['test/libraries/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 },
+      },
+      {
+        test: {
+          name: 'package',
+          include: ['test/package/*.test.ts', 'test/compat/surface.test.ts'],
+          testTimeout: 300_000,
+          hookTimeout: 600_000,
+        },
+      },
       {
         extends: true,
         test: {

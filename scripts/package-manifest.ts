@@ -15,6 +15,12 @@ export const ENTRY_POINTS = {
   './testing': 'lambda/testing.ts',
 } as const;
 
+/** The source file behind each import specifier of both packages. */
+export const PUBLIC_MODULES: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(Object.entries(ENTRY_POINTS).map(([path, file]) => [`oncehook${path.slice(1)}`, file])),
+  'oncehook-local/testing': 'packages/local/testing.ts',
+};
+
 const typesOf = (module: string): string => `./${module.replace(/\.ts$/, '.d.ts')}`;
 const codeOf = (module: string): string => `./${module.replace(/\.ts$/, '.cjs')}`;
 

@@ -1,0 +1,23 @@
+import type { Command } from 'commander';
+import type { Context } from '../cli/context.ts';
+import { createProgram } from '../cli/program.ts';
+import { buildStartCommand } from '../packages/local/start-command.ts';
+
+export interface NamedCommand {
+  /** As typed: `oncehook dlq list`. */
+  readonly name: string;
+  readonly command: Command;
+}
+
+/** Every command of the CLI. `start` is the emulator's command, to which the CLI passes its arguments. */
+export function listCommands(): readonly NamedCommand[] {
+  const walk = (name: string, command: Command): readonly NamedCommand[] => [
+    { name, command: name === 'oncehook start' ? buildStartCommand() : command },
+    ...command.commands.flatMap((child) => walk(`${name} ${child.name()}`, child)),
+  ];
+  // No command runs, so nothing else of the context is read.
+  return walk(
+    'oncehook',
+    createProgram({ version: '' } as Context, () => {}),
+  );
+}

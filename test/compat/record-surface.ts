@@ -1,0 +1,57 @@
+/**
+ * Records a release's public surface and example projects: `node test/compat/record-surface.ts <checkout> <release>`.
+ * Run `npm ci` in the checkout first.
+ */
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { createOutsideProject } from './outside-project.ts';
+import { apiOf, namesOf, stackOf } from './surface.ts';
+
+const [given, release] = process.argv.slice(2);
+if (given === undefined || release === undefined) throw new Error('Usage: record-surface.ts <checkout> <release>');
+const checkout = resolve(given);
+const fixtures = join(import.meta.dirname, 'fixtures', release);
+const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd: checkout, encoding: 'utf8' });
+const has = (path: string) => existsSync(join(checkout, path));
+const write = (name: string, lines: string[]) => writeFileSync(join(fixtures, `${name}.txt`), `${lines.join('\n')}\n`);
+
+/** Commands, flags and variables, as the help shows them. */
+function commandsUnder(words: string[]): string[] {
+  const help =
+    words[0] === 'start'
+      ? run('npm', 'start', '--', '--help')
+      : run(process.execPath, 'bin/oncehook.ts', ...words, '--help');
+  const section = (title: string) => new RegExp(`^${title}:\n(.+\n)+`, 'm').exec(help)?.[0] ?? '';
+  const flags = section('Options').match(/(?<=^ {2}(-\w, )?)--?[\w-]+|(?<=\(env:\s+)\w+/gm) ?? [];
+  const commands = section('Commands').match(/(?<=^ {2})(?!help|start)[a-z]+/gm) ?? [];
+  const name = ['oncehook', ...words].join(' ');
+  return [
+    name,
+    ...flags.filter((flag) => flag !== '-h' && flag !== '--help').map((flag) => `${name} ${flag}`),
+    ...commands.flatMap((command) => commandsUnder([...words, command])),
+  ];
+}
+
+for (const path of ['cdk.json', 'lambda/handlers', 'lambda/webhooks.ts'].filter(has)) {
+  cpSync(join(checkout, path), join(fixtures, 'clone', path), { recursive: true });
+}
+write(
+  'api',
+  Object.entries(apiOf(checkout)).map(([path, kinds]) => `${path}: ${kinds.join(' | ')}`),
+);
+write('names', await namesOf(checkout));
+write('cli', [...commandsUnder([]), ...commandsUnder(['start'])]);
+run('npm', 'run', 'build');
+for (const stage of ['dev', 'prod']) write(`stack-${stage}`, stackOf(checkout, 'bin/app.ts', { stage }));
+
+if (has('cli/init/project')) {
+  run('npm', 'run', 'build:package');
+  cpSync(join(checkout, 'cli/init/project'), join(fixtures, 'project'), {
+    recursive: true,
+    filter: (path) => !/(README\.md|gitignore)$/.test(path),
+  });
+  using project = createOutsideProject(checkout);
+  cpSync(join(fixtures, 'project'), project.folder, { recursive: true });
+  write('stack-project', stackOf(project.folder, 'bin/app.ts'));
+}
