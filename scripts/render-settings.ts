@@ -4,25 +4,21 @@ import { APP_SETTINGS, SETTINGS } from '../lib/config/known-settings.ts';
 
 const INTRODUCTION = `# Settings
 
-What the receiver can be told, as props of [the construct](receiver.md):
+Settings are props of [the construct](../guides/construct.md). Invalid values fail synthesis, with all problems listed.
+[\`OncehookProps\`](api/oncehook-cdk.md#oncehookprops) has the types and the remaining props.
 
-\`\`\`ts
-new Oncehook(this, 'Webhooks', { entry: 'lambda/webhooks.ts', dedupWindowDays: 30 });
-\`\`\`
-
-What you leave out has its default. A value that is not allowed stops \`cdk\` before it does anything, with every problem in one
-list.
-
-In a clone of Oncehook they are keys of \`context\` in \`cdk.json\`, or arguments, which win: \`npx cdk deploy -c stage=prod\`. A context key of
-letters and digits alone has to be one of these there, because a misspelt one would be without effect. \`stage\` is known there alone.
+In a clone of this repository, set them under \`context\` in \`cdk.json\`, or override them with \`npx cdk deploy -c stage=prod\`.
+Misspelled settings are errors. \`stage\` exists only there.
 `;
 
 /** A comment of the table and the name of the setting that follows it. */
-const ENTRY = /^ {2}\/\*\*\n(?<about>.+?)\n {3}\*\n {3}\* @default (?<fallback>.+?)\n {3}\*\/\n {2}(?<name>\w+): /gms;
+const ENTRY =
+  /^ {2}\/\*\*\n(?<about>.+?)\n {3}\*\n {3}\* @default (?<fallback>.+?)\n {3}\*\/\n {2}(?:readonly )?(?<name>\w+)\??: /gms;
 
 /** The page about every setting, as Markdown. */
 export function renderSettings(): string {
-  const table = readFileSync(resolve(import.meta.dirname, '../lib/config/known-settings.ts'), 'utf8');
+  const read = (file: string): string => readFileSync(resolve(import.meta.dirname, '../lib', file), 'utf8');
+  const table = read('config/known-settings.ts') + read('props.ts').split('interface SettingsProps')[1];
   const comments = new Map([...table.matchAll(ENTRY)].map(({ groups }) => [groups?.['name'], groups]));
   const textOf = (name: string, part: string) =>
     (comments.get(name)?.[part] ?? '').replace(/^ {3}\* /gm, '').replaceAll('\n', ' ');

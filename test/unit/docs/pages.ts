@@ -12,6 +12,8 @@ export const pages = [
   ...globSync('docs/**/*.md', { cwd: root }),
 ];
 
+export const generatedPages = pages.filter((page) => /^docs\/reference\/(api\/|(cli|metrics|settings)\.md)/.test(page));
+
 export const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 /** GitHub's anchor of a heading. */

@@ -1,0 +1,10 @@
+/** Writes the generated pages of `docs/reference`: `npm run docs:api`. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { renderReference } from './render-reference.ts';
+
+for (const [page, text] of await renderReference()) {
+  const file = resolve(import.meta.dirname, '..', page);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+}

@@ -1,0 +1,52 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { renderReference } from '../../scripts/render-reference.ts';
+import { createOutsideProject } from '../compat/outside-project.ts';
+import { generatedPages, root, textOf } from '../unit/docs/pages.ts';
+
+const project = createOutsideProject(root);
+afterAll(() => project[Symbol.dispose]());
+const installed = join(project.folder, 'node_modules/oncehook');
+const shipped = globSync(['*.md', 'docs/**/*.md'], { cwd: installed });
+const read = (page: string) => readFileSync(join(installed, page), 'utf8');
+
+describe('the manual in the package', () => {
+  it('links only to files in the package', () => {
+    const broken = shipped.flatMap((page) =>
+      [...read(page).matchAll(/\]\((?!https?:)([^)#\s]+)/g)].flatMap(([, path = '']) =>
+        existsSync(join(installed, dirname(page), path)) ? [] : `${page}: ${path}`,
+      ),
+    );
+
+    expect(shipped).toContain('docs/operations/runbook.md');
+    expect(broken).toEqual([]);
+  });
+
+  it('has TypeScript samples that compile against the package', () => {
+    const samples = shipped
+      .filter((page) => !generatedPages.includes(page))
+      .flatMap((page) =>
+        [...read(page).matchAll(/```(?:ts|typescript)\n(.+?)```/gs)].map(([, code = ''], index) => ({
+          name: `${page.replaceAll('/', '-')}-${index + 1}.ts`,
+          code,
+        })),
+      );
+    const folder = join(project.folder, 'lambda');
+    mkdirSync(folder);
+    for (const { name, code } of samples) writeFileSync(join(folder, name), code);
+    writeFileSync(join(project.folder, 'package.json'), '{ "type": "module" }');
+    writeFileSync(join(project.folder, 'tsconfig.json'), textOf('cli/init/project/tsconfig.json'));
+
+    const tsc = spawnSync(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', project.folder]);
+
+    expect(samples.length).toBeGreaterThan(20);
+    expect(String(tsc.stdout)).toBe('');
+    expect(tsc.status).toBe(0);
+  });
+
+  it('has the reference that `npm run docs:api` generates', async () => {
+    for (const [page, text] of await renderReference()) expect(read(page), page).toBe(text);
+  });
+});
