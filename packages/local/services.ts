@@ -18,6 +18,7 @@ export interface ServicesOptions {
   /** Another DynamoDB in the place of the embedded one. */
   readonly dynamodbEndpoint: string | undefined;
   readonly cleanup: Cleanup;
+  readonly onWarning: (text: string) => void;
 }
 
 /** The services that functions call. */
@@ -38,7 +39,7 @@ export interface Services {
  * @throws UserError when one cannot start.
  */
 export async function startServices(options: ServicesOptions): Promise<Services> {
-  const { place, dataDirectory, cleanup } = options;
+  const { place, dataDirectory, cleanup, onWarning } = options;
   const kept = dataDirectory === undefined ? undefined : openDataFolder(dataDirectory);
   const credentials = kept?.credentials ?? generateCredentials();
 
@@ -54,7 +55,7 @@ export async function startServices(options: ServicesOptions): Promise<Services>
   cleanup.add(() => s3.close());
 
   const dynamodb = await (options.dynamodbEndpoint === undefined
-    ? startEmbeddedDynamoDb({ accessKeyId: credentials.accessKeyId, dataDirectory })
+    ? startEmbeddedDynamoDb({ accessKeyId: credentials.accessKeyId, dataDirectory, onWarning })
     : useDynamoDb(options.dynamodbEndpoint, { credentials, region: place.region }));
   cleanup.add(() => dynamodb.close());
   return {

@@ -44,6 +44,7 @@ export async function startLocalAws(options: LocalAwsOptions = {}): Promise<Loca
 
 async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalAws> {
   const { stateFile = STATE_FILE, onNotice = () => {}, inspectPort } = options;
+  const onWarning = sayOnce((text) => onNotice({ kind: 'warning', text }));
   if (stateFile !== false) await refuseSecondRunner(stateFile);
   if (inspectPort !== undefined) await requireInspectPorts(inspectPort);
   const pool = { ...options.pool, ...(inspectPort !== undefined && INSPECT_POOL) };
@@ -65,7 +66,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   const stack = options.stack?.(run) ?? createAppStack({ ...run, directory, receiver, sourcesFile });
   const [built, services] = await Promise.all([
     stack.build(),
-    startServices({ place: PLACE, dataDirectory, dynamodbEndpoint, cleanup }),
+    startServices({ place: PLACE, dataDirectory, dynamodbEndpoint, cleanup, onWarning }),
   ]);
 
   // After the functions and before the server: what is in the queues then is gone with it.
@@ -129,7 +130,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     importedTables: options.tables ?? {},
     secretValues: options.secrets ?? {},
     inspectPort,
-    onWarning: sayOnce((text) => onNotice({ kind: 'warning', text })),
+    onWarning,
   });
 
   const endpoints = await startOperatorServices({

@@ -1,5 +1,5 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { damagedFile } from '../damaged-file.ts';
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { DATA_VERSION, damagedFile, readDataFile, requireVersion } from '../data-format.ts';
 import type { ShardPosition } from './stream-source.ts';
 
 /** How far a mapping has come in each shard. */
@@ -22,17 +22,16 @@ export function openPositions(file: string | undefined): (logicalId: string) => 
     set(shardId, position) {
       kept.set(`${logicalId} ${shardId}`, position);
       if (file === undefined) return;
-      writeFileSync(`${file}.new`, JSON.stringify([...kept]), { mode: 0o600 });
+      // The version is one more entry, which earlier releases ignore.
+      writeFileSync(`${file}.new`, JSON.stringify([['v', DATA_VERSION], ...kept]), { mode: 0o600 });
       renameSync(`${file}.new`, file);
     },
   });
 }
 
 function read(file: string): readonly (readonly [string, ShardPosition | 'ended'])[] {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'));
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
-    throw damagedFile(file);
-  }
+  const entries = existsSync(file) ? readDataFile(file) : [];
+  if (!Array.isArray(entries) || entries.some((entry) => !Array.isArray(entry))) throw damagedFile(file);
+  requireVersion(file, new Map(entries).get('v'));
+  return entries.filter(([key]) => key !== 'v');
 }

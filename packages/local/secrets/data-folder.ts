@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { damagedFile } from '../damaged-file.ts';
+import { DATA_VERSION, damagedFile, readDataFile, requireVersion } from '../data-format.ts';
 import type { Credentials } from '../local-aws.ts';
 import type { StoredSecret } from './secret-store.ts';
 
@@ -29,24 +29,21 @@ export const generateCredentials = (): Credentials => ({
  */
 export function openDataFolder(directory: string): KeptState {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  let content: string;
-  try {
-    content = readFileSync(join(directory, FILE), 'utf8');
-  } catch {
+  const file = join(directory, FILE);
+  if (!existsSync(file)) {
     const fresh: KeptState = { credentials: generateCredentials(), secrets: [] };
     saveDataFolder(directory, fresh);
     return fresh;
   }
-  try {
-    return JSON.parse(content);
-  } catch {
-    throw damagedFile(join(directory, FILE));
-  }
+  const state: KeptState & { readonly v?: number } = Object(readDataFile(file));
+  requireVersion(file, state.v);
+  if (state.credentials === undefined || !Array.isArray(state.secrets)) throw damagedFile(file);
+  return { credentials: state.credentials, secrets: state.secrets };
 }
 
 /** Written beside and renamed, so that a crash leaves the old state or the new one. Mode 0600. */
 export function saveDataFolder(directory: string, state: KeptState): void {
   const file = join(directory, FILE);
-  writeFileSync(`${file}.new`, JSON.stringify(state, null, 2), { mode: 0o600 });
+  writeFileSync(`${file}.new`, JSON.stringify({ v: DATA_VERSION, ...state }, null, 2), { mode: 0o600 });
   renameSync(`${file}.new`, file);
 }

@@ -1,11 +1,14 @@
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ServiceServer, startServiceServer } from '../../gateway/service-server.ts';
 import { describeDynamoDbError } from '../../gateway/services/dynamodb.ts';
 import { targetActionOf } from '../../gateway/services/json-service.ts';
+import { LOCAL_REGION } from '../../template/physical-names.ts';
+import { importDynamoDbLocal } from './import-dynamodb-local.ts';
 import { openKeptStore } from './kept-store.ts';
 import { serveRequest } from './serve-request.ts';
-import { createStore } from './store.ts';
+import { createStore, type Store } from './store.ts';
 
 export interface EmbeddedDynamoDb extends ServiceServer {
   /**
@@ -20,6 +23,7 @@ export interface EmbeddedDynamoDbOptions {
   readonly accessKeyId: string;
   /** Keeps the tables here; in memory when left out. */
   readonly dataDirectory: string | undefined;
+  readonly onWarning?: (text: string) => void;
 }
 
 /** As long as a small database takes to start. */
@@ -31,7 +35,7 @@ const EXPIRY_MS = 10_000;
 /** Serves DynamoDB and its streams on the loopback address, out of this process. */
 export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): Promise<EmbeddedDynamoDb> {
   const file = options.dataDirectory === undefined ? undefined : join(options.dataDirectory, 'dynamodb.jsonl');
-  let store = file === undefined ? createStore() : openKeptStore(file);
+  let store = file === undefined ? createStore() : openWithImport(file, options);
   let isAway = false;
 
   const server = await startServiceServer({
@@ -58,4 +62,13 @@ export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): P
       isAway = false;
     },
   };
+}
+
+function openWithImport(
+  file: string,
+  { accessKeyId, onWarning = () => {} }: EmbeddedDynamoDbOptions,
+): Pick<Store, 'run' | 'expire'> {
+  const database = join(dirname(file), `${accessKeyId}_${LOCAL_REGION}.db`);
+  if (!existsSync(database)) return openKeptStore(file);
+  return openKeptStore(file, Date.now, (run) => onWarning(importDynamoDbLocal(database, run)));
 }

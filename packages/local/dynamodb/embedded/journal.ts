@@ -1,5 +1,5 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { damagedFile } from '../../damaged-file.ts';
+import { DATA_VERSION, damagedFile, requireVersion } from '../../data-format.ts';
 import { writeJson } from '../../gateway/json-answer.ts';
 import type { Item } from './attribute-value.ts';
 import { readJson } from './read-json.ts';
@@ -18,14 +18,38 @@ export type Entry =
       readonly isExpiry: boolean;
     };
 
-/** Reads a journal; a last line that was not written to its end is left out. */
-export function readJournal(file: string): readonly Entry[] {
-  if (!existsSync(file)) return [];
-  const lines = readFileSync(file, 'utf8').split('\n');
+export interface Journal {
+  readonly entries: readonly Entry[];
+  /** Whether the entries include those of the folder's DynamoDB Local database. */
+  readonly hasImported: boolean;
+}
+
+/** The first line. It has the form of an action without effect, so that release 7e2a0ef can still open the file. */
+const HEADER = { v: DATA_VERSION, kind: 'action', action: 'ListTables', input: {} } as const;
+
+type Line = Entry & { readonly v?: number; readonly hasImported?: boolean };
+
+/**
+ * Reads a journal, without a last line that was only partly written.
+ *
+ * @throws UserError if it is damaged or has a newer format.
+ */
+export function readJournal(file: string): Journal {
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
+  const parsed = lines.map((text) => {
+    const line = parseLine(text);
+    requireVersion(file, line?.v);
+    if (line?.kind !== 'action' && line?.kind !== 'change') throw damagedFile(file);
+    return line;
+  });
+  return { entries: parsed.filter(({ v }) => v === undefined), hasImported: parsed[0]?.hasImported === true };
+}
+
+function parseLine(text: string): Line | undefined {
   try {
-    return lines.slice(0, -1).map((line) => readJson(line) as Entry);
+    return readJson(text) as Line;
   } catch {
-    throw damagedFile(file);
+    return undefined;
   }
 }
 
@@ -34,12 +58,12 @@ export const appendToJournal = (file: string, entries: readonly Entry[]): void =
   appendFileSync(file, textOf(entries), { mode: 0o600 });
 
 /** Replaces the journal whole or not at all. */
-export function rewriteJournal(file: string, entries: readonly Entry[]): void {
-  writeFileSync(`${file}.new`, textOf(entries), { mode: 0o600 });
+export function rewriteJournal(file: string, { entries, hasImported }: Journal): void {
+  writeFileSync(`${file}.new`, textOf([{ ...HEADER, hasImported }, ...entries]), { mode: 0o600 });
   renameSync(`${file}.new`, file);
 }
 
-const textOf = (entries: readonly Entry[]): string => entries.map((entry) => `${writeJson(entry)}\n`).join('');
+const textOf = (entries: readonly Line[]): string => entries.map((entry) => `${writeJson(entry)}\n`).join('');
 
 /**
  * The entries that still matter: how each item was left, and every later change that a stream still has.

@@ -8,8 +8,14 @@ const OF_TABLES = new Set(['CreateTable', 'UpdateTimeToLive']);
 /**
  * A store that is as it was when it was last open: what a request changed is in the file before it is answered.
  * Client tokens are forgotten.
+ *
+ * @param importOnce adds data from elsewhere, atomically and once in the life of the file
  */
-export function openKeptStore(file: string, now: () => number = Date.now): Pick<Store, 'run' | 'expire'> {
+export function openKeptStore(
+  file: string,
+  now: () => number = Date.now,
+  importOnce?: (run: Store['run']) => void,
+): Pick<Store, 'run' | 'expire'> {
   let written: Entry[] = [];
   const store = createStore({
     now,
@@ -17,12 +23,22 @@ export function openKeptStore(file: string, now: () => number = Date.now): Pick<
       written.push({ kind: 'change', ...change, ...(item !== undefined && { item }) }),
   });
 
-  const entries = compact(readJournal(file), now() - RETENTION_MS);
+  const run: Store['run'] = (action, input) => {
+    const output = store.run(action, input);
+    if (OF_TABLES.has(action)) written.push({ kind: 'action', action, input });
+    return output;
+  };
+
+  const journal = readJournal(file);
+  const entries = compact(journal.entries, now() - RETENTION_MS);
   for (const entry of entries) {
     if (entry.kind === 'action') store.run(entry.action, entry.input);
     else store.table(entry.table).write(entry.key, entry.item, entry);
   }
-  rewriteJournal(file, entries);
+  written = [];
+  if (!journal.hasImported) importOnce?.(run);
+  const hasImported = journal.hasImported || importOnce !== undefined;
+  rewriteJournal(file, { entries: [...entries, ...written], hasImported });
   written = [];
 
   function save(): void {
@@ -32,8 +48,7 @@ export function openKeptStore(file: string, now: () => number = Date.now): Pick<
 
   return {
     run(action, input) {
-      const output = store.run(action, input);
-      if (OF_TABLES.has(action)) written.push({ kind: 'action', action, input });
+      const output = run(action, input);
       save();
       return output;
     },

@@ -26,7 +26,7 @@ describe('how far a stream has been read', () => {
     await writeFile(file, '[["Mapping');
 
     expect(() => openPositions(file)).toThrow(
-      `${file} cannot be read: remove ${folder}, or choose another with --data DIR`,
+      `${file} cannot be read. Restore it, or choose another folder with --data DIR.`,
     );
   });
 

@@ -85,7 +85,7 @@ describe('a store that is kept', () => {
 
     open();
 
-    expect(readFileSync(file, 'utf8').trimEnd().split('\n')).toHaveLength(2);
+    expect(readFileSync(file, 'utf8').trimEnd().split('\n').slice(1)).toHaveLength(2);
   });
 
   it('numbers its changes on from the last one, though that was long ago and a deletion', () => {
@@ -106,7 +106,7 @@ describe('a store that is kept', () => {
 it('a store with a damaged line is not opened, and nothing of the line is shown', () => {
   writeFileSync(file, '{"kind":"change","item":{"hush\n{}\n');
 
-  expect(open).toThrow(`${file} cannot be read: remove ${folder}, or choose another with --data DIR`);
+  expect(open).toThrow(`${file} cannot be read. Restore it, or choose another folder with --data DIR.`);
 });
 
 describe('an item whose time to live is over', () => {
