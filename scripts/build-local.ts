@@ -7,6 +7,7 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { buildConsole } from './build-console.ts';
 import { noticesOf } from './notices.ts';
 import { repository } from './package-manifest.ts';
 
@@ -81,6 +82,7 @@ const common = {
   legalComments: 'none',
   logLevel: 'warning',
 } satisfies BuildOptions;
+const web = await buildConsole();
 const { metafile } = await build({
   ...common,
   entryPoints: {
@@ -90,7 +92,7 @@ const { metafile } = await build({
   },
   outExtension: { '.js': '.mjs' },
   format: 'esm',
-  plugins: [withoutUnused, withRuntimeClient],
+  plugins: [withoutUnused, withRuntimeClient, web.plugin],
   // Bundled CommonJS packages call `require` for built-in modules.
   banner: {
     js: "import{createRequire as createOncehookRequire}from'node:module';const require=createOncehookRequire(import.meta.url);",
@@ -121,8 +123,6 @@ for (const file of ['main.mjs', 'testing.cjs']) {
   if (tooNew !== null) throw new Error(`${file} uses ${tooNew[0]}, which Node.js 22 lacks`);
 }
 writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
-writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf([metafile, testing.metafile], root));
+writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf([metafile, testing.metafile, web.metafile], root));
 for (const file of ['LICENSE', 'NOTICE']) copyFileSync(join(root, file), join(folder, file));
-for (const file of ['oncehook-local.cjs', 'README.md', 'console/page.html', 'console/page.css', 'console/page.js']) {
-  copyFileSync(join(source, file), join(folder, file.replace('console/', '')));
-}
+for (const file of ['oncehook-local.cjs', 'README.md']) copyFileSync(join(source, file), join(folder, file));

@@ -171,7 +171,7 @@ describe('the project’s own stack on local AWS', () => {
     const response = await fetch(`${aws.consoleUrl}state.json`);
     const text = await response.text();
 
-    expect(await page.text()).toContain('<h2 id="deliveries-title">Latest deliveries</h2>');
+    expect(await page.text()).toContain('<title>Oncehook');
     expect(page.headers.get('content-security-policy')).toContain("default-src 'none'; script-src 'self'");
     const state = JSON.parse(text);
     expect(state.sources).toContainEqual({ name: 'stripe', url: `${aws.apiUrl}/webhooks/stripe` });

@@ -33,7 +33,7 @@ const START = ['npm start', 'Oncehook is ready'] as const;
 const ALONE = { 'npm install': 'added ', 'npm test': 'pass 1' };
 const WHILE_IT_RUNS = {
   'npx oncehook send stripe invoice.paid --times 2': '2 answers: 1 processed, 1 duplicate',
-  'npx oncehook stats': 'Duplicates                   1',
+  'npx oncehook stats': 'Dedup hits: 1 (',
 };
 /** As far as one comes without an account. */
 const IN_AWS = {
