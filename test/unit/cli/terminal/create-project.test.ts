@@ -1,4 +1,4 @@
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -17,6 +17,13 @@ const write = (file: string, text: string): void => {
 };
 const filesThere = () => globSync('**/*.*', { cwd: folder, dot: true } as object).toSorted();
 const manifestOf = (project: string) => JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
+
+function install(spec: string): string {
+  const installed = join(folder, 'npx/node_modules/oncehook');
+  write('npx/package.json', JSON.stringify({ dependencies: { oncehook: spec } }));
+  cpSync(join(root, 'cli/init/project'), join(installed, 'cli/init/project'), { recursive: true });
+  return installed;
+}
 
 describe('a new project', () => {
   it('has the tree of this repository, with one source, one handler and one test', () => {
@@ -42,18 +49,23 @@ describe('a new project', () => {
   });
 
   it('installs the files that the command itself was installed from', () => {
-    write('npx/package.json', JSON.stringify({ dependencies: { oncehook: 'file:../packed/oncehook-1.2.3.tgz' } }));
-    write(
-      'npx/node_modules/oncehook/cli/init/project/package.json',
-      readFileSync(join(root, 'cli/init/project/package.json'), 'utf8'),
-    );
-
-    createProject(join(folder, 'mine'), join(folder, 'npx/node_modules/oncehook'), '1.2.3');
+    createProject(join(folder, 'mine'), install('file:../packed/oncehook-1.2.3.tgz'), '1.2.3');
 
     expect(manifestOf(join(folder, 'mine'))).toMatchObject({
       dependencies: { oncehook: 'file:../packed/oncehook-1.2.3.tgz' },
       devDependencies: { 'oncehook-local': 'file:../packed/oncehook-local-1.2.3.tgz' },
     });
+  });
+
+  it('uses the git URL and the embedded emulator of a git install', () => {
+    const project = join(folder, 'mine');
+    write('npx/node_modules/oncehook/local/oncehook-local.cjs', '');
+
+    createProject(project, install('git+file:///src/oncehook#main'), '1.2.3');
+
+    expect(manifestOf(project).dependencies.oncehook).toBe('git+file:///src/oncehook#main');
+    expect(manifestOf(project).devDependencies).not.toHaveProperty('oncehook-local');
+    expect(readFileSync(join(project, 'test/credit-invoice.test.ts'), 'utf8')).toContain("'oncehook/local/testing'");
   });
 
   it('may be in a folder that has other files', () => {
@@ -73,7 +85,7 @@ describe('a new project', () => {
     const before = filesThere();
 
     expect(() => createProject(folder, root, '1.2.3')).toThrow(
-      `nothing was written: there is ${files.map((file) => join(folder, file)).join(', ')} already; name another folder`,
+      `these files exist: ${files.map((file) => join(folder, file)).join(', ')}. Choose another folder.`,
     );
     expect(filesThere()).toEqual(before);
   });
