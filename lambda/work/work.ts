@@ -63,13 +63,13 @@ export function createWork(deps: WorkDeps): Work {
       return 'keep';
     };
 
-    const envelope = read(deps, message);
-    if (envelope === undefined) return keep(UNREADABLE_WAIT);
-    const { notBefore } = envelope;
+    const queued = read(deps, message);
+    if (queued === undefined) return keep(UNREADABLE_WAIT);
+    const { notBefore } = queued;
     const now = deps.clock.now();
     if (notBefore !== undefined && notBefore > now) return keep(between(now, notBefore));
 
-    const outcome = await workOn(deps, envelope, message, invocation);
+    const { envelope, outcome } = await upgradeAndWorkOn(deps, queued, message, invocation);
     if (outcome === undefined) return 'done';
     const { source, eventId, types } = envelope;
     deps.telemetry.eventEnded(
@@ -94,43 +94,18 @@ function read(deps: WorkDeps, message: QueueMessage): Envelope | undefined {
   }
 }
 
-/**
- * Nothing is thrown for a queue or a store that does not answer: the message waits.
- *
- * @returns `undefined` for a delivery of which nothing is left: its events are in the queue.
- */
-async function workOn(
+/** Re-identifies a message queued under an earlier ID rule. An AWS failure becomes an outcome, and the message waits. */
+async function upgradeAndWorkOn(
   deps: WorkDeps,
-  envelope: Envelope,
+  queued: Envelope,
   message: QueueMessage,
   invocation: Invocation,
-): Promise<EventOutcome | undefined> {
+): Promise<{ readonly envelope: Envelope; readonly outcome: EventOutcome | undefined }> {
+  let envelope = queued;
   try {
-    const source = deps.sources.get(envelope.source);
-    const hasHandler = source !== undefined && ruleFor(source, envelope) !== undefined;
-    if (!hasHandler && message.attributes[BACKFILL_ATTRIBUTE] !== undefined) return { kind: 'ignored' };
-    if (source === undefined) return await parkUnread(deps, envelope, 'unknown-source');
-    // It was queued for a handler that was rolled back or renamed, or its source keeps what has none.
-    if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
-    const opened = await deps.open(source, envelope);
-    const context = contextOf(deps, source, envelope, message);
-    switch (opened.kind) {
-      case 'event':
-        return await deps.processEvent(opened.event, context, invocation);
-      case 'identified':
-        if (!(await takeApart(deps, source, envelope, opened))) return NOT_QUEUED;
-        // A redrive ends the row of what could not be used; there is none where all could from the beginning.
-        if (opened.whole.body === undefined && envelope.parked === undefined) {
-          await deps.onUnclaimed?.(envelope, undefined);
-          return undefined;
-        }
-        return await deps.processEvent(opened.whole, context, invocation);
-      case 'body-gone':
-      case 'malformed':
-        return await parkUnread(deps, envelope, opened.kind);
-      default:
-        return assertNever(opened);
-    }
+    const source = deps.sources.get(queued.source);
+    if (source !== undefined) envelope = await deps.open.upgrade(source, queued);
+    return { envelope, outcome: await workOn(deps, envelope, message, invocation) };
   } catch (error) {
     if (!isOncehookError(error)) throw error;
     deps.telemetry.warn('the event could not be worked on', {
@@ -139,7 +114,41 @@ async function workOn(
       reason: error.code,
       error: error.message,
     });
-    return { kind: 'store-down', reason: error.code };
+    return { envelope, outcome: { kind: 'store-down', reason: error.code } };
+  }
+}
+
+/** @returns `undefined` for a batch whose events have all been queued individually. */
+async function workOn(
+  deps: WorkDeps,
+  envelope: Envelope,
+  message: QueueMessage,
+  invocation: Invocation,
+): Promise<EventOutcome | undefined> {
+  const source = deps.sources.get(envelope.source);
+  const hasHandler = source !== undefined && ruleFor(source, envelope) !== undefined;
+  if (!hasHandler && message.attributes[BACKFILL_ATTRIBUTE] !== undefined) return { kind: 'ignored' };
+  if (source === undefined) return await parkUnread(deps, envelope, 'unknown-source');
+  // It was queued for a handler that was rolled back or renamed, or its source keeps what has none.
+  if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
+  const opened = await deps.open(source, envelope);
+  const context = contextOf(deps, source, envelope, message);
+  switch (opened.kind) {
+    case 'event':
+      return await deps.processEvent(opened.event, context, invocation);
+    case 'identified':
+      if (!(await takeApart(deps, source, envelope, opened))) return NOT_QUEUED;
+      // A redrive ends the row of what could not be used; there is none where all could from the beginning.
+      if (opened.whole.body === undefined && envelope.parked === undefined) {
+        await deps.onUnclaimed?.(envelope, undefined);
+        return undefined;
+      }
+      return await deps.processEvent(opened.whole, context, invocation);
+    case 'body-gone':
+    case 'malformed':
+      return await parkUnread(deps, envelope, opened.kind);
+    default:
+      return assertNever(opened);
   }
 }
 
