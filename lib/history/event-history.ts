@@ -1,4 +1,4 @@
-import { CfnElement, Duration, Stack } from 'aws-cdk-lib';
+import { Duration, Stack } from 'aws-cdk-lib';
 import { AttributeType, type ITable, ProjectionType, TableEncryptionV2, TableV2 } from 'aws-cdk-lib/aws-dynamodb';
 import { Rule, RuleTargetInput, Schedule } from 'aws-cdk-lib/aws-events';
 import { ManagedPolicy, type PolicyStatement, ServicePrincipal } from 'aws-cdk-lib/aws-iam';
@@ -9,7 +9,7 @@ import { Construct } from 'constructs';
 import { HISTORY } from '../../lambda/contract.ts';
 import { HISTORY_VARIABLE, type HistoryConfig } from '../../lambda/environment.ts';
 import type { Settings } from '../config/settings.ts';
-import { acknowledge } from '../resources/acknowledge.ts';
+import { acknowledge, acknowledgeWildcard } from '../resources/acknowledge.ts';
 import { addQueue } from '../resources/add-queue.ts';
 import { acknowledgeObjects } from '../resources/bodies.ts';
 import { durabilityOf } from '../resources/durability.ts';
@@ -73,7 +73,9 @@ export class EventHistory extends Construct {
       statements: [...grants.payloads],
     });
     for (const holder of [receive.role, work.role, payloadPolicy]) acknowledgeObjects(holder, bucket);
-    for (const holder of [work.role, payloadPolicy]) acknowledgeBodies(holder, bodies);
+    for (const holder of [work.role, payloadPolicy]) {
+      acknowledgeWildcard(holder, bodies.arnForObjects('*/*'), 'A queued body is named after its source and its hash.');
+    }
     addTriggers(this, work, queue);
 
     this.table = table;
@@ -137,14 +139,5 @@ function addTriggers(scope: Construct, { lambda }: FunctionWithRole, queue: IQue
     scope,
     principal: new ServicePrincipal('events.amazonaws.com'),
     sourceArn: rule.ruleArn,
-  });
-}
-
-function acknowledgeBodies(holder: Construct, bodies: IBucket): void {
-  const { defaultChild } = bodies.node;
-  if (!CfnElement.isCfnElement(defaultChild)) return;
-  acknowledge(holder, {
-    id: `AwsSolutions-IAM5[Resource::<${Stack.of(bodies).getLogicalId(defaultChild)}.Arn>/*/*]`,
-    reason: 'A queued body is named after its source and its hash, which are not known in advance.',
   });
 }
