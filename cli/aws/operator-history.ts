@@ -9,6 +9,8 @@ import type { EpochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
+export type { IndexEntry } from '../../lambda/adapters/history/history-table.ts';
+
 /** An envelope that contains its body. */
 export type StoredEvent = Envelope & { readonly body: { readonly kind: 'inline' } };
 

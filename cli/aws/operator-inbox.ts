@@ -1,4 +1,6 @@
-import { QueryCommand, UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { randomUUID } from 'node:crypto';
+import { QueryCommand, ScanCommand, UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { encodeFreshRow } from '../../lambda/adapters/dynamodb/inbox-item.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';
 import { createReadRecords } from '../../lambda/adapters/dynamodb/read-records.ts';
 import { itemOf } from '../../lambda/adapters/dynamodb/send-commit.ts';
@@ -6,7 +8,10 @@ import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-erro
 import type { WireItem } from '../../lambda/adapters/dynamodb/wire-item.ts';
 import { ATTENTION_SHARDS, INBOX } from '../../lambda/contract.ts';
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
+import type { InboundEvent } from '../../lambda/core/event.ts';
+import { generationAfterClear } from '../../lambda/core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
+import { epochMs } from '../../lambda/core/time.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 /** Rows read at once for a page of the index, which has their keys alone. */
@@ -74,7 +79,30 @@ export function createOperatorInbox(place: DynamoTable) {
     async *scan(): AsyncIterable<readonly ListedRow[]> {
       for await (const items of scan()) yield items.map(decodeListed);
     },
+    /** Up to `limit` rows that follow the row `afterKey`, in no order. `lastKey` is absent on the last page. */
+    scanPage: (
+      afterKey: string | undefined,
+      limit: number,
+    ): Promise<{ readonly rows: readonly ListedRow[]; readonly lastKey: string | undefined }> =>
+      ask('Scan', async () => {
+        const from = afterKey === undefined ? {} : { ExclusiveStartKey: encodeItem({ id: afterKey }) };
+        const { Items = [], LastEvaluatedKey } = await client.send(
+          new ScanCommand({ TableName: table, Limit: limit, ...from }),
+        );
+        return { rows: Items.map(decodeListed), lastKey: LastEvaluatedKey?.['id']?.S };
+      }),
     size,
+    /** Creates a cleared row for an event that has none, so that it is applied whatever its age. */
+    createCleared: (event: InboundEvent, entry: HistoryEntry): Promise<'cleared' | 'changed'> =>
+      ask('UpdateItem', async () => {
+        try {
+          await client.send(new UpdateItemCommand(buildCreateCleared(table, event, entry)));
+          return 'cleared';
+        } catch (error) {
+          if (isConditionFailed(error)) return 'changed';
+          throw error;
+        }
+      }),
     /**
      * Makes an event claimable again, unless its row changed since it was seen. The row stays without an expiry:
      * its presence says that somebody wants the event applied.
@@ -99,7 +127,7 @@ export const buildClear = (table: string, { row }: InboxRecord, entry: HistoryEn
   TableName: table,
   Key: encodeItem({ id: row.key }),
   UpdateExpression:
-    'SET #status = :cleared, #history = list_append(if_not_exists(#history, :none), :entry) ' +
+    'SET #status = :cleared, generation = :generation, #history = list_append(if_not_exists(#history, :none), :entry) ' +
     'REMOVE #attention, #expiresAt, leaseUntilMs, steps, #result, processedAt',
   ConditionExpression: 'claimToken = :token AND #status = :seen',
   ExpressionAttributeNames: {
@@ -111,6 +139,7 @@ export const buildClear = (table: string, { row }: InboxRecord, entry: HistoryEn
   },
   ExpressionAttributeValues: encodeItem({
     ':cleared': 'cleared',
+    ':generation': generationAfterClear(row),
     ':none': [],
     ':entry': [
       {
@@ -126,6 +155,34 @@ export const buildClear = (table: string, { row }: InboxRecord, entry: HistoryEn
   }),
   ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
 });
+
+/**
+ * The condition stops it from overwriting the row of a delivery that arrived during the confirmation, and lets the SDK's
+ * own retry through. It is an update because operators may not call PutItem.
+ */
+function buildCreateCleared(
+  table: string,
+  event: InboundEvent,
+  { at, by, reason, was }: HistoryEntry,
+): UpdateItemCommandInput {
+  const claim = { event, token: randomUUID(), leaseUntil: epochMs(0), expiresAt: undefined, redrivenAt: undefined };
+  const { id: _key, leaseUntilMs: _lease, ...fresh } = encodeFreshRow(claim);
+  const cleared = encodeItem({
+    status: 'cleared',
+    attempts: 0,
+    generation: Date.parse(at),
+    history: [{ at, by, reason, was }],
+  });
+  const attributes = Object.entries({ ...fresh, ...cleared });
+  return {
+    TableName: table,
+    Key: encodeItem({ id: event.key }),
+    UpdateExpression: `SET ${attributes.map(([name]) => `#${name} = :${name}`).join(', ')}`,
+    ConditionExpression: 'attribute_not_exists(id) OR #claimToken = :claimToken',
+    ExpressionAttributeNames: Object.fromEntries(attributes.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeValues: Object.fromEntries(attributes.map(([name, value]) => [`:${name}`, value])),
+  };
+}
 
 function isMine({ row, history }: InboxRecord, seen: InboxRecord, entry: HistoryEntry): boolean {
   const last = history.at(-1);

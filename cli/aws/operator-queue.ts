@@ -20,6 +20,8 @@ export interface OutgoingMessage {
   readonly attributes: Readonly<Record<string, string>>;
   /** Of a FIFO queue. */
   readonly fifo: { readonly groupId: string; readonly deduplicationId: string } | undefined;
+  /** The message group in a standard queue. With fair queues, one group's backlog does not delay the others. */
+  readonly tenant?: string;
 }
 
 export type OperatorQueue = ReturnType<typeof createOperatorQueue>;
@@ -81,7 +83,7 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
               }),
             ),
           );
-          if (failed[0] !== undefined) problem = failed[0].Code ?? 'SQS did not say why';
+          if (failed[0] !== undefined) problem = failed[0].Code ?? 'SQS gave no reason';
         } catch (error) {
           problem = oneLine(error);
         }
@@ -89,7 +91,7 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
       return problem;
     },
     /** Resolves when the queue has it durably. */
-    send: ({ body, attributes, fifo }: OutgoingMessage): Promise<void> =>
+    send: ({ body, attributes, fifo, tenant }: OutgoingMessage): Promise<void> =>
       ask('SendMessage', async () => {
         await client.send(
           new SendMessageCommand({
@@ -99,7 +101,7 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
               Object.entries(attributes).map(([name, value]) => [name, { DataType: 'String', StringValue: value }]),
             ),
             ...(fifo === undefined
-              ? {}
+              ? { MessageGroupId: tenant }
               : { MessageGroupId: fifo.groupId, MessageDeduplicationId: fifo.deduplicationId }),
           }),
         );

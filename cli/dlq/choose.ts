@@ -5,8 +5,12 @@
  */
 
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import type { ParkReason } from '../../lambda/core/outcome.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { matchesType } from '../../lambda/core/wildcard.ts';
 import { withNextPart } from '../../lambda/providers/engine/event-name.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import { requireSourceName } from '../known-source.ts';
 import type { PlaceOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import type { HeldMessages } from './hold-messages.ts';
@@ -20,6 +24,8 @@ export interface DlqFilter {
   readonly type?: string;
   /** The reason as it is listed. */
   readonly because?: string;
+  /** Exact event keys. */
+  readonly keys?: ReadonlySet<string>;
 }
 
 /** More than a queue lets anybody hold at once. */
@@ -44,15 +50,14 @@ export const isFiltered = ({ source, type, because }: DlqFilter): boolean => (so
 export function requireChoice(options: ChoiceOptions): void {
   const { id, all } = options;
   if (id === undefined ? all === undefined && !isFiltered(options) : all !== undefined) {
-    throw new UserError(
-      'say which: --id ID for one message, --all, or those of a --source, a --type or --because REASON',
-    );
+    throw new UserError('Select messages with either --id ID or --all, or filter by --source, --type or --because.');
   }
 }
 
-const isMeant = ({ identity, types, reason }: DeadLetter, { source, type, because }: DlqFilter): boolean =>
+const isMeant = ({ identity, types, reason }: DeadLetter, { source, type, because, keys }: DlqFilter): boolean =>
+  (keys === undefined || keys.has(identity)) &&
   (source === undefined || identity.startsWith(inboxKey(source, ''))) &&
-  (type === undefined || types.includes(type)) &&
+  (type === undefined || types.some((each) => matchesType(type, each))) &&
   (because === undefined || reason === because);
 
 /** Reads what a DLQ has, up to ten messages at a time, and gives those that are meant. */
@@ -65,7 +70,7 @@ export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): A
 /**
  * All messages that `id` means, copies of one event included; none when it was interrupted before all were seen.
  *
- * @throws UserError when it means more than one event.
+ * @throws UserError when it matches more than one event.
  */
 export async function findDeadLetters(
   held: HeldMessages,
@@ -84,7 +89,9 @@ export async function findDeadLetters(
   const identities = [...new Set(bare.map(({ identity }) => identity))];
   if (identities.length <= 1) return bare;
   const shown = identities.map((identity) => printable(shellWord(identity))).join(', ');
-  throw new UserError(`${printable(id)} means more than one event: ${shown}. Say which; nothing was changed`);
+  throw new UserError(
+    `${printable(id)} matches more than one event: ${shown}. Use one of these IDs. Nothing was changed.`,
+  );
 }
 
 /** By `<source>#<event id>`, an outbox id or a message id. */
@@ -100,5 +107,35 @@ const beginsWith = (deadLetter: DeadLetter, id: string): boolean =>
 
 export const noSuchMessage = (id: string): UserError =>
   new UserError(
-    `no such message can be seen in the DLQ: ${printable(id)}. It is not there, or hidden because somebody looks at it`,
+    `Message not found in the DLQ: ${printable(shellWord(id))}. Check the ID with dlq list. Messages are hidden while another operator reads the queue.`,
   );
+
+const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
+  'ambiguous-id': true,
+  'body-gone': true,
+  crashes: true,
+  expired: true,
+  malformed: true,
+  'max-attempts': true,
+  'no-handler': true,
+  permanent: true,
+  'possibly-applied': true,
+  receives: true,
+  'retry-later-too-long': true,
+  'stale-read': true,
+  'unknown-source': true,
+  unreadable: true,
+};
+
+/**
+ * Checks a selection that matched nothing. It cannot be checked earlier: the DLQ may hold events of a removed source.
+ *
+ * @throws UserError for an ID, or for a filter value that cannot exist.
+ */
+export function explainNoMatch(deployment: Pick<Deployment, 'sourceNames'>, { id, source, because }: DlqChoice): void {
+  requireSourceName(deployment, source);
+  if (because !== undefined && !Object.hasOwn(REASONS, because)) {
+    throw new UserError(`Unknown reason for --because. Valid reasons: ${Object.keys(REASONS).join(', ')}.`);
+  }
+  if (id !== undefined) throw noSuchMessage(id);
+}

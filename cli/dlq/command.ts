@@ -4,64 +4,68 @@ import { wholeNumber, withPlaceOptions } from '../options.ts';
 import { MAX_MESSAGES } from './choose.ts';
 import { type DiscardOptions, discard } from './discard.ts';
 import { type ListOptions, list, type ShowOptions, show } from './look.ts';
-import { type RedriveOptions, redrive } from './redrive.ts';
+import { type RedriveOptions, redrive } from './redrive-command.ts';
 
 export function addDlqCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const dlq = program
     .command('dlq')
-    .summary('what was given up: parked events, and messages that a consumer did not take')
-    .description('Lists and shows what is in a dead-letter queue, puts it back to work, or discards it.')
+    .summary('list, redrive and discard parked events and dead-lettered messages')
+    .description('Works with a dead-letter queue (DLQ). With history, it includes parked events that SQS has deleted.')
     .addHelpText('after', HELP);
 
-  const verb = (name: string, summary: string, json = 'one JSON object a line') =>
+  const verb = (name: string, summary: string, json = 'print one JSON object per line') =>
     withPlaceOptions(dlq.command(name), json)
       .summary(summary)
       .addOption(
-        new Option('--queue <queue>', 'whose DLQ').choices(['events', 'outbox', 'deliveries']).default('events'),
+        new Option('--queue <queue>', 'queue whose DLQ to use')
+          .choices(['events', 'outbox', 'deliveries'])
+          .default('events'),
       );
   const filter = (command: Command) =>
     command
-      .option('--source <source>', 'only those of a source')
-      .option('--type <type>', 'only those of an event type, or topic')
-      .option('--because <why>', 'only those with a reason, as dlq list shows it')
-      .option('--max <n>', 'end after so many', wholeNumber(1, MAX_MESSAGES));
+      .option('--source <source>', 'only messages of this source')
+      .option('--type <type>', 'only this event type or topic')
+      .option('--because <why>', 'only this reason, as shown by dlq list')
+      .option('--max <n>', 'maximum number of messages', wholeNumber(1, MAX_MESSAGES));
   const choice = (command: Command) =>
     filter(
       command
-        .option('--id <id>', 'an event id or its first part, <source>#<event id>, an outbox or message id')
-        .option('--all', 'all of them'),
+        .option('--id <id>', 'event ID or its first part, SOURCE#ID, outbox ID or SQS message ID')
+        .option('--all', 'select all messages'),
     );
 
-  filter(verb('list', 'what is in the DLQ'))
-    .description('Lists what is in a dead-letter queue, and leaves it there. Bodies are not shown.')
+  filter(verb('list', 'list messages'))
+    .description('Lists the messages in a dead-letter queue, without their bodies.')
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
 
-  verb('show', 'one message', 'one JSON object')
-    .description('Shows one message of a dead-letter queue, and leaves it there. The body only when asked for.')
-    .argument('<id>', 'an event id or its first part, <source>#<event id>, an outbox or message id')
-    .option('--body', 'in place of all else: the bytes as they were received')
-    .option('--output <file>', 'write the body into a new file, not to standard output')
+  verb('show', 'show one message', 'print one JSON object')
+    .description('Shows the metadata or the body of one message. The message stays in the queue.')
+    .argument('<id>', 'event ID or its first part, SOURCE#ID, outbox ID or SQS message ID')
+    .option('--body', 'print only the body, as received')
+    .option('--output <file>', 'write the body to a new file')
     .addHelpText('after', SHOW_HELP)
     .action(async (id: string, options: ShowOptions) => end(await show(id, options, context)));
 
-  choice(verb('redrive', 'put messages back to work'))
-    .description('Puts messages back into the queue they came from, and then out of the dead-letter queue.')
-    .option('--process-expired', 'also those that may be older than the dedup window: they may be applied twice')
-    .option('--yes', 'do not ask')
+  choice(verb('redrive', 'retry messages'))
+    .description('Moves messages from a dead-letter queue back to their original queue.')
+    .option('--process-expired', 'include messages older than the dedup window (may apply them twice)')
+    .option('--process-ambiguous', 'include events parked as ambiguous-id (may apply them twice)')
+    .option('--yes', 'skip the confirmation')
     .addHelpText('after', REDRIVE_HELP)
     .action(async (options: RedriveOptions) => end(await redrive(options, context)));
 
-  choice(verb('discard', 'delete messages for good'))
-    .description('Deletes messages of a dead-letter queue for good. There is no other copy of them.')
-    .requiredOption('--reason <text>', 'why; it is printed with what was deleted, for your records')
-    .option('--by <name>', 'who (default: ONCEHOOK_OPERATOR, or your name on this machine)')
-    .option('--yes', 'do not ask')
+  choice(verb('discard', 'delete messages permanently'))
+    .description('Permanently deletes messages from a dead-letter queue without applying them.')
+    .requiredOption('--reason <text>', 'reason to print, and to record in event history')
+    .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
+    .option('--possibly-applied', 'include messages whose PostgreSQL transaction may have committed')
+    .option('--yes', 'skip the confirmation')
     .addHelpText('after', DISCARD_HELP)
     .action(async (options: DiscardOptions) => end(await discard(options, context)));
 }
 
-export const HELP = `
+const HELP = `
 Examples:
   npx oncehook dlq list
   npx oncehook dlq show evt_1PqZ --stack Webhooks
@@ -69,40 +73,39 @@ Examples:
   npx oncehook dlq discard --id evt_1PqZ --reason 'test data'`;
 
 const LOOKING = `
-To look at a message of SQS is to receive it: for as long as this takes it is hidden from others, then it is
-visible again.`;
+SQS hides the messages from other operators while this command runs.`;
 
-export const LIST_HELP = `${LOOKING}
-The reason "receives" means that SQS moved it there, after too many receives.
+const LIST_HELP = `${LOOKING}
+The reason "receives" means that SQS dead-lettered the message after too many receives.
 
 Exit codes:
-  0  done
-  1  refused
-  2  interrupted: some messages were not looked at
+  0  success
+  1  error
+  2  interrupted: some messages were not read
 
 Examples:
   npx oncehook dlq list
   npx oncehook dlq list --queue outbox --stack Webhooks --json`;
 
-export const SHOW_HELP = `${LOOKING}
+const SHOW_HELP = `${LOOKING}
 
 Exit codes:
-  0  done
-  1  refused, or there is no such message
+  0  success
+  1  error, or message not found
 
 Examples:
   npx oncehook dlq show evt_1PqZ
   npx oncehook dlq show 'stripe#evt_1PqZ' --body --output body.json --stack Webhooks
   npx oncehook dlq show 'stripe#evt_1PqZ#1' --queue outbox --json`;
 
-export const REDRIVE_HELP = `
-Nothing is applied from here: an event goes through the events queue and the inbox, so one that was applied
-meanwhile is a no-op. What nobody can read stays in the DLQ, and so does what may be older than the dedup window,
-unless --process-expired lets it through. Each event is redriven once a run. Ctrl-C ends it between messages.
+const REDRIVE_HELP = `
+Redriven events go through the inbox, so one that was applied in the meantime is a duplicate. Unreadable, expired
+and ambiguous messages are skipped. An ambiguous event may have been applied under an earlier release's event ID:
+check your data, then discard it or add --process-ambiguous. It is safe to interrupt and rerun the command.
 
 Exit codes:
-  0  done
-  1  refused, or there is no such message
+  0  success
+  1  error, or message not found
   2  some messages were left in the DLQ
 
 Examples:
@@ -111,12 +114,13 @@ Examples:
   npx oncehook dlq redrive --all --max 100 --stack Webhooks
   npx oncehook dlq redrive --queue deliveries --all --json`;
 
-export const DISCARD_HELP = `
-The row of a parked event stays in the inbox.
+const DISCARD_HELP = `
+The inbox row of a parked event stays. With history, the discard is recorded and the event can no longer be
+redriven or replayed. To delete its stored payload too, use \`events erase\`.
 
 Exit codes:
-  0  done
-  1  refused, or there is no such message; nothing was deleted unless the message says so
+  0  success
+  1  error, or message not found
   2  interrupted: some messages were left in the DLQ
 
 Examples:

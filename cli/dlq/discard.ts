@@ -1,24 +1,27 @@
-/**
- * Discard: deletes messages of a DLQ for good, those that were counted before and no others. There is no other copy of
- * them.
- */
+/** Discard permanently deletes exactly the DLQ messages that the operator confirmed. */
+
+import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
+import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { confirm, requireWhoAndWhy } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { openPlace } from '../options.ts';
+import { asJsonLine } from '../events/report.ts';
 import { printable } from '../printable.ts';
 import {
   type ChoiceOptions,
   type DlqChoice,
+  explainNoMatch,
   findDeadLetters,
   listDeadLetters,
   MAX_MESSAGES,
-  noSuchMessage,
   requireChoice,
 } from './choose.ts';
-import { type HeldMessages, holdDeadLetters } from './hold-messages.ts';
+import type { HeldMessages } from './hold-messages.ts';
+import { openDlq } from './open-dlq.ts';
+import { recordDiscard } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
 
@@ -33,35 +36,38 @@ export interface DiscardDeps {
   readonly interruption: AbortSignal;
   /** Asks, given all that would be deleted. @throws UserError when they are to be kept. */
   readonly confirm: (deadLetters: readonly DeadLetter[]) => Promise<void>;
+  /** Records the discard before the message is deleted. In the other order, a crash would let history revive it. */
+  readonly record?: (deadLetter: DeadLetter) => Promise<void>;
   readonly onDiscarded: (deadLetter: DeadLetter) => void;
 }
 
 /**
  * @returns what was to be deleted; all of it was, unless it was interrupted.
- * @throws UserError when an id means more than one event, the messages are hidden no longer, or one could not be deleted;
+ * @throws UserError when an id matches more than one event, the messages are hidden no longer, or one could not be deleted;
  * it says how many were.
  */
 export async function discardDeadLetters(
-  { clock, interruption, confirm, onDiscarded }: DiscardDeps,
+  { clock, interruption, confirm, record, onDiscarded }: DiscardDeps,
   held: HeldMessages,
   choice: DlqChoice,
 ): Promise<readonly DeadLetter[]> {
   const begun = clock.now();
   const chosen = await choose(held, choice, interruption);
-  if (interruption.aborted) throw new UserError('interrupted, so nothing was deleted');
+  if (interruption.aborted) throw new UserError('Interrupted. Nothing was deleted.');
   if (chosen.length === 0) return [];
 
   await confirm(chosen);
   const end = plus(begun, HIDDEN_WHILE_ASKING - MARGIN);
   if (between(clock.now(), end) < 0) {
-    throw new UserError('the answer came too late: the messages may be visible to others again. Nothing was deleted');
+    throw new UserError('Confirmation timed out. Nothing was deleted; run the command again.');
   }
   for (const [discarded, deadLetter] of chosen.entries()) {
     if (interruption.aborted) break;
     const done = `${discarded} of ${chosen.length} discarded`;
     if (between(clock.now(), end) < 0) {
-      throw new UserError(`it took too long: the rest may be visible to others again, so it was left. ${done}`);
+      throw new UserError(`The visibility timeout ran out. Run the command again for the rest. ${done}`);
     }
+    await record?.(deadLetter);
     await remove(held, deadLetter, done);
     onDiscarded(deadLetter);
   }
@@ -92,43 +98,70 @@ async function remove(held: HeldMessages, deadLetter: DeadLetter, done: string):
   }
 }
 
+/** @throws UserError if a message's PostgreSQL transaction may have committed: its outbox messages would be lost. */
+export async function requireNotApplied(
+  inbox: Pick<OperatorInbox, 'readMany'>,
+  deadLetters: readonly DeadLetter[],
+): Promise<void> {
+  const keys = deadLetters.flatMap(rowKeysOf);
+  for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
+    for (const [key, listed] of await inbox.readMany(keys.slice(n, n + MAX_KEYS_AT_ONCE))) {
+      if (listed.kind !== 'row' || !isPossiblyApplied(listed.record.row)) continue;
+      throw new UserError(
+        `The PostgreSQL transaction of ${printable(key)} may have committed, and discarding would lose its messages. ` +
+          'Redrive it, which is safe, or add --possibly-applied. Nothing was deleted.',
+      );
+    }
+  }
+}
+
+function rowKeysOf(deadLetter: DeadLetter): readonly string[] {
+  if (deadLetter.kind === 'event') return [deadLetter.identity];
+  return deadLetter.kind === 'outbox' && deadLetter.target === undefined ? [deadLetter.rowKey] : [];
+}
+
 export interface DiscardOptions extends ChoiceOptions {
   readonly reason: string;
   readonly by?: string;
+  readonly possiblyApplied?: true;
 }
 
 export async function discard(options: DiscardOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const { queue: name, id, reason } = options;
+  const { queue: name, reason } = options;
   requireChoice(options);
   const by = options.by ?? context.operatorName();
   requireWhoAndWhy({ by, reason });
-  const dlq = await (await openPlace(options, context)).queue(`${name}Dlq`);
+  const { hold, ...services } = await openDlq(options, context, 'write');
+  const record = (deadLetter: DeadLetter): Promise<void> => recordDiscard(services, deadLetter, { by, reason });
   let discarded = 0;
   const onDiscarded = (deadLetter: DeadLetter): void => {
     discarded += 1;
     terminal.print(
       options.json === true
-        ? JSON.stringify({ ...deadLetterAsJson(deadLetter), discarded: { by, reason } })
+        ? asJsonLine({ ...deadLetterAsJson(deadLetter), discarded: { by, reason } })
         : printable(`${nameOf(deadLetter)}  discarded by ${by}: ${reason}`),
     );
   };
-  const ask = (deadLetters: readonly DeadLetter[]): Promise<void> => {
+  const ask = async (deadLetters: readonly DeadLetter[]): Promise<void> => {
+    if (options.possiblyApplied !== true) await requireNotApplied(services.inbox, deadLetters);
     for (const deadLetter of deadLetters.slice(0, SHOWN_BEFORE_DISCARD)) terminal.note(deadLetterAsLine(deadLetter));
     if (deadLetters.length > SHOWN_BEFORE_DISCARD)
       terminal.note(`… and ${deadLetters.length - SHOWN_BEFORE_DISCARD} more`);
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
-    return confirm(terminal, `delete ${what} for good?`, options.yes === true);
+    return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };
-  const chosen = await holdDeadLetters(dlq, HIDDEN_WHILE_ASKING, context, (held, interruption) =>
-    discardDeadLetters({ clock, interruption, confirm: ask, onDiscarded }, held, options),
+  const chosen = await hold(HIDDEN_WHILE_ASKING, (held, interruption) =>
+    discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options),
   );
-  if (id !== undefined && chosen.length === 0) throw noSuchMessage(id);
-  terminal.note(`${discarded} discarded${discarded < chosen.length ? ', interrupted: the rest is where it was' : ''}`);
+  if (chosen.length === 0) explainNoMatch(services.deployment, options);
+  terminal.note(
+    `${discarded} discarded${discarded < chosen.length ? '. Interrupted: run the command again to continue.' : ''}`,
+  );
   if (name === 'events' && discarded > 0) {
-    terminal.note('inbox rows stay as they are: should a provider send such an event again, it is tried again');
+    terminal.note('Inbox rows are unchanged. If the provider resends a discarded event, it is retried.');
     if (chosen.some((deadLetter) => deadLetter.kind === 'event' && deadLetter.envelope.itemIndex === 'all')) {
-      terminal.note('entries of a list that cannot be used are not kept again within 14 days, should it be sent again');
+      terminal.note('If a discarded batch is resent within 14 days, its invalid entries are not parked again.');
     }
   }
   return discarded === chosen.length ? EXIT.done : EXIT.unexpected;

@@ -73,7 +73,7 @@ export const holdDeadLetters = <T>(
         hide,
         interruption,
         onHidden: (count, reason) =>
-          terminal.note(`note: ${count} of them stay hidden for up to ${hide / 60_000} min: ${reason}`),
+          terminal.note(`note: ${count} messages stay hidden for up to ${hide / 60_000} min: ${reason}`),
       },
       (held) => work(held, interruption),
     ),

@@ -3,10 +3,24 @@ import type { BodyStore } from '../../lambda/core/ports.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { openPlace, type PlaceOptions } from '../options.ts';
+import type { EventServices } from '../events/event-services.ts';
+import { asJsonLine } from '../events/report.ts';
+import { requireEvent, requireStored } from '../events/show-event.ts';
+import type { PlaceOptions } from '../options.ts';
 import { printable } from '../printable.ts';
-import { type DlqFilter, findDeadLetters, isFiltered, listDeadLetters, MAX_MESSAGES, noSuchMessage } from './choose.ts';
-import { HIDDEN_WHILE_LOOKING, holdDeadLetters } from './hold-messages.ts';
+import { writeBody } from '../write-body.ts';
+import {
+  type DlqFilter,
+  explainNoMatch,
+  findDeadLetters,
+  isFiltered,
+  listDeadLetters,
+  MAX_MESSAGES,
+  noSuchMessage,
+} from './choose.ts';
+import { HIDDEN_WHILE_LOOKING } from './hold-messages.ts';
+import { openDlq } from './open-dlq.ts';
+import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
 
@@ -17,31 +31,32 @@ export interface ListOptions extends DlqFilter, PlaceOptions {
 export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const { max = MAX_MESSAGES } = options;
-  const dlq = await (await openPlace(options, context)).queue(`${options.queue}Dlq`);
+  const { deployment, dlq, hold } = await openDlq(options, context, 'read');
   const depth = await dlq.depth();
   let listed = 0;
-  const wasInterrupted = await holdDeadLetters(dlq, HIDDEN_WHILE_LOOKING, context, async (held, interruption) => {
+  const wasInterrupted = await hold(HIDDEN_WHILE_LOOKING, async (held, interruption) => {
     for await (const deadLetters of listDeadLetters(held, options)) {
       for (const deadLetter of deadLetters.slice(0, max - listed)) {
         if (listed === 0 && options.json !== true) terminal.print(DLQ_HEADER);
         listed += 1;
-        terminal.print(
-          options.json === true ? JSON.stringify(deadLetterAsJson(deadLetter)) : deadLetterAsLine(deadLetter),
-        );
+        terminal.print(options.json === true ? asJsonLine(deadLetterAsJson(deadLetter)) : deadLetterAsLine(deadLetter));
       }
       if (listed === max) return false;
     }
     return interruption.aborted;
   });
   if (wasInterrupted) {
-    terminal.note(`${listed} of about ${Math.max(depth, listed)}, interrupted: the rest was not looked at`);
+    terminal.note(`${listed} of about ${Math.max(depth, listed)}. Interrupted: the remaining messages were not read.`);
     return EXIT.unexpected;
   }
+  if (listed === 0) explainNoMatch(deployment, options);
   const isAll = !isFiltered(options);
-  const none = isAll ? 'nothing can be seen in it' : `none such can be seen in it, of about ${depth}`;
+  const none = isAll ? 'No messages are visible in the DLQ.' : `No visible messages match, of about ${depth}`;
   terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
   if (isAll && listed < depth && listed < max) {
-    terminal.note('note: others are hidden: somebody looks at them, or a FIFO group shows its first ones alone');
+    terminal.note(
+      'Some messages are hidden: another operator is reading them, or they are behind others in a FIFO group.',
+    );
   }
   return EXIT.done;
 }
@@ -54,31 +69,37 @@ export interface ShowOptions extends DlqFilter, PlaceOptions {
 export async function show(id: string, options: ShowOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const { output } = options;
-  if (output !== undefined && options.body !== true) throw new UserError('--output is for the body: add --body');
-  const deployment = await openPlace(options, context);
-  const dlq = await deployment.queue(`${options.queue}Dlq`);
-  const deadLetter = await holdDeadLetters(dlq, HIDDEN_WHILE_LOOKING, context, async (held, interruption) => {
+  if (output !== undefined && options.body !== true) throw new UserError('--output writes the body. Add --body.');
+  const { hold, ...services } = await openDlq(options, context, 'read');
+  const deadLetter = await hold(HIDDEN_WHILE_LOOKING, async (held, interruption) => {
     const [found] = await findDeadLetters(held, options, id, interruption);
-    if (interruption.aborted) throw new UserError('interrupted before all of the DLQ was looked through');
+    if (interruption.aborted) throw new UserError('Interrupted before the whole DLQ was searched.');
     return found;
   });
   if (deadLetter === undefined) throw noSuchMessage(id);
 
   if (options.body !== true) {
-    if (options.json === true) terminal.print(JSON.stringify(deadLetterAsJson(deadLetter)));
+    if (options.json === true) terminal.print(asJsonLine(deadLetterAsJson(deadLetter)));
     else for (const line of deadLetterAsText(deadLetter)) terminal.print(line);
     return EXIT.done;
   }
-  const bytes = await bodyOf(deadLetter, deployment.bodies);
-  if (deadLetter.kind === 'event' && deadLetter.envelope.contentEncoding !== undefined) {
-    terminal.note(`note: the bytes are as they were received: ${printable(deadLetter.envelope.contentEncoding)}`);
+  const complete = await withPayload(services, deadLetter);
+  const bytes = await bodyOf(complete, services.deployment.bodies);
+  if (complete.kind === 'event' && complete.envelope.contentEncoding !== undefined) {
+    terminal.note(`The body is still compressed. Content-Encoding: ${printable(complete.envelope.contentEncoding)}`);
   }
-  if (output === undefined) await terminal.write(bytes);
+  if (output === undefined) await writeBody(terminal, bytes);
   else {
     await context.writeNewFile(output, bytes);
-    terminal.note(`${bytes.length} bytes in ${printable(output)}`);
+    terminal.note(`${bytes.length} bytes written to ${printable(output)}`);
   }
   return EXIT.done;
+}
+
+async function withPayload(services: EventServices, deadLetter: DeadLetter): Promise<DeadLetter> {
+  if (deadLetter.kind !== 'event' || !isFromHistory(deadLetter.message)) return deadLetter;
+  const { source, eventId } = deadLetter.envelope;
+  return { ...deadLetter, envelope: await requireStored(services, await requireEvent(services, source, eventId)) };
 }
 
 /**
@@ -96,7 +117,7 @@ export async function bodyOf(
       if (!isStored(body)) return body.bytes;
       const bytes = await (await bodies()).get(body);
       if (bytes !== undefined) return bytes;
-      throw new UserError(`the body is not in ${body.bucket} any more: it is kept there for 30 days`);
+      throw new UserError(`The body is no longer in bucket ${body.bucket}, which keeps bodies for 30 days.`);
     }
     case 'outbox':
     case 'unreadable':

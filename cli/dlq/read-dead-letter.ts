@@ -24,6 +24,8 @@ export type DeadLetter = {
   | {
       readonly kind: 'outbox';
       readonly name: MessageName;
+      /** The key of the consumer's inbox row. */
+      readonly rowKey: string;
       /** When its event was committed. */
       readonly createdAt: EpochMs | undefined;
       /** The target of a delivery; absent in the outbox DLQ. */
@@ -54,7 +56,17 @@ function readOutboxMessage(message: QueueMessage): DeadLetter {
   const { name, event } = read;
   const { target, reason = 'receives' } = message.attributes;
   const identity = target === undefined ? name.id : `${name.id} → ${target}`;
-  return { kind: 'outbox', message, identity, types: [name.topic], reason, name, createdAt: event.occurredAt, target };
+  return {
+    kind: 'outbox',
+    message,
+    identity,
+    types: [name.topic],
+    reason,
+    name,
+    rowKey: event.key,
+    createdAt: event.occurredAt,
+    target,
+  };
 }
 
 const unreadable = (message: QueueMessage, problem: string): DeadLetter => ({

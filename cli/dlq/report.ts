@@ -2,6 +2,7 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { printable, shellWord } from '../printable.ts';
+import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 
 /** A message for scripts, without its body. */
@@ -25,6 +26,7 @@ export function deadLetterAsJson(deadLetter: DeadLetter) {
         contentEncoding: envelope.contentEncoding ?? null,
         headers: envelope.headers,
         body: isStored(body) ? { bucket: body.bucket, key: body.key } : { bytes: body.bytes.length },
+        ...(isFromHistory(deadLetter.message) && { body: { history: true } }),
         ...common,
       };
     }

@@ -1,18 +1,15 @@
 /**
- * Clear: the safe way to replay one event. It makes the event claimable and does nothing else: no handler runs here,
- * and what applies the event again is its next delivery, through the inbox.
+ * Clearing makes one event claimable again. No handler runs here: the event's next delivery applies it, through the inbox.
  *
- * The row is the authority, and it is changed only as it was shown: the condition names its claim token and its
- * status, and every claim changes the one, every ending the other. So a worker that claims the event meanwhile wins,
- * and a worker whose lapsed claim is cleared can commit nothing any more.
+ * The write is conditional on the claim token and status that the operator saw. A worker that claims the event in the
+ * meantime wins, and a worker whose lapsed claim is cleared can no longer commit.
  *
- * A cleared row has no expiry. If DynamoDB deleted it before the event is delivered again, an old event would meet
- * the age rule and be parked as expired, against what was decided here. The next commit gives it an expiry again.
+ * A cleared row has no TTL. Without the row, an old event would be parked as expired despite the operator's decision.
  */
 
-import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
+import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
@@ -25,30 +22,38 @@ import { printable } from '../printable.ts';
 /** @throws UserError for a row that must be left as it is. */
 export function requireClearable({ row }: InboxRecord, now: number): void {
   if (row.status === 'cleared') {
-    throw new UserError('it is cleared already: the next delivery of it is applied, so nothing was changed');
+    throw new UserError('The event is already cleared, so its next delivery will be applied. Nothing was changed.');
   }
   if (row.status === 'claimed' && row.leaseUntil !== undefined && row.leaseUntil > now) {
     throw new UserError(
-      `an attempt of it may still run, until ${toIso(row.leaseUntil)} at the latest: wait for it, then look again. Nothing was changed`,
+      `An attempt may be running until ${toIso(row.leaseUntil)}. Try again after that. Nothing was changed.`,
     );
   }
 }
 
 /** What a person must know before they clear it, a sentence each. */
-export function consequencesOf({ row, processedAt }: InboxRecord): readonly string[] {
+export function consequencesOf(record: InboxRecord): readonly string[] {
+  const { row } = record;
   if (row.source === ALSO_SOURCE) {
     return [
-      `it is the name of a change that was APPLIED as ${printable(row.appliedAs ?? '')}: the next event of that name is applied too`,
+      `This alsoOnce name was APPLIED as ${printable(row.appliedAs ?? '')}. The next event with this name will be applied too.`,
     ];
   }
+  return ['The handler runs on the next delivery, not now.', ...effectsOfRerun(record)];
+}
+
+/** What applying the event after clearing it will do, one sentence each. */
+export function effectsOfRerun({ row, processedAt }: InboxRecord): readonly string[] {
   const steps = Object.keys(row.steps);
   return [
-    'the next delivery of it runs the handler; clearing it runs nothing',
     ...statusConsequence(row, processedAt),
-    'outbox ids stay the same, so a consumer that deduplicates by them sees nothing new',
+    ...(isPossiblyApplied(row)
+      ? ['Its PostgreSQL transaction may have committed. If so, only its stored messages are sent.']
+      : []),
+    'Outbox message IDs stay the same, so consumers that deduplicate will skip repeated messages.',
     steps.length === 0
-      ? 'finished steps are gone: each runs again, with the same idempotency key'
-      : `finished steps are gone and will run again with the same idempotency keys: ${printable(steps.join(', '))}`,
+      ? 'Every step runs again, with the same idempotency key.'
+      : `These completed steps run again, with the same idempotency keys: ${printable(steps.join(', '))}`,
   ];
 }
 
@@ -58,20 +63,22 @@ function statusConsequence(
 ): readonly string[] {
   switch (status) {
     case 'processed':
-      return [`it was APPLIED${processedAt === undefined ? '' : ` at ${processedAt}`}: its writes are made once more`];
+      return [
+        `The event was APPLIED${processedAt === undefined ? '' : ` at ${processedAt}`}. Its writes will be made again.`,
+      ];
     case 'superseded':
       return appliedAs === undefined
-        ? ['a newer event of its resource was applied, so it will be superseded again']
+        ? ['A newer event for the same resource was applied, so this one will be superseded again.']
         : [
-            `its change was applied as ${printable(appliedAs)}, so it will be superseded again, unless you also clear the ` +
-              'name that work.alsoOnce gave the change: oncehook inbox clear also: NAME',
+            `The same change was applied as ${printable(appliedAs)}, so it will be superseded again, unless you also clear the ` +
+              'alsoOnce name: oncehook inbox clear also: NAME',
           ];
     case 'parked':
-      return ['it waits in the events DLQ too: oncehook dlq redrive brings it back without its provider'];
+      return ['The event is parked. To retry it without the provider, use: oncehook dlq redrive'];
     case 'failed':
-      return [`it is claimable already; its ${attempts} attempts are no longer counted`];
+      return [`The event can already be retried. Its ${attempts} attempts will no longer count.`];
     case 'claimed':
-      return ['its last attempt died; if that worker still lives, it can commit nothing any more'];
+      return ['The last attempt timed out or crashed. If it is still running, it loses its claim.'];
     case 'cleared':
       return [];
     default:
@@ -99,22 +106,27 @@ export async function clearEvent(
     case 'cleared':
       return entry;
     case 'changed':
-      throw new UserError('the event has changed since it was shown, so nothing was done: look again and decide anew');
+      throw changedMeanwhile();
     default:
       return assertNever(ending);
   }
 }
+
+export const changedMeanwhile = (): UserError =>
+  new UserError('The event changed after it was shown. Nothing was done; run the command again.');
 
 /**
  * How to make the provider send an event again.
  *
  * @param source Or what stands for one in a row of our own.
  */
-export function redeliveryAdvice(source: Source | string, eventId: string): string {
-  if (source === ALSO_SOURCE)
-    return 'clear the event that is to be applied under this name, and have that one sent again';
+export function redeliveryAdvice(
+  source: { readonly name: string; readonly provider: { readonly name: string } } | string,
+  eventId: string,
+): string {
+  if (source === ALSO_SOURCE) return 'clear the event that should be applied under this name, then have it resent';
   if (typeof source === 'string')
-    return 'put its message back with oncehook dlq redrive --queue outbox, or dispatch it anew';
+    return 'redrive its message with oncehook dlq redrive --queue outbox, or dispatch it again';
   switch (source.provider.name) {
     // https://docs.stripe.com/webhooks/process-undelivered-events, https://docs.stripe.com/cli/events/resend
     case 'stripe':
@@ -130,8 +142,8 @@ export function redeliveryAdvice(source: Source | string, eventId: string): stri
       );
     // https://www.standardwebhooks.com/
     case 'standard-webhooks':
-      return `ask the sender of ${source.name} to send it again under the same webhook-id; most have a button Resend`;
+      return `ask the sender of ${source.name} to resend it with the same webhook-id; most have a Resend button`;
     default:
-      return `ask the provider of ${source.name} to send it again under the same id`;
+      return `ask the provider of ${source.name} to resend it with the same ID`;
   }
 }

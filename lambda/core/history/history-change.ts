@@ -5,7 +5,13 @@
  */
 import type { Envelope } from '../queue/envelope.ts';
 import type { EpochMs } from '../time.ts';
-import { type FailedAttempt, type HistoryRecord, type HistoryState, withExpiry } from './history-record.ts';
+import {
+  type FailedAttempt,
+  type HistoryRecord,
+  type HistoryState,
+  isDiscardedDelivery,
+  withExpiry,
+} from './history-record.ts';
 
 /** Something that happened to an event. It carries enough to create the record. */
 export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | 'backfillUntil' | 'parkReason'> {
@@ -41,7 +47,6 @@ function applyState(record: HistoryRecord, { state, at, parkReason, envelope }: 
   if (state === 'accepted') return ['ignored', 'expired'].includes(record.state) ? { ...record, state } : record;
   if (at < (record.changedAt ?? 0) || (state === 'queued' && record.state === 'queued')) return record;
 
-  const wasDiscarded = record.state === 'discarded' && envelope.receivedAt <= (record.discarded?.at ?? 0);
-  if (wasDiscarded && state !== 'finished') return record;
+  if (isDiscardedDelivery(record, envelope.receivedAt) && state !== 'finished') return record;
   return withExpiry({ ...record, state, changedAt: at, parkReason: parkReason ?? record.parkReason }, at);
 }

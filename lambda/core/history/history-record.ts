@@ -65,6 +65,10 @@ export const TOMBSTONE_DAYS = 30;
 export const isRetained = ({ state, erased }: HistoryRecord): boolean =>
   erased === undefined && (state === 'queued' || state === 'parked');
 
+/** Whether a discard covers a delivery. One that the provider sent afterwards is a new request to apply the event. */
+export const isDiscardedDelivery = ({ state, discarded }: HistoryRecord, receivedAt: EpochMs): boolean =>
+  state === 'discarded' && receivedAt <= (discarded?.at ?? 0);
+
 /** DynamoDB deletes items up to several days after their TTL. */
 export const hasExpired = ({ expiresAt }: HistoryRecord, now: EpochMs): boolean =>
   expiresAt !== undefined && expiresAt * 1000 <= now;

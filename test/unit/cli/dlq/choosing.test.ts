@@ -28,7 +28,7 @@ describe('an event id that two sources have', () => {
 
     expect([code, printed]).toEqual([1, []]);
     expect(noted.at(-1)).toBe(
-      'oncehook: evt_1 means more than one event: bazaar#evt_1, github#evt_1. Say which; nothing was changed',
+      'oncehook: evt_1 matches more than one event: bazaar#evt_1, github#evt_1. Use one of these IDs. Nothing was changed.',
     );
     expect(dlq().visible()).toEqual(all());
     expect([all().length, scene.queues.events.sent]).toEqual([22, []]);
@@ -98,8 +98,8 @@ describe('an id of several parts', () => {
 
     expect([code, noted.at(-1)]).toEqual([
       1,
-      "oncehook: ev-1 means more than one event: 'bazaar#ev-1|orders/paid', 'bazaar#ev-1|orders/updated'. " +
-        'Say which; nothing was changed',
+      "oncehook: ev-1 matches more than one event: 'bazaar#ev-1|orders/paid', 'bazaar#ev-1|orders/updated'. " +
+        'Use one of these IDs. Nothing was changed.',
     ]);
     expect(all()).toHaveLength(2);
   });
@@ -170,7 +170,7 @@ describe('looking for an id, interrupted', () => {
   it.each(['evt_1', 'evt_9'])('show says so, and not that %s is not there', async (id) => {
     expect(await interrupted('show', id)).toEqual({
       code: 1,
-      last: 'oncehook: interrupted before all of the DLQ was looked through',
+      last: 'oncehook: Interrupted before the whole DLQ was searched.',
     });
     expect(dlq().visible()).toEqual(all());
   });
@@ -178,7 +178,7 @@ describe('looking for an id, interrupted', () => {
   it('redrive sends nothing, because others might be meant too', async () => {
     expect(await interrupted('redrive', '--id', 'evt_1')).toEqual({
       code: 2,
-      last: '0 redriven, interrupted: the rest is where it was',
+      last: '0 redriven. Interrupted: run the command again to continue.',
     });
     expect([scene.queues.events.sent, dlq().visible()]).toEqual([[], all()]);
   });

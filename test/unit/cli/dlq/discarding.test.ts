@@ -27,7 +27,7 @@ describe('discarding', () => {
 
     const { noted } = await run('discard', '--all', '--yes', '--reason', 'test data');
 
-    expect(noted.at(-1)).toContain('not kept again within 14 days');
+    expect(noted.at(-1)).toContain('not parked again');
   });
 
   it('is refused without a yes, and gives everything back', async () => {
@@ -36,7 +36,7 @@ describe('discarding', () => {
 
     const code = await operator.run('dlq', 'discard', '--id', 'evt_1', '--reason', 'test data');
 
-    expect([code, operator.asked]).toEqual([1, ['delete this message for good? [y/N] ']]);
+    expect([code, operator.asked]).toEqual([1, ['Permanently delete this message? [y/N] ']]);
     expect(operator.noted.join()).not.toContain('private');
     expect(dlq().visible()).toEqual(['message-1']);
   });
@@ -65,7 +65,7 @@ describe('discarding', () => {
 
     expect([code, printed.length]).toEqual([1, 2]);
     expect(noted.at(-1)).toBe(
-      'oncehook: it took too long: the rest may be visible to others again, so it was left. 2 of 3 discarded',
+      'oncehook: The visibility timeout ran out. Run the command again for the rest. 2 of 3 discarded',
     );
     expect(all()).toEqual(['message-3']);
   });
@@ -94,7 +94,7 @@ describe('discarding', () => {
 
     const code = await operator.run('dlq', 'discard', '--id', 'evt_1', '--reason', 'test data', '--yes');
 
-    expect([code, operator.noted.at(-1)]).toEqual([1, 'oncehook: interrupted, so nothing was deleted']);
+    expect([code, operator.noted.at(-1)]).toEqual([1, 'oncehook: Interrupted. Nothing was deleted.']);
     expect(dlq().visible()).toEqual(['message-1']);
   });
 

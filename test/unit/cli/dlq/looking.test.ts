@@ -54,7 +54,7 @@ describe('listing a DLQ', () => {
 
     const { noted } = await run('list');
 
-    expect(noted.slice(1)).toEqual(['1 of about 3', expect.stringContaining('others are hidden')]);
+    expect(noted.slice(1)).toEqual(['1 of about 3', expect.stringContaining('messages are hidden')]);
   });
 
   it('says that it was interrupted, not that others are hidden, and gives everything back', async () => {
@@ -64,7 +64,10 @@ describe('listing a DLQ', () => {
 
     const code = await operator.run('dlq', 'list');
 
-    expect([code, operator.noted.slice(1)]).toEqual([2, ['10 of about 12, interrupted: the rest was not looked at']]);
+    expect([code, operator.noted.slice(1)]).toEqual([
+      2,
+      ['10 of about 12. Interrupted: the remaining messages were not read.'],
+    ]);
     expect(dlq().visible()).toHaveLength(12);
   });
 
@@ -175,9 +178,9 @@ describe('showing a message', () => {
 
     expect(refusals.map(({ code }) => code)).toEqual([1, 1, 1]);
     expect(refusals.map(({ noted }) => noted.at(-1))).toEqual([
-      expect.stringContaining('the body is not in bodies any more'),
-      expect.stringContaining('no such message can be seen in the DLQ: evt_2'),
-      expect.stringContaining('add --body'),
+      expect.stringContaining('The body is no longer in bucket bodies'),
+      expect.stringContaining('Message not found in the DLQ: evt_2'),
+      expect.stringContaining('Add --body'),
     ]);
     expect(dlq().visible()).toEqual(all());
   });

@@ -57,7 +57,7 @@ describe('redriving', () => {
 
     const { code, noted } = await run('redrive', '--all');
 
-    expect([code, noted.at(-1)]).toEqual([2, '1 redriven, 1 left because nobody can read them']);
+    expect([code, noted.at(-1)]).toEqual([2, '1 redriven, 1 skipped as unreadable']);
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
@@ -67,7 +67,7 @@ describe('redriving', () => {
     const { code, noted } = await run('redrive', '--all');
 
     expect([code, scene.queues.events.sent]).toEqual([2, []]);
-    expect(noted.at(-1)).toContain('1 left because they may be older than the dedup window');
+    expect(noted.at(-1)).toContain('1 skipped as possibly older than the dedup window');
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
@@ -98,7 +98,7 @@ describe('redriving', () => {
     const { code, noted } = await run('redrive', '--all');
 
     expect(code).toBe(0);
-    expect(noted).toContain('note: only events that say so themselves count as expired: access denied');
+    expect(noted).toContain('note: only events parked as expired count as expired: access denied');
   });
 
   it('forces an expired event when that is wanted and confirmed', async () => {
@@ -108,7 +108,7 @@ describe('redriving', () => {
     const unasked = await run('redrive', '--all', '--process-expired');
     const { code } = await run('redrive', '--all', '--process-expired', '--yes');
 
-    expect([unasked.code, unasked.noted.at(-1)]).toEqual([1, expect.stringContaining('add --yes')]);
+    expect([unasked.code, unasked.noted.at(-1)]).toEqual([1, expect.stringContaining('Add --yes')]);
     expect(code).toBe(0);
     expect(
       scene.queues.events.sent.map(({ body }) => decodeEnvelope(body)).map(({ eventId, force }) => [eventId, force]),
@@ -124,7 +124,7 @@ describe('redriving', () => {
 
     const { code, noted } = await run('redrive', '--all');
 
-    expect([code, noted.at(-1)]).toEqual([2, '1 redriven, 1 left because a copy was redriven just now']);
+    expect([code, noted.at(-1)]).toEqual([2, '1 redriven, 1 skipped as already redriven in this run']);
     expect(scene.queues.events.sent).toHaveLength(1);
   });
 
@@ -150,7 +150,7 @@ describe('redriving', () => {
 
     const code = await operator.run('dlq', 'redrive', '--all');
 
-    expect([code, operator.noted.at(-1)]).toEqual([2, '10 redriven, interrupted: the rest is where it was']);
+    expect([code, operator.noted.at(-1)]).toEqual([2, '10 redriven. Interrupted: run the command again to continue.']);
     expect(scene.queues.events.sent).toHaveLength(10);
     expect(dlq().visible()).toHaveLength(15);
   });
@@ -172,7 +172,7 @@ describe('redriving', () => {
     const { code, noted } = await run('redrive', '--all');
 
     expect(code).toBe(1);
-    expect(noted.at(-1)).toMatch(/^oncehook: bazaar#evt_1 was put back to work and is still in the DLQ: access denied/);
+    expect(noted.at(-1)).toMatch(/^oncehook: bazaar#evt_1 was redriven but is still in the DLQ: access denied/);
   });
 
   it('is a no-op for what was applied meanwhile', async () => {
@@ -193,7 +193,7 @@ describe('redriving', () => {
 
     expect([code, noted]).toEqual([
       1,
-      [expect.stringMatching(/^oncehook: say which: --id ID for one message, --all, or/)],
+      [expect.stringMatching(/^oncehook: Select messages with either --id ID or --all/)],
     ]);
     expect(dlq().visible()).toEqual(all());
   });

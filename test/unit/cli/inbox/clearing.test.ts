@@ -92,8 +92,8 @@ describe('clearing an event', () => {
     await operator.run(...clear('--yes'));
 
     const said = operator.noted.join('\n');
-    expect(said).toContain('it was APPLIED at 2026-12-01T00:00:00.000Z: its writes are made once more');
-    expect(said).toContain('outbox ids stay the same');
+    expect(said).toContain('The event was APPLIED at 2026-12-01T00:00:00.000Z. Its writes will be made again.');
+    expect(said).toContain('Outbox message IDs stay the same');
     expect(said).toContain('finished steps are gone');
     expect(operator.printed).toEqual([
       'cleared bazaar evt_1, which was processed',
@@ -110,7 +110,7 @@ describe('clearing an event', () => {
 
     await operator.run(...clear('--yes'));
 
-    expect(operator.noted.join('\n')).toContain('will run again with the same idempotency keys: mail');
+    expect(operator.noted.join('\n')).toContain('run again, with the same idempotency keys: mail');
   });
 
   it('of a change that came as two events, applies the other one once its name is cleared too', async () => {
@@ -130,8 +130,8 @@ describe('clearing an event', () => {
 
     expect(operator.printed).toContain('  applied as     bazaar twin');
     const said = operator.noted.join('\n');
-    expect(said).toContain('its change was applied as bazaar#twin, so it will be superseded again, unless');
-    expect(said).toContain('the next event of that name is applied too');
+    expect(said).toContain('The same change was applied as bazaar#twin, so it will be superseded again, unless');
+    expect(said).toContain('next event with this name will be applied too');
     expect(again.kind).toBe('processed');
     expect(await balance()).toBe(1000);
   });
@@ -192,10 +192,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
 
     const { code, said } = await refused(clear('--yes'));
 
-    expect([code, said]).toEqual([
-      1,
-      expect.stringContaining('an attempt of it may still run, until 2026-12-01T00:00:11'),
-    ]);
+    expect([code, said]).toEqual([1, expect.stringContaining('An attempt may be running until 2026-12-01T00:00:11')]);
     worker.thaw();
     expect(await worker.outcome).toEqual({ kind: 'processed', attempt: 1 });
   });
@@ -223,7 +220,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
 
     const code = await operator.run(...clear());
 
-    expect([code, operator.noted.at(-1)]).toEqual([1, expect.stringContaining('has changed since it was shown')]);
+    expect([code, operator.noted.at(-1)]).toEqual([1, expect.stringContaining('changed after it was shown')]);
     expect(await row()).toMatchObject({ status: 'processed' });
     expect(await balance()).toBe(500);
   });
@@ -232,7 +229,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     await scene.protocol.process(anEvent(), credit());
     await scene.operate().run(...clear('--yes'));
 
-    expect(await refused(clear('--yes'))).toEqual({ code: 1, said: expect.stringContaining('it is cleared already') });
+    expect(await refused(clear('--yes'))).toEqual({ code: 1, said: expect.stringContaining('already cleared') });
   });
 
   it('for an event that the inbox does not know', async () => {
@@ -247,7 +244,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
 
     const { code, said } = await refused(['inbox', 'clear', 'gone', 'evt_1', '--reason', 'x', '--yes']);
 
-    expect([code, said]).toEqual([1, expect.stringContaining('no such source')]);
+    expect([code, said]).toEqual([1, expect.stringContaining('Unknown source')]);
   });
 
   it('when nobody says yes', async () => {
@@ -256,14 +253,14 @@ describe('clearing is refused, and leaves everything as it was,', () => {
 
     const { code, said } = await refused(clear(), operator);
 
-    expect([code, said]).toEqual([1, 'oncehook: not confirmed, so nothing was done']);
+    expect([code, said]).toEqual([1, 'oncehook: Cancelled. Nothing was changed.']);
     expect(operator.asked).toEqual(['clear bazaar evt_1? [y/N] ']);
   });
 
   it('when nobody is there to ask', async () => {
     await scene.protocol.process(anEvent(), credit());
 
-    expect(await refused(clear())).toEqual({ code: 1, said: expect.stringContaining('add --yes') });
+    expect(await refused(clear())).toEqual({ code: 1, said: expect.stringContaining('Add --yes') });
   });
 
   it.each([

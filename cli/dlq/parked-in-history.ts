@@ -1,0 +1,115 @@
+/** Extends the events DLQ with the parked events that only history still has, since SQS deletes messages after 14 days. */
+import {
+  type HistoryRecord,
+  isRetained,
+  newRecord,
+  TOMBSTONE_DAYS,
+  withExpiry,
+} from '../../lambda/core/history/history-record.ts';
+import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
+import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
+import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
+import { days, type EpochMs } from '../../lambda/core/time.ts';
+import type { WhoAndWhy } from '../confirm.ts';
+import type { EventServices, HistoryServices } from '../events/event-services.ts';
+import { splitKey } from '../events/event-summary.ts';
+import { searchHistory } from '../events/search-history.ts';
+import { updateRecord } from '../events/update-record.ts';
+import type { HeldMessages } from './hold-messages.ts';
+import { type DeadLetter, readDeadLetter } from './read-dead-letter.ts';
+
+const MESSAGE_ID_PREFIX = 'history:';
+
+/** SQS does not tell history when it dead-letters a message, and deletes that message this long after it was sent. */
+const QUEUE_RETENTION = days(14);
+
+/** Whether the message stands for a history record. Its envelope then has no body or headers. */
+export const isFromHistory = ({ messageId }: QueueMessage): boolean => messageId.startsWith(MESSAGE_ID_PREFIX);
+
+/**
+ * Continues after the DLQ's last message with the parked events that were not among them.
+ *
+ * @param access With `write`, records that a crash left retained after their event finished get an expiry again.
+ */
+export function withHistory(
+  held: HeldMessages,
+  services: EventServices,
+  interruption: AbortSignal,
+  access: 'read' | 'write',
+): HeldMessages {
+  const { history } = services;
+  if (history === undefined) return held;
+  const batches = allBatches(held, { ...services, history }, access);
+  return {
+    async next() {
+      const batch = interruption.aborted ? undefined : await batches.next();
+      return batch?.value ?? [];
+    },
+    remove: async (message) => (isFromHistory(message) ? undefined : held.remove(message)),
+  };
+}
+
+async function* allBatches(
+  held: HeldMessages,
+  services: HistoryServices,
+  access: 'read' | 'write',
+): AsyncGenerator<readonly QueueMessage[], undefined> {
+  const seen = new Set<string>();
+  for (let batch = await held.next(); batch.length > 0; batch = await held.next()) {
+    for (const message of batch) seen.add(readDeadLetter('events', message).identity);
+    yield batch;
+  }
+  for await (const { events } of searchHistory(services, { timeline: 'unfinished', oldestFirst: true })) {
+    for (const { record, inbox } of events) {
+      const now = services.clock.now();
+      if (seen.has(record.key) || !isDeadLettered(record, now)) continue;
+      if (inbox === undefined || !isFinished(inbox.row)) yield [toMessage(record)];
+      else if (access === 'write') await services.history.save(withExpiry({ ...record, state: 'finished' }, now));
+    }
+  }
+}
+
+function isDeadLettered(record: HistoryRecord, now: EpochMs): boolean {
+  const queuedAt = Math.max(record.changedAt ?? record.receivedAt, record.redrivenAt ?? 0);
+  return isRetained(record) && (record.state === 'parked' || now - queuedAt >= QUEUE_RETENTION);
+}
+
+function toMessage({
+  key,
+  types,
+  receivedAt,
+  itemIndex,
+  parkReason,
+  failures,
+  changedAt,
+}: HistoryRecord): QueueMessage {
+  const parked = { reason: parkReason ?? 'receives', lastError: failures?.at(-1)?.error };
+  const body = { kind: 'inline', bytes: new Uint8Array() } as const;
+  return {
+    messageId: `${MESSAGE_ID_PREFIX}${key}`,
+    receipt: '',
+    body: encodeEnvelope({ ...splitKey(key), types, receivedAt, itemIndex, headers: {}, body, parked }),
+    receives: 0,
+    sentAt: changedAt,
+    firstReceivedAt: undefined,
+    groupId: undefined,
+    attributes: {},
+  };
+}
+
+/** Records a discard, so that no redrive, backfill or queued history write revives the event. */
+export async function recordDiscard(
+  { history, inbox, clock }: EventServices,
+  deadLetter: DeadLetter,
+  decision: WhoAndWhy,
+): Promise<void> {
+  if (history === undefined || deadLetter.kind !== 'event') return;
+  const now = clock.now();
+  await updateRecord(history, newRecord(deadLetter.identity, deadLetter.envelope, TOMBSTONE_DAYS), async (record) => {
+    const row = (await inbox.read(record.rowKey ?? record.key))?.row;
+    if (row !== undefined && isFinished(row)) return withExpiry({ ...record, state: 'finished' }, now);
+    // The discard covers deliveries received up to its time, even if this machine's clock is slow.
+    const at = deadLetter.envelope.receivedAt > now ? deadLetter.envelope.receivedAt : now;
+    return withExpiry({ ...record, state: 'discarded', discarded: { at, ...decision } }, now);
+  });
+}

@@ -1,0 +1,65 @@
+import { confirm } from '../confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { visibleWindow } from '../doctor/checks.ts';
+import { asJsonLine } from '../events/report.ts';
+import { printable } from '../printable.ts';
+import { type ChoiceOptions, explainNoMatch, requireChoice } from './choose.ts';
+import { HIDDEN_WHILE_LOOKING } from './hold-messages.ts';
+import { openDlq } from './open-dlq.ts';
+import type { DeadLetter } from './read-dead-letter.ts';
+import { describeEnding, type RedriveEnding, type RedriveWish, redriveDeadLetters } from './redrive.ts';
+import { nameOf } from './report.ts';
+
+export type RedriveOptions = ChoiceOptions & RedriveWish;
+
+const PROGRESS_EVERY = 100;
+
+const SUMMARIES: Readonly<Record<RedriveEnding['kind'], string>> = {
+  redriven: 'redriven',
+  expired: 'skipped as possibly older than the dedup window (see --process-expired)',
+  ambiguous: 'skipped as possibly applied under an earlier event ID (see --process-ambiguous)',
+  discarded: 'skipped as discarded (delete with dlq discard)',
+  unreadable: 'skipped as unreadable',
+  again: 'skipped as already redriven in this run',
+};
+
+export async function redrive(options: RedriveOptions, context: Context): Promise<ExitCode> {
+  const { terminal } = context;
+  requireChoice(options);
+  const { deployment, dlq, hold, ...services } = await openDlq(options, context, 'write');
+  const queue = await deployment.queue(options.queue);
+  const window =
+    options.queue === 'events'
+      ? await visibleWindow(deployment, terminal, 'only events parked as expired count as expired')
+      : undefined;
+  const depth = await dlq.depth();
+  if (options.processExpired === true || options.processAmbiguous === true) {
+    const question =
+      'Expired or ambiguous messages may have been applied before and would be applied again. Redrive them?';
+    await confirm(terminal, question, options.yes === true);
+  }
+
+  const counts = new Map<RedriveEnding['kind'], number>([['redriven', 0]]);
+  let done = 0;
+  const onEnding = (deadLetter: DeadLetter, ending: RedriveEnding): void => {
+    counts.set(ending.kind, (counts.get(ending.kind) ?? 0) + 1);
+    if (options.json === true) {
+      const name =
+        deadLetter.kind === 'event'
+          ? `${deadLetter.envelope.source} ${deadLetter.envelope.eventId}`
+          : deadLetter.identity;
+      terminal.print(asJsonLine({ name, messageId: deadLetter.message.messageId, ...ending }));
+    } else terminal.print(printable(`${nameOf(deadLetter)}  ${describeEnding(ending)}`));
+    done += 1;
+    if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of about ${Math.max(depth, done)}`);
+  };
+  const wasInterrupted = await hold(HIDDEN_WHILE_LOOKING, async (held, interruption) => {
+    await redriveDeadLetters({ ...services, queue, window, interruption, onEnding }, held, options);
+    return interruption.aborted;
+  });
+
+  if (done === 0 && !wasInterrupted) explainNoMatch(deployment, options);
+  const summary = [...counts].map(([kind, count]) => `${count} ${SUMMARIES[kind]}`).join(', ');
+  terminal.note(wasInterrupted ? `${summary}. Interrupted: run the command again to continue.` : summary);
+  return counts.size === 1 && !wasInterrupted ? EXIT.done : EXIT.unexpected;
+}

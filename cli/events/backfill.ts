@@ -1,0 +1,64 @@
+/**
+ * Backfill queues events that were ignored because they had no handler.
+ *
+ * It writes nothing itself: the worker's claim ends the `ignored` state. So it can be interrupted, rerun and run
+ * concurrently, and the inbox deduplicates its messages against each other and against provider retries. That holds only
+ * while a missing inbox row proves that the event was never applied, so older events are never queued.
+ */
+import type { Sources } from '../../lambda/authoring/source.ts';
+import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
+import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
+import { BACKFILL_ATTRIBUTE } from '../../lambda/history/backfill-attribute.ts';
+import { ruleFor } from '../../lambda/process/rule-for.ts';
+import { deployedSources } from '../deployed-sources.ts';
+import type { HistoryServices } from './event-services.ts';
+import { splitKey } from './event-summary.ts';
+import { type EventFilter, searchHistory } from './search-history.ts';
+
+export type BackfillVerdict = 'eligible' | 'no-handler' | 'too-old' | 'no-payload';
+
+/** The type prefix of the test events that `oncehook doctor` sends. They must not reach a wildcard handler. */
+const PROBE_PREFIX = 'oncehook.doctor';
+
+/**
+ * Lists ignored events, oldest first, with whether each can be backfilled.
+ *
+ * @param window The deployed dedup window, in case it has been shortened since an event was received.
+ */
+export async function* planBackfill(
+  services: HistoryServices,
+  filter: EventFilter,
+  window: DedupWindow,
+): AsyncIterable<{ readonly record: HistoryRecord; readonly verdict: BackfillVerdict }> {
+  const sources = await deployedSources(services.deployment);
+  for await (const { events } of searchHistory(services, { ...filter, status: 'ignored', oldestFirst: true })) {
+    for (const { record } of events) {
+      if (record.types[0].startsWith(PROBE_PREFIX)) continue;
+      yield { record, verdict: verdictOf(record, sources, window, services.clock.now()) };
+    }
+  }
+}
+
+function verdictOf(
+  record: HistoryRecord,
+  sources: Sources | undefined,
+  window: DedupWindow,
+  now: EpochMs,
+): BackfillVerdict {
+  const source = sources?.get(splitKey(record.key).source);
+  if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined)) return 'no-handler';
+  if (record.bodyHash === undefined) return 'no-payload';
+  const isTooOld = now >= (record.backfillUntil ?? Number.POSITIVE_INFINITY) || mayBeForgotten(record, now, window);
+  return isTooOld ? 'too-old' : 'eligible';
+}
+
+/** Queues an eligible event with its original receipt time. @returns `false` if its payload is gone by now. */
+export async function backfillEvent({ history, deployment }: HistoryServices, record: HistoryRecord): Promise<boolean> {
+  const stored = await history.load(record);
+  if (stored === undefined) return false;
+  const queue = await deployment.queue('events');
+  const body = await history.toMessage(stored);
+  await queue.send({ body, attributes: { [BACKFILL_ATTRIBUTE]: 'true' }, fifo: undefined, tenant: stored.source });
+  return true;
+}

@@ -1,0 +1,141 @@
+import type { Command } from 'commander';
+import type { Context, ExitCode } from '../context.ts';
+import { wholeNumber, withPlaceOptions } from '../options.ts';
+import { statusOption, withFilterOptions } from './filter-options.ts';
+import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
+import {
+  type BackfillOptions,
+  backfill,
+  type DecisionOptions,
+  type EraseOptions,
+  erase,
+  replay,
+} from './write-commands.ts';
+
+const MAX_LIMIT = 100_000_000;
+
+export function addEventsCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
+  const events = program
+    .command('events')
+    .summary('search, export, backfill, replay and erase received events')
+    .description('Works with event history. Enable it with `history: true` on the construct.')
+    .addHelpText('after', HELP);
+
+  const forMany = (name: string): Command =>
+    withFilterOptions(withPlaceOptions(events.command(name), 'print one JSON object per line'));
+  const forOne = (name: string): Command =>
+    withPlaceOptions(events.command(name), 'print one JSON object')
+      .argument('<source>', 'source name')
+      .argument('<id>', 'event ID');
+  const withDecision = (command: Command): Command =>
+    command
+      .requiredOption('--reason <text>', 'reason to record with the event')
+      .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
+      .option('--yes', 'skip the confirmation');
+
+  forMany('list')
+    .summary('list events, newest first')
+    .description('Lists events with their status and tags, newest first. Payloads are not read.')
+    .addOption(statusOption())
+    .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LIMIT), 50)
+    .addHelpText('after', LIST_HELP)
+    .action(async (options: ListOptions) => end(await list(options, context)));
+
+  forOne('show')
+    .summary("show an event's status, failed attempts or payload")
+    .description("Shows an event's status, tags, result and failed attempts.")
+    .option('--body', 'print only the payload')
+    .addHelpText('after', SHOW_HELP)
+    .action(async (source: string, id: string, options: ShowOptions) => end(await show(source, id, options, context)));
+
+  forOne('export')
+    .summary('save an event as a test fixture')
+    .description("Writes an event's payload and headers to a file that `send --file` and testReceiver accept.")
+    .option('--output <file>', 'new file to write, or - for standard output (default: SOURCE-ID.json)')
+    .addHelpText('after', EXPORT_HELP)
+    .action(async (source: string, id: string, options: ExportOptions) =>
+      end(await exportEvent(source, id, options, context)),
+    );
+
+  forMany('backfill')
+    .summary('process ignored events that now have a handler')
+    .description('Queues events that were ignored because they had no handler, oldest first.')
+    .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LIMIT))
+    .option('--yes', 'skip the confirmation')
+    .addHelpText('after', BACKFILL_HELP)
+    .action(async (options: BackfillOptions) => end(await backfill(options, context)));
+
+  withDecision(forOne('replay'))
+    .summary('apply one event again')
+    .description("Clears an event's inbox row and queues its stored payload. The handler's writes are made again.")
+    .addHelpText('after', REPLAY_HELP)
+    .action(async (source: string, id: string, options: DecisionOptions) =>
+      end(await replay(source, id, options, context)),
+    );
+
+  withDecision(forMany('erase').addOption(statusOption()))
+    .summary('delete payloads, errors and tags from history')
+    .description('Permanently deletes the payload, errors and tags of one event, or of all that match the filters.')
+    .argument('[source]', 'source name')
+    .argument('[id]', 'event ID')
+    .option('--whole-batch', 'also erase the other events that arrived in the same batch')
+    .addHelpText('after', ERASE_HELP)
+    .action(async (source: string | undefined, id: string | undefined, options: EraseOptions) =>
+      end(await erase(source, id, options, context)),
+    );
+}
+
+const HELP = `
+Examples:
+  npx oncehook events list --tag cus_7
+  npx oncehook events show stripe evt_1PqZ --stack Webhooks`;
+
+const EXIT_CODES = `
+Exit codes:
+  0  success
+  1  error`;
+
+const LIST_HELP = `
+--tag and the time filters use an index. Combine them with the others to search a large history quickly.
+An "archived" event no longer has an inbox row. An "expired" event was dropped as too old.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook events list --tag cus_7
+  npx oncehook events list --source stripe --type 'invoice.*' --status failed --last 24h`;
+
+const SHOW_HELP = `${EXIT_CODES}
+
+Examples:
+  npx oncehook events show stripe evt_1PqZ
+  npx oncehook events show stripe evt_1PqZ --body --stack Webhooks`;
+
+const EXPORT_HELP = `${EXIT_CODES}
+
+Examples:
+  npx oncehook events export stripe evt_1PqZ --stack Webhooks --output test/failed-invoice.json`;
+
+const BACKFILL_HELP = `
+Deploy the handler first. Each event is applied once, even if you interrupt or repeat the command or the provider
+retries. Events older than the dedup window are skipped. Workers run concurrently, so use \`order\` where it matters.
+${EXIT_CODES}
+  2  interrupted, or some events were too old
+
+Examples:
+  npx oncehook events backfill --source stripe --type charge.refunded --stack Webhooks`;
+
+const REPLAY_HELP = `
+To retry a parked event and keep its completed steps, use \`dlq redrive\` instead.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook events replay stripe evt_1PqZ --reason 'wrong amount, fixed in 4f1c2d'`;
+
+const ERASE_HELP = `
+The inbox row stays, so the event is still deduplicated. Queue messages and logs are not changed.
+${EXIT_CODES}
+  2  interrupted
+
+Examples:
+  npx oncehook events erase stripe evt_1PqZ --reason 'contains a client secret'
+  npx oncehook events erase --tag cus_7 --reason 'deletion request 4711' --stack Webhooks`;

@@ -1,0 +1,45 @@
+import { type HistoryRecord, newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
+import { days, plus } from '../../lambda/core/time.ts';
+import type { WhoAndWhy } from '../confirm.ts';
+import type { HistoryServices } from './event-services.ts';
+import type { KnownEvent } from './event-summary.ts';
+import { searchHistory } from './search-history.ts';
+import { updateRecord } from './update-record.ts';
+
+/** Finds the other events that would lose their payload, because a batch's body is stored once for all of them. */
+export async function findBatchSiblings(
+  services: HistoryServices,
+  events: readonly KnownEvent[],
+): Promise<readonly KnownEvent[]> {
+  const selected = new Set(events.map(({ record }) => record?.key));
+  const siblings: KnownEvent[] = [];
+  for (const bodyId of new Set(events.flatMap(({ record }) => record?.bodyId ?? []))) {
+    for await (const page of searchHistory(services, { bodyId })) {
+      siblings.push(...page.events.filter(({ record }) => !selected.has(record.key) && record.erased === undefined));
+    }
+  }
+  return siblings;
+}
+
+/**
+ * Removes an event's payload, errors and tags from history and leaves a tombstone. The inbox row stays, so the event is
+ * still deduplicated. An event without a record also gets a tombstone, because its write may be queued.
+ */
+export async function eraseEvent(
+  { history, clock }: HistoryServices,
+  { record, inbox }: KnownEvent,
+  decision: WhoAndWhy,
+): Promise<void> {
+  const at = clock.now();
+  const initial =
+    record === undefined
+      ? newRecord(inbox.row.key, { types: [inbox.row.type], receivedAt: inbox.row.receivedAt }, TOMBSTONE_DAYS)
+      : record;
+  const erase = async (current: HistoryRecord): Promise<HistoryRecord> => {
+    // The body goes first: after a crash, a second run still finds the record by its tag.
+    if (current.bodyId !== undefined) await history.eraseBody(current.bodyId, plus(at, days(TOMBSTONE_DAYS)));
+    const removed = { tags: [], failures: undefined, bodyHash: undefined, bodyId: undefined };
+    return withExpiry({ ...current, ...removed, erased: { at, ...decision } }, at);
+  };
+  await updateRecord(history, initial, erase, 'erase');
+}

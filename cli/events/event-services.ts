@@ -1,0 +1,31 @@
+import type { Clock } from '../../lambda/core/ports.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import type { OperatorHistory } from '../aws/operator-history.ts';
+import type { OperatorInbox } from '../aws/operator-inbox.ts';
+
+/** What the event functions shared by the CLI and the console need. */
+export interface EventServices {
+  readonly deployment: Deployment;
+  readonly inbox: OperatorInbox;
+  /** `undefined` when history is off. */
+  readonly history: OperatorHistory | undefined;
+  readonly clock: Pick<Clock, 'now'>;
+}
+
+export interface HistoryServices extends EventServices {
+  readonly history: OperatorHistory;
+}
+
+export const HISTORY_IS_OFF = 'Event history is off. To enable it, set `history: true` on the construct and deploy.';
+
+export async function openEventServices(deployment: Deployment, clock: Pick<Clock, 'now'>): Promise<EventServices> {
+  const [inbox, history] = await Promise.all([deployment.inbox(), deployment.history()]);
+  return { deployment, inbox, history, clock };
+}
+
+/** @throws UserError when history is off. */
+export function requireHistory({ history, ...services }: EventServices): HistoryServices {
+  if (history === undefined) throw new UserError(HISTORY_IS_OFF);
+  return { ...services, history };
+}

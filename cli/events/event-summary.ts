@@ -1,0 +1,121 @@
+import type { HistoryRecord, OperatorDecision } from '../../lambda/core/history/history-record.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { INBOX_STATUSES } from '../../lambda/core/inbox/inbox-row.ts';
+import type { FailureSummary } from '../../lambda/core/outcome.ts';
+import { epochMs, toIso } from '../../lambda/core/time.ts';
+
+/** The inbox's statuses, and those that only history knows. An `archived` event no longer has an inbox row. */
+export const EVENT_STATUSES = [...INBOX_STATUSES, 'queued', 'ignored', 'expired', 'discarded', 'archived'] as const;
+export type EventStatus = (typeof EVENT_STATUSES)[number];
+
+/** An event in history, with its inbox row if it has one. */
+export interface RecordedEvent {
+  readonly record: HistoryRecord;
+  readonly inbox: InboxRecord | undefined;
+}
+
+/** An event in history, in the inbox or in both. */
+export type KnownEvent = RecordedEvent | { readonly record: undefined; readonly inbox: InboxRecord };
+
+/** One entry of an event list. Times are ISO 8601 in UTC. */
+export interface EventSummary {
+  /** `<source>#<event ID>`. */
+  readonly key: string;
+  readonly source: string;
+  readonly eventId: string;
+  readonly type: string;
+  readonly status: EventStatus;
+  readonly receivedAt: string;
+  readonly attempts: number;
+  readonly tags: readonly string[];
+  readonly lastError: FailureSummary | null;
+  readonly parkReason: string | null;
+  readonly payload: 'stored' | 'erased' | 'none';
+}
+
+export interface EventDetail extends EventSummary {
+  readonly processedAt: string | null;
+  /** The handler's return value. It can contain a `bigint`. */
+  readonly result: unknown;
+  /** Oldest first. Without history, only the last one. */
+  readonly failures: readonly { readonly at: string; readonly attempt: number; readonly error: FailureSummary }[];
+  /** Oldest first. */
+  readonly actions: readonly OperatorAction[];
+  /** When the history record expires, or without one the inbox row. */
+  readonly expiresAt: string | null;
+}
+
+interface OperatorAction {
+  readonly action: 'cleared' | 'discarded' | 'erased';
+  readonly at: string;
+  readonly by: string;
+  readonly reason: string;
+}
+
+/** Splits an inbox key. A source name has no `#`. */
+export function splitKey(key: string): Pick<EventSummary, 'source' | 'eventId'> {
+  const at = key.indexOf('#');
+  return { source: key.slice(0, at), eventId: key.slice(at + 1) };
+}
+
+/** The inbox decides whether an event is finished. History adds where an unfinished one is waiting. */
+export function statusOf({ record, inbox }: KnownEvent): EventStatus {
+  if (record === undefined) return inbox.row.status;
+  const { state } = record;
+  const status = inbox?.row.status;
+  if (status === undefined) return state === 'accepted' || state === 'finished' ? 'archived' : state;
+  if (status === 'processed' || status === 'superseded') return status;
+  if (state === 'discarded' || state === 'parked') return state;
+  return state === 'queued' && (status === 'cleared' || isRedriven(record, inbox)) ? 'queued' : status;
+}
+
+const isRedriven = ({ redrivenAt = epochMs(0) }: HistoryRecord, inbox: InboxRecord | undefined): boolean =>
+  inbox?.row.status === 'parked' && redrivenAt >= (inbox.row.failedAt ?? 0);
+
+export function summaryOf(event: KnownEvent): EventSummary {
+  const { record, inbox } = event;
+  const { key, receivedAt } = record === undefined ? inbox.row : record;
+  const status = statusOf(event);
+  const isErased = record?.erased !== undefined;
+  const stored = record?.bodyHash === undefined ? 'none' : 'stored';
+  return {
+    key,
+    ...splitKey(key),
+    type: record === undefined ? inbox.row.type : record.types[0],
+    status,
+    receivedAt: toIso(receivedAt),
+    attempts: inbox?.row.attempts ?? 0,
+    tags: record?.tags ?? [],
+    lastError: isErased ? null : (lastFailureOf(inbox)[0]?.error ?? null),
+    parkReason: status === 'parked' ? (record?.parkReason ?? null) : null,
+    payload: isErased ? 'erased' : stored,
+  };
+}
+
+export function detailOf(event: KnownEvent): EventDetail {
+  const { record, inbox } = event;
+  const { expiresAt } = record === undefined ? inbox.row : record;
+  const failures = record?.failures?.map((failure) => ({ ...failure, at: toIso(failure.at) })) ?? lastFailureOf(inbox);
+  const actions: readonly OperatorAction[] = [
+    ...(inbox?.history ?? []).map(({ at, by, reason }) => ({ action: 'cleared' as const, at, by, reason })),
+    ...actionOf('discarded', record?.discarded),
+    ...actionOf('erased', record?.erased),
+  ];
+  return {
+    ...summaryOf(event),
+    processedAt: inbox?.processedAt ?? null,
+    result: inbox?.result ?? null,
+    failures: record?.erased === undefined ? failures : [],
+    actions: actions.toSorted((a, b) => a.at.localeCompare(b.at)),
+    expiresAt: expiresAt === undefined ? null : toIso(epochMs(expiresAt * 1000)),
+  };
+}
+
+function lastFailureOf(inbox: InboxRecord | undefined): EventDetail['failures'] {
+  if (inbox?.lastError === undefined) return [];
+  const { at, ...error } = inbox.lastError;
+  return [{ at, attempt: inbox.row.attempts, error }];
+}
+
+const actionOf = (action: OperatorAction['action'], decision: OperatorDecision | undefined): OperatorAction[] =>
+  decision === undefined ? [] : [{ action, ...decision, at: toIso(decision.at) }];

@@ -1,0 +1,92 @@
+import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { toIso } from '../../lambda/core/time.ts';
+import { encodeFixture } from '../../lambda/history/fixture.ts';
+import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { openPlace, type PlaceOptions } from '../options.ts';
+import { printable, shellWord } from '../printable.ts';
+import { writeBody } from '../write-body.ts';
+import { HISTORY_IS_OFF, openEventServices, requireHistory } from './event-services.ts';
+import { detailOf } from './event-summary.ts';
+import { type FilterOptions, filterOf } from './filter-options.ts';
+import { listEvents } from './list-events.ts';
+import { asJsonLine, countOf, detailAsLines, EVENTS_HEADER, summaryAsLine } from './report.ts';
+import { payloadOf, requireEvent, requireStored } from './show-event.ts';
+
+export interface ListOptions extends FilterOptions {
+  readonly limit: number;
+}
+
+export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const services = requireHistory(await openEventServices(await openPlace(options, context), clock));
+  const filter = filterOf(options, services);
+  let listed = 0;
+  let cursor: string | undefined;
+  do {
+    const page = await listEvents(services, { ...filter, cursor, limit: options.limit - listed });
+    if (listed === 0 && page.events.length > 0 && options.json !== true) terminal.print(EVENTS_HEADER);
+    for (const event of page.events) terminal.print(options.json === true ? asJsonLine(event) : summaryAsLine(event));
+    listed += page.events.length;
+    cursor = page.cursor;
+  } while (cursor !== undefined && listed < options.limit);
+  const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
+  terminal.note(listed === 0 ? 'No events match.' : `${countOf(listed)}.${more}`);
+  return EXIT.done;
+}
+
+export interface ShowOptions extends PlaceOptions {
+  readonly body?: true;
+}
+
+export async function show(source: string, id: string, options: ShowOptions, context: Context): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const services = await openEventServices(await openPlace(options, context), clock);
+  const event = await requireEvent(services, source, id);
+  if (options.body === true) {
+    const { bytes, itemIndex } = await payloadOf(await requireStored(services, event));
+    if (typeof itemIndex === 'number') terminal.note(`The event is entry ${itemIndex} of this batch, counting from 0.`);
+    await writeBody(terminal, bytes);
+    return EXIT.done;
+  }
+  const detail = detailOf(event);
+  for (const line of options.json === true ? [asJsonLine(detail)] : detailAsLines(detail)) terminal.print(line);
+  if (services.history === undefined) terminal.note(HISTORY_IS_OFF);
+  return EXIT.done;
+}
+
+export interface ExportOptions extends PlaceOptions {
+  readonly output?: string;
+}
+
+export async function exportEvent(
+  source: string,
+  id: string,
+  options: ExportOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const services = requireHistory(await openEventServices(await openPlace(options, context), clock));
+  const stored = await requireStored(services, await requireEvent(services, source, id));
+  const { eventId, types, receivedAt } = stored;
+  const { bytes: body, headers, itemIndex: place } = await payloadOf(stored);
+  const itemIndex = place === 'all' ? undefined : place;
+  const fixture = Buffer.from(
+    encodeFixture({ source, eventId, type: types[0], receivedAt: toIso(receivedAt), headers, itemIndex, body }),
+  );
+  const { output: file = fileNameOf(source, eventId) } = options;
+  if (file === '-') {
+    await writeBody(terminal, fixture);
+    return EXIT.done;
+  }
+  await context.writeNewFile(file, fixture);
+  terminal.print(options.json === true ? asJsonLine({ kind: 'exported', source, eventId, file }) : printable(file));
+  terminal.note(printable(`To send it to the local emulator: npx oncehook send ${source} --file ${shellWord(file)}`));
+  terminal.note('The file contains the real payload. Remove personal data before you commit it.');
+  return EXIT.done;
+}
+
+/** An ID is the sender's text. If it had to be changed, a hash keeps the names of different events apart. */
+function fileNameOf(source: string, eventId: string): string {
+  const safe = eventId.replaceAll(/[^\w-]/g, '_').slice(0, 100);
+  return `${source}-${safe}${safe === eventId ? '' : `-${sha256Hex(eventId).slice(0, 8)}`}.json`;
+}

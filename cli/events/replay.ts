@@ -1,0 +1,52 @@
+/**
+ * Replay applies one stored event again: it clears the inbox row, then queues the stored bytes. The row records who asked
+ * and why. After a crash between the two, the row is cleared and a second run only queues the event.
+ */
+import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { fromEnvelope } from '../../lambda/core/queue/envelope.ts';
+import { toIso } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import type { StoredEvent } from '../aws/operator-history.ts';
+import type { WhoAndWhy } from '../confirm.ts';
+import { changedMeanwhile, clearEvent, effectsOfRerun, requireClearable } from '../inbox/clear.ts';
+import type { HistoryServices } from './event-services.ts';
+import { type KnownEvent, statusOf } from './event-summary.ts';
+import { markQueued } from './update-record.ts';
+
+/** @returns what the operator must know before confirming. @throws UserError if the event cannot be replayed. */
+export function checkReplay(event: KnownEvent, now: number): readonly string[] {
+  const { record, inbox } = event;
+  if (statusOf(event) === 'discarded') {
+    throw new UserError('This event was discarded and cannot be replayed. To apply it, have the provider resend it.');
+  }
+  if (record?.itemIndex === 'all') {
+    throw new UserError('This is a whole batch. Replay its events individually, or use: oncehook dlq redrive');
+  }
+  if (inbox === undefined) return ['The inbox has no row for this event. If it was ever applied, it is applied again.'];
+  if (inbox.row.status !== 'cleared') requireClearable(inbox, now);
+  return effectsOfRerun(inbox);
+}
+
+/** @throws UserError if the inbox row has changed since `event` was read; nothing is queued then. */
+export async function replayEvent(
+  { deployment, history, inbox, clock }: HistoryServices,
+  event: KnownEvent,
+  stored: StoredEvent,
+  decision: WhoAndWhy,
+): Promise<void> {
+  const queue = await deployment.queue('events');
+  const body = await history.toMessage({ ...stored, force: true });
+  if (event.inbox === undefined) {
+    const rawBody = stored.body.bytes;
+    const entry = { at: toIso(clock.now()), ...decision, was: 'cleared', processedAt: undefined } as const;
+    const created = await inbox.createCleared(
+      fromEnvelope(stored, { rawBody, bodyHash: sha256Hex(rawBody) }, undefined),
+      entry,
+    );
+    if (created === 'changed') throw changedMeanwhile();
+  } else if (event.inbox.row.status !== 'cleared') {
+    await clearEvent(inbox, clock, event.inbox, decision);
+  }
+  await queue.send({ body, attributes: {}, fifo: undefined, tenant: stored.source });
+  if (event.record !== undefined) await markQueued(history, event.record, clock.now());
+}

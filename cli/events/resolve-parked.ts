@@ -1,0 +1,80 @@
+import { requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
+import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
+import { type HeldMessages, HIDDEN_WHILE_LOOKING, holdMessages } from '../dlq/hold-messages.ts';
+import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
+import { describeEnding, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
+import { visibleWindow } from '../doctor/checks.ts';
+import type { EventServices } from './event-services.ts';
+
+/** What happened to one of the requested events. */
+export interface ActionResult {
+  readonly key: string;
+  readonly ok: boolean;
+  readonly message: string;
+}
+
+const NOT_FOUND = 'not in the dead-letter queue: already resolved, expired, or being read by another operator';
+
+const interruption = new AbortController().signal;
+
+/** Redrives parked events by key, as `oncehook dlq redrive` does. */
+export async function redriveEvents(
+  services: EventServices,
+  keys: readonly string[],
+  overrides: RedriveOverrides = {},
+): Promise<readonly ActionResult[]> {
+  const queue = await services.deployment.queue('events');
+  const window = await visibleWindow(services.deployment, { note: () => {} }, '');
+  return resolve(services, keys, (held, report) =>
+    redriveDeadLetters(
+      {
+        ...services,
+        queue,
+        window,
+        interruption,
+        onEnding({ identity }, ending) {
+          if (ending.kind !== 'again')
+            report({ key: identity, ok: ending.kind === 'redriven', message: describeEnding(ending) });
+        },
+      },
+      held,
+      { ...overrides, queue: 'events', keys: new Set(keys) },
+    ),
+  );
+}
+
+/** Discards parked events by key, as `oncehook dlq discard` does. @throws UserError if one may have been applied. */
+export async function discardEvents(
+  services: EventServices,
+  keys: readonly string[],
+  { by, reason, possiblyApplied }: WhoAndWhy & { readonly possiblyApplied?: boolean | undefined },
+): Promise<readonly ActionResult[]> {
+  requireWhoAndWhy({ by, reason });
+  return resolve(services, keys, (held, report) =>
+    discardDeadLetters(
+      {
+        clock: services.clock,
+        interruption,
+        confirm: async (deadLetters) =>
+          possiblyApplied === true ? undefined : requireNotApplied(services.inbox, deadLetters),
+        record: (deadLetter) => recordDiscard(services, deadLetter, { by, reason }),
+        onDiscarded: ({ identity }) => report({ key: identity, ok: true, message: 'discarded' }),
+      },
+      held,
+      { queue: 'events', keys: new Set(keys) },
+    ),
+  );
+}
+
+async function resolve(
+  services: EventServices,
+  keys: readonly string[],
+  act: (held: HeldMessages, report: (result: ActionResult) => void) => Promise<unknown>,
+): Promise<readonly ActionResult[]> {
+  const results = new Map<string, ActionResult>();
+  const dlq = await services.deployment.queue('eventsDlq');
+  await holdMessages(dlq, { hide: HIDDEN_WHILE_LOOKING, interruption, onHidden: () => {} }, (held) =>
+    act(withHistory(held, services, interruption, 'write'), (result) => results.set(result.key, result)),
+  );
+  return keys.map((key) => results.get(key) ?? { key, ok: false, message: NOT_FOUND });
+}

@@ -1,0 +1,123 @@
+import { HISTORY } from '../../lambda/contract.ts';
+import { hasExpired } from '../../lambda/core/history/history-record.ts';
+import { EVENT_TIMELINES, partitionsOf, positionAt, type Timeline } from '../../lambda/core/history/timeline.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { matchesType } from '../../lambda/core/wildcard.ts';
+import { MAX_TAG_BYTES } from '../../lambda/history/tags.ts';
+import type { IndexEntry } from '../aws/operator-history.ts';
+import { printable } from '../printable.ts';
+import type { HistoryServices } from './event-services.ts';
+import { type EventStatus, type KnownEvent, type RecordedEvent, statusOf } from './event-summary.ts';
+
+/** An event must match every field that is set. */
+export interface EventFilter {
+  readonly source?: string | undefined;
+  /** Exact, or a wildcard such as `invoice.*`. */
+  readonly type?: string | undefined;
+  readonly status?: EventStatus | undefined;
+  readonly tag?: string | undefined;
+  /** Earliest receipt, inclusive. */
+  readonly from?: EpochMs | undefined;
+  /** Latest receipt, inclusive. */
+  readonly to?: EpochMs | undefined;
+}
+
+export interface HistorySearch extends EventFilter {
+  /** Reads only this part of the time index. */
+  readonly timeline?: Timeline;
+  /** Finds the events that share a stored body. */
+  readonly bodyId?: string;
+  readonly oldestFirst?: boolean;
+  readonly cursor?: string | undefined;
+  /** Index entries to examine for one page. @default 100, the maximum */
+  readonly pageSize?: number;
+}
+
+export interface HistoryPage {
+  /** Each with the cursor that continues after it. */
+  readonly events: readonly (RecordedEvent & { readonly cursor: string })[];
+  /** Absent on the last page. */
+  readonly cursor: string | undefined;
+}
+
+/** Searches history page by page. The requests for one page do not depend on the size of the table. */
+export async function* searchHistory(services: HistoryServices, search: HistorySearch): AsyncIterable<HistoryPage> {
+  const { source, tag, pageSize = MAX_KEYS_AT_ONCE } = search;
+  if (tag === '' || Buffer.byteLength(tag ?? '') > MAX_TAG_BYTES) return;
+  let { cursor } = search;
+  do {
+    const entries = await readIndex(services, { ...search, cursor }, pageSize + 1);
+    const page = entries.slice(0, pageSize);
+    cursor = entries.length > pageSize ? page.at(-1)?.position : undefined;
+    const wanted = page.filter(({ key }) => source === undefined || key.startsWith(inboxKey(source, '')));
+    const events = await readEvents(services, wanted);
+    yield { events: events.filter((event) => matches(event, search)), cursor };
+  } while (cursor !== undefined);
+}
+
+/** Also repeats the checks that an index made, because indexes lag behind the table. */
+export function matches(event: KnownEvent, { source, type, status, tag, from, to }: EventFilter): boolean {
+  const { record, inbox } = event;
+  const { key, receivedAt } = record === undefined ? inbox.row : record;
+  const types = record === undefined ? [inbox.row.type] : record.types;
+  return (
+    (source === undefined || key.startsWith(inboxKey(source, ''))) &&
+    (type === undefined || types.some((each) => matchesType(type, each))) &&
+    (status === undefined || statusOf(event) === status) &&
+    (tag === undefined || record?.tags.includes(tag) === true) &&
+    receivedAt >= (from ?? receivedAt) &&
+    receivedAt <= (to ?? receivedAt)
+  );
+}
+
+/** Merges the next `count` entries of every partition that can hold a match. */
+async function readIndex({ history }: HistoryServices, search: HistorySearch, count: number): Promise<IndexEntry[]> {
+  const { cursor, oldestFirst = false } = search;
+  const from = search.from === undefined ? undefined : positionAt(Math.max(0, search.from));
+  const to = search.to === undefined ? undefined : positionAt(search.to + 1);
+  const range = oldestFirst ? { from: cursor ?? from, to } : { from, to: cursor ?? to, newestFirst: true };
+  // The range includes the cursor's own entry.
+  const found = await Promise.all(
+    partitionsFor(search).map((each) => history.query({ ...each, ...range, limit: count + 1 })),
+  );
+  // An event that is moving between timelines can be in two partitions.
+  const unique = new Map(found.flat().map((entry) => [entry.key, entry]));
+  const sorted = [...unique.values()]
+    .filter(({ position }) => position !== cursor)
+    .sort((a, b) => (a.position < b.position ? -1 : 1));
+  return oldestFirst ? sorted : sorted.reverse();
+}
+
+const TIMELINE_OF_STATUS: Partial<Record<EventStatus, Timeline>> = {
+  ignored: 'ignored',
+  queued: 'unfinished',
+  parked: 'unfinished',
+};
+
+function partitionsFor({ bodyId, tag, status, timeline }: HistorySearch): { index: string; partition: string }[] {
+  if (bodyId !== undefined) return [{ index: HISTORY.bodyIndex, partition: bodyId }];
+  if (tag !== undefined) return HISTORY.tagIndexes.map((index) => ({ index, partition: tag }));
+  const only = timeline ?? (status === undefined ? undefined : TIMELINE_OF_STATUS[status]);
+  const partitions = only === undefined ? EVENT_TIMELINES.flatMap(partitionsOf) : partitionsOf(only);
+  return partitions.map((partition) => ({ index: HISTORY.timeIndex, partition }));
+}
+
+async function readEvents(
+  { history, inbox, clock }: HistoryServices,
+  entries: readonly IndexEntry[],
+): Promise<HistoryPage['events']> {
+  const records = await history.readMany(entries.map(({ key }) => key));
+  const rows = await inbox.readMany([...records.values()].map(({ key, rowKey = key }) => rowKey));
+  return entries.flatMap(({ key, position }) => {
+    const record = records.get(key);
+    if (record === undefined || hasExpired(record, clock.now())) return [];
+    const row = rows.get(record.rowKey ?? key);
+    if (row?.kind === 'unreadable') {
+      throw new UserError(`Cannot read ${printable(key)}: ${row.reason}. Use the CLI of the deployed version.`);
+    }
+    return [{ record, inbox: row?.record, cursor: position }];
+  });
+}

@@ -1,0 +1,85 @@
+import { hasExpired } from '../../lambda/core/history/history-record.ts';
+import { inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { inflate } from '../../lambda/receive/inflate.ts';
+import type { StoredEvent } from '../aws/operator-history.ts';
+import { requireSourceName } from '../known-source.ts';
+import { printable } from '../printable.ts';
+import { type EventServices, requireHistory } from './event-services.ts';
+import { detailOf, type EventDetail, type KnownEvent } from './event-summary.ts';
+
+export interface EventPayload extends Pick<StoredEvent, 'headers'> {
+  /** The uncompressed body of the whole delivery. */
+  readonly bytes: Uint8Array;
+  readonly itemIndex: StoredEvent['itemIndex'];
+}
+
+/** Above every possible `maxBodyBytes`. */
+const MAX_INFLATED_BYTES = 64 * 1024 * 1024;
+
+/** Looks an event up by the provider's ID or by the ID that Oncehook lists. */
+async function findEvent(
+  { history, inbox, clock }: EventServices,
+  source: string,
+  eventId: string,
+): Promise<KnownEvent | undefined> {
+  for (const id of new Set([eventId, inboxEventId(eventId)])) {
+    if (Buffer.byteLength(id) > MAX_EVENT_ID_BYTES) continue;
+    const key = inboxKey(source, id);
+    const record = await history?.read(key);
+    const row = await inbox.read(record?.rowKey ?? key);
+    if (record !== undefined && !hasExpired(record, clock.now())) return { record, inbox: row };
+    if (row !== undefined) return { record: undefined, inbox: row };
+  }
+  return undefined;
+}
+
+/** @throws UserError if neither history nor the inbox has the event. */
+export async function requireEvent(services: EventServices, source: string, eventId: string): Promise<KnownEvent> {
+  const event = await findEvent(services, source, eventId);
+  if (event !== undefined) return event;
+  requireSourceName(services.deployment, source);
+  const hint =
+    eventId === eventId.trim()
+      ? `It was never received or has expired. Look for its exact ID with: oncehook events list --source ${source}`
+      : 'The ID starts or ends with whitespace. Remove it.';
+  throw new UserError(`Event "${printable(eventId)}" was not found. ${hint}`);
+}
+
+/** Everything known about an event, except its payload. */
+export async function showEvent(
+  services: EventServices,
+  source: string,
+  eventId: string,
+): Promise<EventDetail | undefined> {
+  const event = await findEvent(services, source, eventId);
+  return event === undefined ? undefined : detailOf(event);
+}
+
+/** @returns `undefined` if no payload is stored. @throws UserError without the payload permission. */
+export async function readPayload(
+  services: EventServices,
+  source: string,
+  eventId: string,
+): Promise<EventPayload | undefined> {
+  const record = (await findEvent(services, source, eventId))?.record;
+  const stored = record === undefined ? undefined : await services.history?.load(record);
+  return stored === undefined ? undefined : payloadOf(stored);
+}
+
+/** @throws UserError that explains why there is no payload. */
+export async function requireStored(services: EventServices, { record }: KnownEvent): Promise<StoredEvent> {
+  const { history } = requireHistory(services);
+  if (record?.erased !== undefined) throw new UserError(`The payload was erased by ${printable(record.erased.by)}.`);
+  const stored = record === undefined ? undefined : await history.load(record);
+  if (stored !== undefined) return stored;
+  throw new UserError(
+    'History has no payload for this event. It expired, arrived while history was off, or is still being written. ' +
+      'If the event is parked, try: oncehook dlq show ID --body',
+  );
+}
+
+export async function payloadOf({ body, contentEncoding, headers, itemIndex }: StoredEvent): Promise<EventPayload> {
+  const inflated = await inflate(body.bytes, contentEncoding, MAX_INFLATED_BYTES);
+  return { bytes: inflated.kind === 'inflated' ? inflated.bytes : body.bytes, headers, itemIndex };
+}

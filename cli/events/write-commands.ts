@@ -1,0 +1,180 @@
+import { UserError } from '../../lambda/core/user-error.ts';
+import { confirm, requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { visibleWindow } from '../doctor/checks.ts';
+import { openPlace, type PlaceOptions } from '../options.ts';
+import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
+import { eraseEvent, findBatchSiblings } from './erase.ts';
+import { type HistoryServices, openEventServices, requireHistory } from './event-services.ts';
+import { detailOf, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
+import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
+import { checkReplay, replayEvent } from './replay.ts';
+import { asJsonLine, countOf, detailAsLines, nameOf, summaryAsLine } from './report.ts';
+import { searchHistory } from './search-history.ts';
+import { requireEvent, requireStored } from './show-event.ts';
+
+export interface BackfillOptions extends FilterOptions {
+  readonly limit?: number;
+  readonly yes?: true;
+}
+
+export interface DecisionOptions extends PlaceOptions {
+  readonly reason: string;
+  readonly by?: string;
+  readonly yes?: true;
+}
+
+export interface EraseOptions extends FilterOptions, DecisionOptions {
+  readonly wholeBatch?: true;
+}
+
+const PROGRESS_EVERY = 100;
+
+/** As many as fit on a screen. */
+const PREVIEWED = 20;
+
+const SKIPPED: readonly (readonly [BackfillVerdict, string])[] = [
+  ['no-handler', 'the deployment has no handler for their type'],
+  ['no-payload', 'no payload is stored'],
+  ['too-old', 'older than the dedup window. Decide for each one with: oncehook events replay'],
+];
+
+export async function backfill(options: BackfillOptions, context: Context): Promise<ExitCode> {
+  const { terminal } = context;
+  const services = await openHistory(options, context);
+  const filter = filterOf(options, services);
+  const window = await visibleWindow(
+    services.deployment,
+    terminal,
+    'only the window at the time of receipt is checked',
+  );
+  const plan = () => planBackfill(services, filter, window ?? 'forever');
+
+  const counts: Record<BackfillVerdict, number> = { eligible: 0, 'no-handler': 0, 'too-old': 0, 'no-payload': 0 };
+  for await (const { verdict } of plan()) counts[verdict] += 1;
+  for (const [verdict, why] of SKIPPED)
+    if (counts[verdict] > 0) terminal.note(`Skipping ${countOf(counts[verdict])}: ${why}`);
+  const total = Math.min(counts.eligible, options.limit ?? counts.eligible);
+  const done = counts['too-old'] === 0 ? EXIT.done : EXIT.unexpected;
+  terminal.note(`${countOf(total)} to backfill.`);
+  if (total === 0) return done;
+  await confirm(terminal, `Queue ${countOf(total)}, oldest first?`, options.yes === true);
+
+  // The second pass keeps memory constant and rechecks each event after the wait for confirmation.
+  const code = await runBulk(context, options, 'queued', total, plan(), async ({ record, verdict }) =>
+    verdict === 'eligible' && (await backfillEvent(services, record)) ? record.key : undefined,
+  );
+  return code === EXIT.done ? done : code;
+}
+
+export async function replay(
+  source: string,
+  id: string,
+  options: DecisionOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const decision = decisionOf(options, context);
+  const services = await openHistory(options, context);
+  const event = await requireEvent(services, source, id);
+  const stored = await requireStored(services, event);
+  const consequences = checkReplay(event, clock.now());
+
+  for (const line of detailAsLines(detailOf(event))) terminal.note(line);
+  for (const line of consequences) terminal.note(`- ${line}`);
+  await confirm(terminal, `Replay ${nameOf(stored)}?`, options.yes === true);
+  await replayEvent(services, event, stored, decision);
+  const result = { kind: 'replayed', source, eventId: stored.eventId, was: statusOf(event), ...decision };
+  terminal.print(options.json === true ? asJsonLine(result) : `${nameOf(stored)}  queued for replay`);
+  return EXIT.done;
+}
+
+export async function erase(
+  source: string | undefined,
+  id: string | undefined,
+  options: EraseOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal } = context;
+  const decision = decisionOf(options, context);
+  if (hasFilter(options) ? source !== undefined : id === undefined) {
+    throw new UserError('Select the events to erase with either a source and an event ID, or filters such as --tag.');
+  }
+  const services = await openHistory(options, context);
+  const found: KnownEvent[] = [];
+  if (source !== undefined && id !== undefined) found.push(await requireEvent(services, source, id));
+  else for await (const page of searchHistory(services, filterOf(options, services))) found.push(...page.events);
+  const selected = found.filter(({ record }) => record?.erased === undefined);
+  const siblings = await findBatchSiblings(services, selected);
+  if (siblings.length > 0 && options.wholeBatch !== true) {
+    throw new UserError(
+      `The selection shares a batch body with ${countOf(siblings.length)} outside it. ` +
+        'Add --whole-batch to erase those too. Nothing was erased.',
+    );
+  }
+
+  // Siblings go first: after an interruption they can only be found through the selected events.
+  const events = [...siblings, ...selected];
+  terminal.note(`${countOf(events.length)} to erase.`);
+  if (events.length === 0) return EXIT.done;
+  for (const event of events.slice(0, PREVIEWED)) terminal.note(summaryAsLine(summaryOf(event)));
+  const unfinished = events.filter((event) => ['queued', 'failed', 'parked'].includes(statusOf(event))).length;
+  if (unfinished > 0) {
+    terminal.note(
+      `Not applied yet: ${countOf(unfinished)}. Queue messages are not erased, and history can no longer recover them.`,
+    );
+  }
+  await confirm(
+    terminal,
+    `Permanently erase the payload, errors and tags of ${countOf(events.length)}?`,
+    options.yes === true,
+  );
+  return runBulk(context, options, 'erased', events.length, events, async (event) => {
+    await eraseEvent(services, event, decision);
+    return summaryOf(event).key;
+  });
+}
+
+/**
+ * Acts on at most `total` items, in order, reporting progress. Ctrl-C stops it between two items.
+ *
+ * @param act Returns the event's key, or `undefined` if it skipped the item.
+ */
+function runBulk<Item>(
+  { terminal, untilInterrupted }: Context,
+  { json }: PlaceOptions,
+  kind: 'queued' | 'erased',
+  total: number,
+  items: AsyncIterable<Item> | Iterable<Item>,
+  act: (item: Item) => Promise<string | undefined>,
+): Promise<ExitCode> {
+  return untilInterrupted(async (interruption) => {
+    let done = 0;
+    try {
+      for await (const item of items) {
+        if (done === total) break;
+        if (interruption.aborted) {
+          terminal.note('Interrupted. Run the command again to continue.');
+          return EXIT.unexpected;
+        }
+        const key = await act(item);
+        if (key === undefined) continue;
+        done += 1;
+        terminal.print(json === true ? asJsonLine({ kind, ...splitKey(key) }) : `${nameOf(splitKey(key))}  ${kind}`);
+        if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of ${total}`);
+      }
+      return EXIT.done;
+    } finally {
+      terminal.note(`${countOf(done)} ${kind}.`);
+    }
+  });
+}
+
+const openHistory = async (options: PlaceOptions, context: Context): Promise<HistoryServices> =>
+  requireHistory(await openEventServices(await openPlace(options, context), context.clock));
+
+function decisionOf({ by, reason }: DecisionOptions, context: Context): WhoAndWhy {
+  const decision = { by: by ?? context.operatorName(), reason };
+  requireWhoAndWhy(decision);
+  return decision;
+}
