@@ -53,9 +53,9 @@ export const externalModules = (job: Job): Plugin => ({
 
         const copy = locate(job, path);
         if (typeof copy === 'string') {
-          return job.target !== 'host' && path.endsWith('.mjs')
-            ? { external: true }
-            : { path, namespace: 'external-import' };
+          // A placeholder has no list of names to re-export.
+          if (job.target === 'host') return { path, namespace: 'external' };
+          return path.endsWith('.mjs') ? { external: true } : { path, namespace: 'external-import' };
         }
         if (!copy.isEsModule) return { path, namespace: 'external-import' };
         if (job.target !== 'host') return { external: true };

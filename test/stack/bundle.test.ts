@@ -10,9 +10,11 @@ import { aFolder } from './a-folder.ts';
 
 let runtime: string;
 let made: Metafile;
+let plain: Bundled;
 beforeAll(async () => {
   runtime = aFolder();
   made = await buildRuntime({ outdir: runtime });
+  plain = bundleEntry(SOURCES);
 });
 
 const SOURCES = `import { defineSources, github } from 'oncehook';
@@ -26,24 +28,24 @@ const CONSUMER = `import { onceConsumer } from 'oncehook';
 export const consumer = onceConsumer(async () => {});
 `;
 
-interface Joined extends BundledFunctions {
+interface Bundled extends BundledFunctions {
   readonly bundle: (name: string) => string;
 }
 
-/** Joins an `entry` with these files beside it. */
-function joinEntry(entry: string, others: Readonly<Record<string, string>> = {}): Joined {
+/** Bundles an `entry` with these files beside it. */
+function bundleEntry(entry: string, others: Readonly<Record<string, string>> = {}): Bundled {
   const folder = aFolder();
   for (const [name, text] of Object.entries({ ...others, 'webhooks.ts': entry })) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
-  const joined = bundleFunctions({ entry: join(folder, 'webhooks.ts'), runtime, outdir: join(folder, 'functions') });
-  return { ...joined, bundle: (name) => readFileSync(join(joined.bundles, name, 'index.mjs'), 'utf8') };
+  const bundled = bundleFunctions({ entry: join(folder, 'webhooks.ts'), runtime, outdir: join(folder, 'functions') });
+  return { ...bundled, bundle: (name) => readFileSync(join(bundled.bundles, name, 'index.mjs'), 'utf8') };
 }
 
 describe('the functions', () => {
   it('are a folder each, with what is deployed and nothing else', () => {
-    const { bundles } = joinEntry(SOURCES + CONSUMER);
+    const { bundles } = bundleEntry(SOURCES + CONSUMER);
 
     expect(readdirSync(bundles).toSorted()).toEqual(['consume', 'deliver', 'dispatch', 'receive', 'sweep', 'work']);
     expect(readdirSync(join(bundles, 'dispatch'))).toEqual(['index.mjs']);
@@ -52,14 +54,14 @@ describe('the functions', () => {
   });
 
   it('are without the one for a consumer where there is none', () => {
-    const { bundles, declarations } = joinEntry(SOURCES);
+    const { bundles, declarations } = plain;
 
     expect(declarations.consumer).toBe(false);
     expect(readdirSync(bundles)).not.toContain('consume');
   });
 
   it('are with the one that reconciles where a source wants it', () => {
-    const { bundles, bundle } = joinEntry(reconciling('provider: stripe(), reconcileEvery: hours(6)'));
+    const { bundles, bundle } = bundleEntry(reconciling('provider: stripe(), reconcileEvery: hours(6)'));
 
     expect(readdirSync(bundles)).toContain('reconcile');
     expect(bundle('reconcile')).toContain('/v1/webhook_endpoints');
@@ -67,11 +69,11 @@ describe('the functions', () => {
   });
 
   it('are the same bytes in every folder', () => {
-    expect(joinEntry(SOURCES).bundle('receive')).toBe(joinEntry(SOURCES).bundle('receive'));
+    expect(plain.bundle('receive')).toBe(bundleEntry(SOURCES).bundle('receive'));
   });
 
   it('have one copy of `oncehook`, whichever the app has, with the presets that are used', () => {
-    const { bundle } = joinEntry(SOURCES, { 'node_modules/oncehook/index.js': "throw new Error('a second copy');" });
+    const { bundle } = bundleEntry(SOURCES, { 'node_modules/oncehook/index.js': "throw new Error('a second copy');" });
 
     expect(bundle('receive')).toContain('x-hub-signature-256');
     expect(bundle('receive')).not.toContain('stripe-signature');
@@ -79,7 +81,7 @@ describe('the functions', () => {
 
   it('load a package that calls `require`', () => {
     const others = { 'legacy.cjs': "module.exports = require('node:path').sep;" };
-    const { declarations, bundle } = joinEntry(
+    const { declarations, bundle } = bundleEntry(
       `import separator from './legacy.cjs';\n${SOURCES}export const kept = separator;`,
       others,
     );
@@ -91,11 +93,11 @@ describe('the functions', () => {
   it('leave every top-level name to the application', () => {
     const names = 'required, requireHere, require, __dirname, __filename';
 
-    expect(joinEntry(`export let ${names};\n${SOURCES}`).declarations.sources).toHaveLength(1);
+    expect(bundleEntry(`export let ${names};\n${SOURCES}`).declarations.sources).toHaveLength(1);
   });
 
   it('import no module of Node, which would evaluate all that it exports', () => {
-    expect(joinEntry(SOURCES).bundle('receive')).not.toMatch(/[} ]from ?"(?!\.)/);
+    expect(plain.bundle('receive')).not.toMatch(/[} ]from ?"(?!\.)/);
   });
 
   it('have the client of Secrets Manager only if they ask for a secret', () => {
@@ -104,8 +106,8 @@ describe('the functions', () => {
       '{ secret, d',
     );
 
-    expect(joinEntry(SOURCES).bundle('work')).not.toContain('GetSecretValue');
-    expect(joinEntry(asking).bundle('work')).toContain('GetSecretValue');
+    expect(plain.bundle('work')).not.toContain('GetSecretValue');
+    expect(bundleEntry(asking).bundle('work')).toContain('GetSecretValue');
   });
 });
 
@@ -154,7 +156,7 @@ function filesBehind(name: string): readonly string[] {
 
 describe('what a module declares', () => {
   it('is read as plain data, whatever the module prints', () => {
-    const { declarations } = joinEntry(`console.log('{}');\n${SOURCES}`);
+    const { declarations } = bundleEntry(`console.log('{}');\n${SOURCES}`);
 
     expect(declarations).toEqual(JSON.parse(JSON.stringify(declarations)));
     expect(declarations.sources).toEqual([
@@ -163,7 +165,7 @@ describe('what a module declares', () => {
   });
 
   it('may be written in TypeScript that Node alone does not take, and wait for something', () => {
-    const { declarations } = joinEntry(
+    const { declarations } = bundleEntry(
       `import { Colour } from './colour';\nawait Promise.resolve(Colour.Red);\n${SOURCES}`,
       { 'colour.ts': "export enum Colour { Red = 'red' }" },
     );
@@ -199,7 +201,7 @@ describe('what a module declares', () => {
       /webhooks\.ts does not build: .*webhooks\.ts:1:24: Unexpected ";"$/,
     ],
   ])('by a module %s is rejected with the cause', (_which, entry, reason) => {
-    expect(() => joinEntry(entry)).toThrow(reason);
+    expect(() => bundleEntry(entry)).toThrow(reason);
   });
 
   it('is asked of a module that is there', () => {
@@ -233,11 +235,13 @@ describe('a source that cannot be reconciled is refused by the synth', () => {
     ],
     ["provider: stripe(), reconcileApiUrl: 'http://stripe.example'", 'the URL of the API begins with https://'],
   ])('with %s', (options, said) => {
-    expect(() => joinEntry(reconciling(options))).toThrow(new RegExp(`source "shop" cannot be reconciled: .*${said}`));
+    expect(() => bundleEntry(reconciling(options))).toThrow(
+      new RegExp(`source "shop" cannot be reconciled: .*${said}`),
+    );
   });
 
   it('but not a GitHub App, which a person can ask about', () => {
-    const { declarations } = joinEntry(reconciling("provider: github(), reconcileEndpoint: 'app/hook'"));
+    const { declarations } = bundleEntry(reconciling("provider: github(), reconcileEndpoint: 'app/hook'"));
 
     expect(declarations.sources).toHaveLength(1);
   });

@@ -1,0 +1,209 @@
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { Aws } from 'aws-cdk-lib';
+import { Architecture, Code, LayerVersion } from 'aws-cdk-lib/aws-lambda';
+import { describe, expect, it } from 'vitest';
+import { type BundleOptions, bundleFunctions } from '../../lib/bundling/bundle.ts';
+import { bundlingProblems } from '../../lib/bundling/check-options.ts';
+import { compileEntry } from '../../lib/bundling/compile-entry.ts';
+import { decodeEsbuildArgs } from '../../lib/bundling/esbuild-args.ts';
+import { checkBinaries } from '../../lib/bundling/install-modules.ts';
+import { jobFromProps } from '../../lib/bundling/job-from-props.ts';
+import { aFolder } from './a-folder.ts';
+import { theirStack } from './their-app.ts';
+
+type Files = Readonly<Record<string, string | Uint8Array>>;
+
+function folderWith(files: Files): string {
+  const folder = aFolder();
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), content);
+  }
+  return folder;
+}
+
+const aPackage = (name: string, code: string, manifest = {}, root = ''): Files => ({
+  [`${root}node_modules/${name}/package.json`]: JSON.stringify({
+    name,
+    version: '1.0.0',
+    main: 'index.js',
+    ...manifest,
+  }),
+  [`${root}node_modules/${name}/index.js`]: code,
+});
+
+/** Bundles `code` and returns the receive function's folder. */
+function bundle(code: string, files: Files = {}, options: Partial<BundleOptions> = {}): string {
+  const sources = `import { defineSources, github } from 'oncehook';
+    export const sources = defineSources({ repo: { provider: github(), on: { push: async () => {} } } });`;
+  const entry = join(folderWith({ ...files, 'webhooks.ts': `${code}\n${sources}` }), 'webhooks.ts');
+  return join(bundleFunctions({ entry, runtime: 'dist/runtime', outdir: aFolder(), ...options }).bundles, 'receive');
+}
+
+/** Returns what the entry logs at import. The function then stops, because it has no configuration. */
+const outputOf = (cwd: string): string =>
+  spawnSync(process.execPath, ['--no-experimental-require-module', 'index.mjs'], {
+    cwd,
+    env: {},
+    encoding: 'utf8',
+  }).stdout.trim();
+
+const READS_OWN_FILE = {
+  ...aPackage('fonts', "module.exports = require('fs').readFileSync(__dirname + '/font.txt', 'utf8');"),
+  'node_modules/fonts/font.txt': 'serif',
+};
+const LAYER = {
+  'nodejs/tax.js': 'exports.rate = 19;',
+  ...aPackage('common', "Object.assign(exports, { kind: 'cjs' });", {}, 'nodejs/'),
+  ...aPackage('modern', "export default 'esm';", { type: 'module' }, 'nodejs/'),
+};
+
+describe('a deployed function', () => {
+  it("applies the options, and loads its files, CommonJS dependencies and a layer's packages", () => {
+    const layer = folderWith(LAYER);
+    const folder = bundle(
+      `import 'server-only'; import { readFileSync } from 'node:fs';
+       import mail from './mail.html'; import logo from './logo.svg'; import caller from 'caller';
+       import { kind } from 'common'; import modern from 'modern';
+       console.log(TIER, mail, caller, kind, modern, readFileSync(__dirname + '/' + logo, 'utf8'), readFileSync(new URL(logo, import.meta.url), 'utf8'));`,
+      {
+        'mail.html': '<p>',
+        'logo.svg': '<svg>',
+        ...aPackage('caller', "module.exports = require('dual')();"),
+        ...aPackage('dual', "module.exports = () => 'called';", { module: 'esm.js' }),
+        'node_modules/dual/esm.js': "export default () => 'called';",
+      },
+      {
+        layers: [layer],
+        bundling: {
+          externalModules: ['common', 'mod*'],
+          define: { TIER: '"pro"' },
+          loader: { '.html': 'text' },
+          esbuildArgs: { '--loader:.svg': 'file' },
+          sourceMap: false,
+        },
+      },
+    );
+
+    expect(readdirSync(folder)).not.toContain('index.mjs.map');
+    expect(readFileSync(join(folder, 'index.mjs'), 'utf8')).not.toContain(layer);
+    cpSync(join(layer, 'nodejs'), folder, { recursive: true });
+    expect(outputOf(folder)).toBe('pro <p> called cjs esm <svg> <svg>');
+  });
+
+  it('may import from a layer that is known only by its ARN', () => {
+    const code = "import { Client } from '/opt/nodejs/sdk'; class Mine extends Client {} new Mine().connect();";
+
+    expect(readFileSync(join(bundle(code, {}, { layers: [null] }), 'index.mjs'), 'utf8')).toContain(
+      'require("/opt/nodejs/sdk")',
+    );
+  });
+});
+
+it("a local function uses this machine's layers and nodeModules", () => {
+  const folder = bundle(
+    `import { rate } from '/opt/nodejs/tax'; import modern from 'modern'; import font from 'fonts';
+     console.log(rate, modern, font, require(['fon', 'ts'].join('')));`,
+    READS_OWN_FILE,
+    { target: 'host', layers: [folderWith(LAYER)], bundling: { externalModules: ['modern'], nodeModules: ['fonts'] } },
+  );
+
+  expect(outputOf(folder)).toBe('19 esm serif serif');
+});
+
+it('the CLI compiles an entry without knowing the options', async () => {
+  const folder = folderWith({
+    ...READS_OWN_FILE,
+    'mail.html': '<p>',
+    'webhooks.ts':
+      "import '/opt/nodejs/tax'; import font from 'fonts'; import mail from './mail.html'; console.log(font, mail, __dirname);",
+  });
+
+  const code = await compileEntry(join(folder, 'webhooks.ts'), 'node:path');
+
+  expect(outputOf(folderWith({ 'index.mjs': code }))).toBe(`serif <p> ${folder}`);
+});
+
+it.each<[string, string, Partial<BundleOptions>, RegExp]>([
+  ['a package that reads its own files', "import 'fonts';", {}, /ENOENT.*nodeModules: \['fonts'\]/s],
+  [
+    'an external that nothing provides',
+    "import 'fonts';",
+    { bundling: { externalModules: ['fonts'] } },
+    /Cannot find module 'fonts'.*nodeModules/s,
+  ],
+  ['a missing layer', "import '/opt/nodejs/tax';", {}, /Cannot find module.*Add the layer/s],
+  ['missing packages', "require('a'); require('@b/c/d');", {}, /webhooks\.ts:1:9.*externalModules: \['a', '@b\/c'\]/s],
+  ['an uninstalled package', '', { bundling: { nodeModules: ['absent'] } }, /Run: npm install absent/],
+  ['an unknown flag', '', { bundling: { esbuildArgs: { '--fast': true } } }, /"fast".*Check the bundling prop/s],
+  [
+    'a client that needs a deployed value',
+    "throw new Error(process.env.TIER + ' ' + process.env.QUEUE_URL);",
+    { environment: { TIER: 'pro', QUEUE_URL: null } },
+    /Error: pro undefined \(.*webhooks\.ts:1:7\).*after deployment: QUEUE_URL.*client \?\?= new/s,
+  ],
+])('synthesis names the cause and the fix for %s', (_case, code, options, message) => {
+  expect(() => bundle(code, READS_OWN_FILE, options)).toThrow(message);
+});
+
+it.each<[object, string]>([
+  [{ sourcemap: true }, 'bundling.sourcemap is not supported. The options are externalModules,'],
+  [{ nodeModules: 'sharp' }, 'must be an array'],
+  [{ nodeModules: ['sharp@1'] }, 'without versions'],
+  [{ define: { LIMIT: 1 } }, 'string values'],
+  [{ esbuildArgs: { keepNames: true } }, 'must be a flag'],
+  [{ esbuildArgs: { '--format': 'cjs' } }, 'remove --format'],
+  [{ esbuildArgs: { '--external:pg': true } }, 'use bundling.externalModules'],
+])('the options %j are rejected', (options, message) => {
+  expect(bundlingProblems(options)).toEqual([expect.stringContaining(message)]);
+});
+
+it("esbuildArgs accepts NodejsFunction's forms", () => {
+  const args = {
+    '--keep-names': '',
+    '--minify': false,
+    '--log-limit': '0',
+    '--conditions': 'a,b',
+    '--alias': 'x=y',
+    '--alias:p': 'q',
+    '--tree-shaking': 'false',
+  };
+
+  expect(decodeEsbuildArgs(args)).toEqual({
+    keepNames: true,
+    logLimit: 0,
+    conditions: ['a', 'b'],
+    alias: { x: 'y', p: 'q' },
+    treeShaking: false,
+  });
+});
+
+it("a native package needs a binary for the functions' architecture", () => {
+  const x64 = Buffer.concat([Buffer.from('\x7fELF'), Buffer.alloc(14), Buffer.from([62, 0])]);
+  const prebuilt = join(folderWith({ 'node_modules/hash/prebuilds/hash.node': x64 }), 'node_modules');
+  const unbuilt = join(folderWith({ 'node_modules/hash/binding.gyp': '{}' }), 'node_modules');
+
+  expect(() => checkBinaries(prebuilt, 'x64')).not.toThrow();
+  expect(() => checkBinaries(prebuilt, 'arm64')).toThrow('hash has no prebuilt binary for linux-arm64');
+  expect(() => checkBinaries(unbuilt, 'x64')).toThrow('hash has no prebuilt binary for linux-x64');
+});
+
+it('the bundler gets the literal variables, the asset layers and the architecture', () => {
+  const stack = theirStack();
+  const layers = [
+    new LayerVersion(stack, 'Own', { code: Code.fromAsset(folderWith(LAYER)) }),
+    LayerVersion.fromLayerVersionArn(stack, 'Other', 'arn:aws:lambda:eu-central-1:111122223333:layer:other:1'),
+  ];
+
+  const job = jobFromProps(stack, 'Hooks', {
+    entry: 'a.ts',
+    layers,
+    architecture: Architecture.X86_64,
+    environment: { TIER: 'pro', STACK: `in ${Aws.STACK_ID}` },
+  });
+
+  expect(job).toMatchObject({ target: 'x64', environment: { TIER: 'pro', STACK: null } });
+  expect(job.layers.map((layer) => layer && readdirSync(layer))).toEqual([['nodejs'], null]);
+});

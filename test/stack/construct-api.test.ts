@@ -1,0 +1,158 @@
+import { Template } from 'aws-cdk-lib/assertions';
+import { Certificate } from 'aws-cdk-lib/aws-certificatemanager';
+import { Alias, Key } from 'aws-cdk-lib/aws-kms';
+import { Architecture } from 'aws-cdk-lib/aws-lambda';
+import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
+import { describe, expect, it } from 'vitest';
+import { defineTables } from '../../lambda/authoring/define-tables.ts';
+import { describeEntry } from '../../lambda/authoring/describe-entry.ts';
+import { decodeSource } from '../../lambda/authoring/source-snapshot.ts';
+import { SQL_ATTEMPT } from '../../lambda/core/handler/sql-handler.ts';
+import { readContext } from '../../lib/config/settings.ts';
+import { checkProps } from '../../lib/config/validate-props.ts';
+import { aPreset, aTable, someSources } from './a-stack.ts';
+import { grantsOf } from './policy-statements.ts';
+import { lambda, onlyResource, queue, resourcesOfType, table } from './template.ts';
+import { receiver, theirStack } from './their-app.ts';
+
+const FOREIGN_SECRET = 'arn:aws:secretsmanager:eu-central-1:444455556666:secret:mail';
+
+const tables = defineTables({
+  accounts: { partitionKey: 'accountId', sortKey: { name: 'year', type: 'N' } },
+  ledger: { import: 'old-ledger', actions: ['BatchGetItem'] },
+});
+const consumer = { handle: Object.assign(() => {}, { [SQL_ATTEMPT]: true }) };
+const declarations = describeEntry({ sources: someSources({ shop: aPreset() }), tables, consumer });
+if ('problem' in declarations) throw new Error(declarations.problem);
+
+const stack = theirStack();
+const orders = aTable(stack, 'Orders', 'id');
+const key = new Key(stack, 'Key');
+const hooks = receiver(stack, 'Default', {
+  declarations,
+  tables: { orders: { table: orders, actions: ['UpdateItem'] } },
+  secrets: {
+    named: Secret.fromSecretNameV2(stack, 'Named', 'stripe-secret'),
+    foreign: Secret.fromSecretPartialArn(stack, 'Foreign', FOREIGN_SECRET),
+  },
+  customerKey: key,
+  domainName: 'hooks.example.com',
+  domainCertificate: new Certificate(stack, 'Certificate', { domainName: 'hooks.example.com' }),
+  metricNamespace: 'Oncehook',
+  architecture: Architecture.X86_64,
+  tracing: true,
+  path: '/in',
+});
+const template = Template.fromStack(stack);
+const receive = lambda(template, 'Receive').Properties;
+const grants = Object.entries(resourcesOfType(template, 'AWS::IAM::Role'))
+  .filter(([id]) => id.startsWith('ReceiveRole'))
+  .flatMap(([, { Properties }]) => grantsOf(Properties.Policies[0].PolicyDocument.Statement));
+
+describe('the construct', () => {
+  it('exposes the URLs and dead-letter queues of its outputs', () => {
+    template.hasOutput('WebhookUrlShop', { Value: stack.resolve(hooks.webhookUrl('shop')) });
+    template.hasOutput('EventsDlqUrl', { Value: stack.resolve(hooks.eventsDeadLetterQueue.queueUrl) });
+    template.hasOutput('OutboxDlqUrl', { Value: stack.resolve(hooks.outboxDeadLetterQueue.queueUrl) });
+  });
+
+  it('exposes metrics in the namespace that the functions write to', () => {
+    expect(receive.Environment.Variables.ONCEHOOK_METRIC_NAMESPACE).toBe('Oncehook');
+    expect(hooks.metricDuplicates({ source: 'shop' })).toMatchObject({
+      namespace: 'Oncehook',
+      metricName: 'Duplicates',
+      statistic: 'Sum',
+      dimensions: { source: 'shop' },
+    });
+    expect(hooks.metric('OutboxStuck').statistic).toBe('Maximum');
+    expect(hooks.metric('HandlerMs', { statistic: 'p99' }).statistic).toBe('p99');
+  });
+
+  it('rejects a series that is never emitted', () => {
+    expect(() => hooks.metricParked({ source: 'shpo' })).toThrow('unknown source "shpo"; the sources are shop');
+    expect(() => hooks.metric('HandlerMs', { source: 'shop' })).toThrow('not reported per source');
+  });
+
+  it('takes a key, a certificate, an architecture and tracing: true', () => {
+    expect(table(template, 'Inbox').Properties.Replicas[0].SSESpecification.KMSMasterKeyId).toEqual(
+      stack.resolve(key.keyArn),
+    );
+    expect(onlyResource(template, 'AWS::ApiGatewayV2::DomainName').Properties.DomainNameConfigurations).toMatchObject([
+      { CertificateArn: { Ref: expect.stringMatching(/^Certificate/) } },
+    ]);
+    expect(receive).toMatchObject({ Architectures: ['x86_64'], TracingConfig: { Mode: 'Active' } });
+  });
+
+  it('grants only the listed actions on a table', () => {
+    expect(grants.filter((grant) => /Orders|old-ledger/.test(grant)).map((grant) => grant.split(' ')[0])).toEqual([
+      'dynamodb:UpdateItem',
+      'dynamodb:BatchGetItem',
+    ]);
+  });
+
+  it('reads a secret without a full ARN by name, unless it is in another account', () => {
+    expect(receive.Environment.Variables).toMatchObject({
+      ONCEHOOK_SECRET_named: 'stripe-secret',
+      ONCEHOOK_SECRET_foreign: FOREIGN_SECRET,
+    });
+  });
+
+  it('stores its sources in the template for the CLI', () => {
+    expect(template.toJSON()['Metadata'].OncehookSources.map(decodeSource)).toMatchObject([{ name: 'shop' }]);
+  });
+
+  it('lets a SQL consumer wait for its database, with an alarm', () => {
+    expect(queue(template, 'OutboxQueuesQueue').Properties.RedrivePolicy.maxReceiveCount).toBe(500);
+    template.hasResourceProperties('AWS::CloudWatch::Alarm', {
+      MetricName: 'DatabaseUnavailable',
+      EvaluationPeriods: 2,
+    });
+  });
+
+  it('keeps the logical ID of a route, and changes it with the path once initialPath is set', () => {
+    const moved = theirStack();
+    receiver(moved, 'Default', { declarations, path: '/hooks', initialPath: '/in' });
+    const routesOf = (of: Template) => Object.keys(resourcesOfType(of, 'AWS::ApiGatewayV2::Route'));
+
+    expect(routesOf(template)).toEqual([expect.stringMatching(/^IngressWebhookshop[0-9A-F]{8}$/)]);
+    expect(routesOf(Template.fromStack(moved))).toEqual([expect.stringMatching(/^IngressWebhookshop.*hooks/)]);
+  });
+});
+
+describe('the deprecated defineTables', () => {
+  it('creates a table under its released logical ID', () => {
+    expect({ ...tables }).toEqual({ accounts: 'accounts', ledger: 'ledger' });
+    expect(receive.Environment.Variables).toMatchObject({
+      ONCEHOOK_TABLE_accounts: { Ref: 'StorageTablesaccounts8A29DA60' },
+      ONCEHOOK_TABLE_ledger: 'old-ledger',
+    });
+    expect(table(template, 'Tablesaccounts').Properties.AttributeDefinitions).toContainEqual({
+      AttributeName: 'year',
+      AttributeType: 'N',
+    });
+  });
+
+  it('rejects a misspelt option', () => {
+    expect(() => defineTables({ a: { partitionKey: 'id', sortkey: 'at' } })).toThrow('table a: unknown option sortkey');
+  });
+});
+
+it.each<[string, object]>([
+  ['set either customerKey or customerKeyArn', { customerKey: key, customerKeyArn: key.keyArn }],
+  ['pass an ARN as customerKeyArn', { customerKey: 'arn' }],
+  ['cannot grant the use of an alias', { customerKey: Alias.fromAliasName(theirStack(), 'Alias', 'alias/a') }],
+  ['tables.orders must be a CDK table', { tables: { orders: 'orders' } }],
+  ['tables.orders.actions must list', { tables: { orders: { table: orders, actions: ['*'] } } }],
+  ['tables.accounts is also declared by defineTables', { tables: { accounts: orders } }],
+  ['metricNamespace must be', { metricNamespace: 'AWS/Lambda' }],
+  ['history must be', { history: { day: 3 } }],
+])('invalid props are rejected: %s', (message, props) => {
+  expect(() => checkProps(stack, { declarations, ...props })).toThrow(message);
+});
+
+it.each(['dedup-window-days', 'DEDUP_WINDOW_DAYS', 'oncehook:dedupWindowDays'])(
+  'the context key %s is rejected',
+  (name) => {
+    expect(() => readContext({ [name]: 30 })).toThrow(`unknown setting ${name}; did you mean dedupWindowDays?`);
+  },
+);
