@@ -3,25 +3,20 @@
  *
  * Index 0 is the inbox row and guards all the rest: the outbox puts need no condition, because they
  * happen only if the claim still holds. The sequence row follows, where the event has an order, and the
- * row of the change's name, where the handler gave it one; `core/commit-places.ts` says where.
+ * row of the change's name, where the handler gave it one; `core/inbox/commit-places.ts` says where.
  */
 
-import type {
-  Put,
-  TransactWriteItem as RawWrite,
-  TransactWriteItemsCommandInput,
-  Update,
-} from '@aws-sdk/client-dynamodb';
+import type { Put, TransactWriteItem as RawWrite, TransactWriteItemsCommandInput } from '@aws-sdk/client-dynamodb';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import { placesOf } from '../../core/inbox/commit-places.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
-import { sequenceKey } from '../../core/inbox/inbox-key.ts';
-import type { EventOrder } from '../../core/inbox/order.ts';
+import { sequencesOf } from '../../core/inbox/sequence.ts';
 import { encodeOutboxRow } from '../../core/outbox/outbox-row.ts';
 import { buildProcessed } from './build-inbox-writes.ts';
 import { encodeNameRow } from './inbox-item.ts';
+import { buildAdvanceSequence } from './sequence-item.ts';
 
 export interface TableNames {
   readonly inbox: string;
@@ -36,14 +31,14 @@ export const hasOnlyInboxRow = (request: CommitRequest): boolean =>
 
 /** @throws OncehookError `INVALID_WORK` for a message or an order without a table for it. */
 export function buildCommit(tables: TableNames, request: CommitRequest): TransactWriteItemsCommandInput {
+  const [sequence, ...shared] = advanceSequences(tables, request);
   return {
     ClientRequestToken: request.claim.token,
     TransactItems: [
       { Update: buildProcessed(tables.inbox, request) },
-      ...(request.order === undefined
-        ? []
-        : [{ Update: advanceSequence(present(tables.sequences, 'order'), request, request.order) }]),
+      ...(sequence === undefined ? [] : [sequence]),
       ...(request.alsoOnce === undefined ? [] : [{ Put: takeName(tables.inbox, request, request.alsoOnce) }]),
+      ...shared,
       ...request.writes.map(({ operation, input }): RawWrite => ({ [operation]: input })),
       ...request.messages.map((message): RawWrite => {
         const at = request.committedAt;
@@ -54,25 +49,17 @@ export function buildCommit(tables: TableNames, request: CommitRequest): Transac
   };
 }
 
+function advanceSequences(tables: TableNames, { claim, order, alsoOnce }: CommitRequest): readonly RawWrite[] {
+  if (order === undefined) return [];
+  const table = present(tables.sequences, 'order');
+  return sequencesOf(claim.event, order, alsoOnce).map((entry) => ({
+    Update: buildAdvanceSequence(table, entry, order),
+  }));
+}
+
 function present(table: string | undefined, what: string): string {
   if (table !== undefined) return table;
   throw new OncehookError('INVALID_WORK', `an ${what} has no table in this function`, { retryable: false });
-}
-
-// An older event finds a higher number and the whole commit is refused. The last line lets the very
-// event through that advanced the sequence: an operator's replay must not be superseded by itself.
-function advanceSequence(table: string, request: CommitRequest, order: EventOrder): Update {
-  const { event } = request.claim;
-  return {
-    TableName: table,
-    Key: encodeItem({ resource: sequenceKey(event.source, order.resource) }),
-    UpdateExpression: 'SET lastSequence = :sequence, eventId = :eventId',
-    ConditionExpression:
-      `attribute_not_exists(lastSequence) OR lastSequence ${order.tie === 'apply' ? '<=' : '<'} :sequence ` +
-      'OR (lastSequence = :sequence AND eventId = :eventId)',
-    ExpressionAttributeValues: { ':sequence': { N: order.sequence }, ':eventId': { S: event.eventId } },
-    ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
-  };
 }
 
 const takeName = (table: string, request: CommitRequest, name: ChangeName): Put => ({

@@ -7,6 +7,8 @@ export interface CommitPlaces {
   readonly order: number | undefined;
   /** Of the row of the change's name, where the handler gave it one. */
   readonly alsoOnce: number | undefined;
+  /** Of the sequence shared between sources, where the event has both an order and a name. */
+  readonly sharedOrder: number | undefined;
   /** Of the handler's first write: as many items are ours. */
   readonly writes: number;
 }
@@ -14,5 +16,10 @@ export interface CommitPlaces {
 export function placesOf(commit: { readonly order: unknown; readonly alsoOnce: unknown }): CommitPlaces {
   let next = 1;
   const place = (part: unknown): number | undefined => (part === undefined ? undefined : next++);
-  return { order: place(commit.order), alsoOnce: place(commit.alsoOnce), writes: next };
+  return {
+    order: place(commit.order),
+    alsoOnce: place(commit.alsoOnce),
+    sharedOrder: place(commit.order === undefined ? undefined : commit.alsoOnce),
+    writes: next,
+  };
 }

@@ -77,7 +77,7 @@ export function readCancellation(
       ? { kind: 'busy', reason: 'conflict' }
       : { kind: 'applied-as', key: nameRow.appliedAs };
   }
-  if (failed(places.order)) return { kind: 'superseded' };
+  if (failed(places.order) || failed(places.sharedOrder)) return { kind: 'superseded' };
 
   const condition = reasons.findIndex((_reason, index) => index >= places.writes && failed(index));
   if (condition >= 0) return { kind: 'condition-failed', index: condition - places.writes };
