@@ -47,8 +47,17 @@ export type OutboxRow =
 /** After so many failed sendings a message is `stuck`: more than half a day with the longest waits. */
 export const MAX_SEND_ATTEMPTS = 20;
 
+/** The format version of an outbox row. A row without `v` is version 1. */
+const VERSION = 1;
+
 export const encodeOutboxRow = ({ createdAt, dueAt, group, ...message }: PendingMessage): Item =>
-  encodeItem({ ...message, ...(group === undefined ? {} : { group }), createdAtMs: createdAt, dueAtMs: dueAt });
+  encodeItem({
+    v: VERSION,
+    ...message,
+    ...(group === undefined ? {} : { group }),
+    createdAtMs: createdAt,
+    dueAtMs: dueAt,
+  });
 
 /**
  * Longest item in bytes, names and values.
@@ -100,6 +109,8 @@ const unreadable = (what: string): OncehookError =>
 const { text, count, time, optional } = createFieldReader(unreadable);
 
 function decodeMessage(row: Fields): PendingMessage {
+  const version = optional(row, 'v', count) ?? VERSION;
+  if (version !== VERSION) throw unreadable(`format version ${version}; this release reads version ${VERSION}`);
   const state = STATES.find((known) => known === row['state']);
   if (state === undefined) throw unreadable('an unknown state');
   return {
