@@ -1,18 +1,7 @@
 /** How one event ended, in this invocation. `respond.ts` turns it into HTTP. */
-import { cutText } from './encoding/cut-text.ts';
+import type { FailureSummary } from './failure.ts';
 
-/** What is safe to log of an error: never a body, a header or a secret of ours. */
-export interface FailureSummary {
-  readonly name: string;
-  /** Cut at 300 characters. */
-  readonly message: string;
-  /** `file:line:column` of the innermost stack frame in the user's code. */
-  readonly location?: string;
-  /** Source-mapped stack frames, innermost first, each as `name (file:line:column)`. */
-  readonly stack?: readonly string[];
-  /** The error's `cause` chain, outermost first. */
-  readonly causes?: readonly { readonly name: string; readonly message: string }[];
-}
+export { type FailureSummary, MAX_ERROR_CHARACTERS, summarise } from './failure.ts';
 
 /** Why an event went to the events queue. */
 export type QueuedBecause =
@@ -133,16 +122,3 @@ export type DeliveryOutcome =
       /** Its sender wants no body in an answer. @default false */
       readonly isEmpty?: boolean;
     };
-
-/** Longest error name and message that is stored or logged, in characters. */
-export const MAX_ERROR_CHARACTERS = 300;
-
-/** Of anything that was thrown, also of an Error whose name or message is no text. */
-export function summarise(error: unknown): FailureSummary {
-  if (!(error instanceof Error)) return { name: typeof error, message: 'something that is not an Error was thrown' };
-  const { name, message }: { readonly name: unknown; readonly message: unknown } = error;
-  return {
-    name: cutText(typeof name === 'string' ? name : typeof error, MAX_ERROR_CHARACTERS),
-    message: cutText(typeof message === 'string' ? message : '', MAX_ERROR_CHARACTERS),
-  };
-}

@@ -6,7 +6,7 @@ import { createProcessEvent, type ProcessDeps, type ProcessEvent } from '../proc
 import type { KeysOf } from '../process/writes.ts';
 
 /** What applying needs of its surroundings. */
-export interface ApplyParts extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry'> {
+export interface ApplyParts extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
 }
 
@@ -18,13 +18,17 @@ type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
  * Joins the protocol to its tables, for every function that applies something once. The limits that a function is told reach it
  * by their own names.
  */
-export function createApply(config: Config, { dynamodb, clock, chance, telemetry }: ApplyParts): ProcessEvent {
+export function createApply(
+  config: Config,
+  { dynamodb, clock, chance, telemetry, mapStack }: ApplyParts,
+): ProcessEvent {
   const tables = { inbox: config.inboxTable, outbox: config.outboxTable, sequences: config.sequencesTable };
   return createProcessEvent({
     ...config,
     clock,
     chance,
     telemetry,
+    mapStack,
     inbox: createInboxStore(dynamodb, tables),
     window: dedupWindow(config.dedupWindowDays),
     reservedTables: Object.values(tables).filter((name) => name !== undefined),

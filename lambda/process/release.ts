@@ -13,10 +13,12 @@
  * Attempts are counted on the row, by whoever holds the claim. One that was begun and ended without a word, because
  * its process died, is among `attempts` and not among `failures`; it counts towards the same limit.
  */
+
 import type { FencedAnswer } from '../adapters/dynamodb/inbox-store.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { laterSeconds, retryWait } from '../core/backoff.ts';
 import { isOncehookError } from '../core/errors.ts';
+import { describeFailure, type MapStack } from '../core/failure.ts';
 import type { AttemptCounts, Claim } from '../core/inbox/claim.ts';
 import { type EventOutcome, type FailureSummary, type ParkReason, summarise } from '../core/outcome.ts';
 import type { Invocation, Telemetry } from '../core/ports.ts';
@@ -32,6 +34,8 @@ export interface ReleaseDeps extends Pick<ClaimDeps, 'inbox' | 'clock' | 'chance
   readonly maxAttempts: number;
   /** The longest wait after the first failed attempt. */
   readonly retryAfterSeconds: number;
+  /** Without it, failures carry no stack or location. */
+  readonly mapStack?: MapStack | undefined;
 }
 
 /** How an attempt failed, its commit included. */
@@ -51,7 +55,7 @@ export async function releaseClaim(
   wished: Failure,
 ): Promise<EventOutcome> {
   const failure = withBackoff(deps, context, wished);
-  const error = summarise(failure.error);
+  const error = describeFailure(failure.error, failure.kind === 'retry-later' ? undefined : deps.mapStack);
   const reason = parkReason(deps, claim, context, failure);
   if (reason !== undefined) return park(deps, claim, context, invocation, reason, error);
 
@@ -99,7 +103,8 @@ export async function park(
   // Whoever was claimed only to be parked was not run.
   const counts = claim.attempts > deps.maxAttempts ? uncounted(claim) : countedAsFailure(claim);
   try {
-    await context.park(reason, error);
+    // The stack stays on the inbox row: a dead letter needs its space for the payload.
+    await context.park(reason, { name: error.name, message: error.message });
   } catch (refused) {
     if (!isOncehookError(refused)) throw refused;
     warnOfLoss(deps, claim, error, 'the event could not be parked');

@@ -127,7 +127,7 @@ export const buildRelease = (
     ':status': status,
     ':attempts': counts.attempts,
     ':failures': counts.failures,
-    ':error': { name: error.name, message: error.message, at: toIso(at) },
+    ':error': { ...error, at: toIso(at) },
     ':attention': attentionOf(status, claim.event.key),
   }),
   ...RETURN_OLD,

@@ -10,6 +10,7 @@ import { cutText } from '../../core/encoding/cut-text.ts';
 import { createFieldReader, type Fields } from '../../core/encoding/fields.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { InboundEvent } from '../../core/event.ts';
+import { decodeFailure } from '../../core/failure.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
@@ -109,11 +110,11 @@ function instant(row: Fields, name: string): EpochMs {
 // For people first of all; a row without it is not unreadable for that.
 function failureOf(value: unknown): Pick<InboxRow, 'failedAt' | 'lastError'> {
   if (typeof value !== 'object' || value === null) return { failedAt: undefined, lastError: undefined };
-  const { name, message, at }: Readonly<Record<string, unknown>> = { ...value };
+  const { at }: Readonly<Record<string, unknown>> = { ...value };
   const failedAt = Date.parse(String(at));
   return {
     failedAt: Number.isNaN(failedAt) ? undefined : epochMs(failedAt),
-    lastError: { name: String(name), message: String(message) },
+    lastError: decodeFailure(value),
   };
 }
 

@@ -1,5 +1,6 @@
 import { decodeItem } from '../../core/encoding/attribute-value.ts';
 import { isOncehookError } from '../../core/errors.ts';
+import { decodeFailure } from '../../core/failure.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../core/inbox/inbox-record.ts';
 import { INBOX_STATUSES } from '../../core/inbox/inbox-row.ts';
 import { decodeRow } from './inbox-item.ts';
@@ -31,7 +32,7 @@ export function decodeListed(item: WireItem): ListedRow {
 // For people alone: what cannot be read of it is left out, and stops nobody.
 function lastErrorOf(value: unknown): InboxRecord['lastError'] {
   if (!isRecord(value)) return undefined;
-  return { name: textIn(value, 'name') ?? '', message: textIn(value, 'message') ?? '', at: textIn(value, 'at') ?? '' };
+  return { ...decodeFailure(value), at: textIn(value, 'at') ?? '' };
 }
 
 /** DynamoDB has sets and bytes, which JSON would show as empty objects and lists of numbers. */

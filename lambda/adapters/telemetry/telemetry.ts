@@ -2,11 +2,14 @@
  * Logs and metrics of the functions: one JSON line an outcome, with its metrics in CloudWatch's embedded format. What
  * reaches this file is names, counts and durations; bodies, headers and secrets are not in any of its parameters.
  */
+
 import { LOG_FIELDS, METRICS, type MetricName, OUTCOME_MESSAGE } from '../../contract.ts';
 import { assertNever } from '../../core/assert-never.ts';
 import { cutText } from '../../core/encoding/cut-text.ts';
+import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
 import { type EventOutcome, MAX_ERROR_CHARACTERS, type QueuedBecause } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
+import { errorFields } from './error-fields.ts';
 import { createLog, type MetricValue } from './log.ts';
 
 /** Most of a type that a line shows; a type is the sender's text, and a name needs no more. */
@@ -46,11 +49,12 @@ export function createTelemetry(
         [LOG_FIELDS.count]: count === 1 ? undefined : count,
         [LOG_FIELDS.attempt]: 'attempt' in outcome ? outcome.attempt : undefined,
         [LOG_FIELDS.reason]: 'because' in outcome ? outcome.because : 'reason' in outcome ? outcome.reason : undefined,
-        errorName: 'error' in outcome ? outcome.error?.name : undefined,
-        errorMessage: 'error' in outcome ? outcome.error?.message : undefined,
+        ...errorFields(outcome),
       };
       const counts = metricsOf(outcome);
       const values = [...[...received, ...counts].map((name) => counted(name, count)), ...measures];
+      if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
+        values.push(counted(METRICS.databaseUnavailable));
       measures = [];
       const level = counts.includes(METRICS.failed) ? 'ERROR' : 'INFO';
       log.write(level, OUTCOME_MESSAGE, fields, { source: event.source, values });

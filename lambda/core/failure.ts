@@ -1,0 +1,110 @@
+import { cutText } from './encoding/cut-text.ts';
+
+/** The part of an error that is logged and stored. */
+export interface FailureSummary {
+  readonly name: string;
+  /** Cut at 300 characters. */
+  readonly message: string;
+  /** `file:line:column` of the innermost stack frame in the user's code. */
+  readonly location?: string;
+  /** Source-mapped stack frames, innermost first, each as `name (file:line:column)`. */
+  readonly stack?: readonly string[];
+  /** The error's `cause` chain, outermost first. */
+  readonly causes?: readonly { readonly name: string; readonly message: string }[];
+}
+
+/** Longest error name, message or stack frame that is stored or logged, in characters. */
+export const MAX_ERROR_CHARACTERS = 300;
+
+/** These keep a failed row to a few write units, and end a circular `cause` chain. */
+const MAX_CAUSES = 5;
+const MAX_FRAMES = 10;
+
+/** Replaces bundle positions in a stack trace with source positions. */
+export type MapStack = (stack: string) => string;
+
+/** Registered, because `oncehook/postgres` bundles its own copy of this module. */
+const ORIGINAL = Symbol.for('oncehook.originalError');
+
+/** Attaches an error for `onOutcome` as a non-enumerable property, so that it is never logged or stored. */
+export const withOriginal = <T extends object>(holder: T, error: unknown): T =>
+  Object.defineProperty(holder, ORIGINAL, { value: error });
+
+/** The error that {@link withOriginal} attached, if any. */
+export const originalOf = (holder: object): unknown => Reflect.get(holder, ORIGINAL);
+
+/** The name and message of any thrown value. */
+export const summarise = (error: unknown): FailureSummary => withOriginal(nameAndMessage(error), error);
+
+/** Like {@link summarise}, with the `cause` chain and, given `mapStack`, the stack and the user's file and line. */
+export function describeFailure(error: unknown, mapStack: MapStack | undefined): FailureSummary {
+  const causes = causesOf(error);
+  const stacks = mapStack === undefined ? [] : [error, ...causes].map((link) => framesOf(link, mapStack));
+  const stack = stacks.find((frames) => frames.some(isUserFrame)) ?? stacks[0] ?? [];
+  const location = stack.find(isUserFrame)?.replace(/^.*? \((.*)\)$|^async /, '$1');
+  const summary = {
+    ...nameAndMessage(error),
+    ...(location === undefined ? {} : { location: bounded(location) }),
+    ...(stack.length === 0 ? {} : { stack: stack.slice(0, MAX_FRAMES).map(bounded) }),
+    ...(causes.length === 0 ? {} : { causes: causes.map(nameAndMessage) }),
+  };
+  return withOriginal(summary, error);
+}
+
+/** Reads a stored summary. It is diagnostic only, so unreadable parts are omitted. */
+export function decodeFailure(stored: object): FailureSummary {
+  const { location, stack, causes }: Readonly<Record<string, unknown>> = { ...stored };
+  const named = ({ name = '', message = '' }: Readonly<Record<string, unknown>>) => ({
+    name: String(name),
+    message: String(message),
+  });
+  return {
+    ...named({ ...stored }),
+    ...(typeof location === 'string' ? { location } : {}),
+    ...(Array.isArray(stack) ? { stack: stack.map(String) } : {}),
+    ...(Array.isArray(causes) ? { causes: causes.map((cause: object) => named({ ...cause })) } : {}),
+  };
+}
+
+// DynamoDB cannot store a lone surrogate, and the release must not fail because of the message it records.
+const bounded = (text: string): string => cutText(text, MAX_ERROR_CHARACTERS).toWellFormed();
+
+function nameAndMessage(error: unknown): FailureSummary {
+  if (!(error instanceof Error)) return { name: typeof error, message: 'something that is not an Error was thrown' };
+  const { name, message }: { readonly name: unknown; readonly message: unknown } = error;
+  return {
+    name: bounded(typeof name === 'string' ? name : typeof error),
+    message: typeof message === 'string' ? bounded(withoutSqlParameters(error)) : '',
+  };
+}
+
+/** SQL parameters are payload data. Drizzle appends them, Prisma prints its arguments, and PostgreSQL quotes bad input. */
+function withoutSqlParameters(error: Error): string {
+  const isPrisma = String(error.name).startsWith('PrismaClient');
+  const message = isPrisma ? (error.message.trim().split('\n').at(-1) ?? '') : error.message;
+  // SQLSTATE class 22 is "data exception".
+  const quotesInput =
+    ('code' in error && /^22\w{3}$/.test(String(error.code))) || /invalid input (syntax|value)|Code: `22/.test(message);
+  const query = message.replace(/\nparams: .*/s, '');
+  return quotesInput ? query.replace(/".*"/s, '"…"') : query;
+}
+
+/** Only errors are followed: any other `cause` may be a response or a payload. */
+function causesOf(error: unknown): readonly Error[] {
+  const causes: Error[] = [];
+  for (let link = error; link instanceof Error && causes.length < MAX_CAUSES; ) {
+    // Node reports a refused connection as an AggregateError with an empty message.
+    link = link.cause ?? (link instanceof AggregateError ? link.errors[0] : undefined);
+    if (link instanceof Error) causes.push(link);
+  }
+  return causes;
+}
+
+function framesOf(error: unknown, mapStack: MapStack): readonly string[] {
+  if (!(error instanceof Error) || typeof error.stack !== 'string') return [];
+  // The stack starts with the unredacted message, whose lines could pass for frames.
+  const trace = error.stack.replace(`: ${String(error.message)}`, '');
+  return mapStack(trace).match(/(?<=^ {4}at ).+/gm) ?? [];
+}
+
+const isUserFrame = (frame: string): boolean => /:\d+:\d+\)?$/.test(frame) && !/node_modules[/\\]|\bnode:/.test(frame);
