@@ -10,6 +10,7 @@ import type { Claim } from '../core/inbox/claim.ts';
 import { type EventOrder, readOrder } from '../core/inbox/order.ts';
 import { toIso } from '../core/time.ts';
 import { textAt } from '../providers/engine/read-location.ts';
+import { runAround } from './hooks.ts';
 import { encodeResult, type UnitOfWork } from './unit-of-work.ts';
 import { invalidWork } from './writes.ts';
 
@@ -28,7 +29,8 @@ export async function handle<Body>(rule: SourceRule<Body>, claim: Claim, unit: U
   try {
     const event = await toWebhookEvent(rule, claim);
     const order = rule.order === undefined ? undefined : readOrder(rule.order, event);
-    const result = encodeResult(await rule.handle(event, unit.work));
+    const run = () => rule.handle(event, unit.work);
+    const result = encodeResult(await (rule.around === undefined ? run() : runAround(rule.around, event, run)));
     handled = { kind: 'done', result, order };
   } catch (error) {
     handled = toFailure(error);
@@ -77,9 +79,11 @@ async function validated<Body>(rule: EventRule<Body>, body: unknown): Promise<Bo
   const outcome = await rule.schema['~standard'].validate(body);
   if (outcome.issues === undefined) return outcome.value;
   const [issue] = outcome.issues;
-  throw new Permanent(
+  const error = new Permanent(
     `the body does not fit the schema at ${pathOf(issue?.path)}: ${outcome.issues.length} problem(s)`,
   );
+  // For `onOutcome`; never logged.
+  throw Object.assign(error, { issues: outcome.issues });
 }
 
 // The path alone: a validator's message may quote the value.

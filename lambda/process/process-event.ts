@@ -27,9 +27,11 @@
  * A worker that was frozen past its lease wakes up as a zombie. Everything it can still write has
  * the condition `claimToken = :mine AND #status = :claimed`, so it changes nothing.
  */
+
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
+import { withOriginal } from '../core/failure.ts';
 import { SQL_ATTEMPT } from '../core/handler/sql-handler.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { type EventOutcome, summarise } from '../core/outcome.ts';
@@ -83,7 +85,7 @@ export function createProcessEvent(deps: ProcessDeps): ProcessEvent {
         reason: error.code,
         error: summarise(error).message,
       });
-      return { kind: 'store-down', reason: error.code };
+      return withOriginal<EventOutcome>({ kind: 'store-down', reason: error.code }, error);
     }
   };
 }

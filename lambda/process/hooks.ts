@@ -1,0 +1,85 @@
+import type { InboundEvent } from '../core/event.ts';
+import { originalOf, summarise } from '../core/failure.ts';
+import type { WebhookEvent } from '../core/handler/handler.ts';
+import type { Hooks, Outcome } from '../core/handler/hooks.ts';
+import type { EventOutcome } from '../core/outcome.ts';
+import type { Clock, Invocation, Telemetry } from '../core/ports.ts';
+import { between, milliseconds, seconds } from '../core/time.ts';
+import { invalidWork } from './writes.ts';
+
+/**
+ * Runs a handler inside the `around` hook. The handler's result or error takes precedence over the hook's: a hook that
+ * swallowed an error, or did not wait, would otherwise commit half of a handler's writes.
+ */
+export async function runAround(
+  around: NonNullable<Hooks['around']>,
+  event: WebhookEvent,
+  handler: () => Promise<unknown>,
+): Promise<unknown> {
+  let running: Promise<unknown> | undefined;
+  const next = (): Promise<unknown> => {
+    running ??= (async () => handler())();
+    // Awaited below. Until then a rejection must not count as unhandled.
+    running.catch(() => {});
+    return running;
+  };
+  try {
+    await around(event, next);
+  } finally {
+    await running;
+  }
+  if (running === undefined) throw invalidWork('the around hook did not call next(), so the handler did not run');
+  return running;
+}
+
+/** Enough to flush an error report, and well within the shortest provider deadline of 3 seconds. */
+const TIME_LIMIT = seconds(1);
+
+/** Reserved at the end of the invocation for the response. */
+const TIME_TO_RESPOND = milliseconds(300);
+
+interface Ending {
+  readonly event: Pick<InboundEvent, 'source' | 'eventId' | 'types'>;
+  readonly outcome: EventOutcome;
+}
+
+/** Calls `onOutcome` for all endings concurrently, under one time limit. Never rejects. */
+export async function reportOutcomes(
+  deps: { readonly clock: Pick<Clock, 'now'>; readonly telemetry: Pick<Telemetry, 'warn'> },
+  onOutcome: Hooks['onOutcome'],
+  endings: readonly Ending[],
+  invocation: Pick<Invocation, 'endsAt'>,
+): Promise<void> {
+  if (onOutcome === undefined) return;
+  const calls = endings.map(async ({ event: { source, eventId, types }, outcome }) => {
+    try {
+      await onOutcome({ source, id: eventId, type: types[0] }, toPublic(outcome));
+    } catch (error) {
+      const { name: errorName, message: errorMessage } = summarise(error);
+      deps.telemetry.warn('the onOutcome hook failed', { source, eventId, errorName, errorMessage });
+    }
+  });
+  const limitMs = Math.max(0, Math.min(TIME_LIMIT, between(deps.clock.now(), invocation.endsAt) - TIME_TO_RESPOND));
+  const timeout = Promise.withResolvers<'timeout'>();
+  // Not `clock.sleep`, which cannot be cancelled and would fire in a later invocation.
+  const timer = setTimeout(timeout.resolve, limitMs, 'timeout');
+  const first = await Promise.race([Promise.all(calls), timeout.promise]);
+  clearTimeout(timer);
+  if (first === 'timeout') deps.telemetry.warn('the onOutcome hook timed out', { limitMs });
+}
+
+const toPublic = (outcome: EventOutcome): Outcome => ({
+  kind: outcome.kind,
+  reason: 'because' in outcome ? outcome.because : 'reason' in outcome ? outcome.reason : undefined,
+  attempt: 'attempt' in outcome ? outcome.attempt : 0,
+  error: errorOf(outcome),
+});
+
+/** Failures without a thrown error, such as a crashed attempt, get a new one so that hooks need only one test. */
+function errorOf(outcome: EventOutcome): unknown {
+  if ('error' in outcome && outcome.error !== undefined) {
+    return originalOf(outcome.error) ?? Object.assign(new Error(outcome.error.message), { name: outcome.error.name });
+  }
+  if ('reason' in outcome) return originalOf(outcome) ?? new Error(`${outcome.kind}: ${outcome.reason}`);
+  return undefined;
+}
