@@ -4,14 +4,14 @@
 import type { Consumer } from './authoring/once-consumer.ts';
 import { messageRule } from './consume/message-rule.ts';
 import { OUTBOX_SOURCE } from './consume/read-message.ts';
-import { type AttributeValue, decodeItem, type Item } from './core/encoding/attribute-value.ts';
+import { type AttributeValue, decodeItem, decodeValue, type Item } from './core/encoding/attribute-value.ts';
 import { parseJson, stringifyJson } from './core/encoding/json.ts';
 import type { EventRule, Handler, HandlerResult, JsonValue, TransactWriteItem } from './core/handler/handler.ts';
 import type { Claim } from './core/inbox/claim.ts';
 import type { EncodedWrite } from './core/inbox/commit-request.ts';
 import { bodyEventId, inboxEventId, inboxKey, sha256Hex } from './core/inbox/inbox-key.ts';
-import type { StepRecord } from './core/inbox/inbox-row.ts';
 import type { EventOrder } from './core/inbox/order.ts';
+import { decodeStepRecord, encodeStepRecord, type StepRecord } from './core/inbox/step-record.ts';
 import type { Invocation } from './core/ports.ts';
 import { epochMs, milliseconds, plus, toIso } from './core/time.ts';
 import { handle } from './process/handle.ts';
@@ -88,7 +88,7 @@ export async function attempt<Body>(
     {
       inbox: {
         async recordStep(_claim, name, step) {
-          ran[name] = 'M' in step ? decodeItem(step.M)['value'] : undefined;
+          ran[name] = decodeStepRecord(decodeValue(step)).value;
           return 'written';
         },
       },
@@ -174,7 +174,7 @@ function claimFor(sample: Sample<unknown>, options: AttemptOptions): Claim {
   const finishedAt = toIso(epochMs(receivedAt.getTime()));
   const finished = Object.entries(options.finishedSteps ?? {}).map(([name, value]): readonly [string, StepRecord] => [
     name,
-    value === undefined ? { finishedAt } : { value, finishedAt },
+    decodeStepRecord(decodeValue(encodeStepRecord({ value, finishedAt }))),
   ]);
   return {
     token: 'test',

@@ -3,9 +3,10 @@
  */
 
 import { sizeOfValue } from '../core/encoding/attribute-size.ts';
-import { type AttributeValue, encodeValue } from '../core/encoding/attribute-value.ts';
+import type { AttributeValue } from '../core/encoding/attribute-value.ts';
 import { encodePayload } from '../core/encoding/json-payload.ts';
-import type { Work } from '../core/handler/handler.ts';
+import { encodeStoredValue } from '../core/encoding/stored-value.ts';
+import type { StepOptions, Work } from '../core/handler/handler.ts';
 import { type ChangeName, changeNamed } from '../core/inbox/change-name.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { placesOf } from '../core/inbox/commit-places.ts';
@@ -87,7 +88,7 @@ export function createUnitOfWork(
       makeRoom('work.emit');
       messages.push(toMessage(outboxId(claim.event.key, messages.length + 1), topic, payload, group));
     },
-    async step(name, run, stepOptions = {}) {
+    async step<T>(name: string, run: (key: string) => Promise<T>, stepOptions: StepOptions<T> = {}) {
       checkOpen('work.step');
       return steps.run(name, run, stepOptions, alsoOnce ?? claim.event);
     },
@@ -132,17 +133,18 @@ function toMessage(id: string, topic: string, payload: unknown, group: string | 
 const isLabel = (text: unknown): boolean =>
   typeof text === 'string' && text.isWellFormed() && text.trim() !== '' && text.length <= MAX_LABEL_CHARACTERS;
 
-/** @throws OncehookError `INVALID_WORK` for a result that cannot be remembered; the message names the field. */
+/**
+ * Encodes a handler's result as a map. Any other value is stored under `value`, or as JSON text under `json`.
+ *
+ * @throws OncehookError `INVALID_WORK` if the result is too large or has no JSON form.
+ */
 export function encodeResult(result: unknown): AttributeValue | undefined {
-  if (result === undefined) return undefined;
-  if (typeof result !== 'object' || result === null || Array.isArray(result)) {
-    throw invalidWork('a handler returns an object to remember, or nothing');
-  }
-  const encoded = encodeValue(result, "the handler's result");
-  if (!('M' in encoded)) throw invalidWork('a handler returns an object to remember, or nothing');
+  const stored = encodeStoredValue(result, "the handler's result", 1);
+  if (stored.value === undefined && stored.json === undefined) return undefined;
+  const encoded = stored.value !== undefined && 'M' in stored.value ? stored.value : { M: stored };
   const bytes = sizeOfValue(encoded);
   if (bytes > MAX_RESULT_BYTES) {
-    throw invalidWork(`the handler's result takes ${bytes} bytes; at most ${MAX_RESULT_BYTES} are remembered`);
+    throw invalidWork(`the handler's result is ${bytes} bytes; at most ${MAX_RESULT_BYTES} fit. Return fewer fields`);
   }
   return encoded;
 }

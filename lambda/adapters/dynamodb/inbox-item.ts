@@ -14,7 +14,8 @@ import { decodeFailure } from '../../core/failure.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
-import { INBOX_STATUSES, type InboxRow, type StepRecord } from '../../core/inbox/inbox-row.ts';
+import { INBOX_STATUSES, type InboxRow } from '../../core/inbox/inbox-row.ts';
+import { decodeStepRecord, type StepRecord } from '../../core/inbox/step-record.ts';
 import { type EpochMs, type EpochSeconds, epochMs, toIso } from '../../core/time.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 
@@ -121,12 +122,5 @@ function failureOf(value: unknown): Pick<InboxRow, 'failedAt' | 'lastError'> {
 function stepsOf(value: unknown): Readonly<Record<string, StepRecord>> {
   if (value === undefined) return {};
   if (typeof value !== 'object' || value === null) throw unreadable('no map in steps');
-  return Object.fromEntries(Object.entries(value).map(([name, step]) => [name, stepOf(step)]));
-}
-
-function stepOf(step: unknown): StepRecord {
-  if (typeof step !== 'object' || step === null || !('finishedAt' in step) || typeof step.finishedAt !== 'string') {
-    throw unreadable('a step without its time');
-  }
-  return 'value' in step ? { value: step.value, finishedAt: step.finishedAt } : { finishedAt: step.finishedAt };
+  return Object.fromEntries(Object.entries(value).map(([name, step]) => [name, decodeStepRecord(step)]));
 }

@@ -118,11 +118,11 @@ function encodeSet(set: ReadonlySet<unknown>, path: string): AttributeValue {
 }
 
 /** The document client's exact number, known by its shape: classes have other names in a minified bundle. */
-const isNumberValue = (value: object): value is { toAttributeValue(): { readonly N: string } } =>
+export const isNumberValue = (value: object): value is { toAttributeValue(): { readonly N: string } } =>
   'toAttributeValue' in value && typeof value.toAttributeValue === 'function';
 
 /** What an object of this prototype is called in a message. */
-export const nameOfClass = (prototype: unknown): string =>
+const nameOfClass = (prototype: unknown): string =>
   typeof prototype === 'object' &&
   prototype !== null &&
   typeof prototype.constructor === 'function' &&

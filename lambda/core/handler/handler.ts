@@ -1,9 +1,10 @@
 import type { StandardSchema } from './standard-schema.ts';
+import type { IfConverted, Stored } from './stored.ts';
 import type { TransactWriteItem } from './transact-write-item.ts';
 
 export type { TransactWriteItem };
 
-/** What an outbox message may carry. `bigint` keeps every digit of an integer beyond 2^53. */
+/** A parsed JSON value. Integers beyond 2^53 are `bigint`. */
 export type JsonValue =
   | string
   | number
@@ -13,131 +14,138 @@ export type JsonValue =
   | readonly JsonValue[]
   | { readonly [key: string]: JsonValue };
 
-/** What a handler may return: stored on the inbox row, at most 4 KB. */
-export type HandlerResult = { readonly [key: string]: unknown };
+/** A handler's result. It is converted as by `JSON.stringify` and stored on the inbox row, up to 4 KB. */
+// biome-ignore lint/suspicious/noExplicitAny: only an index signature of `any` accepts interfaces and class instances
+export type HandlerResult = { readonly [key: string]: any };
 
-/** One event as its handler sees it. */
+/** A verified webhook event. */
 export interface WebhookEvent<Body = unknown> {
-  /** The name of the source in `sources.ts`. */
+  /** The source's key in `defineSources`. */
   readonly source: string;
-  /** The provider's event id, or `body_` and the SHA-256 of the delivery where it has none. */
+  /** The provider's event ID, or `body_` and the SHA-256 of the request body if the provider sends none. */
   readonly id: string;
-  /** The most specific type, such as `invoice.paid` or `issues.opened`. */
+  /** The most specific event type, such as `invoice.paid` or `issues.opened`. */
   readonly type: string;
-  /** The parsed body. Integers beyond 2^53 are `bigint`. Not validated unless the type has a `schema`. */
+  /** The parsed body. Integers beyond 2^53 are `bigint`. It is validated only if the rule has a `schema`. */
   readonly body: Body;
-  /** The delivery as it came over the wire, before any inflating. */
+  /** The request body as received, before decompression. For a batch, this is the whole batch. */
   readonly rawBody: Uint8Array;
-  /** Lower-case names; only headers that the provider preset lists, never one that authenticates. */
+  /** The headers that the provider preset keeps, with lowercase names. Authentication headers are never included. */
   readonly headers: Readonly<Record<string, string>>;
-  /** When the first copy arrived, ISO 8601 UTC. */
+  /** When the first delivery arrived, in ISO 8601 UTC. */
   readonly receivedAt: string;
-  /** When the provider says it happened, ISO 8601 UTC, where it says so. */
+  /** The provider's event time in ISO 8601 UTC, if it sends one. */
   readonly occurredAt: string | undefined;
 }
 
-/** How {@link Work.step} finds out what an earlier attempt did. */
+/** Options for {@link Work.step}. */
 export interface StepOptions<T> {
   /**
-   * Asks the remote side whether it was done already; `undefined` means it was not.
-   * For APIs without idempotency keys, or whose keys expire before a late redrive.
+   * Looks up the result of an earlier call before the step runs. Return `undefined` if there was none.
+   * Use it for APIs without idempotency keys, or whose keys expire before a late redrive.
    */
   readonly alreadyDone?: (key: string) => Promise<T | undefined>;
   /**
-   * `hash`, the default: SHA-256 hex of source, event id and step name.
-   * `event-id`: the event id itself, for APIs that want it. After {@link Work.alsoOnce}, the name that it gave.
+   * The form of the idempotency key. `hash` is the hex SHA-256 of the source, event ID and step name. `event-id` is the
+   * event ID itself. After {@link Work.alsoOnce}, both use the change's name instead of the event.
+   *
+   * @default 'hash'
    */
   readonly key?: 'hash' | 'event-id';
 }
 
 /**
- * Everything a handler can do. Nothing of it is sent before the handler has returned, and nothing of
- * it can be used after that: await everything you begin.
+ * A handler's unit of work. Writes and messages are buffered, then committed atomically when the handler returns.
+ * It cannot be used after that, so await everything you start.
  */
 export interface Work {
   /**
-   * Adds a write to the commit.
+   * Adds a DynamoDB write to the commit. If its condition fails, nothing is committed and the attempt fails; see
+   * {@link EventRule.onConditionFailed}.
    *
-   * A handler that read before it writes puts a condition on what it read: the commit may be sent again. A condition that
-   * does not hold is a failed attempt, tried again and in the end parked. What your business expects to happen (sold out)
-   * is therefore read first, and written as one result or the other.
-   *
-   * @throws OncehookError `INVALID_WORK` for a second write to one item, a write to one of
-   * Oncehook's own tables, too many items, or a value DynamoDB cannot store; the message
-   * names the field.
+   * @throws OncehookError `INVALID_WORK` for a second write to an item, a write to one of Oncehook's tables, too many
+   * items, or a value that DynamoDB cannot store.
    */
   write(item: TransactWriteItem): void;
   /**
-   * Adds an outbox message to the commit; it is sent after it.
+   * Adds a message to the transactional outbox. It is sent only after the commit succeeds.
    *
-   * @param group With the setting `outboxFifo` the messages of one group are consumed one after another. A later one may
-   * come first: where that matters, give the payload a version.
-   * @throws OncehookError `INVALID_WORK` for a payload that is not JSON, naming the field, or for a message whose row
-   * would be over DynamoDB's 400 KB, naming its topic and bytes.
+   * @param payload Serialized as by `JSON.stringify`; a `bigint` keeps all its digits.
+   * @param options With `outboxFifo`, messages of one `group` are consumed one at a time. They can still arrive out of
+   * order, so include a version in the payload if order matters.
+   * @throws OncehookError `INVALID_WORK` if the payload is circular or the message exceeds 400 KB.
    */
-  emit(topic: string, payload: JsonValue, options?: { readonly group?: string }): void;
+  emit(topic: string, payload: JsonValue | object, options?: { readonly group?: string }): void;
   /**
-   * Does something outside the transaction, and remembers that it was done: the result
-   * is recorded on the claimed row and returned on the next attempt instead of running again.
+   * Makes a remote call and records its result. Retries get the recorded result instead of calling again.
    *
-   * It happens even if the commit is refused afterwards. What may happen only if the event was applied, such as a mail,
-   * belongs in the consumer of a message that the handler emits.
+   * A step is not rolled back if the commit fails. Put effects that require a committed event, such as an email, in a
+   * message consumer.
    *
-   * @param name Unique within the handler; part of the idempotency key.
-   * @param run Gets a key that is the same on every attempt of this event and step.
-   * The result comes back as the next attempt would get it: a small `bigint` as a `number`.
-   *
-   * @throws whatever `run` throws; OncehookError `INVALID_WORK` for a name used twice or a
-   * result that cannot be stored.
+   * @param name Unique within the handler. It is part of the idempotency key.
+   * @param run Receives an idempotency key that is the same on every attempt.
+   * @returns The stored form of the result, on the first attempt too. A `Date` becomes a string, and a `bigint` below
+   * 2^53 becomes a `number`.
+   * @throws The error from `run`, or OncehookError `INVALID_WORK` for a reused name, a circular result, or results that
+   * total more than 32 KB.
    */
+  step<T>(
+    name: string,
+    run: ((idempotencyKey: string) => Promise<T>) & IfConverted<T>,
+    options?: StepOptions<T>,
+  ): Promise<Stored<T>>;
+  /** Makes a remote call and records its result, which is plain data. Retries get the recorded result. */
   step<T>(name: string, run: (idempotencyKey: string) => Promise<T>, options?: StepOptions<T>): Promise<T>;
   /**
-   * Gives the change a name besides its event id, for one that also comes as another event: twins that are given the
-   * same name are applied once. It joins the commit, so the first to commit wins. Nothing of the other is written; it
-   * ends as superseded, and is answered as a duplicate. The name is remembered as long as the event.
+   * Adds a second deduplication key, for a change that arrives as several events (twins). The first twin to commit is
+   * applied and the others are duplicates. The name is kept for the dedup window.
    *
-   * Call it before the first step with an effect: after it no step is begun if the twin was applied already, and the keys of
-   * steps and objects come from the name, so that twins that run at once ask the outside with the same ones.
+   * Call it before any step with an effect. Later steps do not start if a twin was applied, and concurrent twins get the
+   * same idempotency keys.
    *
-   * @param name The same for both, whatever their sources. Something that no other change can be called.
-   * @throws OncehookError `INVALID_WORK` for a blank name, or a second one.
+   * @param name Identifies the change across all sources.
+   * @throws OncehookError `INVALID_WORK` for a blank name or a second, different name.
    */
   alsoOnce(name: string): void;
-  /** A name for a file or object that is the same on every attempt, so that a rerun overwrites. */
+  /** Returns an S3 key or file name that is the same on every attempt, so that a retry overwrites the earlier upload. */
   objectKey(name: string): string;
-  /** Aborts one second before the invocation ends. A handler that goes on after it is killed. */
+  /** Aborts one second before the Lambda invocation times out. */
   readonly signal: AbortSignal;
-  /** Counts from 1; more than 1 means that an earlier attempt did not end in a commit. */
+  /** The attempt number, starting at 1. Reruns and `RetryLater` do not increase it. */
   readonly attempt: number;
 }
 
-/**
- * What a handler of events or of messages gives back: what to remember, or nothing.
- *
- * `void` is in it for arrows of one expression, such as `async () => work.emit(…)`. Their type is `Promise<void>`, which
- * is not assignable to `Promise<undefined>`; without it authors had to write braces or a `return` for nothing.
- */
+/** The return type of a handler or consumer: a result to store, or nothing. */
 // biome-ignore lint/suspicious/noConfusingVoidType: arrows of one expression return `Promise<void>`
 export type HandlerAnswer = Promise<HandlerResult | undefined | void>;
 
-/** Applies one event: asks for writes and messages, and returns what to remember, or nothing. */
+/** Processes one event. It can run more than once, but only one run commits. */
 export type Handler<Body = unknown> = (event: WebhookEvent<Body>, work: Work) => HandlerAnswer;
 
-/** Makes an event type apply in order: an event whose sequence is not above the last applied one is dropped. */
+/** Drops out-of-order events: an event is superseded if a newer one was applied to the same resource. */
 export interface OrderRule<Body = unknown> {
-  /** What the sequence belongs to, for example an account id. */
+  /**
+   * Returns the ID of the resource, such as a subscription, in at most 1,024 bytes. It is scoped to the source, except
+   * that handlers that call {@link Work.alsoOnce} share it across sources.
+   */
   readonly resource: (event: WebhookEvent<Body>) => string;
-  /** A whole number of at most 38 digits; as a string of digits it is compared as a number. */
+  /** Returns the event's version or timestamp, an integer of at most 38 digits. Strings are compared numerically. */
   readonly sequence: (event: WebhookEvent<Body>) => number | bigint | string;
-  /** What to do with an equal sequence of another event. Use `apply` for timestamps of one second. @default 'drop' */
+  /**
+   * Whether to apply a different event with an equal sequence. Use `apply` for timestamps in whole seconds.
+   *
+   * @default 'drop'
+   */
   readonly tie?: 'drop' | 'apply';
 }
 
-/** A handler with rules about its events. */
+/** A handler with options. */
 export interface EventRule<Body = unknown> {
+  /** The handler. */
   readonly handle: Handler<Body>;
+  /** Drops events that arrive out of order. */
   readonly order?: OrderRule<Body>;
-  /** Checked before the handler runs; any Standard Schema, for example zod or valibot. */
+  /** Validates the body with a Standard Schema, such as zod or valibot. An invalid event is parked. */
   readonly schema?: StandardSchema<unknown, Body>;
   /**
    * What happens when a condition on one of the handler's writes fails. `fail` counts a failed attempt. `rerun` first
@@ -148,15 +156,15 @@ export interface EventRule<Body = unknown> {
   readonly onConditionFailed?: 'fail' | 'rerun';
 }
 
-/** Where a body says in which version it is written, and which one is meant. */
+/** The location of a body's API version, and the expected value. */
 export interface BodyVersion {
   readonly json: readonly string[];
   readonly is: string;
 }
 
-/** A rule as its source has it. */
+/** A rule combined with the settings of its source. */
 export interface SourceRule<Body = unknown> extends EventRule<Body> {
-  /** What the handler is written for: an event that says another one is parked. */
+  /** An event with any other API version is parked. */
   readonly version?: BodyVersion;
   /** The receiver's `around` hook. */
   readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;

@@ -1,7 +1,7 @@
 import type { InboundEvent } from '../event.ts';
 import type { FailureSummary } from '../outcome.ts';
 import type { EpochMs, EpochSeconds } from '../time.ts';
-import type { StepRecord } from './inbox-row.ts';
+import type { StepRecord } from './step-record.ts';
 
 /**
  * The right to work on one event, proven by `token`. Every write after the claim demands it and

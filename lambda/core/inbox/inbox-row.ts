@@ -1,5 +1,6 @@
 import type { FailureSummary } from '../outcome.ts';
 import type { EpochMs, EpochSeconds } from '../time.ts';
+import type { StepRecord } from './step-record.ts';
 
 /**
  * - `claimed`: an attempt runs, or died; the lease tells.
@@ -9,13 +10,6 @@ import type { EpochMs, EpochSeconds } from '../time.ts';
  */
 export const INBOX_STATUSES = ['claimed', 'processed', 'superseded', 'failed', 'parked', 'cleared'] as const;
 export type InboxStatus = (typeof INBOX_STATUSES)[number];
-
-/** A finished step of an unfinished event. */
-export interface StepRecord {
-  /** What `run` returned; absent when it returned nothing. */
-  readonly value?: unknown;
-  readonly finishedAt: string;
-}
 
 /** One row of the inbox, read. */
 export interface InboxRow {

@@ -177,23 +177,6 @@ describe('a step', () => {
     });
   });
 
-  it.each([
-    ['cannot be stored', () => new Date(0), /result is a Date/],
-    ['is larger than 32 KB', () => 'x'.repeat(32 * 1024), /at most 32768/],
-  ])('refuses a result that %s', async (_case, run, message) => {
-    const { process } = await make();
-
-    const outcome = await process(anEvent(), async (_event, work) => {
-      await work.step('big', async () => run());
-    });
-
-    expect(outcome).toMatchObject({
-      kind: 'parked',
-      reason: 'permanent',
-      error: { message: expect.stringMatching(message) },
-    });
-  });
-
   it.each(['constructor', 'toString', 'hasOwnProperty', 'valueOf'])(
     'runs although every object has a %s',
     async (name) => {
@@ -288,22 +271,6 @@ describe('a step', () => {
       error: { message: 'step mail was still running when the handler returned; await it' },
     });
     expect(await stage.items('outbox')).toEqual([]);
-  });
-
-  it.each([
-    ['a Set of objects', new Set([{}])],
-    ['41 digits', 10n ** 40n + 1n],
-    ['a number that is too small', 1e-200],
-    ['thirty lists inside each other', Array.from({ length: 30 }).reduce<unknown>((inner) => [inner], 'x')],
-    ['50 KB in a Set', new Set(Array.from({ length: 5000 }, (_, n) => `member-${n}`))],
-  ])('with a result of %s is refused for good, and not called at every redelivery', async (_case, value) => {
-    const { process } = await make();
-
-    const outcome = await process(anEvent(), async (_event, work) => {
-      await work.step('odd', async () => value as unknown);
-    });
-
-    expect(outcome.kind).toBe('parked');
   });
 
   it('ends the attempt without a release when the claim was taken over meanwhile', async () => {

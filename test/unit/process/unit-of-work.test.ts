@@ -49,11 +49,7 @@ describe('work.emit', () => {
   });
 
   it.each<[string, (work: Work) => void, RegExp]>([
-    ['undefined', (work) => work.emit('t', { a: undefined } as never), /payload\.a is undefined/],
-    ['a function', (work) => work.emit('t', { a: () => 1 } as never), /payload\.a is a function/],
-    ['a Date', (work) => work.emit('t', { a: [new Date(0)] } as never), /payload\.a\[0\] is a Date/],
-    ['a class instance', (work) => work.emit('t', new URL('https://a.example') as never), /payload is a URL/],
-    ['NaN', (work) => work.emit('t', { a: Number.NaN }), /payload\.a is NaN/],
+    ['undefined', (work) => work.emit('t', undefined as never), /payload is not JSON-serializable/],
     ['a blank topic', (work) => work.emit(' ', {}), /a topic is a text/],
     ['a topic of 257 characters', (work) => work.emit('t'.repeat(257), {}), /a topic is a text of 1 to 256/],
     ['a blank group', (work) => work.emit('t', {}, { group: '' }), /a group is a text/],
@@ -80,22 +76,20 @@ describe('the result of a handler', () => {
     });
   });
 
-  it.each([
-    ['a list', [1] as never, /returns an object/],
-    ['a text', 'done' as never, /returns an object/],
-    ['a Date inside', { when: new Date(0) }, /result\.when is a Date/],
-    ['4,097 bytes', { a: 'x'.repeat(4096 - 4) }, /4097 bytes; at most 4096/],
-  ])('is refused when it is or has %s', async (_case, result, message) => {
-    const { process } = await make();
+  it.each([['4,097 bytes', { a: 'x'.repeat(4096 - 4) }, /4097 bytes; at most 4096/]])(
+    'is refused when it is or has %s',
+    async (_case, result, message) => {
+      const { process } = await make();
 
-    const outcome = await process(anEvent(), async () => result);
+      const outcome = await process(anEvent(), async () => result);
 
-    expect(outcome).toMatchObject({
-      kind: 'parked',
-      reason: 'permanent',
-      error: { message: expect.stringMatching(message) },
-    });
-  });
+      expect(outcome).toMatchObject({
+        kind: 'parked',
+        reason: 'permanent',
+        error: { message: expect.stringMatching(message) },
+      });
+    },
+  );
 
   it('may have 4,096 bytes', async () => {
     const { process } = await make();

@@ -1,0 +1,28 @@
+type AnyFunction = (...args: never) => unknown;
+
+/**
+ * The type of a step result after storage: `toJSON` is applied, so a `Date` becomes a string, and methods are removed.
+ * Big integers, bytes and sets of strings, numbers or bytes are preserved.
+ */
+export type Stored<T> = unknown extends T
+  ? T
+  : T extends string | number | bigint | boolean | Uint8Array | Set<string> | Set<number | bigint> | Set<Uint8Array>
+    ? T
+    : T extends { toJSON(...args: never): infer Json }
+      ? Json
+      : T extends AnyFunction | symbol
+        ? undefined
+        : T extends ReadonlyMap<unknown, unknown> | Set<unknown>
+          ? Record<never, never>
+          : T extends readonly unknown[]
+            ? { [Index in keyof T]: Stored<T[Index]> }
+            : T extends object
+              ? {
+                  [Key in keyof T as unknown extends T[Key] ? Key : T[Key] extends AnyFunction ? never : Key]: Stored<
+                    T[Key]
+                  >;
+                }
+              : T;
+
+/** Matches only if storage changes `T`, so that plain and generic step results keep their declared type. */
+export type IfConverted<T> = [Stored<T>] extends [T] ? never : unknown;

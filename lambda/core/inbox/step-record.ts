@@ -1,0 +1,47 @@
+import { type AttributeValue, encodeItem } from '../encoding/attribute-value.ts';
+import { parseJson } from '../encoding/json.ts';
+import { encodeStoredValue } from '../encoding/stored-value.ts';
+import { OncehookError } from '../errors.ts';
+
+/** A `work.get` that completed before a step was recorded. */
+export interface RecordedRead {
+  readonly TableName: string;
+  readonly Key: Readonly<Record<string, unknown>>;
+  readonly attributes: readonly string[];
+  /** A hash of the values that were read. */
+  readonly digest: string;
+}
+
+/** A finished step of an unfinished event. */
+export interface StepRecord {
+  /** The step's result, if it had one. */
+  readonly value?: unknown;
+  readonly finishedAt: string;
+  /** Why the result could not be stored. The step ran, so it must not run again. */
+  readonly unstorable?: string;
+  /** Reads that the step may have acted on, except those recorded with an earlier step. */
+  readonly reads?: readonly RecordedRead[];
+}
+
+/** A result is nested in its record, and the record in the row's `steps`. */
+const DEPTH_OF_RESULT = 2;
+
+/** @throws OncehookError `INVALID_WORK` if the value has no JSON form. */
+export const encodeStepRecord = ({ value, ...rest }: StepRecord): AttributeValue => ({
+  M: { ...encodeStoredValue(value, 'the result', DEPTH_OF_RESULT), ...encodeItem(rest) },
+});
+
+/** @throws OncehookError `ROW_UNREADABLE` */
+export function decodeStepRecord(stored: unknown): StepRecord {
+  const { value, json, finishedAt, unstorable, reads }: Readonly<Record<string, unknown>> = Object(stored);
+  if (typeof finishedAt !== 'string') {
+    throw new OncehookError('ROW_UNREADABLE', 'an inbox row has a step without its time', { retryable: false });
+  }
+  return {
+    ...(value === undefined ? {} : { value }),
+    ...(typeof json === 'string' ? { value: parseJson(json) } : {}),
+    finishedAt,
+    ...(typeof unstorable === 'string' ? { unstorable } : {}),
+    ...(Array.isArray(reads) ? { reads } : {}),
+  };
+}

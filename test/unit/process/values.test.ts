@@ -1,0 +1,102 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Handler, StepOptions } from '../../../lambda/core/handler/handler.ts';
+import { createMemoryStage } from '../../support/dynamodb-stage.ts';
+import { anEvent } from '../../support/events.ts';
+import { createProtocol } from '../../support/protocol.ts';
+
+const make = async () => createProtocol(await createMemoryStage());
+
+class Price {
+  readonly currency = 'eur';
+  readonly amount = { toJSON: () => '19.99' };
+  readonly format = (): string => this.currency;
+}
+
+const nested = (levels: number): unknown => (levels === 0 ? 'x' : [nested(levels - 1)]);
+const viaJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
+
+/** What a step returns on the first attempt and on the retry. */
+async function stepResults(value: unknown): Promise<readonly unknown[]> {
+  const { process } = await make();
+  const seen: unknown[] = [];
+  const handler: Handler<never> = async (_event, work) => {
+    seen.push(await work.step('call', async () => (work.attempt === 1 ? value : 'called again')));
+    throw new Error('retry');
+  };
+  await process(anEvent(), handler);
+  await process(anEvent(), handler);
+  return seen;
+}
+
+describe.each<[string, unknown]>([
+  ['a class instance', new Price()],
+  ['a Date', new Date(0)],
+  ['undefined', { email: undefined, list: [undefined, 1] }],
+  ['NaN', Number.NaN],
+  ['a large float', 1.5e16],
+  ['a tiny float', 1e-200],
+  ['a lone surrogate', 'cut \ud83d'],
+  ['101 levels of nesting', nested(101)],
+  ['unusual keys', JSON.parse('{"__proto__":{"a":1},"":2}')],
+])('a value containing %s', (_case, value) => {
+  it('is the same step result on the first attempt and on a retry', async () => {
+    expect(await stepResults({ value })).toEqual(viaJson([{ value }, { value }]));
+  });
+
+  it('can be emitted and returned', async () => {
+    const { process, stage } = await make();
+
+    await process(anEvent(), async (_event, work) => {
+      work.emit('topic', { value });
+      return { value };
+    });
+
+    const [row] = await stage.items('inbox');
+    const result = Object(row?.['result']);
+    expect(await stage.items('outbox')).toMatchObject([{ payload: JSON.stringify({ value }) }]);
+    expect('json' in result ? JSON.parse(result.json) : result).toEqual(viaJson({ value }));
+  });
+});
+
+describe('a step result', () => {
+  it('matches a JSON round trip for arbitrary values', async () => {
+    const anything = fc.anything({ withDate: true, withBoxedValues: true, withSparseArray: true, withMap: true });
+    await fc.assert(
+      fc.asyncProperty(anything, async (value) => {
+        expect(await stepResults([value])).toEqual(viaJson([[value], [value]]));
+      }),
+      { seed: 1, numRuns: 60 },
+    );
+  });
+
+  it('keeps big integers, bytes and sets beside converted values', async () => {
+    const kept = { id: 2n ** 64n, bytes: Buffer.from('ab'), tags: new Set(['a']) };
+    const expected = { ...kept, at: '1970-01-01T00:00:00.000Z' };
+
+    expect(await stepResults({ ...kept, at: new Date(0) })).toEqual([expected, expected]);
+  });
+
+  const circular: Record<string, unknown> = {};
+  circular['self'] = circular;
+
+  it.each<[string, unknown, string]>([
+    ['circular', circular, 'circular structure'],
+    ['over 32 KB', 'x'.repeat(32 * 1024), 'at most 32768'],
+    ['a Set over 32 KB', new Set(Array.from({ length: 5000 }, (_, n) => `member-${n}`)), 'at most 32768'],
+  ])('that is %s parks the event and never repeats the call', async (_case, value, message) => {
+    const { process } = await make();
+    let calls = 0;
+    const call = async () => {
+      calls += 1;
+      return value;
+    };
+    const send = (options?: StepOptions<unknown>) =>
+      process(anEvent(), async (_event, work) => ({ id: await work.step('call', call, options) }));
+    const parked = { kind: 'parked', error: { message: expect.stringContaining(message) } };
+
+    expect([await send(), await send()]).toMatchObject([parked, parked]);
+    expect((await send({ alreadyDone: async () => 're_1' })).kind).toBe('processed');
+    expect(calls).toBe(1);
+  });
+});
