@@ -102,6 +102,7 @@ export interface HandshakeAnswer {
   readonly status: 200 | 204;
   readonly contentType: 'text/plain; charset=utf-8' | 'application/json';
   readonly body: string;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** The outcome of one event with the name it is remembered by. */
@@ -119,6 +120,8 @@ export type DeliveryOutcome =
       readonly events: readonly EventEnding[];
       readonly isBatch: boolean;
       readonly successStatus: number;
+      /** The response body that the provider requires, such as empty TwiML. */
+      readonly successBody?: { readonly contentType: string; readonly text: string } | undefined;
       /** Its sender wants no body in an answer. @default false */
       readonly isEmpty?: boolean;
     };

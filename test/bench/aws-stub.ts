@@ -62,7 +62,7 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
   }
 
   const from = new Date(Date.now() - 86_400_000);
-  const { certificate, privateKey } = selfSigned('127.0.0.1', from, new Date(Date.now() + 86_400_000));
+  const { certificate, privateKey } = await selfSigned('127.0.0.1', from, new Date(Date.now() + 86_400_000));
   const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
   const server = createServer({ cert: certificate, key }, async (request, response) => {
     const body = await buffer(request);

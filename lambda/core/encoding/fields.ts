@@ -1,4 +1,3 @@
-import type { OncehookError } from '../errors.ts';
 import { type EpochMs, epochMs } from '../time.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -8,7 +7,7 @@ export type Fields = Readonly<Record<string, unknown>>;
  *
  * @param unreadable Makes the error of what is wrong, which names the field and never a value.
  */
-export function createFieldReader(unreadable: (what: string) => OncehookError) {
+export function createFieldReader(unreadable: (what: string) => Error) {
   function text(fields: Fields, name: string): string {
     const value = fields[name];
     if (typeof value !== 'string') throw unreadable(`no text in ${name}`);
