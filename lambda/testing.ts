@@ -1,10 +1,17 @@
 /**
  * For tests of your handlers and of your consumer: one attempt, without AWS.
  */
+import type { TableReader } from './adapters/dynamodb/table-reader.ts';
 import type { Consumer } from './authoring/once-consumer.ts';
 import { messageRule } from './consume/message-rule.ts';
 import { OUTBOX_SOURCE } from './consume/read-message.ts';
-import { type AttributeValue, decodeItem, decodeValue, type Item } from './core/encoding/attribute-value.ts';
+import {
+  type AttributeValue,
+  decodeItem,
+  decodeValue,
+  encodeItem,
+  type Item,
+} from './core/encoding/attribute-value.ts';
 import { parseJson, stringifyJson } from './core/encoding/json.ts';
 import type { EventRule, Handler, HandlerResult, JsonValue, TransactWriteItem } from './core/handler/handler.ts';
 import type { Claim } from './core/inbox/claim.ts';
@@ -15,8 +22,10 @@ import { decodeStepRecord, encodeStepRecord, type StepRecord } from './core/inbo
 import type { Invocation } from './core/ports.ts';
 import { epochMs, milliseconds, plus, toIso } from './core/time.ts';
 import { handle } from './process/handle.ts';
+import { createReads } from './process/reads.ts';
 import { createSteps } from './process/steps.ts';
 import { createUnitOfWork } from './process/unit-of-work.ts';
+import { invalidWork, isSameKey } from './process/writes.ts';
 
 /** The event to try; only the body is needed. */
 export interface Sample<Body> {
@@ -39,6 +48,8 @@ export interface AttemptOptions {
   readonly attempt?: number;
   /** Results of steps that an earlier attempt finished. @default none */
   readonly finishedSteps?: Readonly<Record<string, unknown>>;
+  /** Items for `work.get`, by table name. For `work.query`, use `testReceiver`. @default none */
+  readonly items?: Readonly<Record<string, readonly Readonly<Record<string, unknown>>[]>>;
   /** `work.signal`. @default one that never aborts */
   readonly signal?: AbortSignal;
 }
@@ -108,6 +119,7 @@ export async function attempt<Body>(
     // A test has no stack that knows them.
     keysOf: () => undefined,
     order: rule.order,
+    reads: createReads({ reader: readerOf(options), reservedTables: [], retry: (read) => read() }),
   });
 
   const handled = await handle(rule, claim, unit);
@@ -149,6 +161,15 @@ export const attemptMessage = <Payload>(
     { body: payload, id, type: topic, source: OUTBOX_SOURCE },
     options,
   );
+
+const readerOf = ({ items = {} }: AttemptOptions): TableReader => ({
+  get: async ({ table, key }) =>
+    items[table]
+      ?.map((item) => encodeItem(item))
+      .find((item) => Object.keys(key).every((name) => isSameKey(key[name], item[name]))),
+  query: () =>
+    Promise.reject(invalidWork('attempt() cannot run work.query; use testReceiver from oncehook-local/testing')),
+});
 
 /** A write as the handler wrote it; whole numbers beyond 2^53 are `bigint`. */
 function decodeWrite({ operation, attributes, input }: EncodedWrite): TransactWriteItem {

@@ -1,5 +1,6 @@
 import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
+import { createTableReader } from '../adapters/dynamodb/table-reader.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
 import { createProcessEvent, type ProcessDeps, type ProcessEvent } from '../process/process-event.ts';
@@ -30,6 +31,7 @@ export function createApply(
     telemetry,
     mapStack,
     inbox: createInboxStore(dynamodb, tables),
+    reader: createTableReader(dynamodb),
     window: dedupWindow(config.dedupWindowDays),
     reservedTables: Object.values(tables).filter((name) => name !== undefined),
     keysOf: keyAttributesIn(config),

@@ -1,26 +1,28 @@
+/**
+ * One attempt: run the handler and commit, rerunning under the same claim while other writers win the race.
+ *
+ * A rerun starts only after DynamoDB has definitely cancelled the commit, and sends its own commit under a new client
+ * token. It reuses recorded steps and nothing else. If an earlier request may still arrive, or time runs short, the claim
+ * is released instead, which fences that request.
+ */
+import { fullJitter } from '../core/backoff.ts';
+import { copyValue } from '../core/encoding/copy-value.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
-import type { ChangeName } from '../core/inbox/change-name.ts';
-import { mayBeForgotten } from '../core/inbox/dedup-window.ts';
-import type { EventOutcome, FailureSummary } from '../core/outcome.ts';
+import type { EventOutcome } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
-import { between } from '../core/time.ts';
+import { between, milliseconds, seconds } from '../core/time.ts';
 import { type ClaimResult, MIN_TIME_TO_CLAIM } from './claim.ts';
-import { type CommitDeps, commit, supersede } from './commit.ts';
+import { commit } from './commit.ts';
 import type { EventContext } from './event-context.ts';
-import { findTwin } from './find-twin.ts';
-import { handle } from './handle.ts';
+import { toFailure } from './handle.ts';
 import type { JoinDeps } from './join.ts';
-import { park, releaseClaim, usedUp, withdraw } from './release.ts';
-import { retryWrite } from './retry-write.ts';
-import { createSteps } from './steps.ts';
-import { createUnitOfWork } from './unit-of-work.ts';
-import type { KeysOf } from './writes.ts';
+import { park, releaseClaim, retrySoon, usedUp, withdraw } from './release.ts';
+import { RETRY_BASE } from './retry-write.ts';
+import { type RunDeps, runHandler } from './run-handler.ts';
 
-export interface ProcessDeps extends JoinDeps, CommitDeps {
-  /** Names of the inbox, outbox and sequences tables. */
-  readonly reservedTables: readonly string[];
-  readonly keysOf: KeysOf;
-}
+export { TWIN_FORGOTTEN } from './find-twin.ts';
+
+export interface ProcessDeps extends JoinDeps, RunDeps {}
 
 export interface Claimed extends Extract<ClaimResult, { readonly kind: 'claimed' }> {
   /** The result of `context.onClaimed`. Await it before committing. */
@@ -30,47 +32,57 @@ export interface Claimed extends Extract<ClaimResult, { readonly kind: 'claimed'
 /** Takes a claimed event to its outcome. A SQL handler supplies its own. */
 export type Attempt = typeof attempt;
 
+/** Reruns for `onConditionFailed: 'rerun'`. Unlike a read guard, the handler's own condition may never hold. */
+const MAX_CONDITION_RERUNS = 10;
+
+/** Spreads dozens of competing events without leaving the item idle for long. */
+const LONGEST_WAIT = seconds(1);
+
+/** A worker has minutes, but other messages wait behind this one. */
+const LONGEST_RERUNNING = seconds(10);
+
 /** Runs the handler for a claimed event and commits to DynamoDB. */
 export async function attempt(
   deps: ProcessDeps,
   rule: SourceRule<never>,
-  { claim, fromLapsed, recorded }: Claimed,
+  claimed: Claimed,
   context: EventContext,
   invocation: Invocation,
 ): Promise<EventOutcome> {
+  let { claim } = claimed;
   if (between(deps.clock.now(), invocation.endsAt) < MIN_TIME_TO_CLAIM) {
     await withdraw(deps, claim, invocation, new Error('the claim was answered too late to begin'));
     return { kind: 'too-little-time' };
   }
   if (claim.attempts > deps.maxAttempts) return await park(deps, claim, context, invocation, ...usedUp(claim));
 
-  const retry = <T>(write: () => Promise<T>): Promise<T> => retryWrite(deps, invocation, write);
-  const isOld =
-    context.olderThanWindow !== 'process' &&
-    mayBeForgotten({ ...claim.event, receivedAt: claim.receivedAt }, deps.clock.now(), deps.window);
-  const twinOf = (name: ChangeName) => retry(() => findTwin(deps, claim, name, isOld));
-  const steps = createSteps({ ...deps, retry, findTwin: twinOf }, claim);
-  const unit = createUnitOfWork(claim, invocation, steps, { ...deps, order: rule.order });
+  const budget = Math.min(LONGEST_RERUNNING, (context.deadline ?? Number.POSITIVE_INFINITY) / 2);
+  const rerunUntil = Math.min(deps.clock.now() + budget, invocation.endsAt - MIN_TIME_TO_CLAIM);
+  const originalBody = copyValue(claim.event.body);
+  let conditionFailures = 0;
+  for (let reruns = 0; ; reruns += 1) {
+    const fromLapsed = claimed.fromLapsed && reruns === 0;
+    const run = await runHandler(deps, rule, { claim, fromLapsed, recorded: claimed.recorded }, context, invocation);
+    if (run.kind !== 'done') return run;
 
-  const begunAt = deps.clock.now();
-  const handled = await handle(rule, claim, unit);
-  const measures = { fromLapsed, handler: between(begunAt, deps.clock.now()) };
-  if (handled.kind !== 'done') deps.telemetry.attemptMeasured({ ...measures, commit: undefined, conflicts: 0 });
-  await recorded;
-  if (steps.hasLostClaim()) return { kind: 'claim-lost' };
+    const requestToken = reruns === 0 ? claim.token : deps.chance.token();
+    const ended = await commit(deps, claim, context, invocation, { ...run, requestToken }, run.measures);
+    if (ended.kind !== 'cancelled') return ended;
 
-  // The commit takes a name that nobody has. The twin of an old event may have had it.
-  const unsure = handled.kind === 'done' && isOld ? unit.alsoOnce : undefined;
-  const twin = steps.twin() ?? (unsure === undefined ? undefined : await twinOf(unsure));
-  if (twin?.kind === 'applied-as') return await supersede(deps, claim, invocation, twin.key);
-  if (twin?.kind === 'forgotten') return await park(deps, claim, context, invocation, 'expired', TWIN_FORGOTTEN);
-
-  return handled.kind === 'done'
-    ? await commit(deps, claim, context, invocation, { ...handled, unit }, measures)
-    : await releaseClaim(deps, claim, context, invocation, handled);
+    const { ownCondition, isDefinite } = ended;
+    if (ownCondition !== undefined) conditionFailures += 1;
+    const mayRerun = isDefinite && conditionFailures <= (rule.onConditionFailed === 'rerun' ? MAX_CONDITION_RERUNS : 0);
+    // Runs collide for as long as one takes, so a slow handler needs longer waits.
+    const base = milliseconds(Math.max(RETRY_BASE, run.measures.handler));
+    const wait = fullJitter(2 * reruns, base, LONGEST_WAIT, deps.chance.random());
+    if (!mayRerun || deps.clock.now() + wait + run.measures.handler > rerunUntil) {
+      const failure =
+        ownCondition === undefined
+          ? retrySoon('ReadConflict', 'another writer changed an item read with work.get')
+          : toFailure(ownCondition);
+      return await releaseClaim(deps, claim, context, invocation, failure);
+    }
+    await deps.clock.sleep(wait);
+    claim = { ...claim, steps: run.steps.recorded(), event: { ...claim.event, body: copyValue(originalBody) } };
+  }
 }
-
-export const TWIN_FORGOTTEN: FailureSummary = {
-  name: 'TwinForgotten',
-  message: 'the change may have been applied as another event, which is older than the dedup window',
-};

@@ -13,6 +13,7 @@
  * nothing of the earlier sending. The release has the same condition as the commit, so if it succeeds the commit did
  * not happen and never will.
  */
+
 import type { CommitAnswer, SendCommit } from '../adapters/dynamodb/send-commit.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { fullJitter } from '../core/backoff.ts';
@@ -26,6 +27,7 @@ import type { AttemptMeasures, Chance, Clock, Invocation, Telemetry } from '../c
 import { between, milliseconds, seconds } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
 import { toFailure } from './handle.ts';
+import { guardWrites } from './reads.ts';
 import { type Failure, type ReleaseDeps, releaseClaim, withdraw } from './release.ts';
 import { RETRY_BASE, retryWrite } from './retry-write.ts';
 import type { UnitOfWork } from './unit-of-work.ts';
@@ -50,27 +52,51 @@ export interface CommitDeps extends ReleaseDeps {
 }
 
 /** What a handler came to, and all that it asked for. */
-export interface FinishedWork extends Pick<CommitRequest, 'result' | 'order'> {
+export interface FinishedWork extends Pick<CommitRequest, 'result' | 'order' | 'requestToken'> {
   readonly unit: UnitOfWork;
 }
 
-/** Commits the work, and ends the event as the answer says. */
+/** The commit was cancelled by a read guard or by the handler's own condition. The claim is still held. */
+export interface Cancelled {
+  readonly kind: 'cancelled';
+  /** `undefined` for a read guard. */
+  readonly ownCondition: ConditionFailed | undefined;
+  /** False if an earlier request went unanswered and may still be applied. */
+  readonly isDefinite: boolean;
+}
+
+/** Commits the work and ends the attempt, unless a condition cancelled the commit. */
 export async function commit(
   deps: CommitDeps,
   claim: Claim,
   context: EventContext,
   invocation: Invocation,
-  { result, order, unit }: FinishedWork,
+  { result, order, unit, requestToken }: FinishedWork,
   measures: Pick<AttemptMeasures, 'fromLapsed' | 'handler'>,
-): Promise<EventOutcome> {
+): Promise<EventOutcome | Cancelled> {
   const fail = (failure: Failure): Promise<EventOutcome> => releaseClaim(deps, claim, context, invocation, failure);
   const committedAt = deps.clock.now();
   const expiresAt = expiryOf(committedAt, deps.window);
-  const { alsoOnce, writes, messages } = unit;
+  const { alsoOnce, messages } = unit;
+  const writes = guardWrites(unit.writes, unit.guards);
   try {
-    const send = deps.inbox.prepareCommit({ claim, committedAt, expiresAt, result, order, alsoOnce, writes, messages });
-    const { answer, conflicts } = await sendUntilAnswered(deps, send, invocation);
-    deps.telemetry.attemptMeasured({ ...measures, commit: between(committedAt, deps.clock.now()), conflicts });
+    const send = deps.inbox.prepareCommit({
+      claim,
+      committedAt,
+      expiresAt,
+      result,
+      order,
+      alsoOnce,
+      writes,
+      messages,
+      requestToken,
+    });
+    const { answer, conflicts, isDefinite } = await sendUntilAnswered(deps, send, invocation);
+    deps.telemetry.attemptMeasured({
+      ...measures,
+      commit: between(committedAt, deps.clock.now()),
+      conflicts: conflicts + (answer.kind === 'read-conflict' ? 1 : 0),
+    });
     switch (answer.kind) {
       case 'committed':
         return { kind: 'processed', attempt: claim.attempts };
@@ -84,11 +110,16 @@ export async function commit(
         return await supersede(deps, claim, invocation, answer.key);
       case 'condition-failed': {
         const { table, key, item } = answer.refused;
-        return await fail(toFailure(new ConditionFailed(table, key, item)));
+        return { kind: 'cancelled', ownCondition: new ConditionFailed(table, key, item), isDefinite };
       }
+      case 'read-conflict':
+        return { kind: 'cancelled', ownCondition: undefined, isDefinite };
       case 'invalid':
         return await fail({ kind: 'permanent', error: commitError(answer.message) });
       case 'busy':
+        // Reruns can use up the time for resending, and contention on a guarded item is never the event's fault.
+        if (answer.reason === 'conflict' && unit.guards.length > 0)
+          return { kind: 'cancelled', ownCondition: undefined, isDefinite };
         return await fail({ kind: 'failed', error: commitError(`the commit stayed busy: ${answer.reason}`) });
       case 'unknown':
         return await fail({ kind: 'unanswered', error: commitError(`the commit was not answered: ${answer.message}`) });
@@ -125,19 +156,20 @@ export async function sendUntilAnswered(
   deps: { readonly clock: Clock; readonly chance: Chance },
   send: SendCommit,
   invocation: Invocation,
-): Promise<{ readonly answer: CommitAnswer; readonly conflicts: number }> {
+): Promise<{ readonly answer: CommitAnswer; readonly conflicts: number; readonly isDefinite: boolean }> {
   const unanswered: CommitAnswer[] = [];
   let conflicts = 0;
   for (let tries = 0; ; tries += 1) {
     const answer = await send();
     if (answer.kind === 'unknown') unanswered.push(answer);
     if (answer.kind === 'busy') conflicts += 1;
-    if (answer.kind !== 'busy' && answer.kind !== 'unknown') return { answer, conflicts };
+    if (answer.kind !== 'busy' && answer.kind !== 'unknown')
+      return { answer, conflicts, isDefinite: unanswered.length === 0 };
 
     const rest = between(deps.clock.now(), invocation.endsAt) - TIME_TO_RELEASE;
     const limit = milliseconds(Math.min(LONGEST_WAIT, rest / PARTS_OF_THE_REST));
     if (limit < RETRY_BASE || unanswered.length >= MAX_UNKNOWN) {
-      return { answer: unanswered.at(-1) ?? answer, conflicts };
+      return { answer: unanswered.at(-1) ?? answer, conflicts, isDefinite: unanswered.length === 0 };
     }
     await deps.clock.sleep(fullJitter(2 * tries, RETRY_BASE, limit, deps.chance.random()));
   }

@@ -4,10 +4,12 @@
  * - for an event older than the dedup window. Its own row, as of a parked one, proves that it was not applied. Of its twin
  *   it proves nothing, and a name that is missing may have been forgotten.
  */
+
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import type { ChangeName } from '../core/inbox/change-name.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { decideClaim } from '../core/inbox/claim-decision.ts';
+import type { FailureSummary } from '../core/outcome.ts';
 import type { Clock } from '../core/ports.ts';
 
 /** Why the event is not to be applied. */
@@ -29,3 +31,9 @@ export async function findTwin(
   if (found === 'duplicate' && row?.appliedAs !== undefined) return { kind: 'applied-as', key: row.appliedAs };
   return found === 'forgotten' && isOld ? { kind: 'forgotten' } : undefined;
 }
+
+/** The error of an event that is parked because its twin may have been forgotten. */
+export const TWIN_FORGOTTEN: FailureSummary = {
+  name: 'TwinForgotten',
+  message: 'the change may have been applied as another event, which is older than the dedup window',
+};

@@ -29,6 +29,7 @@ export async function handle<Body>(rule: SourceRule<Body>, claim: Claim, unit: U
   try {
     const event = await toWebhookEvent(rule, claim);
     const order = rule.order === undefined ? undefined : readOrder(rule.order, event);
+    unit.order = order;
     const run = () => rule.handle(event, unit.work);
     const result = encodeResult(await (rule.around === undefined ? run() : runAround(rule.around, event, run)));
     handled = { kind: 'done', result, order };

@@ -44,6 +44,13 @@ export type Failure =
   /** The commit may have been applied: the release finds out. */
   | { readonly kind: 'unanswered'; readonly error: unknown };
 
+/** Retries the event shortly without counting an attempt, after it lost a race to another writer. */
+export const retrySoon = (name: string, message: string): Failure => ({
+  kind: 'retry-later',
+  seconds: 1,
+  error: Object.assign(new Error(message), { name }),
+});
+
 /** How long a handler may ask for later, all times together. */
 const LONGEST_POSTPONEMENT = hours(24);
 

@@ -9,19 +9,16 @@ import { encodeStoredValue } from '../core/encoding/stored-value.ts';
 import type { StepOptions, Work } from '../core/handler/handler.ts';
 import { type ChangeName, changeNamed } from '../core/inbox/change-name.ts';
 import type { Claim } from '../core/inbox/claim.ts';
-import { placesOf } from '../core/inbox/commit-places.ts';
+import { MAX_ITEMS_PER_COMMIT, placesOf } from '../core/inbox/commit-places.ts';
 import type { EncodedWrite } from '../core/inbox/commit-request.ts';
 import { outboxId, sha256Hex } from '../core/inbox/inbox-key.ts';
+import type { EventOrder } from '../core/inbox/order.ts';
+import type { ReadGuard } from '../core/inbox/read-guard.ts';
 import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../core/outbox/outbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
+import { guardWrites, type Reads } from './reads.ts';
 import type { Steps } from './steps.ts';
 import { createWrites, invalidWork, type KeysOf } from './writes.ts';
-
-/**
- * Items in one transaction.
- * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html
- */
-const MAX_ITEMS_PER_COMMIT = 100;
 
 /** What a handler may return, in bytes: it stays on the row for the whole window. */
 const MAX_RESULT_BYTES = 4096;
@@ -35,12 +32,18 @@ export interface UnitOfWorkOptions {
   readonly keysOf: KeysOf;
   /** The event's rule about its order, if it has one. */
   readonly order: unknown;
+  /** Absent if the handler does not commit to DynamoDB. */
+  readonly reads?: Reads;
 }
 
 export interface UnitOfWork {
   readonly work: Work;
   readonly writes: readonly EncodedWrite[];
   readonly messages: readonly OutboxMessage[];
+  /** The handler's `work.get` calls. */
+  readonly guards: readonly ReadGuard[];
+  /** The event's position under its `order` rule. Set before the handler runs. */
+  order: EventOrder | undefined;
   /** The name that the handler gave the change. */
   readonly alsoOnce: ChangeName | undefined;
   /**
@@ -51,13 +54,24 @@ export interface UnitOfWork {
   close(): Promise<readonly string[]>;
 }
 
+/** What one call would add to the commit. */
+interface Addition {
+  readonly writes?: readonly EncodedWrite[];
+  readonly guards?: readonly ReadGuard[];
+  readonly messages?: number;
+  readonly alsoOnce?: ChangeName;
+}
+
 export function createUnitOfWork(
   claim: Claim,
   invocation: Invocation,
   steps: Steps,
   options: UnitOfWorkOptions,
 ): UnitOfWork {
-  const writes = createWrites(options.reservedTables, options.keysOf);
+  const writes = createWrites(options.reservedTables, options.keysOf, (write) =>
+    checkFits('work.write', { writes: [write] }),
+  );
+  const guards = options.reads?.guards ?? [];
   const messages: OutboxMessage[] = [];
   let alsoOnce: ChangeName | undefined;
   let isOpen = true;
@@ -65,27 +79,40 @@ export function createUnitOfWork(
   const checkOpen = (doing: string): void => {
     if (!isOpen) throw invalidWork(`${doing}: the handler has returned already; await everything it begins`);
   };
-  const makeRoom = (doing: string): void => {
+  const checkFits = (doing: string, more: Addition): void => {
     checkOpen(doing);
-    const ownItems = placesOf({ order: options.order, alsoOnce }).writes;
-    const wanted = ownItems + writes.items.length + messages.length + 1;
+    const ownItems = placesOf({ order: options.order, alsoOnce: more.alsoOnce ?? alsoOnce }).writes;
+    const items = guardWrites([...writes.items, ...(more.writes ?? [])], [...guards, ...(more.guards ?? [])]);
+    const wanted = ownItems + items.length + messages.length + (more.messages ?? 0);
     if (wanted > MAX_ITEMS_PER_COMMIT) {
       throw invalidWork(
-        `${doing}: the commit would have ${wanted} items; at most ${MAX_ITEMS_PER_COMMIT} fit, ${ownItems} of them Oncehook's`,
+        `${doing}: the commit would have ${wanted} items; at most ${MAX_ITEMS_PER_COMMIT} fit, ${ownItems} of them Oncehook's. Split the work across messages, or read with work.query`,
       );
     }
+  };
+  const readsFor = (doing: string): Reads => {
+    checkOpen(doing);
+    if (options.reads === undefined) throw invalidWork(`${doing} is not available in a SQL handler; use work.tx`);
+    return options.reads;
   };
   const work: Work = {
     attempt: claim.attempts,
     get signal() {
       return invocation.signal;
     },
+    get(input) {
+      const read = readsFor('work.get').get(input, (guard) => checkFits('work.get', { guards: [guard] }));
+      // A read that outlives the handler is rejected, and must not end the process if nobody awaits it.
+      read.catch(() => {});
+      return read;
+    },
+    query: (input) => readsFor('work.query').query(input),
     write(item) {
-      makeRoom('work.write');
+      checkOpen('work.write');
       writes.add(item);
     },
     emit(topic, payload, { group } = {}) {
-      makeRoom('work.emit');
+      checkFits('work.emit', { messages: 1 });
       messages.push(toMessage(outboxId(claim.event.key, messages.length + 1), topic, payload, group));
     },
     async step<T>(name: string, run: (key: string) => Promise<T>, stepOptions: StepOptions<T> = {}) {
@@ -98,7 +125,7 @@ export function createUnitOfWork(
       const named = changeNamed(name);
       if (alsoOnce?.key === named.key) return;
       if (alsoOnce !== undefined) throw invalidWork('work.alsoOnce: the change has another name already');
-      makeRoom('work.alsoOnce');
+      checkFits('work.alsoOnce', { alsoOnce: named });
       alsoOnce = named;
     },
     objectKey: (name) => `${sha256Hex((alsoOnce ?? claim.event).key).slice(0, 32)}/${name}`,
@@ -107,6 +134,8 @@ export function createUnitOfWork(
     work,
     writes: writes.items,
     messages,
+    guards,
+    order: undefined,
     get alsoOnce() {
       return alsoOnce;
     },

@@ -12,16 +12,19 @@ export const invalidWork = (message: string): OncehookError =>
 const OPERATIONS = ['Put', 'Update', 'Delete', 'ConditionCheck'] as const;
 
 /** A table's name, also where its ARN was given. */
-const tableName = (nameOrArn: string): string => nameOrArn.replace(/^arn:[^/]*:table\//, '');
+export const tableName = (nameOrArn: string): string => nameOrArn.replace(/^arn:[^/]*:table\//, '');
 
 /**
  * The writes of one handler, in the form in which they will be sent: what the handler does to its
  * objects afterwards changes nothing. Refuses at once what DynamoDB would refuse for the whole
  * transaction, so that the error points at the line that asked for it.
+ *
+ * @param check Rejects a write by throwing.
  */
 export function createWrites(
   reservedTables: readonly string[],
   keysOf: KeysOf,
+  check?: (write: EncodedWrite) => void,
 ): { add(item: TransactWriteItem): void; readonly items: readonly EncodedWrite[] } {
   const items: EncodedWrite[] = [];
   return {
@@ -37,6 +40,7 @@ export function createWrites(
           `work.write: a second write to one item of table ${table} (key ${keyNames(write, keysOf)}); a transaction takes one write an item`,
         );
       }
+      check?.(write);
       items.push(write);
     },
   };
@@ -95,7 +99,7 @@ const keyNames = ({ operation, table, attributes }: EncodedWrite, keysOf: KeysOf
   (keysOf(tableName(table)) ?? (operation === 'Put' ? ['unknown'] : Object.keys(attributes))).join(', ');
 
 // A key is a text, a number or bytes.
-function isSameKey(one: AttributeValue | undefined, other: AttributeValue | undefined): boolean {
+export function isSameKey(one: AttributeValue | undefined, other: AttributeValue | undefined): boolean {
   if (one === undefined || other === undefined) return false;
   if ('S' in one && 'S' in other) return one.S === other.S;
   if ('N' in one && 'N' in other) return one.N === other.N;

@@ -301,7 +301,9 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       ];
 
       expect(answers.map((answer) => answer.kind)).toEqual(['committed', 'committed', 'superseded']);
-      expect(await stage.items('sequences')).toEqual([{ resource: 'bazaar#acct-1', lastSequence: 10, eventId: 'e2' }]);
+      expect(await stage.items('sequences')).toEqual([
+        { resource: 'bazaar#acct-1', lastSequence: 10, eventId: 'e2', v: 1 },
+      ]);
       expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 1000 }]);
     });
 

@@ -296,7 +296,9 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
         [3, 1, 5, 2, 4].map((sequence) => process(anEvent({ eventId: `e${sequence}` }), update(sequence))),
       );
 
-      expect(await stage.items('sequences')).toEqual([{ resource: 'bazaar#acct-1', lastSequence: 5, eventId: 'e5' }]);
+      expect(await stage.items('sequences')).toEqual([
+        { resource: 'bazaar#acct-1', lastSequence: 5, eventId: 'e5', v: 1 },
+      ]);
     });
 
     it('ends with the state of the newest of many concurrent events, and each ends as applied or superseded', async () => {
@@ -328,7 +330,9 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
       }
 
       expect(kinds).toEqual(['processed', 'processed', 'processed', 'superseded', 'processed']);
-      expect(await stage.items('sequences')).toEqual([{ resource: 'bazaar#acct-1', lastSequence: 5, eventId: 'e5' }]);
+      expect(await stage.items('sequences')).toEqual([
+        { resource: 'bazaar#acct-1', lastSequence: 5, eventId: 'e5', v: 1 },
+      ]);
     });
 
     it.each([

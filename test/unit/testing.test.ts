@@ -50,14 +50,34 @@ describe('attempt', () => {
     expect(await attempt(() => Promise.reject(error), { body: {} })).toMatchObject({ outcome, error });
   });
 
+  it('serves work.get from the given items', async () => {
+    const items = {
+      accounts: [
+        { id: 'a', balance: 1 },
+        { id: 'b', balance: 2, owner: 'x' },
+      ],
+    };
+
+    const attempted = await attempt(
+      (_event, work) => work.get({ TableName: 'accounts', Key: { id: 'b' }, attributes: ['balance'] }),
+      { body: {} },
+      { items },
+    );
+
+    expect([attempted.result, attempted.writes]).toEqual([{ balance: 2 }, []]);
+  });
+
   it('shows a mistake that would be refused in production', async () => {
-    const attempted = await attempt(async (_event, work) => work.emit('t', { when: new Date(0) } as never), {
-      body: {},
-    });
+    const attempted = await attempt(
+      async (_event, work) => work.write({ Put: { TableName: 'orders', Item: { when: new Date(0) } } }),
+      {
+        body: {},
+      },
+    );
 
     expect(attempted).toMatchObject({
       outcome: 'permanent',
-      error: { message: expect.stringContaining('payload.when') },
+      error: { message: expect.stringContaining('Item.when') },
       messages: [],
     });
   });

@@ -12,6 +12,7 @@ import { OncehookError } from '../../core/errors.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import { placesOf } from '../../core/inbox/commit-places.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import { withGuards } from '../../core/inbox/read-guard.ts';
 import { sequencesOf } from '../../core/inbox/sequence.ts';
 import { encodeOutboxRow } from '../../core/outbox/outbox-row.ts';
 import { buildProcessed } from './build-inbox-writes.ts';
@@ -33,13 +34,17 @@ export const hasOnlyInboxRow = (request: CommitRequest): boolean =>
 export function buildCommit(tables: TableNames, request: CommitRequest): TransactWriteItemsCommandInput {
   const [sequence, ...shared] = advanceSequences(tables, request);
   return {
-    ClientRequestToken: request.claim.token,
+    ClientRequestToken: request.requestToken ?? request.claim.token,
     TransactItems: [
       { Update: buildProcessed(tables.inbox, request) },
       ...(sequence === undefined ? [] : [sequence]),
       ...(request.alsoOnce === undefined ? [] : [{ Put: takeName(tables.inbox, request, request.alsoOnce) }]),
       ...shared,
-      ...request.writes.map(({ operation, input }): RawWrite => ({ [operation]: input })),
+      ...request.writes.map(
+        ({ operation, input, guards }): RawWrite => ({
+          [operation]: guards === undefined ? input : withGuards(input, guards),
+        }),
+      ),
       ...request.messages.map((message): RawWrite => {
         const at = request.committedAt;
         const Item = encodeOutboxRow({ ...message, createdAt: at, dueAt: at, state: 'new', attempts: 0 });

@@ -1,6 +1,7 @@
 /**
  * Sends a commit and reads the answer. Outcomes are values; only a wrong deployment is an error.
  */
+
 import {
   type DynamoDBClient,
   type CancellationReason as RawReason,
@@ -12,9 +13,10 @@ import {
 import { decodeItem } from '../../core/encoding/attribute-value.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import { placesOf } from '../../core/inbox/commit-places.ts';
-import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import type { CommitRequest, EncodedWrite } from '../../core/inbox/commit-request.ts';
 import { type CommitVerdict, readCancellation, readInboxRow } from '../../core/inbox/commit-verdict.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
+import { holdsFor } from '../../core/inbox/read-guard.ts';
 import { decodeRow } from './inbox-item.ts';
 import {
   isConditionFailed,
@@ -36,6 +38,8 @@ export interface RefusedWrite {
 
 export type CommitAnswer =
   | Exclude<CommitVerdict, { readonly kind: 'condition-failed' }>
+  /** An item changed after `work.get` read it. */
+  | { readonly kind: 'read-conflict' }
   | { readonly kind: 'condition-failed'; readonly refused: RefusedWrite };
 
 /** Sends the commit; every call sends exactly the same bytes, so a repetition is applied once. */
@@ -75,11 +79,21 @@ export async function sendTransaction(
       },
     );
     if (verdict.kind !== 'condition-failed') return verdict;
+    // Checked first: a handler that saw old data may have built its own conditions from it.
+    if (request.writes.some((write, n) => hasFailedGuard(write, reasons[places.writes + n])))
+      return { kind: 'read-conflict' };
     return {
       kind: 'condition-failed',
       refused: refusedWrite(request, verdict.index, reasons[verdict.index + places.writes]?.Item),
     };
   }
+}
+
+/** A guard can share its expression with the handler's own condition. The returned item shows which part failed. */
+function hasFailedGuard({ guards, input }: EncodedWrite, reason: RawReason | undefined): boolean {
+  if (guards === undefined || reason?.Code !== 'ConditionalCheckFailed') return false;
+  const item = reason.Item === undefined ? undefined : fromWire(reason.Item);
+  return input['ConditionExpression'] === undefined || guards.some((guard) => !holdsFor(guard, item));
 }
 
 /** The cheaper commit of an event that wrote nothing: one update with the same condition. */

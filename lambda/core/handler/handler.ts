@@ -1,3 +1,4 @@
+import type { GetInput, GetOutput, QueryInput, QueryOutput } from './reads.ts';
 import type { StandardSchema } from './standard-schema.ts';
 import type { IfConverted, Stored } from './stored.ts';
 import type { TransactWriteItem } from './transact-write-item.ts';
@@ -59,6 +60,24 @@ export interface StepOptions<T> {
  * It cannot be used after that, so await everything you start.
  */
 export interface Work {
+  /**
+   * Reads an item with strong consistency and guards it. The commit requires that the item still exists, or still does
+   * not, and that the listed attributes are unchanged. Otherwise the handler reruns, which is not a failed attempt.
+   *
+   * It does not see this handler's buffered writes. Run steps first: if a value read before a step changes, the event
+   * is parked.
+   *
+   * @example
+   * const account = await work.get({ TableName: tables.accounts, Key: { accountId }, attributes: ['balance'] });
+   * @throws OncehookError `INVALID_WORK` for invalid input, or if the commit would exceed 100 items.
+   */
+  get<const Attribute extends string>(input: GetInput<Attribute>): Promise<GetOutput<Attribute>>;
+  /**
+   * Reads one page from a table or index. The result is not guarded: use it to find keys, then call {@link Work.get}.
+   *
+   * @throws OncehookError `INVALID_WORK` if DynamoDB rejects the query as invalid.
+   */
+  query(input: QueryInput): Promise<QueryOutput>;
   /**
    * Adds a DynamoDB write to the commit. If its condition fails, nothing is committed and the attempt fails; see
    * {@link EventRule.onConditionFailed}.

@@ -23,3 +23,9 @@ export function placesOf(commit: { readonly order: unknown; readonly alsoOnce: u
     writes: next,
   };
 }
+
+/**
+ * Items in one transaction.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html
+ */
+export const MAX_ITEMS_PER_COMMIT = 100;

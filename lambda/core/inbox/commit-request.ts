@@ -4,6 +4,7 @@ import type { EpochMs, EpochSeconds } from '../time.ts';
 import type { ChangeName } from './change-name.ts';
 import type { Claim } from './claim.ts';
 import type { EventOrder } from './order.ts';
+import type { ReadGuard } from './read-guard.ts';
 
 /** One of the handler's writes, as it will be sent. */
 export interface EncodedWrite {
@@ -14,6 +15,8 @@ export interface EncodedWrite {
   readonly attributes: Item;
   /** The operation's whole input. */
   readonly input: Readonly<Record<string, unknown>>;
+  /** The reads of this item. The commit adds them to the condition. */
+  readonly guards?: readonly ReadGuard[];
 }
 
 /** Everything that one commit writes besides the inbox row. */
@@ -28,6 +31,8 @@ export interface CommitRequest {
   readonly alsoOnce: ChangeName | undefined;
   readonly writes: readonly EncodedWrite[];
   readonly messages: readonly OutboxMessage[];
+  /** The `ClientRequestToken`. DynamoDB rejects a changed request under a used one. @default the claim token */
+  readonly requestToken?: string | undefined;
   /** PostgreSQL has already applied the event, so only the claim's fence may reject this commit. */
   readonly isApplied?: boolean | undefined;
 }

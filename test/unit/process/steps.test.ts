@@ -230,7 +230,7 @@ describe('a step', () => {
     await process(anEvent(), handle);
 
     expect(seen[1]).toEqual(seen[0]);
-    expect(seen[0]).toEqual(value === 5n ? 5 : value);
+    expect(seen[0]).toEqual(value === 5n ? 5 : value instanceof Uint8Array ? Buffer.from(value) : value);
   });
 
   it('that still runs when another one fails is waited for, and not run again', async () => {

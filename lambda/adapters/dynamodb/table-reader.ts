@@ -1,0 +1,66 @@
+import { type DynamoDBClient, GetItemCommand, QueryCommand } from '@aws-sdk/client-dynamodb';
+import { decodeItem, encodeItem, type Item } from '../../core/encoding/attribute-value.ts';
+import { OncehookError } from '../../core/errors.ts';
+import type { QueryInput, QueryOutput } from '../../core/handler/reads.ts';
+import type { ReadTarget } from '../../core/inbox/read-guard.ts';
+import { nameOf, translateError } from './translate-error.ts';
+import { fromWire } from './wire-item.ts';
+
+/** Reads the user's tables. Both methods throw OncehookError, with `INVALID_WORK` for an invalid request. */
+export interface TableReader {
+  /** A strongly consistent read of the key and the listed attributes. */
+  get(target: ReadTarget): Promise<Item | undefined>;
+  query(input: QueryInput): Promise<QueryOutput>;
+}
+
+/**
+ * Uses the low-level client and the codec of `work.write`. Guards need the values in wire form, and the document client
+ * would add to every cold start.
+ */
+export const createTableReader = (client: Pick<DynamoDBClient, 'send'>): TableReader => ({
+  async get({ table, key, attributes }) {
+    // With the key, an existing item is never empty.
+    const projected = [...new Set([...Object.keys(key), ...attributes])];
+    const names = Object.fromEntries(projected.map((name, n) => [`#a${n}`, name]));
+    try {
+      const { Item: item } = await client.send(
+        new GetItemCommand({
+          TableName: table,
+          Key: key,
+          ConsistentRead: true,
+          ProjectionExpression: Object.keys(names).join(', '),
+          ExpressionAttributeNames: names,
+        }),
+      );
+      return item === undefined ? undefined : fromWire(item);
+    } catch (error) {
+      throw translate(error, `work.get on ${table}`);
+    }
+  },
+  async query({ ExpressionAttributeValues: values, ExclusiveStartKey: start, ...input }) {
+    try {
+      const page = await client.send(
+        new QueryCommand({
+          ...input,
+          ConsistentRead: input.ConsistentRead ?? input.IndexName === undefined,
+          ...(values === undefined
+            ? {}
+            : { ExpressionAttributeValues: encodeItem(values, 'work.query: ExpressionAttributeValues') }),
+          ...(start === undefined ? {} : { ExclusiveStartKey: encodeItem(start, 'work.query: ExclusiveStartKey') }),
+        }),
+      );
+      return {
+        Items: (page.Items ?? []).map((item) => decodeItem(fromWire(item))),
+        Count: page.Count ?? 0,
+        LastEvaluatedKey: page.LastEvaluatedKey === undefined ? undefined : decodeItem(fromWire(page.LastEvaluatedKey)),
+      };
+    } catch (error) {
+      throw translate(error, `work.query on ${input.TableName}`);
+    }
+  },
+});
+
+const translate = (error: unknown, doing: string): OncehookError =>
+  nameOf(error) === 'ValidationException' && error instanceof Error
+    ? new OncehookError('INVALID_WORK', `${doing}: ${error.message}`, { retryable: false })
+    : translateError(error, doing);

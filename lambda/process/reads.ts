@@ -1,0 +1,147 @@
+import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
+import { decodeItem, encodeItem, type Item } from '../core/encoding/attribute-value.ts';
+import { copyValue } from '../core/encoding/copy-value.ts';
+import type { GetInput, GetOutput, QueryInput, QueryOutput } from '../core/handler/reads.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import type { EncodedWrite } from '../core/inbox/commit-request.ts';
+import { digestOf, type ReadGuard, type ReadTarget } from '../core/inbox/read-guard.ts';
+import type { RecordedRead } from '../core/inbox/step-record.ts';
+import { invalidWork, isSameKey, tableName } from './writes.ts';
+
+/**
+ * Guarded attributes of one item. They use about half of a condition's 4 KB, leaving the rest to the handler.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ */
+const MAX_ATTRIBUTES = 50;
+
+/** The reads of one handler run. */
+export interface Reads {
+  /** @param check Receives the item's latest guard before it is added, and rejects it by throwing. */
+  get(input: GetInput, check?: (guard: ReadGuard) => void): Promise<GetOutput>;
+  query(input: QueryInput): Promise<QueryOutput>;
+  /** One for each completed `work.get` that reached DynamoDB. */
+  readonly guards: readonly ReadGuard[];
+}
+
+export interface ReadDeps {
+  readonly reader: TableReader;
+  readonly reservedTables: readonly string[];
+  /** Retries a request after throttling or a timeout. */
+  readonly retry: <T>(request: () => Promise<T>) => Promise<T>;
+}
+
+export function createReads({ reader, reservedTables, retry }: ReadDeps): Reads {
+  const guards: ReadGuard[] = [];
+
+  const userTable = (doing: string, table: unknown): string => {
+    if (typeof table !== 'string' || table === '') throw invalidWork(`${doing}: TableName is missing`);
+    if (reservedTables.includes(tableName(table)))
+      throw invalidWork(`${doing}: table ${table} is internal to Oncehook`);
+    return table;
+  };
+  const guardsOf = ({ table, key }: ReadTarget): readonly ReadGuard[] =>
+    guards.filter((guard) => isOfItem(guard, table, key));
+  const covering = (target: ReadTarget): ReadGuard | undefined =>
+    guardsOf(target).find(({ attributes }) => target.attributes.every((name) => attributes.includes(name)));
+
+  const add = (guard: ReadGuard, check: ((guard: ReadGuard) => void) | undefined): ReadGuard => {
+    const count = [...guardsOf(guard), guard].flatMap(({ attributes }) => attributes).length;
+    if (count > MAX_ATTRIBUTES) {
+      throw invalidWork(
+        `work.get on ${guard.table}: ${count} attributes of one item; at most ${MAX_ATTRIBUTES} can be guarded. List only those the handler uses`,
+      );
+    }
+    check?.(guard);
+    guards.push(guard);
+    return guard;
+  };
+
+  return {
+    guards,
+    async get(input, check) {
+      const target = toTarget(userTable('work.get', input?.TableName), input);
+      const read = covering(target) ?? { ...target, item: await retry(() => reader.get(target)) };
+      // Reads are repeatable, and a concurrent call may have read the same item meanwhile.
+      const { item } = covering(target) ?? add(read, check);
+      if (item === undefined) return undefined;
+      const listed = Object.entries(decodeItem(item)).filter(([name]) => target.attributes.includes(name));
+      return Object.fromEntries(listed.map(([name, value]) => [name, copyValue(value)]));
+    },
+    async query(input) {
+      userTable('work.query', input?.TableName);
+      return await retry(() => reader.query(input));
+    },
+  };
+}
+
+function toTarget(table: string, { Key, attributes }: GetInput): ReadTarget {
+  if (typeof Key !== 'object' || Key === null || Object.keys(Key).length === 0) {
+    throw invalidWork(`work.get on ${table}: Key is missing`);
+  }
+  if (!Array.isArray(attributes) || attributes.some((name) => typeof name !== 'string' || name === '')) {
+    throw invalidWork(`work.get on ${table}: list the attributes to read and guard, such as attributes: ['balance']`);
+  }
+  return { table, key: encodeItem(Key, `work.get on ${table}: Key`), attributes: [...new Set(attributes)] };
+}
+
+/** @param item A key, or a whole item. */
+const isOfItem = (read: ReadTarget, table: string, item: Item): boolean =>
+  Object.keys(read.key).every((name) => isSameKey(read.key[name], item[name])) &&
+  tableName(read.table) === tableName(table);
+
+/**
+ * Attaches each guard to the write of its item, or to a new `ConditionCheck`: a transaction can use an item only once.
+ *
+ * @throws OncehookError `INVALID_WORK` for a `Put` over an existing item that was read.
+ */
+export function guardWrites(writes: readonly EncodedWrite[], guards: readonly ReadGuard[]): readonly EncodedWrite[] {
+  const items = [...writes];
+  for (const guard of guards) {
+    const found = items.findIndex(({ table, attributes }) => isOfItem(guard, table, attributes));
+    const write = items[found] ?? conditionCheck(guard);
+    if (write.operation === 'Put' && guard.item !== undefined) {
+      throw invalidWork(
+        `a Put on ${write.table} would replace an item read with work.get and erase its unlisted attributes. Use an Update`,
+      );
+    }
+    items[found < 0 ? items.length : found] = { ...write, guards: [...(write.guards ?? []), guard] };
+  }
+  return items;
+}
+
+const conditionCheck = ({ table, key }: ReadTarget): EncodedWrite => ({
+  operation: 'ConditionCheck',
+  table,
+  attributes: key,
+  input: { TableName: table, Key: key, ReturnValuesOnConditionCheckFailure: 'ALL_OLD' },
+});
+
+/** The form in which a read is stored with a step. */
+export const toRecordedRead = (guard: ReadGuard): RecordedRead => ({
+  TableName: guard.table,
+  Key: decodeItem(guard.key),
+  attributes: guard.attributes,
+  digest: digestOf(guard),
+});
+
+/** A read that a recorded step may have acted on, and whose value has changed. */
+export interface StaleRead {
+  readonly step: string;
+  readonly read: RecordedRead;
+}
+
+/**
+ * Repeats the reads that preceded recorded steps, which also guards them in this run. This cannot be left to the handler:
+ * with new data it might take a branch that skips the step, and commit as if the step had not happened.
+ */
+export async function findStaleRead(reads: Reads, steps: Claim['steps']): Promise<StaleRead | undefined> {
+  for (const [step, record] of Object.entries(steps)) {
+    for (const read of record.reads ?? []) {
+      await reads.get(read);
+      const { attributes, digest } = read;
+      const candidates = reads.guards.filter((guard) => attributes.every((name) => guard.attributes.includes(name)));
+      if (!candidates.some((guard) => digestOf({ ...guard, attributes }) === digest)) return { step, read };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,98 @@
+import { describe, expect, it } from 'vitest';
+import type { EventRule, Handler } from '../../lambda/core/handler/handler.ts';
+import { Permanent, RetryLater } from '../../lambda/core/handler/handler-errors.ts';
+import { TABLES } from '../support/config.ts';
+import { dynamoStages } from '../support/dynamodb-stage.ts';
+import { anEvent } from '../support/events.ts';
+import { createProtocol } from '../support/protocol.ts';
+
+/** `a2` is version 2, delivered through source `a`. */
+const eventOf = (id: string) => anEvent({ source: id.slice(0, 1), eventId: id });
+const versionOf = ({ id }: { readonly id: string }): number => Number(id[1]);
+
+const ordered = (handle: Handler<never>, tie: 'drop' | 'apply' = 'drop'): EventRule<never> => ({
+  handle,
+  order: { resource: () => 'sub_1', sequence: versionOf, tie },
+});
+const store: Handler<never> = async (event, work) =>
+  work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: 'sub_1', version: versionOf(event) } } });
+const named =
+  (then: Handler<never>): Handler<never> =>
+  (event, work) => {
+    work.alsoOnce(`change ${versionOf(event)}`);
+    return then(event, work);
+  };
+
+describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
+  const make = async () => createProtocol(await makeStage());
+
+  it.each([
+    ['a2 b2 a1 b1', 'processed duplicate superseded superseded'],
+    ['a2 b1 a1 b2', 'processed superseded superseded duplicate'],
+    ['a1 b2 b1 a2', 'processed processed duplicate duplicate'],
+  ])('keeps the newest change when twins arrive through two sources as %s', async (ids, expected) => {
+    const { process, stage } = await make();
+    const outcomes: string[] = [];
+
+    for (const id of ids.split(' ')) outcomes.push((await process(eventOf(id), ordered(named(store)))).kind);
+
+    expect(outcomes.join(' ')).toBe(expected);
+    expect(await stage.items('accounts')).toMatchObject([{ version: 2 }]);
+  });
+
+  it('honors an unversioned per-source sequence row', async () => {
+    const { process, stage } = await make();
+    await stage.put('sequences', { resource: 'a#sub_1', lastSequence: 2, eventId: 'a2' });
+
+    expect((await process(eventOf('a1'), ordered(named(store)))).kind).toBe('superseded');
+    expect((await process(eventOf('a3'), ordered(named(store)))).kind).toBe('processed');
+    expect(await stage.items('sequences')).toContainEqual({
+      resource: 'a#sub_1',
+      lastSequence: 3,
+      eventId: 'a3',
+      v: 1,
+    });
+  });
+
+  it('keeps sources independent without alsoOnce', async () => {
+    const { process } = await make();
+    await process(eventOf('a2'), ordered(store));
+
+    expect((await process(eventOf('b1'), ordered(store))).kind).toBe('processed');
+  });
+
+  it.each([
+    ['a1', 'drop', 'superseded', 0],
+    ['b1', 'drop', 'superseded', 0],
+    ['a2-other', 'drop', 'superseded', 0],
+    ['a2-other', 'apply', 'processed', 1],
+    ['a3', 'drop', 'processed', 1],
+  ] as const)('after a2, %s with tie %s is %s and starts %d steps', async (id, tie, kind, expected) => {
+    const { process } = await make();
+    await process(eventOf('a2'), ordered(named(store)));
+    let calls = 0;
+    const call: Handler<never> = async (event, work) => {
+      work.alsoOnce(event.id);
+      await work.step('call', async () => ++calls).catch(() => {});
+    };
+
+    const outcome = await process(eventOf(id), ordered(call, tie));
+
+    expect([outcome.kind, calls]).toEqual([kind, expected]);
+  });
+
+  it.each([new Permanent('closed'), new Error('closed'), new RetryLater(5, 'closed')])(
+    'treats the twin of an applied change as a duplicate when it throws $name',
+    async (error) => {
+      const { process, parked } = await make();
+      await process(eventOf('a1'), named(store));
+
+      const outcome = await process(
+        eventOf('b1'),
+        named(() => Promise.reject(error)),
+      );
+
+      expect([outcome.kind, parked]).toEqual(['duplicate', []]);
+    },
+  );
+});
