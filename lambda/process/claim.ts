@@ -98,7 +98,7 @@ export async function claim(
     // No row, and it would not be there any more if the event had been applied: somebody must decide.
     if (seen === undefined && unproven) return { kind: 'expired' };
 
-    const decision = seen === undefined ? ABSENT : decideClaim(seen, wanted.token, deps.clock.now(), wishes.copy);
+    const decision = decide(seen, wanted, deps.clock.now(), wishes.copy);
     if (decision.kind === 'take-over' && seen?.status === 'claimed') {
       await wishes.beforeLapsed(decision.attempts, between(deps.clock.now(), wanted.leaseUntil));
     }
@@ -110,6 +110,18 @@ export async function claim(
 }
 
 const ABSENT = { kind: 'absent' } as const;
+
+function decide(
+  seen: InboxRow | undefined,
+  { event, token }: WantedClaim,
+  now: EpochMs,
+  copy: QueuedCopy | undefined,
+): ClaimDecision | typeof ABSENT {
+  if (seen === undefined) return ABSENT;
+  // One event's earlier ID can be another's current ID. A marker stops only events identified by an earlier rule.
+  if (seen.markerOf !== undefined && event.idRule !== undefined) return { kind: 'forgotten' };
+  return decideClaim(seen, token, now, copy);
+}
 
 type Step = ClaimResult | { readonly kind: 'look-again'; readonly row: InboxRow | undefined };
 
@@ -179,5 +191,6 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     steps: row.steps,
     generation: generationOf(row),
     isNew: origin === 'new',
+    wasCleared: row.wasCleared,
   },
 });

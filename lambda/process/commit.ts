@@ -28,7 +28,7 @@ import { between, milliseconds, seconds } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
 import { toFailure } from './handle.ts';
 import { guardWrites } from './reads.ts';
-import { type Failure, type ReleaseDeps, releaseClaim, withdraw } from './release.ts';
+import { type Failure, type ReleaseDeps, releaseClaim, retrySoon, withdraw } from './release.ts';
 import { RETRY_BASE, retryWrite } from './retry-write.ts';
 import type { UnitOfWork } from './unit-of-work.ts';
 
@@ -114,6 +114,8 @@ export async function commit(
       }
       case 'read-conflict':
         return { kind: 'cancelled', ownCondition: undefined, isDefinite };
+      case 'earlier-id-taken':
+        return await fail(retrySoon('EarlierIdTaken', "an earlier release claimed the event's previous ID"));
       case 'invalid':
         return await fail({ kind: 'permanent', error: commitError(answer.message) });
       case 'busy':

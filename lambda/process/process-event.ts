@@ -32,13 +32,17 @@ import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { withOriginal } from '../core/failure.ts';
+import type { SourceRule } from '../core/handler/handler.ts';
 import { SQL_ATTEMPT } from '../core/handler/sql-handler.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { type EventOutcome, summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
-import { type Attempt, attempt, type ProcessDeps } from './attempt.ts';
+import { type Attempt, attempt, type Claimed, type ProcessDeps } from './attempt.ts';
+import { supersede } from './commit.ts';
+import { AMBIGUOUS_ID, ambiguousWith, checkEarlierIds, underEarlierId } from './earlier-ids.ts';
 import type { EventContext } from './event-context.ts';
 import { claimOrJoin, secondsLeft } from './join.ts';
+import { park } from './release.ts';
 
 export type { Attempt, ProcessDeps };
 
@@ -54,27 +58,8 @@ export function createProcessEvent(deps: ProcessDeps): ProcessEvent {
     const { rule } = context;
     if (rule === undefined) return { kind: 'ignored' };
     try {
-      const claimed = await claimOrJoin(deps, event, context, invocation);
-      switch (claimed.kind) {
-        case 'claimed': {
-          const run: Attempt = Reflect.get(rule.handle, SQL_ATTEMPT) ?? attempt;
-          const recorded = context.onClaimed?.(claimed.claim);
-          return await run(deps, rule, { ...claimed, recorded }, context, invocation);
-        }
-        case 'duplicate':
-          return duplicate(deps, event, claimed.row);
-        case 'in-progress':
-          return { kind: 'in-progress', retryAfterSeconds: secondsLeft(deps.clock.now(), claimed.leaseUntil) };
-        case 'expired':
-          if (context.olderThanWindow === 'park') await context.park('expired', undefined);
-          return { kind: 'expired' };
-        case 'already-parked':
-        case 'claim-lost':
-        case 'too-little-time':
-          return { kind: claimed.kind };
-        default:
-          return assertNever(claimed);
-      }
+      const job = { deps, rule, context, invocation };
+      return await (event.earlierIds === undefined ? withClaim(job, event, apply) : withEarlierIds(job, event));
     } catch (error) {
       if (!isOncehookError(error)) {
         deps.telemetry.warn('an error that nobody foresaw', { ...named(event), errorName: summarise(error).name });
@@ -88,6 +73,77 @@ export function createProcessEvent(deps: ProcessDeps): ProcessEvent {
       return withOriginal<EventOutcome>({ kind: 'store-down', reason: error.code }, error);
     }
   };
+}
+
+interface Job {
+  readonly deps: ProcessDeps;
+  readonly rule: SourceRule<never>;
+  readonly context: EventContext;
+  readonly invocation: Invocation;
+}
+
+/** Claims the event and calls `then`, or returns the outcome that prevented the claim. */
+async function withClaim(
+  job: Job,
+  event: InboundEvent,
+  then: (job: Job, claimed: Claimed) => Promise<EventOutcome>,
+): Promise<EventOutcome> {
+  const { deps, context, invocation } = job;
+  const claimed = await claimOrJoin(deps, event, context, invocation);
+  switch (claimed.kind) {
+    case 'claimed':
+      return await then(job, { ...claimed, recorded: context.onClaimed?.(claimed.claim) });
+    case 'duplicate':
+      return duplicate(deps, event, claimed.row);
+    case 'in-progress':
+      return { kind: 'in-progress', retryAfterSeconds: secondsLeft(deps.clock.now(), claimed.leaseUntil) };
+    case 'expired':
+      if (context.olderThanWindow === 'park') await context.park('expired', undefined);
+      return { kind: 'expired' };
+    case 'already-parked':
+    case 'claim-lost':
+    case 'too-little-time':
+      return { kind: claimed.kind };
+    default:
+      return assertNever(claimed);
+  }
+}
+
+function apply({ deps, rule, context, invocation }: Job, claimed: Claimed): Promise<EventOutcome> {
+  const { claim } = claimed;
+  // An ambiguous event stays ambiguous after the earlier row expires or `legacyIds` is switched off.
+  if (claim.lastError?.name === AMBIGUOUS_ID && context.force !== true && claim.wasCleared !== true) {
+    return park(deps, claim, context, invocation, 'ambiguous-id', claim.lastError);
+  }
+  const run: Attempt = Reflect.get(rule.handle, SQL_ATTEMPT) ?? attempt;
+  return run(deps, rule, claimed, context, invocation);
+}
+
+async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutcome> {
+  const { deps, context, invocation } = job;
+  const verdict = await checkEarlierIds(deps, event, context.force === true, invocation);
+  const closeOwnRow = (appliedAs: string): Promise<EventOutcome> =>
+    withClaim(job, event, (_job, { claim }) => supersede(deps, claim, invocation, appliedAs));
+  switch (verdict.kind) {
+    case 'process':
+      return withClaim(job, event, (_job, claimed) =>
+        apply(job, { ...claimed, claim: { ...claimed.claim, markers: verdict.markers } }),
+      );
+    case 'ambiguous':
+      return withClaim(job, event, (_job, { claim }) =>
+        park(deps, claim, context, invocation, 'ambiguous-id', ambiguousWith(verdict.row)),
+      );
+    case 'duplicate':
+      return verdict.hasOwnRow ? closeOwnRow(verdict.row.key) : duplicate(deps, event, verdict.row);
+    case 'continue': {
+      const outcome = await withClaim(job, underEarlierId(event, verdict.row), apply);
+      const isFinished = outcome.kind === 'processed' || outcome.kind === 'duplicate' || outcome.kind === 'superseded';
+      if (verdict.hasOwnRow && isFinished) await closeOwnRow(verdict.row.key);
+      return outcome;
+    }
+    default:
+      return assertNever(verdict);
+  }
 }
 
 function duplicate(deps: ProcessDeps, event: InboundEvent, row: InboxRow): EventOutcome {

@@ -39,6 +39,7 @@ export interface ProcessOptions {
   readonly deadline?: DurationMs;
   readonly signal?: AbortSignal;
   readonly olderThanWindow?: EventContext['olderThanWindow'];
+  readonly force?: boolean;
   readonly postponedSince?: EpochMs;
   readonly copy?: QueuedCopy;
   /** Where a copy is queued. @default nowhere: the sender brings it again */
@@ -59,6 +60,7 @@ export interface ProtocolOptions {
   readonly clock?: ManualClock;
   readonly random?: () => number;
   readonly maxAttempts?: number;
+  readonly mapStack?: (stack: string) => string;
 }
 
 let tokens = 0;
@@ -71,6 +73,7 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
   const measures: AttemptMeasures[] = [];
   const parts = {
     dynamodb: stage.client,
+    mapStack: options.mapStack,
     clock,
     chance: {
       token() {

@@ -10,13 +10,13 @@ import type { Put, TransactWriteItem as RawWrite, TransactWriteItemsCommandInput
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
-import { placesOf } from '../../core/inbox/commit-places.ts';
+import { MAX_ITEMS_PER_COMMIT, placesOf } from '../../core/inbox/commit-places.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { withGuards } from '../../core/inbox/read-guard.ts';
 import { sequencesOf } from '../../core/inbox/sequence.ts';
 import { encodeOutboxRow } from '../../core/outbox/outbox-row.ts';
 import { buildProcessed } from './build-inbox-writes.ts';
-import { encodeNameRow } from './inbox-item.ts';
+import { encodeMarkerRow, encodeNameRow } from './inbox-item.ts';
 import { buildAdvanceSequence } from './sequence-item.ts';
 
 export interface TableNames {
@@ -27,8 +27,17 @@ export interface TableNames {
   readonly sequences?: string | undefined;
 }
 
+/** The position of the first marker. Markers come last, because they are written only if there is room. */
+export const placeOfMarkers = (request: CommitRequest): number =>
+  placesOf(request).writes + request.writes.length + request.messages.length;
+
+const markersOf = (request: CommitRequest): readonly ChangeName[] =>
+  request.isApplied === true
+    ? []
+    : (request.claim.markers ?? []).slice(0, MAX_ITEMS_PER_COMMIT - placeOfMarkers(request));
+
 export const hasOnlyInboxRow = (request: CommitRequest): boolean =>
-  placesOf(request).writes === 1 && request.writes.length === 0 && request.messages.length === 0;
+  placeOfMarkers(request) === 1 && markersOf(request).length === 0;
 
 /** @throws OncehookError `INVALID_WORK` for a message or an order without a table for it. */
 export function buildCommit(tables: TableNames, request: CommitRequest): TransactWriteItemsCommandInput {
@@ -50,6 +59,7 @@ export function buildCommit(tables: TableNames, request: CommitRequest): Transac
         const Item = encodeOutboxRow({ ...message, createdAt: at, dueAt: at, state: 'new', attempts: 0 });
         return { Put: { TableName: present(tables.outbox, 'outbox message'), Item } };
       }),
+      ...markersOf(request).map((id) => ({ Put: putMarker(tables.inbox, request, id) })),
     ],
   };
 }
@@ -66,6 +76,14 @@ function present(table: string | undefined, what: string): string {
   if (table !== undefined) return table;
   throw new OncehookError('INVALID_WORK', `an ${what} has no table in this function`, { retryable: false });
 }
+
+/** Fails the commit if an earlier release claimed the ID after it was read. Markers and expired rows may be replaced. */
+const putMarker = (table: string, request: CommitRequest, id: ChangeName): Put => ({
+  TableName: table,
+  Item: encodeMarkerRow(id, request),
+  ConditionExpression: 'attribute_not_exists(id) OR attribute_exists(markerOf) OR expiresAt <= :now',
+  ExpressionAttributeValues: encodeItem({ ':now': Math.floor(request.committedAt / 1000) }),
+});
 
 const takeName = (table: string, request: CommitRequest, name: ChangeName): Put => ({
   TableName: table,

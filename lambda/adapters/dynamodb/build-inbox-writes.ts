@@ -27,12 +27,16 @@ export const buildPutClaim = (table: string, wanted: WantedClaim): PutItemComman
   ...RETURN_OLD,
 });
 
-/** The row is finished and its window over. Whatever changed it since gave it another expiry, or none. */
+/** Replaces an expired row or a marker. A competitor that replaced it first changed the expiry or removed `markerOf`. */
 export const buildReplaceForgotten = (table: string, wanted: WantedClaim, seen: InboxRow): PutItemCommandInput => ({
   TableName: table,
   Item: encodeFreshRow(wanted),
-  ConditionExpression: 'expiresAt = :seen',
-  ExpressionAttributeValues: encodeItem({ ':seen': seen.expiresAt ?? 0 }),
+  ...(seen.markerOf === undefined
+    ? {
+        ConditionExpression: 'expiresAt = :seen',
+        ExpressionAttributeValues: encodeItem({ ':seen': seen.expiresAt ?? 0 }),
+      }
+    : { ConditionExpression: 'markerOf = :seen', ExpressionAttributeValues: encodeItem({ ':seen': seen.markerOf }) }),
   ...RETURN_OLD,
 });
 

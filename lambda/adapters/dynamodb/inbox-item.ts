@@ -42,6 +42,7 @@ export const encodeFreshRow = (wanted: WantedClaim): Item =>
     ...(wanted.expiresAt === undefined ? {} : { expiresAt: wanted.expiresAt }),
     ...(wanted.redrivenAt === undefined ? {} : { redrivenAtMs: wanted.redrivenAt }),
     ...(wanted.generation === undefined ? {} : { generation: wanted.generation, store: 'postgres' }),
+    ...(wanted.event.idRule === undefined ? {} : { idRule: wanted.event.idRule }),
   });
 
 /** The row of a given name: finished when it is written, and remembered as long as the event that has it. */
@@ -56,6 +57,12 @@ export const encodeNameRow = (name: ChangeName, { claim, committedAt, expiresAt 
     appliedAs: claim.event.key,
     ...(expiresAt === undefined ? {} : { expiresAt }),
   });
+
+/** A row under an earlier ID, which earlier releases read as a processed event. */
+export const encodeMarkerRow = (id: ChangeName, request: CommitRequest): Item => ({
+  ...encodeNameRow(id, request),
+  markerOf: { S: request.claim.event.key },
+});
 
 const described = ({ key, source, eventId, types, receivedAt, bodyHash }: InboundEvent) => ({
   id: key,
@@ -93,6 +100,9 @@ export function decodeRow(item: WireItem): InboxRow {
     appliedAs: optional(row, 'appliedAs', text),
     generation: optional(row, 'generation', count),
     store: optional(row, 'store', text),
+    idRule: optional(row, 'idRule', count),
+    markerOf: optional(row, 'markerOf', text),
+    wasCleared: status === 'cleared' || row['history'] !== undefined ? true : undefined,
   };
 }
 

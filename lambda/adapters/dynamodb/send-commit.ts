@@ -17,6 +17,7 @@ import type { CommitRequest, EncodedWrite } from '../../core/inbox/commit-reques
 import { type CommitVerdict, readCancellation, readInboxRow } from '../../core/inbox/commit-verdict.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import { holdsFor } from '../../core/inbox/read-guard.ts';
+import { placeOfMarkers } from './build-commit.ts';
 import { decodeRow } from './inbox-item.ts';
 import {
   isConditionFailed,
@@ -38,6 +39,8 @@ export interface RefusedWrite {
 
 export type CommitAnswer =
   | Exclude<CommitVerdict, { readonly kind: 'condition-failed' }>
+  /** A row appeared under one of the event's earlier IDs. */
+  | { readonly kind: 'earlier-id-taken' }
   /** An item changed after `work.get` read it. */
   | { readonly kind: 'read-conflict' }
   | { readonly kind: 'condition-failed'; readonly refused: RefusedWrite };
@@ -79,7 +82,9 @@ export async function sendTransaction(
       },
     );
     if (verdict.kind !== 'condition-failed') return verdict;
-    // Checked first: a handler that saw old data may have built its own conditions from it.
+    if (reasons.slice(placeOfMarkers(request)).some(({ Code }) => Code === 'ConditionalCheckFailed'))
+      return { kind: 'earlier-id-taken' };
+    // Guards come before the handler's conditions: it may have built those from old data.
     if (request.writes.some((write, n) => hasFailedGuard(write, reasons[places.writes + n])))
       return { kind: 'read-conflict' };
     return {

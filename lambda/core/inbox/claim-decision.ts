@@ -8,7 +8,7 @@
  */
 import { assertNever } from '../assert-never.ts';
 import { type EpochMs, seconds } from '../time.ts';
-import type { InboxRow } from './inbox-row.ts';
+import { type InboxRow, isExpired } from './inbox-row.ts';
 
 export type ClaimDecision =
   /** My put was applied and its answer lost. */
@@ -39,8 +39,7 @@ export function decideClaim(row: InboxRow, token: string, now: EpochMs, copy?: Q
       return nextAttempt(row, copy);
     case 'processed':
     case 'superseded':
-      // TTL deletes hours or days late: the window counts, not the deletion.
-      return row.expiresAt !== undefined && row.expiresAt * 1000 <= now ? { kind: 'forgotten' } : { kind: 'duplicate' };
+      return isExpired(row, now) ? { kind: 'forgotten' } : { kind: 'duplicate' };
     case 'failed':
       return nextAttempt(row, copy);
     case 'parked':

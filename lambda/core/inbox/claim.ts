@@ -1,6 +1,7 @@
 import type { InboundEvent } from '../event.ts';
 import type { FailureSummary } from '../outcome.ts';
 import type { EpochMs, EpochSeconds } from '../time.ts';
+import type { ChangeName } from './change-name.ts';
 import type { StepRecord } from './step-record.ts';
 
 /**
@@ -21,6 +22,10 @@ export interface Claim {
   readonly generation: number;
   /** Whether this claim created the row, so that no earlier attempt exists. */
   readonly isNew: boolean;
+  /** Set if an operator has ever cleared the row. */
+  readonly wasCleared?: true | undefined;
+  /** Unused earlier IDs of the event, under which the commit writes markers. */
+  readonly markers?: readonly ChangeName[];
 }
 
 /** A claim that has yet to be written. */

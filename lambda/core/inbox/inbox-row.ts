@@ -39,6 +39,16 @@ export interface InboxRow {
   readonly generation?: number | undefined;
   /** `postgres` once a SQL handler has claimed the event. */
   readonly store?: string | undefined;
+  /** The version of the ID rule that produced the key, for presets whose rule has changed. */
+  readonly idRule?: number | undefined;
+  /** Set on a marker: the key of the event that the row stands in for. See `process/earlier-ids.ts`. */
+  readonly markerOf?: string | undefined;
+  /** Set if an operator has ever cleared the row. */
+  readonly wasCleared?: true | undefined;
 }
 
 export const isFinished = (row: InboxRow): boolean => row.status === 'processed' || row.status === 'superseded';
+
+/** Whether a finished row's dedup window has passed. DynamoDB deletes expired rows up to days later. */
+export const isExpired = (row: InboxRow, now: EpochMs): boolean =>
+  isFinished(row) && row.expiresAt !== undefined && row.expiresAt * 1000 <= now;

@@ -1,0 +1,100 @@
+/**
+ * Recognizes events that an earlier release stored under a different ID.
+ *
+ * | Row under the earlier ID       | Same event                    | Cannot tell | Another event |
+ * | ------------------------------ | ----------------------------- | ----------- | ------------- |
+ * | finished                       | duplicate                     | park        | process       |
+ * | unfinished or cleared          | continue under the earlier ID | park        | process       |
+ *
+ * The body hash identifies the event, and the preset interprets a different one. Continuing under the earlier ID keeps
+ * step keys and outbox IDs, and competes with the earlier release for a single claim.
+ *
+ * Both releases run during a deployment, so an absent row can appear after it was read. The commit therefore writes a
+ * marker under each absent ID. If the marker is first, the earlier release sees a duplicate. If not, the commit fails and
+ * the next attempt decides again.
+ */
+import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
+import type { EarlierId, InboundEvent } from '../core/event.ts';
+import type { ChangeName } from '../core/inbox/change-name.ts';
+import { inboxKey } from '../core/inbox/inbox-key.ts';
+import { type InboxRow, isExpired, isFinished } from '../core/inbox/inbox-row.ts';
+import type { FailureSummary } from '../core/outcome.ts';
+import type { Chance, Clock, Invocation } from '../core/ports.ts';
+import { retryWrite } from './retry-write.ts';
+
+export type EarlierVerdict =
+  | { readonly kind: 'process'; readonly markers: readonly ChangeName[] }
+  | {
+      readonly kind: 'duplicate' | 'continue' | 'ambiguous';
+      /** The row under the earlier ID. */
+      readonly row: InboxRow;
+      /** Whether the event also has an unfinished row under its current ID, which must be closed. */
+      readonly hasOwnRow: boolean;
+    };
+
+/** The error name of an event that is parked as `ambiguous-id`. */
+export const AMBIGUOUS_ID = 'AmbiguousId';
+
+export const ambiguousWith = (row: InboxRow): FailureSummary => ({
+  name: AMBIGUOUS_ID,
+  message: `this may be a retry of ${row.key}, stored under an earlier ID rule. If so, discard it; otherwise run dlq redrive --process-ambiguous`,
+});
+
+/** @param force An operator decided that an ambiguous event is new. It does not override a certain duplicate. */
+export async function checkEarlierIds(
+  deps: { readonly inbox: Pick<InboxStore, 'read'>; readonly clock: Clock; readonly chance: Chance },
+  event: InboundEvent,
+  force: boolean,
+  invocation: Invocation,
+): Promise<EarlierVerdict> {
+  const read = async (key: string): Promise<InboxRow | undefined> => {
+    const row = await retryWrite(deps, invocation, () => deps.inbox.read(key));
+    return row === undefined || isExpired(row, deps.clock.now()) ? undefined : row;
+  };
+
+  const markers: ChangeName[] = [];
+  const matches: { readonly kind: 'duplicate' | 'continue' | 'ambiguous'; readonly row: InboxRow }[] = [];
+  for (const earlier of event.earlierIds ?? []) {
+    const key = inboxKey(event.source, earlier.eventId);
+    const row = await read(key);
+    if (row === undefined) markers.push({ source: event.source, eventId: earlier.eventId, key });
+    else {
+      const kind = compare(event, earlier, row);
+      if (kind !== 'distinct') matches.push({ kind, row });
+    }
+  }
+  const match =
+    matches.find(({ kind, row }) => kind === 'continue' && row.wasCleared === true) ??
+    matches.find(({ kind }) => kind === 'duplicate') ??
+    matches.find(({ kind }) => kind === 'continue') ??
+    (force ? undefined : matches[0]);
+  if (match === undefined) return { kind: 'process', markers };
+
+  const own = await read(event.key);
+  if (own === undefined || own.markerOf !== undefined) return { ...match, hasOwnRow: false };
+  // The current row takes precedence if an operator cleared it, or if it was finished on its own account.
+  const isSettled = isFinished(own) && own.appliedAs !== match.row.key;
+  if (isSettled || own.wasCleared === true) return { kind: 'process', markers };
+  return { ...match, hasOwnRow: !isFinished(own) };
+}
+
+function compare(
+  event: InboundEvent,
+  { idRule, onOtherBody, shared }: EarlierId,
+  row: InboxRow,
+): 'duplicate' | 'continue' | 'ambiguous' | 'distinct' {
+  if (row.markerOf !== undefined || (row.idRule ?? 0) > idRule) return 'distinct';
+  if (row.bodyHash !== event.bodyHash && onOtherBody !== 'duplicate') return onOtherBody;
+  if (shared === undefined) return isFinished(row) ? 'duplicate' : 'continue';
+  // The hash covers the whole batch, so it cannot show which of the entries with this ID the row belongs to.
+  return shared === 'delivery' && isFinished(row) ? 'duplicate' : 'ambiguous';
+}
+
+/** The event as the release that wrote `row` identified it. */
+export const underEarlierId = (event: InboundEvent, { key, eventId, idRule }: InboxRow): InboundEvent => ({
+  ...event,
+  key,
+  eventId,
+  idRule,
+  earlierIds: undefined,
+});
