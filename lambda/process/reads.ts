@@ -1,7 +1,7 @@
 import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
 import { decodeItem, encodeItem, type Item } from '../core/encoding/attribute-value.ts';
 import { copyValue } from '../core/encoding/copy-value.ts';
-import type { GetInput, GetOutput, QueryInput, QueryOutput } from '../core/handler/reads.ts';
+import type { GetInput, QueryInput, QueryOutput } from '../core/handler/reads.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { EncodedWrite } from '../core/inbox/commit-request.ts';
 import { digestOf, type ReadGuard, type ReadTarget } from '../core/inbox/read-guard.ts';
@@ -17,7 +17,7 @@ const MAX_ATTRIBUTES = 50;
 /** The reads of one handler run. */
 export interface Reads {
   /** @param check Receives the item's latest guard before it is added, and rejects it by throwing. */
-  get(input: GetInput, check?: (guard: ReadGuard) => void): Promise<GetOutput>;
+  get(input: GetInput, check?: (guard: ReadGuard) => void): Promise<object | undefined>;
   query(input: QueryInput): Promise<QueryOutput>;
   /** One for each completed `work.get` that reached DynamoDB. */
   readonly guards: readonly ReadGuard[];

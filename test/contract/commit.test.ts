@@ -23,6 +23,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 500 }]);
       expect(await stage.items('outbox')).toEqual([
         {
+          v: 1,
           id: 'bazaar#evt_1#1',
           topic: 'receipt.requested',
           payload: '{"amount":500}',

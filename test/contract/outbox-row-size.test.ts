@@ -60,7 +60,7 @@ describe.each(dynamoStages)('an outbox message on %s', (_name, makeStage) => {
 
     const message = pending(payload, 0);
     await createOutboxStore(stage.client, TABLES.outbox).postpone(message, LAST);
-    expect(await stage.items('outbox')).toEqual([rowOf({ ...message, ...LAST })]);
+    expect(await stage.items('outbox')).toEqual([{ ...rowOf({ ...message, ...LAST }), v: 1 }]);
   });
 
   it('with one byte more is given up before anything is sent, with its topic and size', async () => {
@@ -80,7 +80,7 @@ describe.each(dynamoStages)('an outbox message on %s', (_name, makeStage) => {
   it('with one byte more would be refused by DynamoDB', async () => {
     const stage = await makeStage();
     const message = pending(payloadFor(MAX_ROW_BYTES + 1), 0);
-    await stage.put('outbox', rowOf(message));
+    await stage.put('outbox', { ...rowOf(message), v: 1 });
 
     await expect(createOutboxStore(stage.client, TABLES.outbox).postpone(message, LAST)).rejects.toMatchObject({
       cause: { name: 'ValidationException' },

@@ -1,12 +1,26 @@
 type AnyFunction = (...args: never) => unknown;
 
+type Preserved =
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | undefined
+  | Uint8Array
+  | Set<string>
+  | Set<number | bigint>
+  | Set<Uint8Array>
+  | readonly Preserved[]
+  | { readonly [key: string]: Preserved };
+
 /**
  * The type of a step result after storage: `toJSON` is applied, so a `Date` becomes a string, and methods are removed.
  * Big integers, bytes and sets of strings, numbers or bytes are preserved.
  */
 export type Stored<T> = unknown extends T
   ? T
-  : T extends string | number | bigint | boolean | Uint8Array | Set<string> | Set<number | bigint> | Set<Uint8Array>
+  : T extends Preserved
     ? T
     : T extends { toJSON(...args: never): infer Json }
       ? Json
@@ -15,7 +29,9 @@ export type Stored<T> = unknown extends T
         : T extends ReadonlyMap<unknown, unknown> | Set<unknown>
           ? Record<never, never>
           : T extends readonly unknown[]
-            ? { [Index in keyof T]: Stored<T[Index]> }
+            ? number extends T['length']
+              ? Stored<T[number]>[]
+              : { [Index in keyof T]: Stored<T[Index]> }
             : T extends object
               ? {
                   [Key in keyof T as unknown extends T[Key] ? Key : T[Key] extends AnyFunction ? never : Key]: Stored<
@@ -25,4 +41,4 @@ export type Stored<T> = unknown extends T
               : T;
 
 /** Matches only if storage changes `T`, so that plain and generic step results keep their declared type. */
-export type IfConverted<T> = [Stored<T>] extends [T] ? never : unknown;
+export type IfConverted<T> = unknown extends T ? unknown : [Stored<T>] extends [T] ? never : unknown;
