@@ -35,7 +35,9 @@ export type {
 } from './core/handler/handler.ts';
 export { Permanent, RetryLater } from './core/handler/handler-errors.ts';
 export type { Hooks, Outcome, OutcomeEvent } from './core/handler/hooks.ts';
+export type { GetInput, GetOutput, QueryInput, QueryOutput } from './core/handler/reads.ts';
 export type { StandardSchema } from './core/handler/standard-schema.ts';
+export type { Stored } from './core/handler/stored.ts';
 export { type DurationMs, hours } from './core/time.ts';
 export { adyen } from './providers/adyen.ts';
 export { awsSns } from './providers/aws-sns.ts';
