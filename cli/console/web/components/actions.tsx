@@ -87,7 +87,7 @@ export function ActionDialog({
   const { verb, done, effect } = TEXTS[kind];
   const title = `${verb} ${plural(events.length, 'event')}`;
   const decisions = DECISIONS.filter(
-    (each) => each.kind === kind && events.some((event) => (event.parkReason ?? event.status) === each.reason),
+    (each) => each.kind === kind && events.some((event) => event.parkReason === each.reason),
   );
 
   useLayoutEffect(() => dialog.current?.showModal(), []);
@@ -129,6 +129,11 @@ export function ActionDialog({
           Your name
           <input name="by" required defaultValue={session.operator} />
         </label>
+      )}
+      {kind === 'discard' && !session.hasHistory && (
+        <p class="notice">
+          Without event history, the discard is not recorded and the inbox keeps listing the event as parked.
+        </p>
       )}
       {decisions.map(({ name, label }) => (
         <label key={name} class="decision">

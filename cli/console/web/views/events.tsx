@@ -14,7 +14,8 @@ export function Events({ session, query }: ViewProps): VNode {
   const { cursor, ...filters } = query;
   const { q } = filters;
   const isFiltered = Object.keys(filters).length > 0;
-  const [isLive, setLive] = useState(true);
+  // Without history, each refresh is a billed scan of the inbox.
+  const [isLive, setLive] = useState(session.isLocal || session.hasHistory);
   const page = useResource<EventPage>(withQuery('api/events', query), isLive ? session.refreshMs : undefined);
   // Cursors only lead forward, so remember the page that each came from.
   const previous = useRef(new Map<string | undefined, string | undefined>()).current;

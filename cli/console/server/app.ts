@@ -1,0 +1,156 @@
+import { Hono } from 'hono';
+import { HTTPException } from 'hono/http-exception';
+import { stringifyJson } from '../../../lambda/core/encoding/json.ts';
+import type { Clock } from '../../../lambda/core/ports.ts';
+import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
+import type { Deployment } from '../../aws/deployment.ts';
+import type { Monitoring } from '../../aws/monitoring.ts';
+import { openEventServices } from '../../events/event-services.ts';
+import { EVENT_STATUSES } from '../../events/event-summary.ts';
+import { listParked } from '../../events/list-events.ts';
+import { discardEvents, redriveEvents } from '../../events/resolve-parked.ts';
+import { readPayload, showEvent } from '../../events/show-event.ts';
+import {
+  type ActionResult,
+  BATCH_INDEX_HEADER,
+  type EmulatorState,
+  type EventDetails,
+  type ParkedEvents,
+  type QueueDepths,
+  type Sample,
+  type SampleResult,
+  type Session,
+} from '../api.ts';
+import { searchEvents } from '../search-events.ts';
+import { readTraffic } from '../traffic.ts';
+import { guard } from './guard.ts';
+import { DISCARD, EVENT, parse, parseBody, REDRIVE, SAMPLE, SEARCH, TRAFFIC } from './input.ts';
+import { loadAssets } from './load-assets.ts';
+import { ICON, PAGE } from './page.ts';
+
+/** The features that only the local emulator has. */
+export interface Emulator {
+  state(): Promise<EmulatorState>;
+  send(sample: Sample): Promise<SampleResult>;
+}
+
+export interface Connection {
+  readonly deployment: Deployment;
+  readonly monitoring: Monitoring;
+}
+
+export interface ConsoleDeps {
+  readonly name: string;
+  /** Called for each request, because the emulator's resources change when it reloads. */
+  readonly connect: () => Promise<Connection>;
+  readonly canWrite: boolean;
+  readonly operator: string;
+  readonly clock: Clock;
+  readonly emulator: Emulator | undefined;
+}
+
+/** Local reads are free; AWS bills for each. */
+const REFRESH_MS = { local: 1500, deployed: 5000 };
+
+/** The console's routes, all under `/<token>/`. Errors are plain text for the operator. */
+export function createApp(deps: ConsoleDeps, token: string): Hono {
+  const { emulator } = deps;
+  const root = `/${token}`;
+  const app = new Hono();
+  app.use(guard(token));
+  app.post('*', async (c, next) =>
+    deps.canWrite ? next() : c.text('This console is read-only. Restart it with --allow-writes.', 403),
+  );
+  app.onError((error, c) => {
+    if (error instanceof HTTPException) return c.text(error.message, error.status);
+    return c.text(oneLine(error), error instanceof UserError ? 422 : 500);
+  });
+
+  app.get(root, (c) => c.redirect(`${root}/`));
+  app.get(`${root}/`, (c) => c.html(PAGE));
+  app.get(`${root}/icon.svg`, (c) => c.body(ICON, 200, { 'content-type': 'image/svg+xml' }));
+  app.get(`${root}/main.js`, async (c) =>
+    c.body((await loadAssets()).script, 200, { 'content-type': 'text/javascript' }),
+  );
+  app.get(`${root}/main.css`, async (c) => c.body((await loadAssets()).style, 200, { 'content-type': 'text/css' }));
+  app.route(`${root}/api`, overviewRoutes(deps));
+  app.route(`${root}/api`, eventRoutes(deps));
+  if (emulator !== undefined) {
+    app.get(`${root}/state.json`, async (c) => c.json(await emulator.state()));
+    app.post(`${root}/api/send`, async (c) => c.json(await emulator.send(await parseBody(SAMPLE, c.req))));
+  }
+  return app;
+}
+
+function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: ConsoleDeps): Hono {
+  const app = new Hono();
+  app.get('/session', async (c) => {
+    const { deployment } = await connect();
+    const { isLocal, sourceNames, webhooksUrl } = deployment;
+    const { history } = await openEventServices(deployment, clock);
+    return c.json<Session>({
+      name,
+      isLocal,
+      canWrite,
+      operator,
+      hasEmulator: emulator !== undefined,
+      hasHistory: history !== undefined,
+      refreshMs: isLocal ? REFRESH_MS.local : REFRESH_MS.deployed,
+      sources: sourceNames.map((source) => ({ name: source, url: `${webhooksUrl}/${source}` })),
+      statuses: EVENT_STATUSES,
+    });
+  });
+  app.get('/traffic', async (c) => {
+    const { period } = parse(TRAFFIC, c.req.query());
+    const { deployment, monitoring } = await connect();
+    return c.json(await readTraffic(monitoring.readSeries, deployment.sourceNames, period, clock.now()));
+  });
+  app.get('/alarms', async (c) => c.json(await (await connect()).monitoring.firingAlarms()));
+  app.get('/queues', async (c) => {
+    const queue = await (await connect()).deployment.queue('eventsDlq');
+    return c.json<QueueDepths>({ deadLetters: await queue.depth() });
+  });
+  return app;
+}
+
+function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
+  const app = new Hono();
+  const services = async () => openEventServices((await connect()).deployment, clock);
+
+  app.get('/events', async (c) => {
+    const search = parse(SEARCH, c.req.query());
+    return c.json(await searchEvents(await services(), (await connect()).deployment.sourceNames, search));
+  });
+  app.get('/event', async (c) => {
+    const { source, eventId } = parse(EVENT, c.req.query());
+    const event = await showEvent(await services(), source, eventId);
+    if (event === undefined)
+      return c.text(
+        'Event not found. It may still be queued, or its record may have expired. IDs are case-sensitive.',
+        404,
+      );
+    const { result = null } = event;
+    return c.json<EventDetails>({ ...event, result: result === null ? null : stringifyJson(result) });
+  });
+  app.get('/payload', async (c) => {
+    const { source, eventId } = parse(EVENT, c.req.query());
+    const payload = await readPayload(await services(), source, eventId);
+    if (payload === undefined) return c.text('The payload has expired or was erased.', 404);
+    // Never the sender's content type: a payload must not render as a page of this origin.
+    return c.body(new Uint8Array(payload.bytes), 200, {
+      'content-type': 'application/octet-stream',
+      'content-disposition': 'attachment',
+      ...(typeof payload.itemIndex === 'number' && { [BATCH_INDEX_HEADER]: String(payload.itemIndex) }),
+    });
+  });
+  app.get('/parked', async (c) => c.json<ParkedEvents>(await listParked(await services())));
+  app.post('/redrive', async (c) => {
+    const { keys, ...options } = await parseBody(REDRIVE, c.req);
+    return c.json<readonly ActionResult[]>(await redriveEvents(await services(), keys, options));
+  });
+  app.post('/discard', async (c) => {
+    const { keys, ...options } = await parseBody(DISCARD, c.req);
+    return c.json<readonly ActionResult[]>(await discardEvents(await services(), keys, options));
+  });
+  return app;
+}

@@ -1,0 +1,70 @@
+import { HTTPException } from 'hono/http-exception';
+import * as v from 'valibot';
+import { epochMs } from '../../../lambda/core/time.ts';
+import { EVENT_STATUSES } from '../../events/event-summary.ts';
+import { MAX_SAMPLE_DELIVERIES, PERIODS, type Period } from '../api.ts';
+
+/** Longer than any provider's ID, and short enough for a DynamoDB key. */
+const MAX_TEXT_BYTES = 1000;
+
+const anyText = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES, `use at most ${MAX_TEXT_BYTES} bytes`));
+const text = v.pipe(anyText, v.nonEmpty('a value is required'));
+const words = v.pipe(v.string(), v.trim(), text);
+const time = v.pipe(
+  v.string(),
+  v.transform(Date.parse),
+  v.number('use an ISO 8601 time'),
+  v.minValue(0, 'use a time after 1970'),
+  v.transform(epochMs),
+);
+const keys = v.pipe(v.array(text), v.nonEmpty('select at least one event'));
+const flag = v.optional(v.boolean(), false);
+const periods = Object.keys(PERIODS);
+
+export const TRAFFIC = v.strictObject({
+  period: v.custom<Period>((value) => periods.includes(String(value)), `use one of ${periods.join(', ')}`),
+});
+
+export const EVENT = v.strictObject({ source: text, eventId: text });
+
+export const SEARCH = v.pipe(
+  v.strictObject(
+    {
+      q: v.exactOptional(text),
+      source: v.exactOptional(text),
+      type: v.exactOptional(text),
+      status: v.exactOptional(v.picklist(EVENT_STATUSES, `use one of ${EVENT_STATUSES.join(', ')}`)),
+      from: v.exactOptional(time),
+      to: v.exactOptional(time),
+      cursor: v.exactOptional(v.string()),
+    },
+    'there is no such filter',
+  ),
+  v.check(({ from = 0, to = Infinity }) => from < to, 'From must be earlier than To'),
+);
+
+export const REDRIVE = v.strictObject({ keys, processExpired: flag, processAmbiguous: flag });
+
+export const DISCARD = v.strictObject({ keys, by: words, reason: words, possiblyApplied: flag });
+
+export const SAMPLE = v.strictObject({
+  source: text,
+  type: words,
+  eventId: anyText,
+  body: v.string(),
+  times: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(MAX_SAMPLE_DELIVERIES)),
+});
+
+/** @throws HTTPException 400, naming the first invalid field. */
+export function parse<Schema extends v.GenericSchema>(schema: Schema, input: unknown): v.InferOutput<Schema> {
+  const result = v.safeParse(schema, input);
+  if (result.success) return result.output;
+  const [issue] = result.issues;
+  throw new HTTPException(400, { message: `Invalid ${v.getDotPath(issue) ?? 'request'}: ${issue.message}.` });
+}
+
+export const parseBody = async <Schema extends v.GenericSchema>(
+  schema: Schema,
+  request: { text(): Promise<string> },
+): Promise<v.InferOutput<Schema>> =>
+  parse(schema, parse(v.pipe(v.string(), v.parseJson({}, 'the body must be JSON')), await request.text()));

@@ -1,0 +1,37 @@
+import { once } from 'node:events';
+import { choosePlace, describePlace, type Place } from '../../aws/place.ts';
+import type { Context } from '../../context.ts';
+import type { PlaceOptions } from '../../options.ts';
+import { createConnect } from './connect.ts';
+import { listen } from './listen.ts';
+import { remoteEmulator } from './remote-emulator.ts';
+
+export interface ConsoleOptions extends PlaceOptions {
+  readonly port?: number;
+  readonly allowWrites?: true;
+}
+
+/** Serves the console until Ctrl-C. @throws UserError if the stack or the port is unavailable. */
+export async function serve(
+  { stack, region, port, allowWrites, json }: ConsoleOptions,
+  context: Context,
+): Promise<void> {
+  const { terminal, clock, readLocalState } = context;
+  const isLocal = stack === undefined;
+  const canWrite = isLocal || allowWrites === true;
+  const place = (): Place => choosePlace(stack, region, isLocal ? readLocalState() : undefined);
+  terminal.note(describePlace(place()));
+  const connect = createConnect(place, context.openDeployment);
+  await connect();
+
+  const name = region === undefined ? (stack ?? 'Local emulator') : `${stack} (${region})`;
+  const emulator = isLocal ? remoteEmulator(readLocalState) : undefined;
+  const server = await listen({ name, connect, canWrite, operator: context.operatorName(), clock, emulator }, port);
+  await context.untilInterrupted(async (interruption) => {
+    terminal.print(json === true ? JSON.stringify({ url: server.url, readOnly: !canWrite }) : server.url);
+    if (!canWrite) terminal.note('The console is read-only. Add --allow-writes to redrive or discard events.');
+    terminal.note('Open the URL in a browser, and keep it private: it contains an access token. Press Ctrl-C to stop.');
+    if (!interruption.aborted) await once(interruption, 'abort');
+  });
+  await server.close();
+}
