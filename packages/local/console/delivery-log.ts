@@ -1,27 +1,21 @@
+import type { Delivery } from '../../../cli/console/api.ts';
+import { LOG_FIELDS, OUTCOME_MESSAGE } from '../../../lambda/contract.ts';
 import type { LogEntry, LogFeed } from '../functions/log-feed.ts';
-import { type OutcomeLine, readOutcomeLine } from '../functions/outcome-line.ts';
+import { readOutcomeLine } from '../functions/outcome-line.ts';
 
-/** One outcome as the page shows it. */
-export interface SeenDelivery extends OutcomeLine {
-  /** Counts from 1 since the start. */
-  readonly number: number;
-  /** ISO 8601 UTC. */
-  readonly at: string;
-}
-
-/** What has come in since the start. */
+/** Outcomes logged since the emulator started. */
 export interface DeliveryLog {
   /** Newest first. */
-  latest(): readonly SeenDelivery[];
-  /** Every outcome since the start with how often it came, in order of first appearance. */
+  latest(): readonly Delivery[];
+  /** The count of each outcome, in order of first appearance. */
   counts(): Readonly<Record<string, number>>;
 }
 
-/** As many as one looks at; the table below them shows the rest. */
+/** Older events are in the Events view. */
 const KEPT = 100;
 
 export function createDeliveryLog(logs: LogFeed): DeliveryLog {
-  const seen: SeenDelivery[] = [];
+  const seen: Delivery[] = [];
   const counts = new Map<string, number>();
   let total = 0;
 
@@ -30,7 +24,12 @@ export function createDeliveryLog(logs: LogFeed): DeliveryLog {
     if (line === undefined) return;
     total += 1;
     const timestamp = entry.fields?.['timestamp'];
-    seen.unshift({ ...line, number: total, at: typeof timestamp === 'string' ? timestamp : new Date().toISOString() });
+    seen.unshift({
+      ...line,
+      number: total,
+      isEvent: entry.fields?.[LOG_FIELDS.message] === OUTCOME_MESSAGE,
+      at: typeof timestamp === 'string' ? timestamp : new Date().toISOString(),
+    });
     seen.length = Math.min(seen.length, KEPT);
     counts.set(line.outcome, (counts.get(line.outcome) ?? 0) + 1);
   };

@@ -1,20 +1,10 @@
 import { type AttributeValue, type DynamoDBClient, ScanCommand } from '@aws-sdk/client-dynamodb';
-
-/** Some rows of a table, as texts. */
-export interface TableView {
-  readonly key: string;
-  readonly name: string;
-  readonly columns: readonly string[];
-  /** One text a column; empty where the row has no such attribute. */
-  readonly rows: readonly (readonly string[])[];
-  /** There are more rows than these. */
-  readonly more: boolean;
-}
+import type { TableView } from '../../../cli/console/api.ts';
 
 const ROWS_READ = 200;
 const ROWS_SHOWN = 50;
 
-/** Reads the first rows of a table, those with the latest time first where they have one. */
+/** Reads the first items of a table, newest first if they have a timestamp. */
 export async function viewTable(client: DynamoDBClient, key: string, name: string): Promise<TableView> {
   const { Items: items = [], LastEvaluatedKey: next } = await client.send(
     new ScanCommand({ TableName: name, Limit: ROWS_READ }),
@@ -29,7 +19,7 @@ export async function viewTable(client: DynamoDBClient, key: string, name: strin
 
 type Item = Readonly<Record<string, AttributeValue>>;
 
-/** What says most about a row comes first; the rest in order of the alphabet. */
+/** The most informative columns come first, the rest alphabetically. */
 const FIRST_COLUMNS = ['id', 'resource', 'status', 'type', 'attempts', 'processedAt', 'receivedAt', 'topic', 'payload'];
 
 function columnsOf(items: readonly Item[]): readonly string[] {
@@ -40,7 +30,7 @@ function columnsOf(items: readonly Item[]): readonly string[] {
 
 const timeOf = (item: Item): string => item['processedAt']?.S ?? item['receivedAt']?.S ?? item['createdAtMs']?.N ?? '';
 
-/** An attribute as a short text, every digit of a number kept. */
+/** Formats an attribute without rounding numbers. */
 export function formatAttribute(value: AttributeValue | undefined): string {
   if (value === undefined) return '';
   if (value.S !== undefined) return value.S;

@@ -1,0 +1,49 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { Sample, SampleResult } from '../../../cli/console/api.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { type LocalState, writeStateFile } from '../state-file.ts';
+
+/** Ends a run whose application code never finishes loading. */
+const TIMEOUT_MS = 120_000;
+
+/**
+ * Runs the project's `oncehook send`. Signing needs the user's source definitions, and a child process keeps their code
+ * out of the emulator.
+ *
+ * @throws UserError with the command's message if it sent nothing.
+ */
+export async function sendSample(
+  state: LocalState,
+  { source, type, eventId, body, times }: Sample,
+): Promise<SampleResult> {
+  const folder = await mkdtemp(join(tmpdir(), 'oncehook-sample-'));
+  try {
+    const [stateFile, bodyFile] = [join(folder, 'local.json'), join(folder, 'payload')];
+    writeStateFile(stateFile, state);
+    await writeFile(bodyFile, body);
+    const library = createRequire(resolve('package.json')).resolve('oncehook');
+    const args = [resolve(library, '../../bin/oncehook.cjs'), 'send', '--json', `--times=${times}`];
+    if (eventId !== '') args.push(`--id=${eventId}`);
+    if (body.trim() !== '') args.push(`--file=${bodyFile}`);
+
+    const { output, notes } = await runNode([...args, '--', source, type], stateFile);
+    const responses = output.filter((line) => line.startsWith('{"kind":"answer"')).map((line) => JSON.parse(line));
+    if (responses.length === 0) throw new UserError(notes.join(' ') || 'Sending timed out. Check the emulator log.');
+    return { source, notes, responses };
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Ignores the exit code: it is also non-zero for a rejected delivery, which is a response to show. */
+const runNode = (args: readonly string[], stateFile: string): Promise<{ output: string[]; notes: string[] }> =>
+  new Promise((done) => {
+    const env = { ...process.env, ONCEHOOK_STATE_FILE: stateFile };
+    execFile(process.execPath, args, { env, timeout: TIMEOUT_MS }, (_error, stdout, stderr) =>
+      done({ output: stdout.split('\n'), notes: stderr.replaceAll(/^(?:oncehook|note): /gm, '').match(/.+/g) ?? [] }),
+    );
+  });
