@@ -38,7 +38,9 @@ export function createSecretStore(initial: readonly StoredSecret[] = []): Secret
   };
   const secrets = new Map(initial.map((secret) => [secret.name, secret]));
 
-  const find = (id: string) => [...secrets.values()].find(({ name, arn }) => id === name || id === arn);
+  // An imported secret is stored under its partial ARN, which ends with its name.
+  const find = (id: string) =>
+    [...secrets.values()].find(({ name, arn }) => id === name || id === arn || name.endsWith(`:secret:${id}`));
 
   return {
     find,

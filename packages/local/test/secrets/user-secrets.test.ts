@@ -52,6 +52,7 @@ describe('secrets of handlers', () => {
     expect(currentOf(store, `${ARN}whole-AbCdEf`)).toBe('w');
     expect(seed(store, asked, { mail: 'm' })).toEqual([]);
     expect(currentOf(store, `${ARN}mail`)).toBe('m');
+    expect(currentOf(store, 'mail')).toBe('m');
   });
 
   it('have the ARN by which a role may read them', () => {
