@@ -56,7 +56,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   guardian.removeAtEnd(workDirectory);
 
   // The front takes its port first: a port in use should not cost a build to find out.
-  const front = await startHttpFront(options.port ?? 0, (name, event) => fleet.invoke(name, event));
+  const front = await startHttpFront(options.port ?? 0, (name, event) => fleet.invoke(name, event), onWarning);
   cleanup.add(() => front.close());
 
   onNotice({ kind: 'progress', text: 'building the functions and the stack' });

@@ -44,7 +44,11 @@ export interface HttpFront {
 export type Invoke = (functionName: string, event: string) => Promise<InvocationResult>;
 
 /** Serves an HTTP API on the loopback address: request to event, function's result to response. */
-export async function startHttpFront(port: number, invoke: Invoke): Promise<HttpFront> {
+export async function startHttpFront(
+  port: number,
+  invoke: Invoke,
+  onWarning: (text: string) => void = () => {},
+): Promise<HttpFront> {
   let api: HttpApiSpec = { apiId: '', accountId: '', stage: '$default', routes: [] };
 
   const server = createServer((request, response) => {
@@ -59,8 +63,14 @@ export async function startHttpFront(port: number, invoke: Invoke): Promise<Http
     const { method = 'GET', url: target = '/' } = request;
     const body = await readBody(request);
     if (body === 'too large') return TOO_LARGE;
-    const match = matchRoute(api.routes, method, splitTarget(target).path);
-    if (match === undefined) return gatewayAnswer(404, 'Not Found');
+    const { path } = splitTarget(target);
+    const match = matchRoute(api.routes, method, path);
+    if (match === undefined) {
+      if (path.endsWith('/') && matchRoute(api.routes, method, path.slice(0, -1)) !== undefined) {
+        onWarning('A request got 404 because routes match exactly. Remove the trailing slash from the webhook URL.');
+      }
+      return gatewayAnswer(404, 'Not Found');
+    }
 
     const event = buildHttpApiEvent(
       {

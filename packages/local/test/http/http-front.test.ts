@@ -42,6 +42,18 @@ describe('the HTTP front', () => {
     expect(await response.text()).toBe('{"message":"Not Found"}');
   });
 
+  it('explains a 404 caused by a trailing slash', async () => {
+    const warnings: string[] = [];
+    front = await startHttpFront(0, echo, (text) => warnings.push(text));
+    front.replace(SPEC);
+
+    await fetch(`${front.url}/elsewhere/`);
+    const response = await fetch(`${front.url}/webhooks/stripe/`);
+
+    expect(response.status).toBe(404);
+    expect(warnings).toEqual([expect.stringContaining('trailing slash')]);
+  });
+
   it('takes a body of exactly the limit only as far as an event can hold it', async () => {
     const url = await start(async () => ({ kind: 'returned', payload: 'null' }));
     const post = (bytes: number) =>
