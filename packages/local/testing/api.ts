@@ -79,7 +79,12 @@ export interface TestOutcome {
   readonly outcome: string;
   /** Why it was queued or parked. */
   readonly reason?: string;
-  readonly error?: { readonly name: string; readonly message: string };
+  readonly error?: {
+    readonly name: string;
+    readonly message: string;
+    /** `file:line:column` in the handler's code. */
+    readonly location?: string | undefined;
+  };
 }
 
 /** The result of a delivery. `outcome`, `reason` and `error` describe its first event. */

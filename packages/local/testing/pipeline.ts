@@ -56,6 +56,8 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     // Fixed jitter makes retry times and their order repeatable.
     chance: { ...systemChance, random: () => 0.5 },
     dynamodb: createStoreClient(store, (name) => unknownTables.push(name)),
+    // The test runner has already applied its source maps.
+    mapStack: (stack: string) => stack,
     sqs: queues.client,
     bodies: createBodies(config.bodiesBucket),
     secretsManager: { send: async () => ({ SecretString }) },

@@ -1,5 +1,6 @@
 import { DynamoDBClient, QueryCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { encodeFixture } from '../../../../lambda/history/fixture.ts';
 import {
   defineSources,
   github,
@@ -54,6 +55,26 @@ describe('testReceiver', () => {
     expect(receiver.items('accounts')).toEqual([]);
 
     expect(await receiver.drain()).toMatchObject([{ id: 'd-1', outcome: 'processed' }, { outcome: 'duplicate' }]);
+  });
+
+  it('replays an exported fixture with its ID, type and exact bytes', async () => {
+    const handler = vi.fn(credit);
+    await using receiver = await receiverWith(handler);
+    const body = Buffer.from('{ "action": "opened", "big": 9007199254740993 }');
+    const headers = { 'x-github-delivery': 'd-7', 'x-github-event': 'issues', 'x-github-hook-id': '3' };
+    const event = { source: 'github', eventId: 'd-7', type: 'issues.opened', receivedAt: '2020-01-01T00:00:00Z' };
+    const fixture = encodeFixture({ ...event, headers, body, itemIndex: undefined });
+
+    for (const form of [fixture, Buffer.from(fixture), JSON.parse(fixture)]) await receiver.send('github', form);
+
+    expect((await receiver.drain()).map(({ outcome }) => outcome)).toEqual(['processed', 'duplicate', 'duplicate']);
+    expect(handler.mock.calls[0]?.[0]).toMatchObject({ id: 'd-7', headers, rawBody: body });
+  });
+
+  it('locates the error of a handler', async () => {
+    await using receiver = await receiverWith(() => Promise.reject(new Error('bug')));
+
+    expect((await receiver.send('stripe', paid())).error?.location).toContain('test-receiver.test.ts');
   });
 
   it('delivers for a provider that signs with a private key', async () => {
