@@ -94,7 +94,7 @@ export async function runReconcile(
     clock,
     endpoints: await findEndpoints(client, ownUrl, (endpoint) => `${endpoint.id} for ${endpoint.url}`),
     inbox: await deployment.inbox(),
-    history: undefined,
+    history: await deployment.history(),
     places: await openOtherPlaces(deployment, source, window, context),
     createdAt: deployment.createdAt,
     onProgress(sent: number): void {

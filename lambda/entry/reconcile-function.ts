@@ -3,6 +3,7 @@ import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { createReadRecords } from '../adapters/dynamodb/read-records.ts';
 import { translateError } from '../adapters/dynamodb/translate-error.ts';
+import { createHistoryTable } from '../adapters/history/history-table.ts';
 import { queueUnavailable } from '../adapters/queue-unavailable.ts';
 import { createApiKeys } from '../adapters/secrets/api-keys.ts';
 import { readDepth } from '../adapters/sqs/queue-depth.ts';
@@ -13,20 +14,22 @@ import type { Serve } from './serve.ts';
 
 export interface ReconcileParts extends Pick<ReconcileSourceDeps, 'sources' | 'telemetry' | 'clock' | 'get' | 'post'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
+  /** Absent when event history is off. */
+  readonly historyTable?: string | undefined;
   readonly sqs: Pick<SQSClient, 'send'>;
   readonly secrets: Pick<SecretsManagerClient, 'send'>;
 }
 
 /** What a provider sent against the inbox. The event is the name of the source. */
 export function createReconcileFunction(config: Environment<'reconcile'>, parts: ReconcileParts): Serve<void> {
-  const { dynamodb, sqs, secrets } = parts;
+  const { dynamodb, sqs, secrets, historyTable } = parts;
   const readRecords = createReadRecords(dynamodb, config.inboxTable);
   const reconcileSource = createReconcileSource({
     ...parts,
     webhooksUrl: config.webhooksUrl,
     window: dedupWindow(config.dedupWindowDays),
     apiKeys: createApiKeys(secrets, config.apiKeysId),
-    history: undefined,
+    history: historyTable === undefined ? undefined : createHistoryTable(dynamodb, historyTable),
     inbox: {
       readMany: (keys) =>
         readRecords(keys).catch((error) => {

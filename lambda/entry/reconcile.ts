@@ -9,7 +9,7 @@ import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemClock } from '../adapters/system.ts';
 import { createReconcileTelemetry } from '../adapters/telemetry/reconcile-telemetry.ts';
 import { seconds } from '../core/time.ts';
-import { readEnvironment } from '../environment.ts';
+import { readEnvironment, readHistoryConfig } from '../environment.ts';
 import { sources } from '../webhooks.ts';
 import { createReconcileFunction } from './reconcile-function.ts';
 import { serve } from './serve.ts';
@@ -26,6 +26,7 @@ const reconcile = createReconcileFunction(config, {
   get: createGet(ANSWER_TIMEOUT),
   post: createPost(ANSWER_TIMEOUT),
   dynamodb: createDynamoClient(),
+  historyTable: readHistoryConfig(process.env)?.table,
   sqs: createSqsClient(),
   secrets: new SecretsManagerClient(clientLimits(1500)),
 });

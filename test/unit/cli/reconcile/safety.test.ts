@@ -110,6 +110,19 @@ describe('an event that may have been applied', () => {
   });
 });
 
+it('event history separates ignored, discarded and parked events from missing ones', async () => {
+  await start('stripe');
+  const states = ['ignored', 'discarded', 'parked', 'finished'];
+  scene.remember(...states.map((id) => ({ id })), { id: 'lost' });
+  const records = new Map(states.map((state) => [`stripe#${state}`, { state }]));
+  scene.deployment.history = async () => ({ readMany: async () => records }) as never;
+
+  const { printed, noted } = await scene.reconcile(RESEND);
+
+  expect(printed[0]).toContain('1 parked, 1 ignored, 1 discarded, 1 unconfirmed, 1 missing');
+  expect([resent, noted.join()]).toEqual([['lost'], expect.stringContaining('events backfill')]);
+});
+
 describe('coverage', () => {
   it('includes a replaced endpoint, and resends to its successor', async () => {
     await start('stripe');
