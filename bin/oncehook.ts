@@ -43,9 +43,11 @@ void run(process.argv.slice(2), {
   post: createPost(ANSWER_TIMEOUT),
   get: createGet(ANSWER_TIMEOUT),
   hasApp: existsSync(resolve(project, 'cdk.json')),
-  createProject: (folder) => createProject(folder, root, version),
+  createProject: (folder, template) => createProject(folder, root, version, template),
   startLocalAws: (options) => startLocalAws(project, options, root),
-  loadSources: (entry) => loadSources(entry ?? readState()?.entry ?? findEntry(project)),
+  // ONCEHOOK_SOURCES is the deprecated name of ONCEHOOK_ENTRY.
+  loadSources: async (entry) =>
+    loadSources(entry ?? process.env['ONCEHOOK_SOURCES'] ?? readState()?.entry ?? findEntry(project)),
   readLocalState: readState,
   readFile: readBody,
   writeNewFile,
@@ -57,6 +59,10 @@ void run(process.argv.slice(2), {
   async openDeployment(place) {
     const { openDeployment } = await import('../cli/aws/deployment.ts');
     return openDeployment(place);
+  },
+  async openSecrets(account, secretId) {
+    const { openSecrets } = await import('../cli/aws/deployment.ts');
+    return openSecrets(account, secretId);
   },
 }).then((code) => {
   process.exitCode = code;

@@ -2,7 +2,9 @@ import type { Sources } from '../lambda/authoring/define-sources.ts';
 import type { Get, Post } from '../lambda/core/http.ts';
 import type { Chance, Clock } from '../lambda/core/ports.ts';
 import type { Deployment } from './aws/deployment.ts';
-import type { Place } from './aws/place.ts';
+import type { Account, Place } from './aws/place.ts';
+import type { SigningSecretStore } from './aws/secrets-manager.ts';
+import type { TemplateName } from './init/templates.ts';
 import type { LocalState } from './local-state.ts';
 
 /** What the commands run in; each part is opened only by the command that needs it. */
@@ -17,7 +19,7 @@ export interface Context {
   /** Whether there is a CDK app in the working directory, or around it. */
   readonly hasApp: boolean;
   /** Writes a new project. @throws UserError naming what is in the way. */
-  createProject(folder: string): void;
+  createProject(folder: string, template?: TemplateName): void;
   /** Becomes the program that runs the receiver of the app here. @throws UserError when it is not installed. */
   startLocalAws(options: readonly string[]): Promise<void>;
   /**
@@ -33,6 +35,8 @@ export interface Context {
   writeNewFile(path: string, bytes: Uint8Array): Promise<void>;
   /** @throws UserError when there is no such stack, or it is none of Oncehook's. */
   openDeployment(place: Place): Promise<Deployment>;
+  /** Opens a secret by name or ARN, without a stack. */
+  openSecrets(account: Account, secretId: string): Promise<SigningSecretStore>;
   /** Who works here, for the history of what they change. */
   operatorName(): string;
   /** A provider's API key from the environment. */

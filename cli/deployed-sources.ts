@@ -49,7 +49,7 @@ export async function requireIdentifyingSource(
 ): Promise<Source> {
   const sources = await deployedSources(deployment);
   const deployed = sources === undefined ? undefined : knownSource(sources, name);
-  if (deployed !== undefined && !identifiesByCode(deployed)) return deployed;
+  if (deployed !== undefined && deployed.id === undefined && !presetUsesCode(deployed)) return deployed;
   const loaded = await context.loadSources().catch((error: unknown) => {
     if (!isExpectedError(error)) throw error;
     const why = deployed === undefined ? NO_DEFINITIONS : `Source "${name}" computes event IDs in your code.`;
@@ -58,8 +58,9 @@ export async function requireIdentifyingSource(
   return knownSource(loaded, name);
 }
 
-const identifiesByCode = ({ id, provider }: Source): boolean =>
-  [id, ...Object.values(provider)].some((value) => typeof value === 'function');
+/** Whether a preset reads IDs or types with functions, which a snapshot lacks. */
+export const presetUsesCode = ({ provider }: Source): boolean =>
+  [provider, ...provider.id].some((part) => Object.values(part).some((value) => typeof value === 'function'));
 
 export const NO_DEFINITIONS =
   'Cannot read source definitions from the deployment; they need a redeploy and cloudformation:GetTemplateSummary.';

@@ -14,10 +14,25 @@ export interface PlaceOptions {
 /** Adds the options that select a deployment, and `--json` with the given description. */
 export const withPlaceOptions = (command: Command, json: string): Command =>
   command
-    .option('--stack <name>', 'deployed stack, or STACK/RECEIVER (default: the local emulator)')
-    .option('--region <region>', 'AWS Region of the stack (default: from your AWS configuration)')
+    .option(
+      '--stack <name>',
+      'deployed stack, or STACK/RECEIVER (default: the local emulator)',
+      matching(/^[A-Za-z][\w:/-]*$/, 'a stack name or ARN'),
+    )
+    .option(
+      '--region <region>',
+      'AWS Region of the stack (default: from your AWS configuration)',
+      matching(/^[a-z]+(-[a-z]+)+-\d+$/, 'a Region code such as eu-west-1'),
+    )
     .addOption(new Option('--local', 'deprecated: the local emulator is the default').conflicts('stack').hideHelp())
     .option('--json', json);
+
+const matching =
+  (pattern: RegExp, expected: string) =>
+  (text: string): string => {
+    if (pattern.test(text)) return text;
+    throw new InvalidArgumentError(`Expected ${expected}.`);
+  };
 
 /** Says on standard error where it works. @throws UserError when there is no such place. */
 export async function openPlace(

@@ -1,4 +1,5 @@
 import { Command, Option } from 'commander';
+import { once } from '../lambda/core/once.ts';
 import type { Context, ExitCode } from './context.ts';
 import { addDlqCommand } from './dlq/command.ts';
 import { addDoctorCommand } from './doctor/command.ts';
@@ -22,7 +23,7 @@ const HELP_WIDTH = 100;
  * @param end Receives the exit code of the command that ran.
  */
 export function createProgram(base: Context, end: (code: ExitCode) => void): Command {
-  const context: Context = { ...base, loadSources: () => base.loadSources(program.getOptionValue('entry')) };
+  const context: Context = { ...base, loadSources: once(() => base.loadSources(program.getOptionValue('entry'))) };
   const { terminal } = context;
   const program = new Command('oncehook')
     .description('Create, run and operate an exactly-once webhook receiver on AWS.')

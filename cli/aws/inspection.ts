@@ -6,6 +6,7 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import {
   type EventSourceMappingConfiguration,
+  GetAccountSettingsCommand,
   GetFunctionConfigurationCommand,
   type LambdaClient,
   ListEventSourceMappingsCommand,
@@ -81,6 +82,12 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
         ...(deliveriesUrl !== undefined && { 'deliveries queue': await ofQueue(deliveriesUrl) }),
       };
     },
+    /** The concurrency that functions without a reservation share in this account and Region. */
+    unreservedConcurrency: (): Promise<number | undefined> =>
+      askLambda('GetAccountSettings', 'this account and Region', async (client) => {
+        const { AccountLimit: limit } = await client.send(new GetAccountSettingsCommand({}));
+        return limit?.UnreservedConcurrentExecutions;
+      }),
     /** The environment of the function that works on queued events; `undefined` when no function does. */
     async workEnvironment(): Promise<Readonly<Record<string, string>> | undefined> {
       const [mapping] = await ofQueue(resources.eventsUrl);

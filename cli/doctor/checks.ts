@@ -2,39 +2,35 @@ import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { INBOX } from '../../lambda/contract.ts';
 import { apiKeyNameOf } from '../../lambda/core/api-key-name.ts';
 import { type DedupWindow, dedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
-import { type DurationMs, days } from '../../lambda/core/time.ts';
+import { type DurationMs, days, seconds } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { readKnown } from '../../lambda/environment.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';
 import type { Terminal } from '../context.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
-import { describeProblem } from '../secret/new-secret.ts';
+import { plural } from '../printable.ts';
+import { describeMistake, describeProblem } from '../secret/new-secret.ts';
+import { ANY_SECRET } from '../secret/secret-format.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
 import { type Finding, fail, look, ok, warn } from './check.ts';
 
-/** Each source needs a secret that its deliveries can be verified with. Nothing of a secret is in what is found. */
-export const checkSecrets = (lists: SecretLists, sources: Sources): readonly Finding[] =>
-  [...sources.values()].map(({ name, provider }) => {
+/** Each source needs a usable signing secret. Findings never include any part of one. */
+export const checkSecrets = (lists: SecretLists, names: readonly string[], sources: Sources): readonly Finding[] =>
+  names.map((name) => {
     const check = `secret of ${name}`;
     const secrets = secretsOf(lists, name);
-    if (secrets === 'broken') return fail(check, 'is not a list of texts, so every delivery is answered 503');
-    if (secrets.length === 0) {
-      return fail(check, `there is none, so every delivery is answered 503: oncehook secret set ${name}`);
-    }
+    const fix = `Run: oncehook secret set ${name}`;
+    if (secrets === 'broken') return fail(check, `not a list of strings, so every delivery gets 503. ${fix}`);
+    if (secrets.length === 0) return fail(check, `not set, so every delivery gets 503. ${fix}`);
+    const format = sources.get(name)?.provider.scheme.secret ?? ANY_SECRET;
     const problems = secrets.flatMap((secret, n) => {
-      const problem = describeProblem(provider.scheme.secret, secret);
-      return problem === undefined ? [] : [`number ${n + 1} ${problem}`];
+      const problem = describeProblem(format, secret) ?? describeMistake(format, secret);
+      return problem === undefined ? [] : [`secret ${n + 1} ${problem}`];
     });
-    const padded = secrets.findIndex((secret) => secret !== secret.trim());
-    if (problems.length === 0 && padded >= 0) {
-      return warn(
-        check,
-        `number ${padded + 1} has white space at an end, which counts: if the provider's has none, all is 401`,
-      );
-    }
-    if (problems.length === 0) return ok(check, secrets.length === 1 ? '1, decodable' : `${secrets.length}, decodable`);
-    return (problems.length === secrets.length ? fail : warn)(check, problems.join('; '));
+    if (problems.length === 0) return ok(check, plural(secrets.length, 'secret'));
+    const isAnyUsable = secrets.some((secret) => describeProblem(format, secret) === undefined);
+    return (isAnyUsable ? warn : fail)(check, `${problems.join('; ')}. ${fix}`);
   });
 
 /** A source whose provider is asked what it sent needs a key for that. */
@@ -148,8 +144,12 @@ const inDays = (duration: DurationMs): string => `${Number((duration / days(1)).
 export async function deployedWindow(
   inspection: Pick<Inspection, 'workEnvironment'>,
 ): Promise<DedupWindow | undefined> {
-  const { dedupWindowDays } = readKnown((await inspection.workEnvironment()) ?? {});
-  return dedupWindowDays === undefined ? undefined : dedupWindow(dedupWindowDays);
+  const variables = (await inspection.workEnvironment()) ?? {};
+  const { dedupWindowDays } = readKnown(variables);
+  if (dedupWindowDays !== undefined) return dedupWindow(dedupWindowDays);
+  // The first release stored the window in seconds.
+  const earlier = variables['ONCEHOOK_DEDUP_WINDOW_SECONDS'];
+  return earlier === undefined || earlier === 'forever' ? earlier : seconds(Number(earlier));
 }
 
 /**

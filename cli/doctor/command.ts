@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { applicationSources, deployedSources } from '../deployed-sources.ts';
 import { knownSource } from '../known-source.ts';
 import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
 import { printable } from '../printable.ts';
@@ -41,12 +42,15 @@ Examples:
 
 async function runDoctor(options: DoctorOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
-  const sources = await context.loadSources();
   const { probe, probeType: type, probes } = options;
   if ((probe === undefined) !== (type === undefined)) throw new UserError('--probe and --probe-type go together');
   if (probe !== undefined && !probes) throw new UserError('--probe sends a delivery, and --no-probes forbids it');
-  const handled = probe === undefined || type === undefined ? undefined : { source: knownSource(sources, probe), type };
   const deployment = await openPlace(options, context);
+  const sources = (await deployedSources(deployment)) ?? (await applicationSources(context));
+  const handled =
+    probe === undefined || type === undefined
+      ? undefined
+      : { source: knownSource(sources ?? (await context.loadSources()), probe), type };
 
   const counts = { ok: 0, warn: 0, fail: 0 };
   for await (const findings of examine({ ...context, deployment, sources }, { probes, handled })) {

@@ -1,17 +1,21 @@
-import type { Source, Sources } from '../../lambda/authoring/define-sources.ts';
+import { type Source, type Sources, signsUrl } from '../../lambda/authoring/define-sources.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { Deployment } from '../aws/deployment.ts';
+import type { Context } from '../context.ts';
+import { applicationSources, NO_DEFINITIONS, presetUsesCode } from '../deployed-sources.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
 import { type Finding, look, warn } from './check.ts';
 import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTables, checkWindow } from './checks.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
+import { checkBodyMismatches, checkConcurrency } from './traffic-checks.ts';
 
-export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'> {
+export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'>, Pick<Context, 'loadSources'> {
   readonly deployment: Deployment;
-  readonly sources: Sources;
+  /** `undefined` when neither the deployment nor an application supplies them. */
+  readonly sources: Sources | undefined;
 }
 
-export interface DoctorWish {
+export interface ProbeOptions {
   /** Whether deliveries are sent. */
   readonly probes: boolean;
   /** An event whose handler is to run. */
@@ -22,33 +26,57 @@ export interface DoctorWish {
  * Looks at a deployment and says what it finds, a check after another. Nothing is changed, but by the handler of an
  * event that was asked for.
  */
-export async function* examine(deps: DoctorDeps, wish: DoctorWish): AsyncIterable<readonly Finding[]> {
-  const { deployment, sources } = deps;
+export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIterable<readonly Finding[]> {
+  const { deployment, clock, sources = new Map<string, Source>() } = deps;
+  if (deps.sources === undefined) {
+    yield [
+      warn('source definitions', `${NO_DEFINITIONS} Provider checks were skipped; pass --entry FILE to run them.`),
+    ];
+  }
+  const names = deps.sources === undefined ? deployment.sourceNames : [...sources.keys()];
   let lists: SecretLists = {};
   yield await look('secrets', async () => {
     lists = decodeSecretLists(await (await deployment.secrets()).read());
-    return checkSecrets(lists, sources);
+    return checkSecrets(lists, names, sources);
   });
   yield await look('API keys', () => checkApiKeys(deployment, sources));
   yield await look('mappings', async () => checkMappings(await deployment.inspection()));
   yield await look('tables', async () => checkTables(await deployment.inspection()));
   yield await checkDeadLetters(deployment);
   yield await look('dedup window', async () => checkWindow(await deployment.inspection(), sources), warn);
-  if (!wish.probes) return;
+  yield await look('Lambda concurrency', (check) => checkConcurrency(check, deployment), warn);
+  yield await look('body mismatches', (check) => checkBodyMismatches(check, deployment, clock.now()), warn);
+  if (!options.probes) return;
 
   const probe = { ...deps, webhooksUrl: deployment.webhooksUrl };
   yield await look('probe of an unknown source', () => probeUnknownSource(probe));
-  for (const source of sources.values()) {
-    const secret = usableSecret(source, lists);
-    // What is wrong with it was said above.
-    if (secret === undefined) continue;
-    yield await look(`probe of ${source.name}`, () => probeSource(probe, source, secret));
+  for (const each of sources.values()) {
+    yield await probeWithSecret(deps, each, lists, (source, secret) => probeSource(probe, source, secret));
   }
-  if (wish.handled === undefined) return;
-  const { source, type } = wish.handled;
-  const secret = usableSecret(source, lists);
-  if (secret !== undefined)
-    yield await look(`probe of ${source.name}`, () => probeHandler(probe, source, secret, type));
+  const { handled } = options;
+  if (handled === undefined) return;
+  yield await probeWithSecret(deps, handled.source, lists, (source, secret) =>
+    probeHandler(probe, source, secret, handled.type),
+  );
+}
+
+/** Runs a probe, with the application's definition of the source if its snapshot is not enough to build a delivery. */
+function probeWithSecret(
+  deps: DoctorDeps,
+  deployed: Source,
+  lists: SecretLists,
+  run: (source: Source, secret: string) => Promise<readonly Finding[]>,
+): Promise<readonly Finding[]> {
+  return look(`probe of ${deployed.name}`, async (check) => {
+    const secret = usableSecret(deployed, lists);
+    // The secret check has reported this.
+    if (secret === undefined) return [];
+    const needsCode = presetUsesCode(deployed) || (signsUrl(deployed.provider) && deployed.publicUrl === undefined);
+    const defined = needsCode ? (await applicationSources(deps))?.get(deployed.name) : deployed;
+    if (defined === undefined) return [warn(check, 'skipped: it needs your code. Pass --entry FILE.')];
+    // The deployed rules decide whether a probe would reach a handler.
+    return run({ ...deployed, provider: defined.provider, publicUrl: defined.publicUrl }, secret);
+  });
 }
 
 function usableSecret({ name, provider }: Source, lists: SecretLists): string | undefined {

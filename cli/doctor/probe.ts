@@ -1,14 +1,11 @@
 /**
- * Probes: deliveries that go the whole way through the API, and change nothing.
+ * Probes are requests to the webhook API that run no handler:
  *
- * - A source that does not exist must be 404: the API answers, and has no route that leads anywhere.
- * - A wrong signature, or a wrong token where nothing is signed, must be 401: the receiver verifies, and has the source.
- * - A true signature on an event of a type that no handler takes must be `ignored`: secret, signature and identity fit
- *   together. Such an event is acknowledged and leaves no row behind. `malformed` is as good: what is said only after
- *   the signature was found true. A source that keeps what has no handler would keep the probe too, and gets none.
+ * - An unknown source must get 404.
+ * - A wrong signature or token must get 401.
+ * - A signed event of an unhandled type must be `ignored`. `malformed` also passes, since it follows signature verification.
  *
- * The receiver counts all of them: as rejected, and as received and ignored. A probe of a real type is another matter: it runs the
- * handler, so it is made only of a source that was named for it.
+ * A probe of a handled type is sent only when the operator asks for it.
  */
 
 import type { Source } from '../../lambda/authoring/define-sources.ts';
@@ -16,9 +13,11 @@ import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { Post } from '../../lambda/core/http.ts';
 import type { Chance, Clock } from '../../lambda/core/ports.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { isWanted } from '../../lambda/process/rule-for.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import type { Answer } from '../send/answer.ts';
+import { predictEvents } from '../send/predict-events.ts';
 import { type PreparedDelivery, prepareDelivery } from '../send/prepare-delivery.ts';
 import { samplesOf } from '../send/samples-of.ts';
 import { send } from '../send/send.ts';
@@ -62,8 +61,9 @@ export async function probeSource(deps: ProbeDeps, source: Source, secret: strin
     ? await sendOnce(deps, signable, secret, delivery, true)
     : await sendOnce(deps, signable, deps.chance.token(), delivery, false);
   const refused = judge(`${check} with a wrong signature`, wrong, [[401, 'unauthenticated']]);
-  if (source.unhandled === 'park') {
-    return [refused, warn(`${check}, signed`, 'not made: the source keeps what has no handler, and would keep it')];
+  const { events } = predictEvents(source, delivery, deps.clock.now());
+  if (source.unhandled === 'park' || source.rules.has('*') || events.some((event) => isWanted(source, event))) {
+    return [refused, warn(`${check}, signed`, 'skipped: the source would handle or park the probe')];
   }
   const signed = await sendOnce(deps, signable, secret, delivery, false);
   return [
@@ -99,7 +99,7 @@ export async function probeHandler(
   return [first, copy];
 }
 
-/** `undefined` when a handler would take it, or none can be made. */
+/** A delivery of the probe's type, or `undefined` if none can be built. */
 async function unhandled({ chance, clock }: ProbeDeps, source: SignableSource): Promise<PreparedDelivery | undefined> {
   const { provider } = source;
   const uuid = chance.token();
@@ -108,8 +108,7 @@ async function unhandled({ chance, clock }: ProbeDeps, source: SignableSource): 
   const isCode = provider.scheme.kind === 'code';
   const file = isCode ? undefined : buildProbeBody(provider, id, NO_TYPE);
   if (!isCode && file === undefined) return undefined;
-  const delivery = await prepareDelivery({ source, type: NO_TYPE, id, file, now: clock.now(), uuid });
-  return delivery.types.some((type) => source.rules.has(type)) ? undefined : delivery;
+  return prepareDelivery({ source, type: NO_TYPE, id, file, now: clock.now(), uuid });
 }
 
 async function sendOnce(

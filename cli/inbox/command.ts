@@ -6,7 +6,8 @@ import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { confirm, requireWhoAndWhy } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { knownSource } from '../known-source.ts';
+import { deployedSources } from '../deployed-sources.ts';
+import { requireSourceName } from '../known-source.ts';
 import { openPlace, type PlaceOptions, wholeNumber, withPlaceOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import { clearEvent, consequencesOf, redeliveryAdvice, requireClearable } from './clear.ts';
@@ -118,10 +119,8 @@ Examples:
   npx oncehook inbox clear github 6f1a0f2e --reason 'replay' --stack Webhooks --yes --json`;
 
 async function show(source: string, eventId: string, options: ScanOptions, context: Context): Promise<ExitCode> {
-  const sources = await context.loadSources();
   const deployment = await openPlace(options, context);
-  const inbox = await deployment.inbox();
-  const record = await findEvent(inbox, sources, source, eventId, (why) => {
+  const record = await findEvent(deployment, source, eventId, (why) => {
     context.terminal.note(why);
     return agreeToScan(deployment, options, context);
   });
@@ -152,8 +151,8 @@ interface ListOptions extends ScanOptions {
 async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const { status, source, contains, limit = MAX_LINES } = options;
-  if (source !== undefined) knownSource(await context.loadSources(), source);
   const deployment = await openPlace(options, context);
+  if (!isOwnSource(source ?? '')) requireSourceName(deployment, source);
   const inbox = await deployment.inbox();
   const all = options.all === true;
   const prefix = source === undefined ? '' : inboxKey(source, '');
@@ -182,22 +181,23 @@ async function clear(sourceName: string, eventId: string, options: ClearOptions,
   const { terminal, clock } = context;
   const wish = { by: options.by ?? context.operatorName(), reason: options.reason };
   requireWhoAndWhy(wish);
-  const sources = await context.loadSources();
   const deployment = await openPlace(options, context);
-  const inbox = await deployment.inbox();
-  const record = await findEvent(inbox, sources, sourceName, eventId, (why) => {
+  const record = await findEvent(deployment, sourceName, eventId, (why) => {
     terminal.note(why);
     return agreeToScan(deployment, options, context);
   });
-  // A source that is gone receives nothing: there would be no next delivery.
-  const source = sources.get(sourceName) ?? (isOwnSource(sourceName) ? sourceName : knownSource(sources, sourceName));
+  // A removed source would never get the next delivery.
+  if (!isOwnSource(sourceName)) requireSourceName(deployment, sourceName);
+  // Only selects the redelivery advice. Sources are usually named after their provider.
+  const provider = (await deployedSources(deployment))?.get(sourceName)?.provider ?? { name: sourceName };
+  const source = isOwnSource(sourceName) ? sourceName : { name: sourceName, provider };
   requireClearable(record, clock.now());
 
   for (const line of rowAsText(record)) terminal.note(line);
   for (const line of consequencesOf(record)) terminal.note(`- ${line}`);
   const name = printable(`${record.row.source} ${shellWord(record.row.eventId)}`);
   await confirm(terminal, `clear ${name}?`, options.yes === true);
-  const entry = await clearEvent(inbox, clock, record, wish);
+  const entry = await clearEvent(await deployment.inbox(), clock, record, wish);
 
   const redeliver = printable(redeliveryAdvice(source, record.row.eventId));
   if (options.json === true) {

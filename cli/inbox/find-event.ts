@@ -1,12 +1,15 @@
-import type { Sources } from '../../lambda/authoring/define-sources.ts';
+import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { isJoined, withNextPart } from '../../lambda/providers/engine/event-name.ts';
+import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
-import { knownSource } from '../known-source.ts';
+import { deployedSources } from '../deployed-sources.ts';
+import { requireSourceName } from '../known-source.ts';
+import { pastedIdAdvice } from '../pasted-text.ts';
 import { printable, shellWord } from '../printable.ts';
 import { listInbox } from './list.ts';
 
@@ -24,31 +27,40 @@ export const isOwnSource = (name: string): boolean => name === OUTBOX_SOURCE || 
  * @throws UserError when the inbox has none or several, or no source is called so.
  */
 export async function findEvent(
-  inbox: OperatorInbox,
-  sources: Sources,
+  deployment: Pick<Deployment, 'inbox' | 'sources' | 'sourceNames'>,
   source: string,
   eventId: string,
   agreeToScan: (why: string) => Promise<void>,
 ): Promise<InboxRecord> {
+  const inbox = await deployment.inbox();
   const names = new Set([eventId, inboxEventId(eventId)]);
   for (const name of names) {
     const found = await inbox.read(inboxKey(source, name));
     if (found !== undefined) return found;
   }
-  if (!isOwnSource(source) && knownSource(sources, source).provider.id.some(isJoined)) {
+  if (!isOwnSource(source)) requireSourceName(deployment, source);
+  const advice = pastedIdAdvice(eventId);
+  if (
+    advice === undefined &&
+    !isOwnSource(source) &&
+    mayHaveCompositeIds((await deployedSources(deployment))?.get(source))
+  ) {
     const prefix = inboxKey(source, withNextPart(eventId));
     const found = await findOne(inbox, prefix, false);
     if (found !== undefined) return found;
-    await agreeToScan(`${printable(eventId)} is at most the first part of an id, and none that failed or was parked`);
+    await agreeToScan(`No event has the ID ${printable(eventId)}. A table scan can find IDs that start with it.`);
     const finished = await findOne(inbox, prefix, true);
     if (finished !== undefined) return finished;
   }
   throw new UserError(
-    `the inbox has no such event of ${source}: it was never claimed, or its dedup window is over (ids are case-sensitive)`,
+    `Event not found in the inbox of ${source}. ${advice ?? 'It was not received, was ignored, is still queued or has expired. IDs are case-sensitive.'}`,
   );
 }
 
-/** More than anybody chooses from. */
+const mayHaveCompositeIds = (source: Source | undefined): boolean =>
+  source?.provider.id.some((location) => isJoined(location) || 'derive' in location) ?? true;
+
+/** Keeps the error message readable. */
 const MOST_NAMED = 20;
 
 async function findOne(inbox: OperatorInbox, prefix: string, all: boolean): Promise<InboxRecord | undefined> {
@@ -63,5 +75,5 @@ async function findOne(inbox: OperatorInbox, prefix: string, all: boolean): Prom
   if (keys.length === 1) return inbox.read(key);
   const ids = keys.map((each) => shellWord(each.slice(each.indexOf('#') + 1)));
   const shown = ids.slice(0, MOST_NAMED).map(printable).join(', ');
-  throw new UserError(`several events begin so: ${shown}${ids.length > MOST_NAMED ? ', …' : ''}. Say which`);
+  throw new UserError(`Several events match: ${shown}${ids.length > MOST_NAMED ? ', …' : ''}. Pass the full ID.`);
 }

@@ -7,6 +7,7 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { OutboxRow } from '../../lambda/core/outbox/outbox-row.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorOutbox } from '../aws/operator-outbox.ts';
+import { pastedIdAdvice } from '../pasted-text.ts';
 
 /** What became of one stuck row. */
 export interface RedrivenRow {
@@ -17,7 +18,10 @@ export interface RedrivenRow {
 /** One row by its outbox id. @throws UserError when it is not owed, or not stuck; nothing was changed. */
 export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<RedrivenRow> {
   const row = await outbox.read(id);
-  if (row === undefined) throw new UserError('no such message is owed: it was sent, or its id is another');
+  if (row === undefined)
+    throw new UserError(
+      `Message not found in the outbox. ${pastedIdAdvice(id) ?? 'It has been sent, or the ID is wrong.'}`,
+    );
   if (row.kind === 'pending' && row.message.state !== 'stuck') {
     throw new UserError(`it is not stuck: its state is ${row.message.state}, and the sweep tries it by itself`);
   }

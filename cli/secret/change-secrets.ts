@@ -3,8 +3,6 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import { targetOfSecretName } from '../../lambda/core/outbox/target.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
-import type { SecretOwner } from '../known-source.ts';
-import { requireUsable } from './new-secret.ts';
 import { decodeSecretLists, encodeSecretLists, type SourceSecrets, secretsOf, withSecrets } from './secret-lists.ts';
 
 /** What a change has left the source with. */
@@ -64,16 +62,15 @@ export function requireList(secrets: SourceSecrets, source: string): readonly st
 /**
  * Makes `secret` the only one of its owner.
  *
- * @throws UserError when the secret is not usable or the store refuses; nothing was changed.
+ * @throws UserError when the write fails; nothing was changed.
  */
 export async function setSecret(
   store: SigningSecretStore,
-  owner: SecretOwner,
+  source: string,
   secret: string,
   replaceBroken: boolean,
 ): Promise<SecretChange> {
-  requireUsable(owner.format, secret);
-  return changeSecrets(store, owner.name, () => [secret], replaceBroken);
+  return changeSecrets(store, source, () => [secret], replaceBroken);
 }
 
 /**
@@ -85,17 +82,16 @@ const MAX_SECRETS = 2;
 /**
  * Makes `secret` the current one and keeps the one before it, so that deliveries signed with either pass.
  *
- * @throws UserError when the secret is not usable or there, when there are two, or the store refuses;
+ * @throws UserError when the secret is already stored, there are two, or the write fails;
  * nothing was changed.
  */
-export async function addSecret(store: SigningSecretStore, owner: SecretOwner, secret: string): Promise<SecretChange> {
-  requireUsable(owner.format, secret);
-  return changeSecrets(store, owner.name, (stored) => {
-    const before = requireList(stored, owner.name);
-    if (before.includes(secret)) throw new UserError(`${owner.name} has this secret already, so nothing was changed`);
+export async function addSecret(store: SigningSecretStore, source: string, secret: string): Promise<SecretChange> {
+  return changeSecrets(store, source, (stored) => {
+    const before = requireList(stored, source);
+    if (before.includes(secret)) throw new UserError(`${source} has this secret already, so nothing was changed`);
     if (before.length >= MAX_SECRETS) {
       throw new UserError(
-        `${owner.name} has ${before.length} secrets already: remove the previous one with oncehook secret drop ${owner.name}, then add`,
+        `${source} has ${before.length} secrets already: remove the previous one with oncehook secret drop ${source}, then add`,
       );
     }
     return [secret, ...before];

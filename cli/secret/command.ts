@@ -1,131 +1,133 @@
-import type { Command } from 'commander';
-import type { Sources } from '../../lambda/authoring/define-sources.ts';
-import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
+import { type Command, Option } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
+import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { findSecretOwner, knownSecretOwner, type SecretOwner } from '../known-source.ts';
-import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { type Context, EXIT, type ExitCode, type Terminal } from '../context.ts';
+import { withPlaceOptions } from '../options.ts';
+import { plural } from '../printable.ts';
 import { addSecret, dropSecret, readSecrets, type SecretChange, setSecret, withoutSecret } from './change-secrets.ts';
 import { formatMasked, maskSecrets } from './masked-secret.ts';
-import { readSecret } from './new-secret.ts';
+import { readSecret, requireUsable } from './new-secret.ts';
+import { openStore, type StoreOptions } from './open-store.ts';
+import { ANY_SECRET, secretFormatOf } from './secret-format.ts';
+
+interface SecretOptions extends StoreOptions {
+  readonly verbatim?: true;
+  readonly replaceBroken?: true;
+  readonly index?: string;
+}
+
+interface SecretRequest extends SecretOptions {
+  readonly store: SigningSecretStore;
+  readonly source: string;
+  readonly format: SecretFormat | undefined;
+  readonly terminal: Terminal;
+}
 
 export function addSecretCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const secret = program
     .command('secret')
-    .summary('the signing secrets of the sources')
+    .summary('set, rotate and list signing secrets')
     .description(
-      'Keeps the signing secrets of the sources: the current one and, while a provider rotates, the one before.\n' +
-        'A secret is read from standard input, or asked for without showing it; never from an argument.',
+      'Manage signing secrets and API keys. Secrets are read from standard input or a hidden prompt, never from arguments.',
     )
     .addHelpText('after', HELP);
 
-  const verb = <Options>(name: string, summary: string, act: Act<Options>) =>
-    withPlaceOptions(secret.command(name), 'one JSON object')
+  const subcommand = (name: string, summary: string, act: (request: SecretRequest) => Promise<SecretChange>): Command =>
+    withPlaceOptions(secret.command(name), 'print one JSON object')
       .summary(summary)
       .description(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)
       .argument(
         '<source>',
-        'a source; deliver:<target> for messages to a target; reconcile:<source> for the API key of its provider',
+        'source name, deliver:<target> for an outbound target, or reconcile:<source> for an API key',
       )
-      // Looked at below: commander would repeat them, and one of them may be a secret.
+      .addOption(new Option('--secret-id <id>', 'deprecated: use --stack').conflicts('stack').hideHelp())
+      // Rejected below, because commander's error would print them and one may be a secret.
       .allowExcessArguments()
       .addHelpText('after', EXIT_CODES)
-      .action(async (source: string, options: PlaceOptions & Options, { args }: Command) => {
+      .action(async (source: string, options: SecretOptions, { args }: Command) => {
         if (args.length > 1) throw new UserError(NEVER_AN_ARGUMENT);
-        const sources = await context.loadSources();
-        const deployment = await openPlace(options, context);
-        const isApiKey = sourceOfApiKeyName(source) !== undefined;
-        const store = await (isApiKey ? deployment.apiKeys() : deployment.secrets());
-        const secrets = await act({ store, sources, source }, options);
-        report(source, secrets, findSecretOwner(sources, source), options, context);
+        const { store, findSource } = await openStore(source, options, context);
+        const format = await secretFormatOf(source, findSource).catch(async (error: unknown) => {
+          // The secrets of a removed source can still be shown and dropped.
+          if ((name === 'show' || name === 'drop') && (await readSecrets(store, source)).length > 0) return undefined;
+          throw error;
+        });
+        const request = { ...options, store, source, format, terminal: context.terminal };
+        report(request, await act(request));
         end(EXIT.done);
       });
-  const { terminal } = context;
-  const readNew = (owner: SecretOwner) => readSecret(terminal, `secret of ${owner.name}`);
-  const changed = ({ secrets, warning }: SecretChange): readonly string[] => {
-    if (warning !== undefined) terminal.note(`note: ${warning}`);
-    return secrets;
-  };
 
-  verb<{ readonly replaceBroken?: true }>(
-    'set',
-    'make a secret from standard input the only one',
-    async ({ store, sources, source }, { replaceBroken }) => {
-      const owner = knownSecretOwner(sources, source);
-      return changed(await setSecret(store, owner, await readNew(owner), replaceBroken === true));
-    },
-  ).option('--replace-broken', 'start anew when what is stored for all sources cannot be read');
+  subcommand('set', 'replace all secrets of a source with a new one', async (request) =>
+    setSecret(request.store, request.source, await readNew(request), request.replaceBroken === true),
+  )
+    .option('--verbatim', VERBATIM)
+    .option('--replace-broken', "overwrite an unreadable stored value, losing all sources' secrets");
 
-  verb(
-    'add',
-    'put a new current secret from standard input before the existing one',
-    async ({ store, sources, source }) => {
-      const owner = knownSecretOwner(sources, source);
-      return changed(await addSecret(store, owner, await readNew(owner)));
-    },
+  subcommand('add', 'add a new secret and keep the previous one valid', async (request) =>
+    addSecret(request.store, request.source, await readNew(request)),
+  ).option('--verbatim', VERBATIM);
+
+  subcommand('drop', 'remove the previous secret', drop).option(
+    '--index <n>',
+    'remove this secret instead; 1 is the current one',
   );
 
-  verb<{ readonly index?: string }>(
-    'drop',
-    'remove the previous secret, or the one with an index',
-    async ({ store, source }, { index }) => {
-      if (index !== undefined && !/^[1-9]\d{0,2}$/.test(index)) throw new UserError('--index counts from 1');
-      const left = changed(await dropSecret(store, source, index === undefined ? undefined : Number(index)));
-      if (left.length === 0) terminal.note(`note: ${withoutSecret(source)} until it has a secret`);
-      return left;
-    },
-  ).option('--index <n>', 'which one, as show counts them: 1 is the current');
-
-  verb('show', 'list the secrets, masked', async ({ store, sources, source }) => {
-    const secrets = await readSecrets(store, source);
-    if (secrets.length === 0) knownSecretOwner(sources, source);
-    return secrets;
-  });
+  subcommand('show', 'list the secrets, masked', async ({ store, source }) => ({
+    secrets: await readSecrets(store, source),
+    warning: undefined,
+  }));
 }
 
-/** What a verb does. @returns the secrets that there are then. */
-type Act<Options> = (
-  on: { readonly store: SigningSecretStore; readonly sources: Sources; readonly source: string },
-  options: Options,
-) => Promise<readonly string[]>;
+const VERBATIM = 'keep quotes and spaces, and accept an unusual format';
 
 const NEVER_AN_ARGUMENT =
-  'a secret is never an argument: it would be visible in the list of processes and in the shell history. ' +
-  'Pipe it in, or type it when asked; one that was typed here should be replaced';
+  'Do not pass a secret as an argument: it is visible in the process list and shell history. ' +
+  'Pipe it in or enter it at the prompt, and rotate any secret that you passed.';
 
 const EXIT_CODES = `
 Exit codes:
-  0  done
-  1  refused, and nothing was changed unless the message says so`;
+  0  success
+  1  failed; nothing was changed unless the message says so`;
 
 const HELP = `
-${EXIT_CODES.trim()}
+The receiver loads a new secret within 5 minutes, or on the first signature mismatch.
+${EXIT_CODES}
 
 Examples:
-  npx oncehook secret set stripe                                 asks for it
-  npx oncehook secret set stripe --stack NAME < secret.txt       in AWS
-  openssl rand -hex 32 | npx oncehook secret add github
+  npx oncehook secret set stripe
+  npx oncehook secret set stripe --stack Webhooks < secret.txt
+  npx oncehook secret add github
   npx oncehook secret drop github
   npx oncehook secret show github
-  npx oncehook secret set reconcile:stripe                       the API key that reconcileEvery needs
+  npx oncehook secret set reconcile:stripe`;
 
-A receiver takes a new secret up within 5 minutes, or at the first delivery that fits none it knows.`;
+async function readNew({ source, format, verbatim, terminal }: SecretRequest): Promise<string> {
+  if (format === undefined) {
+    terminal.note(
+      `note: The provider of ${source} is unknown, so the secret's format is not checked. Pass --entry FILE to check it.`,
+    );
+  }
+  const secret = await readSecret(terminal, `Secret for ${source}`, verbatim === true ? undefined : format);
+  requireUsable(format ?? ANY_SECRET, secret, verbatim === true);
+  return secret;
+}
 
-function report(
-  source: string,
-  secrets: readonly string[],
-  owner: SecretOwner | undefined,
-  { json }: PlaceOptions,
-  { terminal }: Context,
-): void {
-  const masked = maskSecrets(secrets, owner?.format);
+async function drop({ store, source, index, terminal }: SecretRequest): Promise<SecretChange> {
+  if (index !== undefined && !/^[1-9]\d{0,2}$/.test(index))
+    throw new UserError('--index must be an integer, starting at 1.');
+  const change = await dropSecret(store, source, index === undefined ? undefined : Number(index));
+  if (change.secrets.length === 0) terminal.note(`note: Until you set a secret, ${withoutSecret(source)}.`);
+  return change;
+}
+
+function report({ source, format, json, terminal }: SecretRequest, { secrets, warning }: SecretChange): void {
+  if (warning !== undefined) terminal.note(`note: ${warning}`);
+  const masked = maskSecrets(secrets, format);
   if (json === true) {
     terminal.print(JSON.stringify({ source, secrets: masked }));
     return;
   }
-  terminal.print(`${source}: ${secrets.length === 0 ? 'no secret' : countOf(secrets.length)}`);
+  terminal.print(`${source}: ${secrets.length === 0 ? 'no secret' : plural(secrets.length, 'secret')}`);
   for (const secret of masked) terminal.print(formatMasked(secret));
 }
-
-const countOf = (count: number): string => (count === 1 ? '1 secret' : `${count} secrets`);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
-import { describeProblem } from './new-secret.ts';
+import { describeMistake, describeProblem } from './new-secret.ts';
 
 /**
  * What may be shown of a secret: enough to tell two apart, and nothing to read it by. The hash's first
@@ -30,7 +30,7 @@ export function maskSecrets(secrets: readonly string[], format: SecretFormat | u
     characters: secret.length,
     endsWith: secret.length >= LONG_CHARACTERS ? secret.slice(-4) : undefined,
     sha256: createHash('sha256').update(secret).digest('hex').slice(0, 8),
-    problem: format === undefined ? undefined : describeProblem(format, secret),
+    problem: format === undefined ? undefined : (describeProblem(format, secret) ?? describeMistake(format, secret)),
   }));
 }
 

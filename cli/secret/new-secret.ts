@@ -3,37 +3,65 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { Terminal } from '../context.ts';
+import { residueOf, withoutResidue } from '../pasted-text.ts';
 
 /**
- * Takes a secret from standard input, or from a person without showing it. One line break at the end is
- * not part of it; everything else is.
+ * Reads a secret from standard input or a hidden prompt, without a byte order mark or surrounding line breaks. Quotes and
+ * whitespace are removed only if `format` shows that they cannot belong to the secret.
  *
- * @param what It is called so when it is asked for.
- * @throws UserError when it is no text of one line, or has control characters.
+ * @throws UserError unless it is one line of UTF-8 text.
  */
-export async function readSecret(terminal: Terminal, what: string): Promise<string> {
+export async function readSecret(
+  terminal: Terminal,
+  prompt: string,
+  format: SecretFormat | undefined,
+): Promise<string> {
   const text = terminal.isInteractive
-    ? await terminal.askHidden(`${what} (not shown): `)
+    ? await terminal.askHidden(`${prompt} (not shown): `)
     : decode(await terminal.readInput());
-  const secret = text.replace(/\r?\n$/, '');
-  // A terminal with TERM=dumb takes Backspace for a character.
+  const line = text.replaceAll(/^[\uFEFF\r\n]+|[\r\n]+$/g, '');
+  const secret =
+    format !== undefined && !fits(format, line) && fits(format, withoutResidue(line)) ? withoutResidue(line) : line;
+  if (secret.includes('\0')) throw new UserError(NOT_UTF_8);
+  // With TERM=dumb, Backspace arrives as a character.
   if (/\p{Cc}/u.test(secret)) {
-    throw new UserError('the secret has a line break or another control character in it: give one plain line');
+    throw new UserError('The secret contains a line break or another control character. Provide a single line.');
   }
+  if (secret !== line) terminal.note(`note: Removed ${residueOf(line)} from the secret.`);
   return secret;
 }
 
+const fits = (format: SecretFormat, secret: string): boolean =>
+  examineSecret(format, secret) === 'usable' && hasShape(format, secret);
+
+const hasShape = ({ shape }: SecretFormat, secret: string): boolean =>
+  shape === undefined || new RegExp(shape.pattern).test(secret);
+
 /**
- * Refuses what no delivery could be verified with, or what is easily guessed.
+ * Rejects a secret that is unusable or, unless `isVerbatim`, probably a mistake.
  *
- * @throws UserError that says nothing of the secret.
+ * @throws UserError that names the cause and never the secret.
  */
-export function requireUsable(format: SecretFormat, secret: string): void {
+export function requireUsable(format: SecretFormat, secret: string, isVerbatim: boolean): void {
   const problem = describeProblem(format, secret);
-  if (problem !== undefined) throw new UserError(`the secret ${problem}, so nothing was changed`);
+  if (problem !== undefined) throw new UserError(`The secret ${problem}. Nothing was changed.`);
+  const mistake = isVerbatim ? undefined : describeMistake(format, secret);
+  if (mistake !== undefined) {
+    throw new UserError(`The secret ${mistake}. Nothing was changed. Correct it, or add --verbatim if it is right.`);
+  }
 }
 
-/** What is wrong with a secret, in words that follow its name; `undefined` when nothing is. */
+/** Why a usable secret is probably not the provider's. Completes "The secret …". */
+export function describeMistake(format: SecretFormat, secret: string): string | undefined {
+  if (/^(export )?[A-Z][A-Z0-9]*_[A-Z0-9_]+ ?=[^=]/.test(secret))
+    return 'looks like a variable assignment (NAME=value)';
+  if (/[•●…]|\*{4}/.test(secret)) return 'looks masked or truncated';
+  const residue = residueOf(secret);
+  if (residue !== undefined) return `has ${residue}`;
+  return hasShape(format, secret) ? undefined : `has the wrong format: expected ${format.shape?.description}`;
+}
+
+/** Why a secret cannot verify signatures or is easy to guess. Completes "The secret …". */
 export function describeProblem(format: SecretFormat, secret: string): string | undefined {
   const verdict = examineSecret(format, secret);
   switch (verdict) {
@@ -42,7 +70,8 @@ export function describeProblem(format: SecretFormat, secret: string): string | 
     case 'empty':
       return 'is empty';
     case 'undecodable':
-      if (format.publicKey !== undefined) return `is no ${PUBLIC_KEYS[format.publicKey]} in ${format.encoding}`;
+      if (format.publicKey !== undefined)
+        return `is not a valid ${PUBLIC_KEYS[format.publicKey]} in ${format.encoding}`;
       return `is not ${ENCODINGS[format.encoding]}${format.stripPrefix === undefined ? '' : ` after ${format.stripPrefix}`}`;
     case 'too_short':
       return `is shorter than ${format.minKeyBytes} bytes`;
@@ -53,12 +82,14 @@ export function describeProblem(format: SecretFormat, secret: string): string | 
 
 const PUBLIC_KEYS = { ed25519: 'Ed25519 public key of 32 bytes', 'ecdsa-p256': 'P-256 public key as SPKI' } as const;
 
-const ENCODINGS = { utf8: 'well-formed text', base64: 'base64 with its padding', hex: 'hex' } as const;
+const ENCODINGS = { utf8: 'well-formed text', base64: 'padded base64', hex: 'hex' } as const;
+
+const NOT_UTF_8 = 'The secret is not UTF-8 text; it may be UTF-16. Save it as UTF-8.';
 
 function decode(bytes: Uint8Array): string {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
-    throw new UserError('the secret is not UTF-8 text');
+    throw new UserError(NOT_UTF_8);
   }
 }

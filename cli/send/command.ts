@@ -1,12 +1,15 @@
 import type { Command } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { readFixture } from '../../lambda/history/fixture.ts';
 import { ruleFor } from '../../lambda/process/rule-for.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { knownSource } from '../known-source.ts';
 import { wholeNumber } from '../options.ts';
 import { describeProblem, readSecret } from '../secret/new-secret.ts';
+import type { Answer } from './answer.ts';
 import { chooseTarget, type Target } from './choose-target.ts';
+import { explainAnswer } from './explain-answer.ts';
 import { prepareDelivery } from './prepare-delivery.ts';
 import { beginReport } from './report-answers.ts';
 import { send } from './send.ts';
@@ -42,7 +45,7 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
         'are one event: the same id and body, each signed anew.',
     )
     .argument('<source>', 'one of your sources')
-    .argument('<type>', 'event type, such as invoice.paid')
+    .argument('[type]', 'event type, such as invoice.paid (optional for an exported event)')
     .option('--times <n>', 'how many copies', wholeNumber(1, MAX_TIMES), 1)
     .option('--concurrency <n>', 'how many at once', wholeNumber(1, MAX_CONCURRENCY), 1)
     .option('--id <id>', 'event id (default: a fresh one)')
@@ -53,7 +56,7 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
     .option('--retry <n>', 'send a copy again, up to n times, until it succeeds', wholeNumber(0, MAX_RETRIES), 0)
     .option('--json', 'one JSON object a line: the answers, then a summary')
     .addHelpText('after', HELP)
-    .action(async (source: string, type: string, options: SendFlags) =>
+    .action(async (source: string, type: string | undefined, options: SendFlags) =>
       end(await runSend(source, type, options, context)),
     );
 }
@@ -76,15 +79,25 @@ Examples:
   npx oncehook send stripe invoice.paid --tamper
   npx oncehook send stripe invoice.paid --secret-stdin --url https://….amazonaws.com/webhooks/stripe < secret.txt`;
 
-async function runSend(sourceName: string, type: string, options: SendFlags, context: Context): Promise<ExitCode> {
+async function runSend(
+  sourceName: string,
+  givenType: string | undefined,
+  options: SendFlags,
+  context: Context,
+): Promise<ExitCode> {
   const { terminal, clock, chance, post } = context;
   const source = requireSignable(knownSource(await context.loadSources(), sourceName));
   const target = chooseTarget(source.name, options.url, options.secretStdin === true, context.readLocalState());
+  const file = await readBody(options, target, context);
+  const fixture = readFixture(file);
+  const type = givenType ?? fixture?.type;
+  if (type === undefined) throw new UserError(`Missing event type. Run: oncehook send ${source.name} TYPE`);
   const delivery = await prepareDelivery({
     source,
     type,
     id: options.id,
-    file: await readBody(options, target, context),
+    file: fixture?.body ?? file,
+    fixture,
     now: clock.now(),
     uuid: chance.token(),
   });
@@ -102,8 +115,15 @@ async function runSend(sourceName: string, type: string, options: SendFlags, con
   const { url } = target;
   const report = beginReport({ url, times: options.times, delivery }, options.json === true, terminal.print);
   const plan = { ...options, url, source, secret, delivery, tamper: options.tamper === true };
-  const { unwanted, unreachable } = await send(plan, { post, clock, onAnswer: report.answer });
+  let first: Answer | undefined;
+  const onAnswer = (answer: Answer): void => {
+    first ??= answer;
+    report.answer(answer);
+  };
+  const { unwanted, unreachable } = await send(plan, { post, clock, onAnswer });
   report.end();
+  const explanation = first === undefined ? undefined : explainAnswer(first, plan, clock.now());
+  if (explanation !== undefined) terminal.note(`note: ${explanation}`);
   if (unreachable !== undefined) {
     throw new UserError(target.isLocal ? `${unreachable}; start local AWS with npx oncehook start` : unreachable);
   }
@@ -137,7 +157,8 @@ async function secretFor(
   if (target.secret === 'ask' && secretStdin !== true && !terminal.isInteractive) {
     throw new UserError(`the secret of ${name} is not known here: add --secret-stdin and pipe it in`);
   }
-  const secret = target.secret === 'ask' ? await readSecret(terminal, `secret of ${name}`) : target.secret;
+  const secret =
+    target.secret === 'ask' ? await readSecret(terminal, `Secret for ${name}`, provider.scheme.secret) : target.secret;
   // However short: it is the receiver that was given it.
   if (decodeSecret(provider.scheme.secret, secret) !== undefined) return secret;
   throw new UserError(`the secret ${describeProblem(provider.scheme.secret, secret)}, so nothing was sent`);

@@ -1,14 +1,17 @@
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import type { EventFixture } from '../../lambda/history/fixture.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-name.ts';
-import { formObject, looksLikeJson } from '../../lambda/providers/engine/form.ts';
+import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { typesAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BuildSample, ProviderSamples } from '../../lambda/providers/engine/sample.ts';
+import { readBody } from '../../lambda/receive/parse-body.ts';
 import { idHeaders, typeHeaders } from './event-headers.ts';
-import { jsonBody } from './json-body.ts';
+import { describeInvalidJson } from './json-body.ts';
+import { predictEvents } from './predict-events.ts';
 import { samplesOf } from './samples-of.ts';
 import type { SignableSource } from './signable-source.ts';
 
@@ -34,6 +37,8 @@ export interface SendOptions {
   readonly id: string | undefined;
   /** Absent for a sample. */
   readonly file: Uint8Array | undefined;
+  /** The exported event whose body is `file`. */
+  readonly fixture?: EventFixture | undefined;
   readonly now: EpochMs;
   readonly uuid: string;
 }
@@ -44,17 +49,22 @@ export interface SendOptions {
  *
  * @throws UserError when there is no sample, or the id cannot be sent.
  */
-export async function prepareDelivery(wish: SendOptions): Promise<PreparedDelivery> {
-  const { source, type, file } = wish;
+export async function prepareDelivery(options: SendOptions): Promise<PreparedDelivery> {
+  const { source, type, file, fixture } = options;
   const { provider, signer } = source;
   const samples = await samplesOf(provider);
-  const id = wish.id ?? samples.newId(wish.uuid, type);
+  // A fixture's event ID differs from the provider's if the source has an `id` function.
+  const exportedId =
+    fixture === undefined ? undefined : (idAt(provider, fixture.headers, undefined) ?? fixture.eventId);
+  const id = options.id ?? exportedId ?? samples.newId(options.uuid, type);
   refuseUnsendable(type, provider, id);
-  const delivery = seen(provider, type, id, file ?? sampleBody(wish, samples, id));
+  const delivery = withHeaders(options, id, file ?? sampleBody(options, samples, id));
   const { types, eventId } = delivery;
   const notes = [
-    ...typeNotes(type, types),
-    ...(wish.id === undefined || wish.id === eventId ? [] : [idNote(source, eventId, file !== undefined)]),
+    ...(file !== undefined && readBody(provider, file) === undefined
+      ? [`The file ${describeInvalidJson(file)}.`]
+      : typeNotes(type, types)),
+    ...(options.id === undefined || options.id === eventId ? [] : [idNote(source, eventId, file !== undefined)]),
     ...(file === undefined || signer.rewrites === undefined ? [] : [signer.rewrites]),
   ];
   return { ...delivery, notes };
@@ -68,11 +78,24 @@ function sampleBody({ source, type, now }: SendOptions, samples: ProviderSamples
   return Buffer.from(form === true ? writeForm(value) : stringifyJson(value));
 }
 
-/** What the receiver will see in a body. */
-function seen(provider: AnyPreset, type: string, id: string, body: Uint8Array): Omit<PreparedDelivery, 'notes'> {
-  const event = eventsAt(provider, valueIn(provider, body))?.[0];
-  const headers = headersOf(provider, type, id, event, body);
-  return { id, eventId: idAt(provider, headers, event), types: typesAt(provider, headers, event), body, headers };
+/** Adds headers to a body, and predicts the ID and types that the receiver will see. */
+function withHeaders(options: SendOptions, id: string, body: Uint8Array): Omit<PreparedDelivery, 'notes'> {
+  const { source, type, fixture, now } = options;
+  const { provider } = source;
+  const item = eventsAt(provider, readBody(provider, body)?.value)?.[fixture?.itemIndex ?? 0];
+  const headers = {
+    ...headersOf(provider, type, id, item, body),
+    ...fixture?.headers,
+    ...(options.id !== undefined && idHeaders(provider, id)),
+  };
+  const event = predictEvents(source, { headers, body }, now).events[fixture?.itemIndex ?? 0];
+  return {
+    id,
+    eventId: idAt(provider, headers, item),
+    types: event?.types ?? typesAt(provider, headers, item),
+    body,
+    headers,
+  };
 }
 
 /** Why the id that was asked for is not the event's. */
@@ -118,7 +141,8 @@ function typeNotes(type: string, types: readonly string[]): readonly string[] {
 
 /** What a header cannot hold, a receiver must refuse, or nobody would send. */
 function refuseUnsendable(type: string, provider: AnyPreset, id: string): void {
-  if (type.trim() === '' || !isHeaderText(type)) throw new UserError('the event type must be visible ASCII characters');
+  if (type.trim() === '' || !isHeaderText(type.replaceAll(' ', '')))
+    throw new UserError('the event type must be visible ASCII characters');
   if (id.trim() === '') throw new UserError('--id must not be blank');
   const { scheme } = provider;
   const isSignature = scheme.kind !== 'token' && scheme.kind !== 'code';
@@ -139,11 +163,6 @@ const isHeaderText = (text: string): boolean => /^[\x21-\x7e]+$/.test(text);
 function noSample(source: SignableSource, type: string, known: readonly string[]): string {
   const offer = known.length === 0 ? `no samples for ${source.provider.name}` : `samples of ${known.join(', ')}`;
   return `no sample of ${type} for ${source.name}: there are ${offer}; send your own body with --file BODY`;
-}
-
-function valueIn(provider: AnyPreset, bytes: Uint8Array): unknown {
-  const text = Buffer.from(bytes).toString('utf8');
-  return provider.body === 'json-or-form' && !looksLikeJson(text) ? formObject(text) : jsonBody(bytes);
 }
 
 function writeForm(value: ReturnType<BuildSample>): string {

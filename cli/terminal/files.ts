@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
-import { compileEntry } from '../../lib/bundling/bundle.ts';
+import { compileEntry } from '../../lib/bundling/compile-entry.ts';
 import { decodeLocalState, type LocalState } from '../local-state.ts';
 
 /**

@@ -28,10 +28,7 @@ export function encodeSource(source: Source): string {
   return json.replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** Thrown by the functions of a decoded source. */
-export class CodeRequired extends UserError {}
-
-/** Decodes a source, or returns `undefined` for an unknown format. Its functions throw {@link CodeRequired}. */
+/** Decodes a source, or returns `undefined` for an unknown format. Its functions throw. */
 export function decodeSource(json: string): Source | undefined {
   try {
     const { v, rules, ...source } = JSON.parse(json, (_key, value) => (value === CODE ? requireCode : value));
@@ -43,5 +40,5 @@ export function decodeSource(json: string): Source | undefined {
 }
 
 function requireCode(): never {
-  throw new CodeRequired("This needs the source's code. Run the command in your project, or pass --entry FILE.");
+  throw new UserError("This needs the source's code. Run the command in your project, or pass --entry FILE.");
 }

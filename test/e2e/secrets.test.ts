@@ -6,7 +6,6 @@ import { DynamoDBClient, paginateScan } from '@aws-sdk/client-dynamodb';
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { createSecretsManagerStore } from '../../cli/aws/secrets-manager.ts';
-import type { SecretOwner } from '../../cli/known-source.ts';
 import { addSecret, dropSecret } from '../../cli/secret/change-secrets.ts';
 import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
@@ -18,7 +17,6 @@ const SOURCES = `
   import { defineSources, standardWebhooks } from 'oncehook';
   export const sources = defineSources({ shop: { provider: standardWebhooks(), on: { 'order.paid': async () => {} } } });
 `;
-const SHOP: SecretOwner = { name: 'shop', format: standardWebhooks().scheme.secret };
 const FLOOD = 1000;
 const DELIVERIES = 100;
 /** More would only stand in line on a small machine. */
@@ -135,9 +133,9 @@ describe('a secret that was added before the provider switched, in the middle of
     const { endpoints, region, credentials, signingSecretId = '' } = aws;
     const client = new SecretsManagerClient({ endpoint: endpoints.secretsmanager, region, credentials });
     const store = createSecretsManagerStore(client, signingSecretId, true);
-    if ((aws.secrets['shop'] ?? []).length > 1) await dropSecret(store, SHOP.name, undefined);
+    if ((aws.secrets['shop'] ?? []).length > 1) await dropSecret(store, 'shop', undefined);
     const secret = anotherSecret();
-    await addSecret(store, SHOP, secret);
+    await addSecret(store, 'shop', secret);
     client.destroy();
     return secret;
   }

@@ -1,8 +1,9 @@
 import type { Context, Terminal } from '../../../cli/context.ts';
 import { run } from '../../../cli/run.ts';
 import { readBody } from '../../../cli/terminal/files.ts';
-import type { HttpAnswer, HttpRequest } from '../../../lambda/core/http.ts';
+import type { HttpAnswer, HttpRequest, Post } from '../../../lambda/core/http.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
+import type { Receiver } from '../../support/receiver.ts';
 import { sources } from '../../support/three-sources.ts';
 
 /** Somebody at the CLI, without a process: what they type, and all they get to see. */
@@ -46,6 +47,7 @@ export function anOperator(changes: Partial<Context> & { readonly stdin?: string
     readFile: readBody,
     writeNewFile: refuse('writeNewFile'),
     openDeployment: refuse('openDeployment'),
+    openSecrets: refuse('openSecrets'),
     operatorName: () => 'robin',
     apiKey: () => undefined,
     openResendLog: () => {
@@ -92,3 +94,11 @@ export const answered = (
   headers: { ...headers, ...(outcome !== undefined && { 'x-oncehook-outcome': outcome }) },
   text: outcome === undefined ? '{"message":"Not Found"}' : JSON.stringify({ outcome, eventId: 'evt_answered' }),
 });
+
+/** Routes requests for a webhook URL to an in-process receiver. */
+export const postTo =
+  (receiver: Receiver): Post =>
+  async ({ url, headers, body }) => {
+    const response = await receiver.send(new URL(url).pathname.replace('/webhooks/', ''), { body, headers });
+    return { kind: 'answered', status: response.statusCode, headers: response.headers, text: response.body };
+  };

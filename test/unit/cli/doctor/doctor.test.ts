@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Finding } from '../../../../cli/doctor/check.ts';
-import type { HttpAnswer, Post } from '../../../../lambda/core/http.ts';
+import type { Post } from '../../../../lambda/core/http.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
 import {
   adyen,
@@ -18,7 +18,7 @@ import type { CodeScheme } from '../../../../lambda/providers/engine/code-scheme
 import { createReceiver, type Receiver } from '../../../support/receiver.ts';
 import { sources } from '../../../support/three-sources.ts';
 import { anOperatorOfADeployment, ENABLED } from '../a-deployment.ts';
-import { answered } from '../an-operator.ts';
+import { answered, postTo } from '../an-operator.ts';
 
 let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;
 let receiver: Receiver;
@@ -28,11 +28,7 @@ beforeEach(async () => {
 });
 
 /** The real receiver behind the API's URL. */
-const post: Post = async ({ url, headers, body }): Promise<HttpAnswer> => {
-  const { pathname } = new URL(url);
-  const answer = await receiver.send(pathname.replace('/webhooks/', ''), { body, headers });
-  return { kind: 'answered', status: answer.statusCode, headers: answer.headers, text: answer.body };
-};
+const post: Post = (request) => postTo(receiver)(request);
 
 async function doctor(args: readonly string[] = [], how: { post?: Post } = { post }) {
   const operator = scene.operate(how);
@@ -101,6 +97,44 @@ describe('a doctor', () => {
     expect(await lookWith()).toEqual(refused('there is none'));
     expect(await lookWith('rk_live_a_key')).toEqual(refused('is not a list of texts'));
     expect(await lookWith(['rk_live_a_key'])).toEqual(['ok    API key of stripe: there is one']);
+  });
+
+  it('never sends a signed probe to a catch-all handler', async () => {
+    const catchAll = defineSources({ stripe: { provider: stripe(), on: { '*': async () => {} } } });
+    receiver = await createReceiver(catchAll, JSON.parse(scene.secrets.value ?? ''));
+    scene.deployment.sources = async () => catchAll;
+
+    const { code, of } = await doctor();
+
+    expect([code, of('probe of stripe with a wrong signature')?.verdict]).toEqual([0, 'ok']);
+    expect(await receiver.stage.items('inbox')).toEqual([]);
+  });
+
+  it('warns about duplicates whose body differed', async () => {
+    scene.points.set('BodyMismatch', [1, 2]);
+
+    const { of } = await doctor();
+
+    expect(of('body mismatches')).toMatchObject({ verdict: 'warn', detail: expect.stringContaining('stripe: 3') });
+  });
+
+  it.each([
+    [10, 'warn'],
+    [50, 'warn'],
+    [51, 'ok'],
+  ])('rates a concurrency quota of %i for 50 workers as %s', async (quota, verdict) => {
+    scene.inspection.unreservedConcurrency = async () => quota;
+    scene.inspection.mappings = async () => ({
+      'events queue': [{ ...ENABLED, ScalingConfig: { MaximumConcurrency: 50 } }],
+    });
+
+    expect((await doctor()).of('Lambda concurrency')?.verdict).toBe(verdict);
+  });
+
+  it('reads the dedup window of the first release', async () => {
+    scene.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_SECONDS: '1209600' });
+
+    expect((await doctor()).of('dedup window')?.detail).toMatch(/^14 days/);
   });
 
   it('sends nothing with --no-probes', async () => {

@@ -34,6 +34,19 @@ describe('showing an event', () => {
     expect(shown).not.toContain(String(claimToken));
   });
 
+  it("prints a failure's location and cause chain", async () => {
+    await scene.protocol.process(anEvent(), async () => {
+      throw new Error('charge failed', { cause: new TypeError('fetch failed', { cause: new Error('reset') }) });
+    });
+    const operator = scene.operate();
+
+    await operator.run('inbox', 'show', 'bazaar', 'evt_1');
+
+    const shown = operator.printed.join('\n');
+    expect(shown).toMatch(/location +\S*looking\.test\.ts:\d+:\d+/);
+    expect(shown).toMatch(/caused by +TypeError: fetch failed\n +caused by +Error: reset/);
+  });
+
   it('finds an event by the long id that its provider shows, and by the one that is listed', async () => {
     const long = 'x'.repeat(257);
     await scene.protocol.process(anEvent({ eventId: inboxEventId(long) }), credit());

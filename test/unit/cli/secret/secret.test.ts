@@ -23,7 +23,12 @@ const STATE = decodeLocalState(
 
 /** A deployment of which no more is asked. */
 const deploymentWith = (store: ReturnType<typeof aSecretStore>) => async () =>
-  ({ secrets: async () => store, apiKeys: async () => store }) as unknown as Deployment;
+  ({
+    sourceNames: ['stripe', 'github', 'bazaar'],
+    sources: async () => undefined,
+    secrets: async () => store,
+    apiKeys: async () => store,
+  }) as unknown as Deployment;
 
 /** Runs `oncehook secret …` on what is stored. */
 async function secret(args: readonly string[], store = aSecretStore(), input: { stdin?: string; typed?: string } = {}) {

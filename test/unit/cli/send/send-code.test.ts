@@ -90,7 +90,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
 
   it('has a secret that the operator could have set', () => {
     for (const [name, { provider }] of sources) {
-      expect(() => requireUsable(provider.scheme.secret, seeds[name]?.[0] ?? '')).not.toThrow();
+      expect(() => requireUsable(provider.scheme.secret, seeds[name]?.[0] ?? '', false)).not.toThrow();
     }
     expect(seeds['postmark']?.[0]).toMatch(/^[a-z]+:[0-9a-f]{64}$/);
   });

@@ -1,0 +1,48 @@
+import type { Source } from '../../lambda/authoring/define-sources.ts';
+import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
+import { isName } from '../../lambda/core/outbox/target.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { type Account, choosePlace, describePlace } from '../aws/place.ts';
+import type { SigningSecretStore } from '../aws/secrets-manager.ts';
+import type { Context } from '../context.ts';
+import { applicationSources, findSource } from '../deployed-sources.ts';
+import { knownSource } from '../known-source.ts';
+import { openPlace, type PlaceOptions } from '../options.ts';
+
+export interface StoreOptions extends PlaceOptions {
+  readonly secretId?: string;
+  readonly local?: true;
+}
+
+interface OpenStore {
+  readonly store: SigningSecretStore;
+  /** `undefined` when the definition is unavailable. @throws UserError for an unknown source. */
+  findSource(name: string): Promise<Source | undefined>;
+}
+
+/** Opens the Secrets Manager secret that holds the secrets of `name`. */
+export async function openStore(name: string, options: StoreOptions, context: Context): Promise<OpenStore> {
+  if (options.secretId !== undefined) return openById(options.secretId, options, context);
+  const deployment = await openPlace(options, context);
+  return {
+    store: await (sourceOfApiKeyName(name) === undefined ? deployment.secrets() : deployment.apiKeys()),
+    findSource: (source) => findSource(deployment, context, source),
+  };
+}
+
+async function openById(secretId: string, { local, region }: StoreOptions, context: Context): Promise<OpenStore> {
+  const account: Account =
+    local === true
+      ? choosePlace(undefined, undefined, context.readLocalState())
+      : { kind: 'region', region: region ?? /^arn:[^:]+:secretsmanager:([^:]+):/.exec(secretId)?.[1] };
+  context.terminal.note(account.kind === 'region' ? `Using secret ${secretId}` : describePlace(account));
+  return {
+    store: await context.openSecrets(account, secretId),
+    async findSource(name) {
+      if (!isName(name))
+        throw new UserError('Invalid source name. Use 1 to 40 lower-case letters, digits and hyphens.');
+      const sources = await applicationSources(context);
+      return sources === undefined ? undefined : knownSource(sources, name);
+    },
+  };
+}

@@ -1,0 +1,34 @@
+import type { Source } from '../../lambda/authoring/define-sources.ts';
+import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
+import { isName, targetOfSecretName } from '../../lambda/core/outbox/target.ts';
+import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
+import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
+
+/**
+ * The format of the secret of a source, of `deliver:<target>` or of `reconcile:<source>`.
+ *
+ * @returns `undefined` when the source's definition is unavailable.
+ * @throws UserError for an unknown source.
+ */
+export async function secretFormatOf(
+  name: string,
+  findSource: (name: string) => Promise<Source | undefined>,
+): Promise<SecretFormat | undefined> {
+  if (isName(targetOfSecretName(name) ?? '')) return standardWebhooks().scheme.secret;
+  const reconciled = sourceOfApiKeyName(name);
+  const source = await findSource(reconciled ?? name);
+  return reconciled === undefined ? source?.provider.scheme.secret : API_KEY;
+}
+
+/** Fits the keys of every provider that can be reconciled. */
+const API_KEY: SecretFormat = {
+  encoding: 'utf8',
+  minKeyBytes: 16,
+  shape: {
+    pattern: '^(?!whsec_|pk_)[\\w:.~+/=-]+$',
+    description: 'an API key, not a signing secret or a publishable key',
+  },
+};
+
+/** Used when the provider is unknown. No preset accepts a shorter secret. */
+export const ANY_SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 8 };

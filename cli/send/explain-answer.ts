@@ -1,0 +1,22 @@
+import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import type { Answer } from './answer.ts';
+import { predictEvents } from './predict-events.ts';
+import type { SendPlan } from './send.ts';
+
+/** The likely cause of a surprising response and its fix. The receiver logs causes but never returns them. */
+export function explainAnswer(
+  { status, outcome }: Answer,
+  { url, source, delivery, tamper }: SendPlan,
+  now: EpochMs,
+): string | undefined {
+  if (status === 404 && new URL(url).pathname.endsWith('/'))
+    return 'Routes match exactly. Remove the trailing slash from the URL.';
+  if (status === 401 && !tamper)
+    return `The signature was rejected. Check the secret: oncehook secret show ${source.name}`;
+  if (outcome !== 'malformed' && outcome !== 'expired') return undefined;
+  const { events, problem } = predictEvents(source, delivery, now);
+  if (outcome === 'malformed') return `The event was rejected: ${problem ?? "see the receiver's log"}.`;
+  const occurredAt = events[0]?.occurredAt;
+  const time = occurredAt === undefined ? '' : ` (${toIso(occurredAt)})`;
+  return `The event's time${time} is older than the dedup window, so it was not applied. Update the time in the payload.`;
+}

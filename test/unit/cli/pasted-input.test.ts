@@ -1,0 +1,90 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import { anEvent } from '../../support/events.ts';
+import { credit } from '../../support/protocol.ts';
+import { anOperatorOfADeployment } from './a-deployment.ts';
+
+const SECRET = 'whsec_abcdefghijklmnopqrstuvwxyz012345';
+
+let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;
+beforeEach(async () => {
+  scene = await anOperatorOfADeployment();
+});
+
+async function run(args: readonly string[], stdin = '') {
+  const operator = scene.operate({ stdin });
+  const code = await operator.run(...args);
+  return { code, output: [...operator.printed, ...operator.noted].join('\n') };
+}
+
+const stored = (source: string): unknown => JSON.parse(scene.secrets.value ?? '')[source][0];
+
+describe.each(['set', 'add'])('secret %s', (verb) => {
+  it.each([
+    `\uFEFF${SECRET}\r\n`,
+    `${SECRET} `,
+    `"${SECRET}"`,
+    `\t'${SECRET}' \n\n`,
+    `“${SECRET}”\u00A0`,
+    `\u200B${SECRET}`,
+  ])('cleans %j', async (stdin) => {
+    const { code } = await run(['secret', verb, 'stripe'], stdin);
+
+    expect([code, stored('stripe')]).toEqual([0, SECRET]);
+  });
+
+  it.each([
+    ['stripe', 'sk_test_abcdefghijklmnopqrstuvwxyz', 'whsec_'],
+    ['stripe', `STRIPE_WEBHOOK_SECRET=${SECRET}`, 'variable assignment'],
+    ['stripe', 'whsec_abcdefgh••••••••••••', 'masked'],
+    ['github', `${SECRET} `, 'whitespace'],
+    ['github', `"${SECRET}"`, 'quotes'],
+    ['github', 'abcdefgh\u200Bijklmnopqrstuvwxyz', 'invisible'],
+    ['github', 'a\0b\0c\0', 'UTF-16'],
+    ['reconcile:stripe', SECRET, 'API key'],
+  ])('keeps the working secret of %s when given %j', async (source, stdin, cause) => {
+    const { code, output } = await run(['secret', verb, source], stdin);
+
+    expect([code, scene.secrets.writes, scene.apiKeys.writes]).toEqual([1, 0, 0]);
+    expect(output).toContain(cause);
+    expect(output).not.toContain('abcdefgh');
+  });
+
+  it('stores an unusual secret unchanged with --verbatim', async () => {
+    await run(['secret', verb, 'github', '--verbatim'], `"${SECRET}" \n`);
+
+    expect(stored('github')).toBe(`"${SECRET}" `);
+  });
+});
+
+it.each([`"${SECRET}"`, 'sk_test_abcdefghijklmnopqrstuvwxyz'])(
+  'doctor warns about the stored secret %s',
+  async (secret) => {
+    scene.secrets.overwrite(JSON.stringify({ stripe: [secret] }));
+
+    expect((await run(['doctor', '--no-probes'])).output).toMatch(/^warn {2}secret of stripe/m);
+  },
+);
+
+it.each([
+  [['inbox', 'show', 'bazaar', 'evt_1 '], 'whitespace'],
+  [['inbox', 'clear', 'bazaar', '"evt_1"', '--reason', 'test'], 'quotes'],
+  [['outbox', 'redrive', '--id', ' bazaar#evt_1#1'], 'whitespace'],
+  [['inbox', 'list', '--source', 'Bazaar'], 'Available sources'],
+  [['secret', 'drop', 'strpe'], 'Available sources'],
+  [['secret', 'show', 'stripe', '--stak', 'x'], "unknown option '--stak'"],
+  [['inbox', 'list', '--region', 'eu west 1'], '--region'],
+  [['inbox', 'list', '--stack', ''], '--stack'],
+])('%j fails and names the cause', async (args, cause) => {
+  await scene.protocol.process(anEvent({ eventId: 'evt_1' }), credit());
+
+  expect(await run(args)).toEqual({ code: 1, output: expect.stringContaining(cause) });
+});
+
+it('accepts either name of a flag, and validates both', async () => {
+  for (const eventId of ['evt_1', 'evt_2']) await scene.protocol.process(anEvent({ eventId }), credit());
+  const list = (...flags: readonly string[]) => run(['inbox', 'list', '--all', '--yes', ...flags]);
+
+  expect((await list('--max', '1')).output).toMatch(/^1 event$/m);
+  expect((await list('--state', 'parked')).output).not.toContain('evt_');
+  expect((await list('--state', 'prked')).code).toBe(1);
+});

@@ -1,0 +1,125 @@
+import { beforeEach, describe, expect, it } from 'vitest';
+import type { Sources } from '../../../lambda/authoring/define-sources.ts';
+import { decodeSource, encodeSource } from '../../../lambda/authoring/source-snapshot.ts';
+import { UserError } from '../../../lambda/core/user-error.ts';
+import { defineSources, stripe, twilio } from '../../../lambda/oncehook.ts';
+import { createReceiver } from '../../support/receiver.ts';
+import { sources } from '../../support/three-sources.ts';
+import { anOperator, postTo } from './an-operator.ts';
+import { type AProvider, aProvider } from './reconcile/a-provider.ts';
+
+const SECRET = 'whsec_abcdefghijklmnopqrstuvwxyz012345';
+const on = { 'invoice.paid': async (): Promise<void> => {} };
+
+let scene: AProvider;
+let loads: number;
+beforeEach(async () => {
+  scene = await aProvider('stripe');
+  loads = 0;
+  await scene.apply('evt_1');
+  return () => scene.api.close();
+});
+
+async function loadSources(): Promise<never> {
+  loads += 1;
+  throw new UserError('No project here.');
+}
+
+function deploy(defined: Sources): void {
+  const decoded = [...defined.values()].flatMap((source) => decodeSource(encodeSource(source)) ?? []);
+  scene.deployment.sources = async () => new Map(decoded.map((source) => [source.name, source]));
+}
+
+async function run(command: string) {
+  const post = postTo(await createReceiver(sources, JSON.parse(scene.secrets.value ?? '')));
+  const operator = scene.operate({ loadSources, post, stdin: SECRET });
+  return { code: await operator.run(...command.split(' ')), ...operator };
+}
+
+describe.each([
+  'secret set stripe',
+  'secret add stripe',
+  'secret show stripe',
+  'secret drop stripe --index 1',
+  'inbox show stripe evt_1',
+  'inbox list --source stripe',
+  'inbox clear stripe evt_1 --reason test --yes',
+  'stats --source stripe',
+  'dlq list --source stripe',
+  'doctor',
+])('%s', (command) => {
+  it('does not load the application', async () => {
+    deploy(sources);
+
+    expect([(await run(command)).code, loads]).toEqual([0, 0]);
+  });
+
+  it('works outside a project on a stack without snapshots', async () => {
+    expect((await run(command)).code).toBe(0);
+  });
+});
+
+it('doctor signs its probes from snapshots, and warns when it has none', async () => {
+  const without = await run('doctor');
+  deploy(sources);
+
+  expect(without.printed).toContainEqual(expect.stringMatching(/^warn {2}source definitions/));
+  expect((await run('doctor')).printed).toContain('ok    probe of bazaar, signed: 200 ignored');
+});
+
+it('secret set checks the shape recorded in the snapshot', async () => {
+  deploy(sources);
+  const operator = scene.operate({ loadSources, stdin: 'sk_test_abcdefghijklmnopqrstuvwxyz' });
+
+  expect([await operator.run('secret', 'set', 'stripe'), loads]).toEqual([1, 0]);
+});
+
+it('reconcile loads the application only for an id function', async () => {
+  scene.remember({}, {}, { type: 'charge.refunded' });
+  deploy(sources);
+  const plain = await scene.reconcile([], { loadSources });
+  deploy(defineSources({ stripe: { provider: stripe(), on, id: ({ id }) => id } }));
+  const custom = await scene.reconcile([], { loadSources });
+
+  expect(plain.printed[0]).toContain('3 sent, 1 applied, 1 ignored, 1 missing');
+  expect([loads, custom.code, custom.noted.at(-1)]).toEqual([1, 1, expect.stringContaining('in your code')]);
+});
+
+it('a snapshot is ASCII, omits URL credentials and is ignored in an unknown version', () => {
+  const publicUrl = 'https://user:hunter2@example.test/sms';
+  const defined = defineSources({ sms: { provider: twilio(), publicUrl, on: { reçu: on['invoice.paid'] } } });
+  const [snapshot = ''] = [...defined.values()].map(encodeSource);
+
+  expect(snapshot).not.toMatch(/hunter2|ç/);
+  expect(decodeSource(snapshot)?.rules.has('reçu')).toBe(true);
+  expect(decodeSource(snapshot.replace('"v":1', '"v":2'))).toBeUndefined();
+});
+
+describe('deprecated flags', () => {
+  const state = { apiUrl: 'http://127.0.0.1:3000' };
+
+  it.each([
+    [['x'], { kind: 'region', region: undefined }],
+    [['x', '--region', 'eu-north-1'], { kind: 'region', region: 'eu-north-1' }],
+    [['arn:aws:secretsmanager:eu-west-1:1:secret:x'], { kind: 'region', region: 'eu-west-1' }],
+    [['x', '--local'], { kind: 'local', state }],
+  ])('--secret-id %j opens that secret without a stack', async (args, account) => {
+    const opened: unknown[] = [];
+    const operator = anOperator({
+      loadSources,
+      stdin: SECRET,
+      readLocalState: () => state as never,
+      async openSecrets(...given) {
+        opened.push(...given);
+        return scene.secrets;
+      },
+    });
+
+    expect(await operator.run('secret', 'set', 'stripe', '--secret-id', ...args)).toBe(0);
+    expect([opened, scene.secrets.writes]).toEqual([[account, args[0]], 1]);
+  });
+
+  it.each(['--local', '--secret-id x'])('%s conflicts with --stack', async (flag) => {
+    expect((await run(`secret show stripe ${flag}`)).noted).toEqual([expect.stringContaining('cannot be used with')]);
+  });
+});
