@@ -23,7 +23,7 @@ const ANSWER_TIMEOUT = seconds(30);
 
 const terminal = createProcessTerminal();
 const interruption = createInterruption(() =>
-  terminal.note('ending after what is under way; Ctrl-C again ends at once'),
+  terminal.note('Stopping after the current operation. Press Ctrl-C again to exit now.'),
 );
 
 // A reader that has seen enough, such as `head`, is no error. What is under way is ended first.

@@ -9,10 +9,11 @@ import type { Terminal } from './context.ts';
  */
 export async function confirm(terminal: Terminal, question: string, isSure: boolean): Promise<void> {
   if (isSure) return;
-  if (!terminal.isInteractive) throw new UserError(`${question} Nobody is here to ask: add --yes. Nothing was done`);
+  if (!terminal.isInteractive)
+    throw new UserError(`${question} Add --yes to confirm without a terminal. Nothing was changed.`);
   const answer = await terminal.ask(`${question} [y/N] `);
   if (/^y(es)?$/i.test(answer.trim())) return;
-  throw new UserError('not confirmed, so nothing was done');
+  throw new UserError('Cancelled. Nothing was changed.');
 }
 
 /** What is kept of a decision. */
@@ -32,6 +33,6 @@ export function requireWhoAndWhy({ by, reason }: WhoAndWhy): void {
 }
 
 function requireText(option: string, text: string, most: number): void {
-  if (text.trim() === '') throw new UserError(`${option} must not be blank: it is kept with what was done`);
-  if (text.length > most) throw new UserError(`${option} has ${text.length} characters; at most ${most} are kept`);
+  if (text.trim() === '') throw new UserError(`${option} must not be blank: it is stored in the audit record.`);
+  if (text.length > most) throw new UserError(`${option} has ${text.length} characters; the limit is ${most}.`);
 }

@@ -50,17 +50,17 @@ export const wholeNumber =
   (text: string): number => {
     const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
     if (value >= least && value <= most) return value;
-    throw new InvalidArgumentError(`It is a whole number from ${least} to ${most}.`);
+    throw new InvalidArgumentError(`Expected an integer from ${least} to ${most}.`);
   };
 
 /** How far back a verb looks: a day, unless somebody says otherwise. */
 export const lastOption = (longest: DurationMs): Option =>
-  new Option('--last <period>', 'how far back: 30m, 24h, 7d').default(days(1), '24h').argParser((text) => {
+  new Option('--last <period>', 'period to cover, such as 30m, 24h or 7d').default(days(1), '24h').argParser((text) => {
     const [, count = '', unit = ''] = /^(\d{1,6})([mhd])$/.exec(text) ?? [];
     const period = seconds((Number(count) * (UNITS[unit] ?? 0)) / 1000);
     if (period > 0 && period <= longest) return period;
     throw new InvalidArgumentError(
-      `It is a number of minutes, hours or days up to ${longest / days(1)}d, such as 30m, 24h, 7d.`,
+      `Expected minutes, hours or days up to ${longest / days(1)}d, such as 30m, 24h, 7d.`,
     );
   });
 

@@ -98,7 +98,7 @@ export async function openDeployment(place: Place) {
     /** With which providers are asked what they sent. @throws UserError where none is. */
     apiKeys: once(async () => {
       if (resources.apiKeysId !== undefined) return openSecrets(place, resources.apiKeysId);
-      throw new UserError('it has no API keys: only with reconcileEvery on a source, and after a deploy, it has');
+      throw new UserError('This deployment stores no API keys. Set reconcileEvery on a source and deploy first.');
     }),
   };
 }
@@ -116,5 +116,5 @@ export async function openSecrets(account: Account, secretId: string): Promise<S
 function urlOf(resources: Resources, name: QueueName): string {
   const url = resources[`${name}Url`];
   if (url !== undefined) return url;
-  throw new UserError('it has no deliveries queue: only a stack with the setting deliverTo has one');
+  throw new UserError('This deployment has no deliveries queue, because deliverTo is not set.');
 }

@@ -35,31 +35,33 @@ function explain({ service, action, resource, isLocal }: Asked, error: unknown):
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   const name = nameOf(error);
   if (isLocal && /^(ECONNREFUSED|ECONNRESET|UnrecognizedClientException)$/.test(code || name)) {
-    return 'local AWS does not answer any more: start it again with npx oncehook start';
+    return 'The local emulator is not responding. Restart it: npx oncehook start';
   }
   if (/^(UnauthorizedOperation|AccessDenied.*)$/.test(name)) {
     // Who may not list a bucket is denied an object that is not there.
     const denied = /not authorized to perform: ([a-z0-9-]+:[A-Za-z]+)/.exec(oneLine(error))?.[1];
-    return `access denied: these credentials may not call ${denied ?? `${service}:${action}`} on ${resource}`;
+    return `Access denied: ${denied ?? `${service}:${action}`} on ${resource}. Attach the policy in the stack output OperatorPolicyArn.`;
   }
   switch (name) {
     case 'ResourceNotFoundException':
     case 'QueueDoesNotExist':
     case 'AWS.SimpleQueueService.NonExistentQueue':
     case 'NoSuchBucket':
-      return `there is no ${resource} in this account and Region`;
+      return `Cannot find ${resource} in this account and Region. Check --region and AWS_PROFILE.`;
     case 'CredentialsProviderError':
     case 'UnrecognizedClientException':
     case 'InvalidClientTokenId':
+    case 'TokenProviderError':
     case 'ExpiredToken':
     case 'ExpiredTokenException':
     case 'InvalidSignatureException':
     case 'SignatureDoesNotMatch':
-      return 'no usable AWS credentials: sign in, or set AWS_PROFILE, as for the aws command';
+      return 'AWS credentials are missing, invalid or expired. Sign in again (aws sso login), or set AWS_PROFILE.';
     case 'TimeoutError':
-      return `${titleOf(service)} did not answer in time`;
+      return `${titleOf(service)} timed out. Check your connection and try again.`;
     default:
-      if (oneLine(error) === 'Region is missing') return 'no AWS Region: add --region, or set AWS_REGION';
-      return `${titleOf(service)} could not do ${action}: ${code || name || 'no answer'}`;
+      if (oneLine(error) === 'Region is missing')
+        return 'No AWS Region is configured. Pass --region, or set AWS_REGION.';
+      return `${titleOf(service)} ${action} failed: ${code || name || 'no response'}`;
   }
 }

@@ -28,15 +28,15 @@ export function choosePlace(
     const [, name = stack, receiver] = /^([A-Za-z0-9-]+)\/([A-Za-z0-9]*)$/.exec(stack) ?? [];
     return { kind: 'stack', stack: name, receiver, region };
   }
-  if (region !== undefined) throw new UserError('--region is of a stack in AWS: name it with --stack NAME');
+  if (region !== undefined) throw new UserError('--region requires --stack NAME.');
   if (state !== undefined) return { kind: 'local', state };
-  throw new UserError('nothing runs here: start it with npx oncehook start, or name a stack in AWS with --stack NAME');
+  throw new UserError('The local emulator is not running. Run npx oncehook start, or pass --stack NAME.');
 }
 
 export const describePlace = (place: Place): string =>
   place.kind === 'local'
-    ? `in local AWS (${place.state.apiUrl})`
-    : `in AWS: stack ${[place.stack, place.receiver].filter((part) => part !== undefined).join('/')}${place.region === undefined ? '' : ` (${place.region})`}`;
+    ? `Using the local emulator (${place.state.apiUrl})`
+    : `Using stack ${[place.stack, place.receiver].filter((part) => part !== undefined).join('/')}${place.region === undefined ? '' : ` (${place.region})`}`;
 
 /** A person waits for it, so silence ends in seconds. */
 const TIMEOUT_MS = 10_000;
@@ -71,7 +71,8 @@ export function clientConfig(place: Account, service: ServiceName) {
   const { endpoints, region, credentials } = place.state;
   // Among the endpoints CloudWatch has the name of its host.
   const endpoint = endpoints[service === 'cloudwatch' ? 'monitoring' : service];
-  if (endpoint === undefined) throw new UserError(`the local AWS that runs has no ${TITLES[service]}`);
+  if (endpoint === undefined)
+    throw new UserError(`The running emulator has no ${TITLES[service]} endpoint. Update and restart it.`);
   // A copy, because the client adds a field to those it is given.
   return { ...timeouts, endpoint, region, credentials: { ...credentials } };
 }

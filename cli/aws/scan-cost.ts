@@ -19,8 +19,8 @@ export function describeScan(table: string, size: TableSize): string {
   const dollars = readUnits * DOLLARS_PER_UNIT;
   const price = dollars < 0.01 ? 'under $0.01' : `about $${dollars.toFixed(2)}`;
   return (
-    `a scan reads all of the ${table}: about ${count(size.items, 'row')}, ${count(readUnits, 'read unit')}, ${price} ` +
-    'on demand in us-east-1 (AWS counts rows every six hours)'
+    `A scan reads the whole ${table}: about ${count(size.items, 'row')}, ${count(readUnits, 'read unit')}, ${price} ` +
+    'on demand in us-east-1 (table size is updated every six hours).'
   );
 }
 

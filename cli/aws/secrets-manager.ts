@@ -38,7 +38,7 @@ export function createSecretsManagerStore(
 ) {
   const refusal = (action: string, error: unknown): UserError =>
     nameOf(error) === 'ResourceNotFoundException'
-      ? new UserError(`there is no secret ${secretId} in this account and Region`)
+      ? new UserError(`Cannot find secret ${secretId} in this account and Region. Check --region and AWS_PROFILE.`)
       : explainError({ service: 'secretsmanager', action, resource: secretId, isLocal }, error);
 
   async function describeStages(): Promise<Readonly<Record<string, readonly string[]>>> {

@@ -44,9 +44,9 @@ export async function checkApiKeys(
   return asked.map(({ name: source }) => {
     const [check, name] = [`API key of ${source}`, apiKeyNameOf(source)];
     const keys = secretsOf(lists, name);
-    if (keys !== 'broken' && keys.length > 0) return ok(check, 'there is one');
-    const problem = keys === 'broken' ? 'is not a list of texts' : 'there is none';
-    return fail(check, `${problem}, so nobody is told of events that never arrived: oncehook secret set ${name}`);
+    if (keys !== 'broken' && keys.length > 0) return ok(check, 'set');
+    const problem = keys === 'broken' ? 'not a list of strings' : 'not set';
+    return fail(check, `${problem}, so scheduled reconciliation fails. Run: oncehook secret set ${name}`);
   });
 }
 
@@ -56,13 +56,14 @@ export const checkMappings = async (inspection: Pick<Inspection, 'mappings'>): P
     const check = `mapping of the ${origin}`;
     if (mappings.length === 0) {
       // Whose consumer reads the outbox queue is not ours to know.
-      return origin === 'outbox queue' ? [] : [fail(check, 'there is none, so nothing that comes there is worked on')];
+      return origin === 'outbox queue' ? [] : [fail(check, 'missing, so nothing is processed. Redeploy the stack.')];
     }
     const off = mappings.filter(({ State: state = '' }) => !/^(Enabled|Enabling|Updating|Creating)$/.test(state));
-    if (off.length > 0) return [fail(check, `is ${off.map(({ State: state }) => state).join(', ')}: enable it`)];
+    if (off.length > 0)
+      return [fail(check, `is ${off.map(({ State: state }) => state).join(', ')}. Enable it in Lambda.`)];
     const problem = mappings.find(({ LastProcessingResult: result }) => result?.startsWith('PROBLEM') === true);
     if (problem === undefined) return [ok(check, 'enabled')];
-    return [warn(check, `its last result was ${problem.LastProcessingResult}`)];
+    return [warn(check, `last result: ${problem.LastProcessingResult}`)];
   });
 
 const TABLES: readonly OwnTable[] = ['inbox', 'outbox', 'sequences'];
@@ -72,15 +73,16 @@ export async function checkTables(inspection: Inspection): Promise<readonly Find
   const findings = await Promise.all([
     look('TTL of the inbox', async (check) => {
       const { status, attribute } = await inspection.timeToLive();
-      if (!/^ENABL(ED|ING)$/.test(status)) return [fail(check, `is ${status}: the inbox grows for ever`)];
+      if (!/^ENABL(ED|ING)$/.test(status))
+        return [fail(check, `is ${status}, so records never expire. Enable TTL on the table.`)];
       if (attribute === INBOX.ttlAttribute) return [ok(check, `on ${attribute}`)];
-      return [fail(check, `is on ${attribute}, and must be on ${INBOX.ttlAttribute}`)];
+      return [fail(check, `uses ${attribute}. Change it to ${INBOX.ttlAttribute}`)];
     }),
     ...TABLES.map((table) =>
       look(`replicas of the ${table}`, async (check) => {
         const regions = (await inspection.replicaRegions(table)).join(', ');
         if (regions === '') return [ok(check, 'none')];
-        return [fail(check, `in ${regions}: conditions hold per Region, so two Regions apply one event twice`)];
+        return [fail(check, `in ${regions}, where an event can be applied again. Remove the replicas.`)];
       }),
     ),
     ...TABLES.map((table) =>
@@ -89,7 +91,7 @@ export async function checkTables(inspection: Inspection): Promise<readonly Find
         async (check) => [
           (await inspection.hasPointInTimeRecovery(table))
             ? ok(check, 'point-in-time recovery is on')
-            : warn(check, 'point-in-time recovery is off: what is deleted by mistake is gone'),
+            : warn(check, 'point-in-time recovery is off, so deleted data cannot be restored'),
         ],
         // Not every DynamoDB that answers has backups: a local one does not.
         warn,
@@ -109,7 +111,12 @@ export async function checkDeadLetters(
       look(`DLQ of the ${dlq} queue`, async (check) => {
         const depth = await (await deployment.queue(`${dlq}Dlq`)).depth();
         if (depth === 0) return [ok(check, 'empty')];
-        return [warn(check, `about ${depth} in it: oncehook dlq list${dlq === 'events' ? '' : ` --queue ${dlq}`}`)];
+        return [
+          warn(
+            check,
+            `about ${plural(depth, 'message')}. Run: oncehook dlq list${dlq === 'events' ? '' : ` --queue ${dlq}`}`,
+          ),
+        ];
       }),
     ),
   );
@@ -124,12 +131,15 @@ export async function checkWindow(
   sources: Sources,
 ): Promise<readonly Finding[]> {
   const window = await deployedWindow(inspection);
-  if (window === undefined) return [warn(CHECK, 'the deployed functions do not show it')];
-  if (window === 'forever') return [ok(CHECK, 'for ever')];
+  if (window === undefined) return [warn(CHECK, 'not found in the configuration of the worker function')];
+  if (window === 'forever') return [ok(CHECK, 'forever')];
   const tooLong = [...sources.values()].filter(({ provider }) => provider.retryHorizon > window);
-  if (tooLong.length === 0) return [ok(CHECK, `${inDays(window)}, longer than every provider sends an event again`)];
+  if (tooLong.length === 0) return [ok(CHECK, inDays(window))];
   return tooLong.map(({ name, provider }) =>
-    fail(CHECK, `is ${inDays(window)}, and ${name} sends an event again for ${inDays(provider.retryHorizon)}`),
+    fail(
+      CHECK,
+      `is ${inDays(window)}, but ${name} retries for ${inDays(provider.retryHorizon)}. Raise dedupWindowDays.`,
+    ),
   );
 }
 
@@ -164,7 +174,7 @@ export async function visibleWindow(
 ): Promise<DedupWindow | undefined> {
   try {
     const window = await deployedWindow(await deployment.inspection());
-    if (window === undefined) terminal.note(`note: the dedup window cannot be seen, so ${otherwise}`);
+    if (window === undefined) terminal.note(`note: The dedup window is unknown, so ${otherwise}`);
     return window;
   } catch (error) {
     if (!(error instanceof UserError)) throw error;

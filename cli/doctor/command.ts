@@ -15,25 +15,24 @@ interface DoctorOptions extends PlaceOptions {
 }
 
 export function addDoctorCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
-  withPlaceOptions(program.command('doctor'), 'one JSON object a line')
-    .summary('look for what is wrong with a deployment')
-    .description('Looks at a deployment and says, a line a check, what is right and what is wrong with it.')
-    .option('--no-probes', 'send no delivery')
-    .option('--probe <source>', 'also send a signed event through the handler of a source of its own, twice')
-    .option('--probe-type <type>', 'its event type')
+  withPlaceOptions(program.command('doctor'), 'print one JSON object per line')
+    .summary('check a deployment for problems')
+    .description('Check the secrets, tables, queues, quotas and webhook URLs of a deployment.')
+    .option('--no-probes', 'do not send test requests')
+    .option('--probe <source>', 'also send a signed event to a handler of this source, twice')
+    .option('--probe-type <type>', 'event type for --probe')
     .addHelpText('after', HELP)
     .action(async (options: DoctorOptions) => end(await runDoctor(options, context)));
 }
 
 const HELP = `
-Probes are deliveries to the API: to a source that does not exist (404), to each source with a wrong signature
-(401), and to each with a true signature and a type that no handler takes (ignored). None of them writes
-anything; the receiver counts them as rejected, received and ignored. --probe runs a handler: give it a source
-that you made for this.
+Probes send a request for an unknown source (expecting 404), a wrong signature (401) and a signed
+event of an unhandled type (ignored). They run no handler, but appear in metrics and event history.
+--probe does run a handler, so use a source dedicated to testing.
 
 Exit codes:
-  0  nothing failed; what is marked warn works, and somebody should look
-  1  something failed or could not be looked at, or bad input
+  0  no check failed; there may be warnings
+  1  a check failed, or invalid input
 
 Examples:
   npx oncehook doctor
@@ -43,8 +42,9 @@ Examples:
 async function runDoctor(options: DoctorOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const { probe, probeType: type, probes } = options;
-  if ((probe === undefined) !== (type === undefined)) throw new UserError('--probe and --probe-type go together');
-  if (probe !== undefined && !probes) throw new UserError('--probe sends a delivery, and --no-probes forbids it');
+  if ((probe === undefined) !== (type === undefined))
+    throw new UserError('--probe and --probe-type must be used together.');
+  if (probe !== undefined && !probes) throw new UserError('--probe cannot be used with --no-probes.');
   const deployment = await openPlace(options, context);
   const sources = (await deployedSources(deployment)) ?? (await applicationSources(context));
   const handled =

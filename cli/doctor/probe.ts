@@ -41,7 +41,7 @@ export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Prom
   const answered = await post({ url: `${webhooksUrl}/${NO_SOURCE}`, headers, body: Buffer.from('{}') });
   if (answered.kind === 'unreachable') throw new UserError(answered.reason);
   const check = 'probe of an unknown source';
-  return [answered.status === 404 ? ok(check, '404') : fail(check, `answered ${answered.status}; 404 is wanted`)];
+  return [answered.status === 404 ? ok(check, '404') : fail(check, `got ${answered.status}, expected 404`)];
 }
 
 /** With a wrong and with a true signature. @throws UserError when no answer comes. */
@@ -52,10 +52,10 @@ export async function probeSource(deps: ProbeDeps, source: Source, secret: strin
     signable = requireSignable(source);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return [warn(check, `not made: ${error.message}`)];
+    return [warn(check, `skipped: ${error.message}`)];
   }
   const delivery = await unhandled(deps, signable);
-  if (delivery === undefined) return [warn(check, 'not made: no event of it is known that no handler takes')];
+  if (delivery === undefined) return [warn(check, 'skipped: no probe can be built for this provider')];
 
   const wrong = signable.signer.provesBody
     ? await sendOnce(deps, signable, secret, delivery, true)
@@ -125,7 +125,7 @@ async function sendOnce(
     { post, clock, onAnswer: (answer) => answers.push(answer) },
   );
   const [answer] = answers;
-  if (answer === undefined) throw new UserError(unreachable ?? 'no answer came');
+  if (answer === undefined) throw new UserError(unreachable ?? 'No response.');
   return answer;
 }
 
@@ -133,8 +133,8 @@ type Wanted = readonly [status: number, outcome: string];
 
 function judge(check: string, { status, outcome }: Answer, wanted: readonly Wanted[]): Finding {
   if (wanted.some(([code, word]) => status === code && outcome === word)) return ok(check, `${status} ${outcome}`);
-  const got = outcome === undefined ? `${status}, and not from Oncehook` : `${status} ${outcome}`;
-  return fail(check, `answered ${got}; ${wanted.map((each) => each.join(' ')).join(' or ')} is wanted`);
+  const got = outcome === undefined ? `${status} (not from Oncehook)` : `${status} ${outcome}`;
+  return fail(check, `got ${got}, expected ${wanted.map((each) => each.join(' ')).join(' or ')}`);
 }
 
 /**

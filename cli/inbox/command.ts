@@ -21,61 +21,59 @@ const MAX_LINES = 1_000_000;
 export function addInboxCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const inbox = program
     .command('inbox')
-    .summary('what became of events, and replay of one')
-    .description('Shows and lists what the inbox remembers of events, and makes one claimable again.')
+    .summary('inspect and clear inbox records')
+    .description('Inspect the processing status of events, or clear an event so that it can be applied again.')
     .addHelpText('after', HELP);
 
-  withPlaceOptions(inbox.command('show'), 'one JSON object')
-    .summary('one event')
-    .description('Shows what the inbox remembers of one event. Bodies and the values of steps are not shown.')
+  withPlaceOptions(inbox.command('show'), 'print one JSON object')
+    .summary('show the status of an event')
+    .description('Show the status, attempts, result and last error of an event.')
     .argument('<source>', SOURCE)
-    .argument('<event-id>', 'as the provider shows it')
-    .option('--yes', 'do not ask before a scan')
+    .argument('<event-id>', "the provider's event ID")
+    .option('--yes', 'skip the confirmation before a table scan')
     .addHelpText('after', SHOW_HELP)
     .action(async (source: string, eventId: string, options: ScanOptions) =>
       end(await show(source, eventId, options, context)),
     );
 
-  withPlaceOptions(inbox.command('list'), 'one JSON object a line')
-    .summary('events that failed or were parked')
-    .description(
-      'Lists events that failed or were parked, by an index that has only those. With --all it reads the whole ' +
-        'table, and says first what that costs.',
-    )
+  withPlaceOptions(inbox.command('list'), 'print one JSON object per line')
+    .summary('list failed and parked events')
+    .description('List failed and parked events. With --all, print the estimated cost and scan the whole table.')
     .addOption(
-      new Option('--status <status>', 'only these; without --all failed or parked').choices([...INBOX_STATUSES]),
+      new Option('--status <status>', 'filter by status; any but failed and parked needs --all').choices([
+        ...INBOX_STATUSES,
+      ]),
     )
-    .option('--source <source>', 'only those of a source')
-    .option('--contains <text>', 'only with this in the id, the last error, or what the handler returned')
-    .option('--limit <n>', 'end after so many', wholeNumber(1, MAX_LINES))
-    .option('--all', 'scan the whole table, for every status')
-    .option('--yes', 'do not ask before a scan')
+    .option('--source <source>', 'filter by source')
+    .option('--contains <text>', 'filter by text in the ID, last error or handler result')
+    .option('--limit <n>', 'maximum number of events', wholeNumber(1, MAX_LINES))
+    .option('--all', 'include every status, using a table scan')
+    .option('--yes', 'skip the confirmation before a table scan')
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
 
-  withPlaceOptions(inbox.command('clear'), 'one JSON object')
-    .summary('make one event claimable again')
+  withPlaceOptions(inbox.command('clear'), 'print one JSON object')
+    .summary('allow an event to be applied again')
     .description(
-      'Makes one event claimable again, so that its next delivery is applied. It runs no handler. What it shows ' +
-        'is what it changes: if the event changes meanwhile, nothing is done.',
+      'Clear an event so that its next delivery is applied. Runs no handler, and fails if the record changes before you confirm.',
     )
     .argument('<source>', SOURCE)
-    .argument('<event-id>', 'as the provider shows it')
-    .requiredOption('--reason <text>', "why; it stays in the event's history")
-    .option('--by <name>', 'who (default: ONCEHOOK_OPERATOR, or your name on this machine)')
-    .option('--yes', 'do not ask')
+    .argument('<event-id>', "the provider's event ID")
+    .requiredOption('--reason <text>', 'reason to store in the inbox record')
+    .option('--by <name>', 'operator name (default: ONCEHOOK_OPERATOR, or your user name)')
+    .option('--yes', 'skip the confirmation')
     .addHelpText('after', CLEAR_HELP)
     .action(async (source: string, eventId: string, options: ClearOptions) =>
       end(await clear(source, eventId, options, context)),
     );
 }
 
-const SOURCE = 'a source; outbox: for a message that a consumer applied; also: for what work.alsoOnce named';
+const SOURCE = 'source name, "outbox:" for a consumed message, or "also:" for a work.alsoOnce name';
 
 const EXIT_CODES = `
 Exit codes:
-  0  done
-  1  refused or not found, and nothing was changed`;
+  0  success
+  1  failed or not found; nothing was changed`;
 
 const HELP = `
 Examples:
@@ -85,8 +83,8 @@ Examples:
 
 /** Of the verbs that take an event's id. */
 const FIRST_PART = `
-Where a provider shows only the first part of an event's id, that part is enough. An event that failed or was parked is
-then found by an index; for any other the whole table is scanned, and you are asked before.`;
+For a composite event ID, the first part is enough. Unless the event is failed or parked, that
+lookup needs a table scan, which you are asked to confirm.`;
 
 const SHOW_HELP = `${FIRST_PART}
 ${EXIT_CODES}
@@ -96,11 +94,11 @@ Examples:
   npx oncehook inbox show outbox: 'stripe#evt_1PqZ#1' --stack Webhooks --json`;
 
 const LIST_HELP = `
-Events are listed in no order, and one may have changed a moment ago.
+Results are unordered and eventually consistent.
 
 Exit codes:
-  0  done, however many there are
-  1  refused
+  0  success, even if the list is empty
+  1  failed
 
 Examples:
   npx oncehook inbox list --status parked --source stripe
@@ -109,8 +107,8 @@ Examples:
   npx oncehook inbox list --all --source shopify --contains 'order 5123'`;
 
 const CLEAR_HELP = `
-An event whose attempt may still run is refused. The event stays in the inbox until its next delivery, however
-late that comes; outbox ids and idempotency keys are the same as before.
+An event with an active lease cannot be cleared. A cleared record does not expire, and the event
+keeps its outbox IDs and idempotency keys.
 ${FIRST_PART}
 ${EXIT_CODES}
 
@@ -137,7 +135,7 @@ interface ScanOptions extends PlaceOptions {
 /** @throws UserError when the table is not to be read. */
 async function agreeToScan(deployment: Deployment, { yes }: ScanOptions, { terminal }: Context): Promise<void> {
   terminal.note(describeScan('inbox', await (await deployment.inbox()).size()));
-  await confirm(terminal, 'scan it?', yes === true || deployment.isLocal);
+  await confirm(terminal, 'Scan the table?', yes === true || deployment.isLocal);
 }
 
 interface ListOptions extends ScanOptions {
@@ -168,7 +166,7 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
       terminal.print(options.json === true ? stringifyJson(listedAsJson(row)) : listedAsText(row));
     }
   }
-  terminal.note(listed === 0 ? 'no such event' : `${listed} ${listed === 1 ? 'event' : 'events'}`);
+  terminal.note(listed === 0 ? 'No matching events.' : `${listed} ${listed === 1 ? 'event' : 'events'}`);
   return EXIT.done;
 }
 
@@ -196,7 +194,7 @@ async function clear(sourceName: string, eventId: string, options: ClearOptions,
   for (const line of rowAsText(record)) terminal.note(line);
   for (const line of consequencesOf(record)) terminal.note(`- ${line}`);
   const name = printable(`${record.row.source} ${shellWord(record.row.eventId)}`);
-  await confirm(terminal, `clear ${name}?`, options.yes === true);
+  await confirm(terminal, `Clear ${name}?`, options.yes === true);
   const entry = await clearEvent(await deployment.inbox(), clock, record, wish);
 
   const redeliver = printable(redeliveryAdvice(source, record.row.eventId));
@@ -204,8 +202,8 @@ async function clear(sourceName: string, eventId: string, options: ClearOptions,
     const { source: of, eventId: id } = record.row;
     terminal.print(JSON.stringify({ kind: 'cleared', source: of, eventId: id, ...entry, redeliver }));
   } else {
-    terminal.print(`cleared ${name}, which was ${entry.was}`);
-    terminal.print(`now have it delivered again: ${redeliver}`);
+    terminal.print(`Cleared ${name} (was ${entry.was}).`);
+    terminal.print(`To redeliver it: ${redeliver}`);
   }
   return EXIT.done;
 }

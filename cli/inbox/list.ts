@@ -1,4 +1,3 @@
-import { ATTENTION_SHARDS } from '../../lambda/contract.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import type { InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
@@ -41,9 +40,7 @@ export function listInbox(
   if (all) return filtered([inbox.scan()], isWanted);
   const statuses = ATTENTION.filter((each) => status === undefined || each === status);
   if (statuses.length === 0) {
-    throw new UserError(
-      `only failed and parked events have an index (of ${ATTENTION_SHARDS} shards each): add --all to look for ${status} ones in the whole table`,
-    );
+    throw new UserError(`Only failed and parked events are indexed. Add --all to scan the table for ${status} events.`);
   }
   return filtered(
     statuses.map((each) => inbox.attention(each, prefix)),

@@ -33,7 +33,7 @@ export function rowAsText({ row, processedAt, result, lastError, history }: Inbo
     ['applied as', row.appliedAs?.replace('#', ' ')],
     ['result', result === undefined ? undefined : stringifyJson(result)],
     ['claimed until', row.leaseUntil === undefined ? undefined : toIso(row.leaseUntil)],
-    ['attempts', `${row.attempts} begun, ${row.failures} failed`],
+    ['attempts', `${row.attempts} started, ${row.failures} failed`],
     ['last error', lastError === undefined ? undefined : `${lastError.name}: ${lastError.message} (${lastError.at})`],
     ['location', lastError?.location],
     ...(lastError?.stack ?? []).map((frame, n) => [n === 0 ? 'stack' : '', frame] as const),
@@ -41,7 +41,7 @@ export function rowAsText({ row, processedAt, result, lastError, history }: Inbo
     ...Object.entries(row.steps).map(([name, step]) => ['step done', `${name} (${step.finishedAt})`] as const),
     ...history.map(({ at, by, reason, was }) => ['cleared', `${at} by ${by}, was ${was}: ${reason}`] as const),
     ['body sha256', row.bodyHash],
-    ['forgotten', expiry(row.expiresAt) ?? 'never, while it has this status'],
+    ['expires', expiry(row.expiresAt) ?? 'never, while it has this status'],
   ];
   return [
     printable(`${row.source} ${shellWord(row.eventId)}`),

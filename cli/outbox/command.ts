@@ -13,22 +13,23 @@ const STATES: readonly PendingState[] = ['new', 'retry', 'stuck'];
 export function addOutboxCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const outbox = program
     .command('outbox')
-    .summary('messages that are still owed')
-    .description('Lists messages that are still owed, and makes stuck ones due again.')
+    .summary('list and retry unsent outbox messages')
+    .description('List unsent outbox messages and retry stuck ones.')
     .addHelpText('after', HELP);
 
-  withPlaceOptions(outbox.command('pending'), 'one JSON object a line')
-    .summary('messages that are still owed')
-    .description('Lists messages that no queue has yet. Payloads are not shown.')
-    .addOption(new Option('--state <state>', 'only these').choices([...STATES]))
+  withPlaceOptions(outbox.command('pending'), 'print one JSON object per line')
+    .alias('list')
+    .summary('list unsent messages')
+    .description('List committed messages that have not reached the outbox queue. Payloads are not shown.')
+    .addOption(new Option('--state <state>', 'filter by state').choices([...STATES]))
     .addHelpText('after', PENDING_HELP)
     .action(async (options: PlaceOptions & { readonly state?: PendingState }) => end(await pending(options, context)));
 
-  withPlaceOptions(outbox.command('redrive'), 'one JSON object a line')
-    .summary('make stuck messages due again')
-    .description('Makes stuck messages due again: the next sweep sends them, within about a minute.')
-    .option('--id <outbox-id>', 'one message: <source>#<event id>#<n>')
-    .option('--all', 'all stuck ones')
+  withPlaceOptions(outbox.command('redrive'), 'print one JSON object per line')
+    .summary('retry stuck messages')
+    .description('Reschedule stuck messages. The next sweep sends them within about a minute.')
+    .option('--id <outbox-id>', 'retry one message: <source>#<event ID>#<n>')
+    .option('--all', 'retry all stuck messages')
     .addHelpText('after', REDRIVE_HELP)
     .action(async (options: RedriveOptions) => end(await redrive(options, context)));
 }
@@ -39,23 +40,23 @@ Examples:
   npx oncehook outbox redrive --all --stack Webhooks`;
 
 const PENDING_HELP = `
-It scans the outbox table, which is almost empty unless something is wrong, and says first what that costs.
+Prints the estimated cost, then scans the outbox table, which is normally almost empty.
 
 Exit codes:
-  0  done, however many there are
-  1  refused
+  0  success, even if the list is empty
+  1  failed
 
 Examples:
   npx oncehook outbox pending
   npx oncehook outbox pending --state stuck --stack Webhooks --json`;
 
 const REDRIVE_HELP = `
-Ids stay the same, so a consumer that deduplicates sees nothing twice. Ctrl-C ends it between two messages.
+Messages keep their IDs, so consumers can deduplicate them. Ctrl-C stops after the current message.
 
 Exit codes:
-  0  done
-  1  refused, and nothing was changed unless the message says so
-  2  some stuck messages were left as they are
+  0  success
+  1  failed; nothing was changed unless the message says so
+  2  some messages were skipped
 
 Examples:
   npx oncehook outbox redrive --id 'stripe#evt_1PqZ#1'
@@ -73,7 +74,7 @@ async function pending(options: PlaceOptions & { readonly state?: PendingState }
       terminal.print(options.json === true ? JSON.stringify(asJson(row)) : asText(row));
     }
   }
-  terminal.note(listed === 0 ? 'nothing is owed' : `${listed} ${listed === 1 ? 'message' : 'messages'}`);
+  terminal.note(listed === 0 ? 'No pending messages.' : `${listed} ${listed === 1 ? 'message' : 'messages'}`);
   return EXIT.done;
 }
 
@@ -114,7 +115,7 @@ async function redrive(options: RedriveOptions, context: Context): Promise<ExitC
   const { terminal } = context;
   const { id } = options;
   if ((id === undefined) === (options.all === undefined)) {
-    throw new UserError('say which: --id OUTBOX-ID for one message, or --all for all stuck ones');
+    throw new UserError('Pass either --id OUTBOX-ID or --all.');
   }
   const outbox = await (await openPlace(options, context)).outbox();
   let due = 0;
@@ -135,18 +136,18 @@ async function redrive(options: RedriveOptions, context: Context): Promise<ExitC
   }
   terminal.note(
     [
-      `${due} due again`,
-      ...(left === 0 ? [] : [`${left} left as they are`]),
-      ...(wasInterrupted ? ['interrupted: the rest is as it was'] : []),
+      `${due} rescheduled`,
+      ...(left === 0 ? [] : [`${left} skipped`]),
+      ...(wasInterrupted ? ['interrupted; run the command again to continue'] : []),
     ].join(', '),
   );
   return left === 0 && !wasInterrupted ? EXIT.done : EXIT.unexpected;
 }
 
 const ENDINGS: Readonly<Record<RedrivenRow['ending'], string>> = {
-  due: 'due again',
-  changed: 'left: it changed meanwhile',
-  unreadable: 'left: nobody can read it',
+  due: 'rescheduled',
+  changed: 'skipped: changed concurrently',
+  unreadable: 'skipped: unreadable',
 };
 
 const describe = ({ id, ending }: RedrivenRow): string => printable(`${shellWord(id)}  ${ENDINGS[ending]}`);

@@ -23,7 +23,7 @@ export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<Re
       `Message not found in the outbox. ${pastedIdAdvice(id) ?? 'It has been sent, or the ID is wrong.'}`,
     );
   if (row.kind === 'pending' && row.message.state !== 'stuck') {
-    throw new UserError(`it is not stuck: its state is ${row.message.state}, and the sweep tries it by itself`);
+    throw new UserError(`The message is not stuck (state: ${row.message.state}) and will be retried automatically.`);
   }
   return makeDue(outbox, row);
 }

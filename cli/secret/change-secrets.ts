@@ -33,10 +33,10 @@ export async function changeSecrets(
     case 'stored':
       return { secrets, warning: undefined };
     case 'unchecked':
-      return { secrets, warning: `stored, but not checked for a change at the same moment: ${ending.reason}` };
+      return { secrets, warning: `Stored, but the check for concurrent changes failed: ${ending.reason}` };
     case 'raced':
       throw new UserError(
-        `somebody else changed the secrets at the same moment, and one change may be lost: look with oncehook secret show ${source}, and repeat what is missing`,
+        `The secrets were changed concurrently, so one change may be lost. Check with oncehook secret show ${source} and repeat it.`,
       );
     default:
       return assertNever(ending);
@@ -55,7 +55,7 @@ function decodeOrEmpty(seen: Parameters<typeof decodeSecretLists>[0]) {
 export function requireList(secrets: SourceSecrets, source: string): readonly string[] {
   if (secrets !== 'broken') return secrets;
   throw new UserError(
-    `what is stored for ${source} is not a list of texts: replace it with oncehook secret set ${source}`,
+    `The stored value for ${source} is not a list of strings. Replace it: oncehook secret set ${source}`,
   );
 }
 
@@ -88,10 +88,10 @@ const MAX_SECRETS = 2;
 export async function addSecret(store: SigningSecretStore, source: string, secret: string): Promise<SecretChange> {
   return changeSecrets(store, source, (stored) => {
     const before = requireList(stored, source);
-    if (before.includes(secret)) throw new UserError(`${source} has this secret already, so nothing was changed`);
+    if (before.includes(secret)) throw new UserError(`${source} already has this secret. Nothing was changed.`);
     if (before.length >= MAX_SECRETS) {
       throw new UserError(
-        `${source} has ${before.length} secrets already: remove the previous one with oncehook secret drop ${source}, then add`,
+        `${source} already has ${before.length} secrets. Remove the previous one first: oncehook secret drop ${source}`,
       );
     }
     return [secret, ...before];
@@ -111,24 +111,24 @@ export async function dropSecret(
 ): Promise<SecretChange> {
   return changeSecrets(store, source, (stored) => {
     const before = requireList(stored, source);
-    if (before.length === 0) throw new UserError('this source has no secret to drop');
+    if (before.length === 0) throw new UserError('This source has no secret to drop.');
     if (index === undefined && before.length === 1) {
       throw new UserError(
-        `${source} has only one secret, and without it ${withoutSecret(source)}: add --index 1 if that is meant`,
+        `${source} has only one secret. Without it, ${withoutSecret(source)}. To drop it anyway, add --index 1.`,
       );
     }
     const position = (index ?? before.length) - 1;
     if (position >= before.length)
-      throw new UserError(`${source} has only ${before.length}: there is no --index ${index}`);
+      throw new UserError(`--index ${index} is out of range: ${source} has only ${before.length}.`);
     return before.filter((_secret, at) => at !== position);
   });
 }
 
 /** What happens while an owner has no secret. */
 export function withoutSecret(name: string): string {
-  if (sourceOfApiKeyName(name) !== undefined) return `no run of ${name} can tell what is missing`;
+  if (sourceOfApiKeyName(name) !== undefined) return 'scheduled reconciliation fails';
   return targetOfSecretName(name) === undefined
-    ? `every delivery of ${name} is answered 503`
+    ? `every delivery to ${name} gets 503`
     : `every message for ${name} waits`;
 }
 

@@ -17,7 +17,9 @@ export type SourceSecrets = readonly string[] | 'broken';
 export function decodeSecretLists(stored: StoredValue): SecretLists {
   const value = stored.kind === 'none' ? {} : parse(stored.text);
   if (isRecord(value)) return value;
-  throw new UserError('the stored value is not a JSON object of lists, so it was left as it is');
+  throw new UserError(
+    'The stored secret is not a JSON object. Repair it in Secrets Manager, or use secret set --replace-broken.',
+  );
 }
 
 /** Secrets Manager's limit on a value, in bytes of UTF-8.
@@ -28,7 +30,9 @@ export const MAX_VALUE_BYTES = 65_536;
 export function encodeSecretLists(lists: SecretLists): string {
   const text = JSON.stringify(lists);
   if (Buffer.byteLength(text) <= MAX_VALUE_BYTES) return text;
-  throw new UserError(`all signing secrets together would be over ${MAX_VALUE_BYTES} bytes, so nothing was changed`);
+  throw new UserError(
+    `The secrets would exceed the Secrets Manager limit of ${MAX_VALUE_BYTES} bytes. Drop unused secrets first.`,
+  );
 }
 
 /** @returns an empty list for a source without an entry. */

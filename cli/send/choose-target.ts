@@ -28,13 +28,16 @@ export function chooseTarget(
   if (!isLocal || asksSecret) return { url: target.href, isLocal, secret: 'ask' };
 
   const secret = local.secrets[source]?.[0];
-  if (secret === undefined) throw new UserError(`local AWS has no secret for ${source}: it runs with other sources`);
+  if (secret === undefined)
+    throw new UserError(
+      `The local emulator has no secret for ${source}. Restart it with this source, or pass --secret-stdin.`,
+    );
   return { url: target.href, isLocal, secret };
 }
 
 function localUrl(source: string, local: LocalState | undefined): URL {
   if (local !== undefined) return new URL(`${local.webhooksUrl}/${source}`);
-  throw new UserError('nothing runs here: start it with npx oncehook start, or name another receiver with --url URL');
+  throw new UserError('The local emulator is not running. Run npx oncehook start, or pass --url URL.');
 }
 
 function checkedUrl(text: string): URL {
@@ -43,6 +46,6 @@ function checkedUrl(text: string): URL {
     throw new UserError('--url must be an http:// or https:// URL');
   }
   if (url.username !== '' || url.password !== '')
-    throw new UserError('--url must not have a user name or password in it');
+    throw new UserError('--url must not contain a user name or password.');
   return url;
 }

@@ -23,7 +23,7 @@ export function codeSignerOf({ name, scheme }: ProviderPreset<CodeScheme>): Sign
     sign(secret, delivery) {
       const key = decodeSecret(scheme.secret, secret);
       if (key !== undefined) return signer.sign(key, delivery);
-      throw new UserError(`the secret is empty or not ${scheme.secret.encoding}`);
+      throw new UserError(`The secret is empty or not ${scheme.secret.encoding}`);
     },
   };
 }
@@ -41,7 +41,7 @@ interface CodeSigner extends Omit<Signer, 'sign'> {
 }
 
 const adyen: CodeSigner = {
-  rewrites: 'the signatures in the body are written anew',
+  rewrites: 'The signatures in the body are replaced.',
   provesBody: true,
   sign: (key, { body }) => ({
     body: signItems(body, 'notificationItems', [ITEM, 'additionalData', 'hmacSignature'], (entry) =>
@@ -52,7 +52,7 @@ const adyen: CodeSigner = {
 };
 
 const microsoftGraph: CodeSigner = {
-  rewrites: 'the clientState in the body is written anew',
+  rewrites: 'The clientState in the body is replaced.',
   provesBody: false,
   sign: (key, { body }) => ({
     body: signItems(body, 'value', ['clientState'], () => Buffer.from(key).toString('utf8')),
@@ -71,7 +71,7 @@ const postmark: CodeSigner = {
 
 /** Signs every field that is there. */
 const sslcommerz: CodeSigner = {
-  rewrites: 'the signature in the body is written anew',
+  rewrites: 'The signature in the body is replaced.',
   provesBody: true,
   sign(password, { body }) {
     const text = Buffer.from(body).toString('utf8');
@@ -79,7 +79,7 @@ const sslcommerz: CodeSigner = {
     for (const name of PROOF) form.delete(name);
     const fields = new Map(form);
     if (looksLikeJson(text) || fields.size !== form.size || !fields.has('tran_id') || !fields.has('status')) {
-      throw new UserError('the body cannot be signed: it must be a form with tran_id and status, and no field twice');
+      throw new UserError('Cannot sign the body: it must be a form with tran_id and status, and no field twice');
     }
     form.set('verify_sign', sslcommerzSignature(fields, password));
     form.set('verify_key', [...fields.keys()].sort().join(','));
@@ -99,7 +99,7 @@ const twilio: CodeSigner = {
     const bodyHash = `bodySHA256=${createHash('sha256').update(body).digest('hex')}`;
     const query = [ownQuery, isJson ? bodyHash : ''].filter((part) => part !== '').join('&');
     const parameters = isJson ? '' : signedParameters(body);
-    if (parameters === undefined) throw new UserError('the body cannot be signed: it has too many parameters');
+    if (parameters === undefined) throw new UserError('Cannot sign the body: it has too many parameters');
 
     const url = query === '' ? base : `${base}?${query}`;
     const signature = createHmac('sha1', token).update(url).update(parameters).digest('base64');
@@ -122,7 +122,7 @@ function signItems(
   const value = jsonBody(body);
   const items = valueAt(value, [list]);
   if (!Array.isArray(items) || items.length === 0 || !items.every(isRecord)) {
-    throw new UserError(`the body cannot be signed: each item of ${list} has its own proof, and there is no such list`);
+    throw new UserError(`Cannot sign the body: it must have a non-empty array of objects in "${list}".`);
   }
   for (const item of items) setAt(item, field, proofOf(item));
   return Buffer.from(stringifyJson(value));

@@ -39,22 +39,21 @@ interface SendFlags {
 export function addSendCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   program
     .command('send')
-    .summary('sign an event as its provider would, and send it')
+    .summary('send a signed test event')
     .description(
-      'Signs a sample, or your own payload, as the provider of the source would, and sends it. All copies\n' +
-        'are one event: the same id and body, each signed anew.',
+      'Sign a sample or your own payload as the provider would, and send it. Repeated deliveries have the same event ID and body.',
     )
-    .argument('<source>', 'one of your sources')
+    .argument('<source>', 'source name')
     .argument('[type]', 'event type, such as invoice.paid (optional for an exported event)')
-    .option('--times <n>', 'how many copies', wholeNumber(1, MAX_TIMES), 1)
-    .option('--concurrency <n>', 'how many at once', wholeNumber(1, MAX_CONCURRENCY), 1)
-    .option('--id <id>', 'event id (default: a fresh one)')
-    .option('--file <body>', 'send the bytes of this file as they are; - reads standard input')
-    .option('--url <url>', 'the webhook URL (default: of the local AWS that runs)')
+    .option('--times <n>', 'number of deliveries of the event', wholeNumber(1, MAX_TIMES), 1)
+    .option('--concurrency <n>', 'number of parallel requests', wholeNumber(1, MAX_CONCURRENCY), 1)
+    .option('--id <id>', 'event ID (default: generated)')
+    .option('--file <body>', 'payload file or output of events export; - reads standard input')
+    .option('--url <url>', 'webhook URL (default: the local emulator)')
     .option('--secret-stdin', 'read the signing secret from standard input')
-    .option('--tamper', 'change one byte after signing: every answer should be 401')
-    .option('--retry <n>', 'send a copy again, up to n times, until it succeeds', wholeNumber(0, MAX_RETRIES), 0)
-    .option('--json', 'one JSON object a line: the answers, then a summary')
+    .option('--tamper', 'change one byte after signing and expect 401')
+    .option('--retry <n>', 'retry each failed delivery up to n times', wholeNumber(0, MAX_RETRIES), 0)
+    .option('--json', 'print one JSON object per response, then a summary')
     .addHelpText('after', HELP)
     .action(async (source: string, type: string | undefined, options: SendFlags) =>
       end(await runSend(source, type, options, context)),
@@ -62,15 +61,14 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
 }
 
 const HELP = `
-The secret is never an argument, which other users of the machine could see. Local AWS says its own;
-for another --url it is read from standard input with --secret-stdin, or asked for.
-It cannot sign for a provider that signs with a private key of its own, and says so.
-A pause before --retry is what Retry-After says, otherwise 1, 2, 4, … 30 s.
+The local emulator supplies its signing secret. For another --url, enter the secret at the prompt or
+use --secret-stdin. Providers that sign with a private key are not supported.
+Retries honor Retry-After, and otherwise back off from 1 to 30 seconds.
 
 Exit codes:
-  0  every copy was answered with success (2xx); with --tamper: every answer was 401
-  1  bad input, or no answer came
-  2  some copy was answered otherwise
+  0  every delivery got 2xx (with --tamper: 401)
+  1  invalid input, or no response
+  2  a delivery got another status
 
 Examples:
   npx oncehook send stripe invoice.paid --times 10 --concurrency 10
@@ -102,11 +100,11 @@ async function runSend(
     uuid: chance.token(),
   });
   if (options.tamper === true && delivery.body.length === 0) {
-    throw new UserError('--tamper changes a byte, and the body is empty');
+    throw new UserError('--tamper needs a body that is not empty.');
   }
   if (options.tamper === true && !source.signer.provesBody) {
     throw new UserError(
-      `--tamper shows nothing: ${source.name} sends its secret as it is, which no change of the body breaks`,
+      `--tamper has no effect: ${source.name} authenticates with a token and does not sign the body.`,
     );
   }
   const secret = await secretFor(target, source, options, context);
@@ -125,7 +123,7 @@ async function runSend(
   const explanation = first === undefined ? undefined : explainAnswer(first, plan, clock.now());
   if (explanation !== undefined) terminal.note(`note: ${explanation}`);
   if (unreachable !== undefined) {
-    throw new UserError(target.isLocal ? `${unreachable}; start local AWS with npx oncehook start` : unreachable);
+    throw new UserError(target.isLocal ? `${unreachable}. Start the local emulator: npx oncehook start` : unreachable);
   }
   return unwanted === 0 ? EXIT.done : EXIT.unexpected;
 }
@@ -135,7 +133,7 @@ function handlerNotes(source: SignableSource, types: readonly string[]): readonl
   const [type, ...others] = types;
   if (type === undefined || ruleFor(source, { types: [type, ...others], itemIndex: undefined }) !== undefined)
     return [];
-  return [`no handler for ${type}; there are: ${[...source.rules.keys()].join(', ')}`];
+  return [`No handler for ${type}. Handled types: ${[...source.rules.keys()].join(', ')}`];
 }
 
 async function readBody(
@@ -145,7 +143,7 @@ async function readBody(
 ): Promise<Uint8Array | undefined> {
   if (file !== '-') return file === undefined ? undefined : readFile(file);
   if (target.secret !== 'ask') return terminal.readInput();
-  throw new UserError('standard input cannot be both the body and the secret: give --file a file name');
+  throw new UserError('Standard input cannot supply both the body and the secret. Pass a file name to --file.');
 }
 
 async function secretFor(
@@ -155,11 +153,11 @@ async function secretFor(
   { terminal }: Context,
 ): Promise<string> {
   if (target.secret === 'ask' && secretStdin !== true && !terminal.isInteractive) {
-    throw new UserError(`the secret of ${name} is not known here: add --secret-stdin and pipe it in`);
+    throw new UserError(`The signing secret of ${name} is required. Add --secret-stdin and pipe it in.`);
   }
   const secret =
     target.secret === 'ask' ? await readSecret(terminal, `Secret for ${name}`, provider.scheme.secret) : target.secret;
   // However short: it is the receiver that was given it.
   if (decodeSecret(provider.scheme.secret, secret) !== undefined) return secret;
-  throw new UserError(`the secret ${describeProblem(provider.scheme.secret, secret)}, so nothing was sent`);
+  throw new UserError(`The secret ${describeProblem(provider.scheme.secret, secret)}. Nothing was sent.`);
 }

@@ -100,11 +100,11 @@ function withHeaders(options: SendOptions, id: string, body: Uint8Array): Omit<P
 
 /** Why the id that was asked for is not the event's. */
 function idNote({ name, provider }: SignableSource, eventId: string | undefined, isFile: boolean): string {
-  if (isFile) return '--id is not applied: the id is in the body, and the bytes of a file are sent as they are';
-  if (eventId !== undefined) return `--id is one part of what names an event of ${name}`;
+  if (isFile) return '--id is ignored: the ID is in the body, and files are sent unchanged.';
+  if (eventId !== undefined) return `--id sets only part of the event ID for ${name}`;
   return provider.unnamed === 'delivery'
-    ? `--id names nothing: every delivery of ${name} is an event of its own`
-    : `--id names nothing: an event of ${name} is named by the hash of its body`;
+    ? `--id is ignored: every delivery to ${name} is a new event.`
+    : `--id is ignored: ${name} identifies events by their body hash.`;
 }
 
 function headersOf(
@@ -135,26 +135,28 @@ const FORM_TYPE = 'application/x-www-form-urlencoded';
 function typeNotes(type: string, types: readonly string[]): readonly string[] {
   if (types.includes(type)) return [];
   return [
-    types[0] === undefined ? `nothing in what is sent says ${type}` : `the body makes this ${types[0]}, not ${type}`,
+    types[0] === undefined
+      ? `The request has no event type; expected ${type}.`
+      : `The payload has type ${types[0]}, not ${type}`,
   ];
 }
 
 /** What a header cannot hold, a receiver must refuse, or nobody would send. */
 function refuseUnsendable(type: string, provider: AnyPreset, id: string): void {
   if (type.trim() === '' || !isHeaderText(type.replaceAll(' ', '')))
-    throw new UserError('the event type must be visible ASCII characters');
+    throw new UserError('The event type must be printable ASCII.');
   if (id.trim() === '') throw new UserError('--id must not be blank');
   const { scheme } = provider;
   const isSignature = scheme.kind !== 'token' && scheme.kind !== 'code';
   const idHeader = isSignature ? scheme.idHeader : undefined;
   const inHeader = idHeader !== undefined || provider.id.flat().some((location) => 'header' in location);
   if (inHeader && !isHeaderText(id))
-    throw new UserError('--id goes into a header, so it must be visible ASCII characters');
+    throw new UserError('--id is sent in a header, so it must be visible ASCII characters.');
 
   const signed = isSignature ? scheme.signed : [];
   const next = signed.includes('id') ? signed[signed.indexOf('id') + 1] : undefined;
   if (typeof next === 'object' && 'text' in next && id.includes(next.text)) {
-    throw new UserError(`--id must not contain ${JSON.stringify(next.text)}, which ends the id in what is signed`);
+    throw new UserError(`--id must not contain ${JSON.stringify(next.text)}, which separates the signed fields.`);
   }
 }
 
@@ -162,7 +164,7 @@ const isHeaderText = (text: string): boolean => /^[\x21-\x7e]+$/.test(text);
 
 function noSample(source: SignableSource, type: string, known: readonly string[]): string {
   const offer = known.length === 0 ? `no samples for ${source.provider.name}` : `samples of ${known.join(', ')}`;
-  return `no sample of ${type} for ${source.name}: there are ${offer}; send your own body with --file BODY`;
+  return `No sample of ${type} for ${source.name}. There are ${offer}. Send your own payload with --file BODY.`;
 }
 
 function writeForm(value: ReturnType<BuildSample>): string {

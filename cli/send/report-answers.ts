@@ -21,8 +21,8 @@ export function beginReport({ url, times, delivery }: Sending, asJson: boolean, 
     );
 
   if (!asJson) {
-    const name = eventId === undefined ? 'an event without an id' : `event ${eventId}`;
-    print(`${name} to ${url}${times === 1 ? '' : `, ${times} copies`}`);
+    const name = eventId === undefined ? 'an event without an ID' : `event ${eventId}`;
+    print(`${name} to ${url}${times === 1 ? '' : `, ${times} deliveries`}`);
   }
   return {
     answer({ n, status, outcome, eventIds, durationMs }: Answer): void {
@@ -48,7 +48,7 @@ export function beginReport({ url, times, delivery }: Sending, asJson: boolean, 
         print(JSON.stringify({ kind: 'summary', url, eventId: eventId ?? null, copies: times, ...sum }));
       } else if (answers > 0) {
         const parts = outcomes.map(([outcome, count]) => `${count} ${outcome}`);
-        print(`${answers} ${answers === 1 ? 'answer' : 'answers'}: ${parts.join(', ')}`);
+        print(`${answers} ${answers === 1 ? 'response' : 'responses'}: ${parts.join(', ')}`);
       }
     },
   };

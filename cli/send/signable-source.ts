@@ -13,17 +13,17 @@ export function requireSignable(source: Source): SignableSource {
   const { scheme } = provider;
   if (scheme.kind !== 'code') {
     const why = whyUnsignable(scheme);
-    if (why !== undefined) throw new UserError(`deliveries of ${name} cannot be signed here: ${why}`);
+    if (why !== undefined) throw new UserError(`Cannot sign events for ${name}: ${why}`);
     return { ...source, signer: createSchemeSigner(scheme) };
   }
   if (scheme.privateKey === true) {
     throw new UserError(
-      `nobody else can sign for ${provider.name}: it has a private key, and the secret here is not that`,
+      `Cannot sign events for ${name}: ${provider.name} signs with its private key. Send a test event from the provider.`,
     );
   }
   const signer = codeSignerOf({ ...provider, scheme });
   if (signer !== undefined) return { ...source, signer };
   throw new UserError(
-    `${provider.name} proves itself in a way of its own, which is only verified here and not imitated`,
+    `Cannot sign events for ${name}: ${provider.name} uses a custom verifier. Send a test event from the provider.`,
   );
 }

@@ -29,7 +29,7 @@ export interface Signer {
 
 /** Signs as a scheme that is data says. */
 export const createSchemeSigner = (scheme: Scheme): Signer => ({
-  rewrites: wantsStamp(scheme) ? 'the time and the signature in the body are written anew' : undefined,
+  rewrites: wantsStamp(scheme) ? 'The timestamp and signature in the body are replaced.' : undefined,
   provesBody: scheme.kind !== 'token',
   sign(secret, delivery) {
     const body = stampBody(scheme, secret, delivery);
@@ -48,7 +48,7 @@ export function stampBody(scheme: Scheme, secret: string, delivery: UnsignedDeli
   const stamps = signedStamps(scheme, secret, delivery);
   const value = jsonBody(delivery.body);
   if (!isRecord(value)) {
-    throw new UserError('the time of sending goes into the body, so the body must be a JSON object');
+    throw new UserError('The body must be a JSON object, because this provider puts the timestamp in it.');
   }
   for (const { path, value: stamp } of stamps) setAt(value, path, stamp);
   return Buffer.from(stringifyJson(value));
@@ -63,7 +63,7 @@ function signedStamps(scheme: Scheme, secret: string, delivery: UnsignedDelivery
   try {
     return signBody(scheme, secret, delivery);
   } catch (error) {
-    if (error instanceof RangeError) throw new UserError(`the body cannot be signed: ${error.message}`);
+    if (error instanceof RangeError) throw new UserError(`Cannot sign the body: ${error.message}`);
     throw error;
   }
 }

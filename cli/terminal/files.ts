@@ -18,10 +18,10 @@ export async function loadSources(file: string): Promise<Sources> {
   try {
     module = await import(url);
   } catch (error) {
-    throw new UserError(`${file} cannot be loaded: ${oneLine(error).replace(url, file)}`);
+    throw new UserError(`Cannot load ${file}: ${oneLine(error).replace(url, file)}`);
   }
   if (isSources(module.sources)) return module.sources;
-  throw new UserError(`${file} must export \`sources\`, made by defineSources(...)`);
+  throw new UserError(`${file} must export \`sources\`, created with defineSources().`);
 }
 
 /**
@@ -36,7 +36,7 @@ export function readLocalState(file: string): LocalState | undefined {
     text = readFileSync(file, 'utf8');
   } catch (error) {
     if (codeOf(error) === 'ENOENT') return undefined;
-    throw new UserError(`${file} cannot be read: ${codeOf(error)}`);
+    throw new UserError(`Cannot read ${file}: ${codeOf(error)}`);
   }
   return decodeLocalState(text);
 }
@@ -46,7 +46,7 @@ export async function readBody(file: string): Promise<Uint8Array> {
   try {
     return await readFile(file);
   } catch (error) {
-    throw new UserError(`${file} cannot be read: ${codeOf(error)}`);
+    throw new UserError(`Cannot read ${file}: ${codeOf(error)}`);
   }
 }
 
@@ -57,8 +57,8 @@ export async function writeNewFile(file: string, bytes: Uint8Array): Promise<voi
   } catch (error) {
     throw new UserError(
       codeOf(error) === 'EEXIST'
-        ? `${file} is there already: name another`
-        : `${file} cannot be written: ${codeOf(error)}`,
+        ? `${file} already exists. Choose another file name.`
+        : `Cannot write ${file}: ${codeOf(error)}`,
     );
   }
 }

@@ -26,13 +26,11 @@ export function findEntry(project: string): string {
   const [entry = join(project, USUAL_ENTRY), ...others] = synthesized;
   if (others.length > 0) {
     const options = [entry, ...others].map((each) => `--entry ${relative(process.cwd(), each)}`);
-    throw new UserError(
-      `the app has ${options.length} receivers: say whose sources are meant by ${options.join(' or ')}`,
-    );
+    throw new UserError(`The app has ${options.length} receivers. Select one with ${options.join(' or ')}`);
   }
   if (existsSync(entry)) return entry;
   throw new UserError(
-    `there is no ${relative(process.cwd(), entry)}, which should export \`sources\`: name yours with --entry FILE, or begin a project with npx oncehook init FOLDER`,
+    `Cannot find ${relative(process.cwd(), entry)}. Run the command in your project, or pass the module that exports \`sources\` with --entry FILE.`,
   );
 }
 

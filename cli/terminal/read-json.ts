@@ -11,6 +11,6 @@ export function readJson(file: string, onValue?: (key: string, value: unknown) =
   try {
     return JSON.parse(readFileSync(file, 'utf8'), onValue);
   } catch (error) {
-    throw new UserError(`${file} cannot be read: ${oneLine(error)}`);
+    throw new UserError(`Cannot read ${file}: ${oneLine(error)}`);
   }
 }

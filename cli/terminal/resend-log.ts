@@ -24,7 +24,7 @@ export function openResendLog(folder: string, clock: Pick<Clock, 'now'>): Resend
     try {
       return action();
     } catch (error) {
-      throw new UserError(`${folder}, which has what was sent again, cannot be used: ${oneLine(error)}`);
+      throw new UserError(`Cannot use the resend log in ${folder}: ${oneLine(error)}`);
     }
   };
   const append = (now: number, line: string) =>

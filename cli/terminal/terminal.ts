@@ -43,7 +43,7 @@ export const askLine = (
     const breakOff = () => {
       // Behind the question.
       output.write('\n');
-      reject(new UserError('broken off, so nothing was done'));
+      reject(new UserError('Cancelled. Nothing was changed.'));
     };
     lines.once('close', breakOff);
     // After Ctrl-Z the input is paused, until something is written. Nobody knows how much of a hidden line was typed before.

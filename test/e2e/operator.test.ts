@@ -451,7 +451,7 @@ describe('an operator is refused', () => {
     use.end();
 
     expect(code).toBe(2);
-    expect(said).toContain(`${id}  left: it changed meanwhile`);
+    expect(said).toContain(`${id}  skipped: changed concurrently`);
     const { Item: row } = await tables.send(new GetCommand({ TableName: aws.tables['outbox'], Key: { id } }));
     expect(row).toBeUndefined();
   });

@@ -7,7 +7,6 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { createSecretsManagerStore } from '../../cli/aws/secrets-manager.ts';
 import { addSecret, dropSecret } from '../../cli/secret/change-secrets.ts';
-import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { generateSecret } from '../../packages/local/secrets/generate-secret.ts';
 import { startTestAws } from '../support/start-test-aws.ts';

@@ -14,7 +14,7 @@ export const createGet =
     send(url, { headers }, timeout);
 
 async function send(url: string, request: RequestInit, timeout: DurationMs): Promise<HttpAnswer> {
-  if (!URL.canParse(url)) return { kind: 'unreachable', reason: `${url} is not a URL that can be sent to` };
+  if (!URL.canParse(url)) return { kind: 'unreachable', reason: `${url} is not a valid URL` };
   const { host } = new URL(url);
   try {
     const response = await fetch(url, { ...request, redirect: 'manual', signal: AbortSignal.timeout(timeout) });
@@ -28,20 +28,20 @@ async function send(url: string, request: RequestInit, timeout: DurationMs): Pro
 /** Words that follow the host's name. */
 function reasonOf(error: unknown, timeout: DurationMs): string {
   if (!(error instanceof Error)) return 'could not be reached';
-  if (error.name === 'TimeoutError') return `did not answer within ${timeout / 1000} s`;
+  if (error.name === 'TimeoutError') return `did not respond within ${timeout / 1000} s`;
   const { cause } = error;
   // Nothing was sent then, and the message shows the header that is to blame: it may be a secret.
-  if (!(cause instanceof Error)) return 'was sent nothing: a header or the URL has what none can have';
+  if (!(cause instanceof Error)) return 'was not contacted: a header or the URL contains invalid characters';
   const code = 'code' in cause ? String(cause.code) : '';
   switch (code) {
     case 'ECONNREFUSED':
-      return 'refuses the connection: nothing listens there';
+      return 'refused the connection';
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
-      return 'is no host that can be found';
+      return 'could not be resolved';
     case 'ECONNRESET':
     case 'UND_ERR_SOCKET':
-      return 'closed the connection without an answer';
+      return 'closed the connection without a response';
     default:
       return `could not be reached: ${code === '' ? cause.message : code}`;
   }

@@ -30,7 +30,7 @@ describe('a POST', () => {
   it('ends when the receiver is silent', async () => {
     const answer = await post('/silent', 100);
 
-    expect(answer).toEqual({ kind: 'unreachable', reason: `${new URL(url).host} did not answer within 0.1 s` });
+    expect(answer).toEqual({ kind: 'unreachable', reason: `${new URL(url).host} did not respond within 0.1 s` });
   });
 
   it('goes nowhere when the URL is none', async () => {
@@ -43,7 +43,7 @@ describe('a POST', () => {
 
     expect(await createPost(milliseconds(100))(odd)).toEqual({
       kind: 'unreachable',
-      reason: `${odd.url} is not a URL that can be sent to`,
+      reason: `${odd.url} is not a valid URL`,
     });
   });
 
@@ -58,7 +58,7 @@ describe('a POST', () => {
   it('says that the receiver hung up', async () => {
     const answer = await post('/hang-up');
 
-    expect(answer).toMatchObject({ reason: expect.stringMatching(/ closed the connection without an answer$/) });
+    expect(answer).toMatchObject({ reason: expect.stringMatching(/ closed the connection without a response$/) });
   });
 });
 

@@ -33,6 +33,7 @@ describe('golden help', () => {
     'stats',
     'doctor',
     'reconcile',
+    'postgres schema',
   ])('of %s', async (verb) => {
     const operator = anOperator();
 

@@ -64,6 +64,6 @@ it('without a stack, and with nothing that runs, is refused', async () => {
 
   expect([code, stderr]).toEqual([
     1,
-    'oncehook: nothing runs here: start it with npx oncehook start, or name a stack in AWS with --stack NAME\n',
+    'oncehook: The local emulator is not running. Run npx oncehook start, or pass --stack NAME.\n',
   ]);
 });

@@ -59,12 +59,12 @@ describe('the place', () => {
 
   it('is said in a line', () => {
     expect(describePlace({ kind: 'stack', stack: 'Orders', receiver: 'Bank', region: undefined })).toBe(
-      'in AWS: stack Orders/Bank',
+      'Using stack Orders/Bank',
     );
     expect(describePlace({ kind: 'stack', stack: 'Oncehook-prod', region: 'eu-west-1' })).toBe(
-      'in AWS: stack Oncehook-prod (eu-west-1)',
+      'Using stack Oncehook-prod (eu-west-1)',
     );
-    expect(describePlace({ kind: 'local', state: state() })).toBe('in local AWS (http://127.0.0.1:3000)');
+    expect(describePlace({ kind: 'local', state: state() })).toBe('Using the local emulator (http://127.0.0.1:3000)');
   });
 });
 
@@ -164,10 +164,10 @@ describe("AWS's errors", () => {
     [sdkError('QueueDoesNotExist'), 'there is no queue events in this account and Region'],
     [
       sdkError('ExpiredTokenException'),
-      'no usable AWS credentials: sign in, or set AWS_PROFILE, as for the aws command',
+      'AWS credentials are missing, invalid or expired. Sign in again (aws sso login), or set AWS_PROFILE.',
     ],
-    [sdkError('TimeoutError'), 'SQS did not answer in time'],
-    [new Error('Region is missing'), 'no AWS Region: add --region, or set AWS_REGION'],
+    [sdkError('TimeoutError'), 'SQS timed out. Check your connection and try again.'],
+    [new Error('Region is missing'), 'No AWS Region is configured. Pass --region, or set AWS_REGION.'],
     [sdkError('ServiceUnavailable'), 'SQS could not do SendMessage: ServiceUnavailable'],
   ])('become one line: %s', (error, line) => {
     expect(said(error)).toBe(line);

@@ -94,8 +94,8 @@ describe('a doctor', () => {
       ),
     ];
 
-    expect(await lookWith()).toEqual(refused('there is none'));
-    expect(await lookWith('rk_live_a_key')).toEqual(refused('is not a list of texts'));
+    expect(await lookWith()).toEqual(refused('not set'));
+    expect(await lookWith('rk_live_a_key')).toEqual(refused('not a list of strings'));
     expect(await lookWith(['rk_live_a_key'])).toEqual(['ok    API key of stripe: there is one']);
   });
 
@@ -207,8 +207,8 @@ describe('a probe', () => {
     expect(code).toBe(0);
     expect(sent).toEqual(['https://api.example.test/webhooks/oncehook-doctor-probe']);
     expect(operator.printed.slice(-2)).toEqual([
-      expect.stringMatching(/^warn {2}probe of taken: not made: no event of it is known that no handler takes$/),
-      expect.stringMatching(/^warn {2}probe of unsignable: not made: /),
+      expect.stringMatching(/^warn {2}probe of taken: skipped: no probe can be built for this provider$/),
+      expect.stringMatching(/^warn {2}probe of unsignable: skipped: /),
     ]);
   });
 });
@@ -225,7 +225,7 @@ describe('a probe with a true signature', () => {
 
     expect(operator.printed.slice(-2)).toEqual([
       'ok    probe of stripe with a wrong signature: 401 unauthenticated',
-      'warn  probe of stripe, signed: not made: the source keeps what has no handler, and would keep it',
+      'warn  probe of stripe, signed: skipped: the source keeps what has no handler, and would keep it',
     ]);
     expect([receiver.queued(), receiver.parked()]).toEqual([[], []]);
   });

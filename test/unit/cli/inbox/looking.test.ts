@@ -123,7 +123,7 @@ describe('an event whose id has several parts', () => {
     const agreed = await show('ev-1', '--yes');
 
     expect([refused.code, scansBefore]).toEqual([1, 0]);
-    expect(refused.noted.join()).toContain('a scan reads all of the inbox');
+    expect(refused.noted.join()).toContain('A scan reads the whole inbox');
     expect([agreed.code, agreed.printed[0]]).toEqual([0, "shopify 'ev-1|orders/paid'"]);
   });
 
@@ -251,7 +251,7 @@ describe('listing events', () => {
 
     expect([code, scans]).toEqual([1, 0]);
     expect(operator.noted).toContain(
-      'a scan reads all of the inbox: about 20000 rows, 1954 read units, under $0.01 on demand in us-east-1 (AWS counts rows every six hours)',
+      'A scan reads the whole inbox: about 20000 rows, 1954 read units, under $0.01 on demand in us-east-1 (table size is updated every six hours).',
     );
   });
 

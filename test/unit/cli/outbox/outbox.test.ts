@@ -40,7 +40,7 @@ describe('pending messages', () => {
       ['stripe#evt_2#1', 'stuck', 20],
     ]);
     expect(printed.join()).not.toContain('private');
-    expect(noted[1]).toMatch(/^a scan reads all of the outbox: about /);
+    expect(noted[1]).toMatch(/^A scan reads the whole outbox: about /);
   });
 
   it('are listed by state, and rows that nobody can read with why', async () => {
@@ -108,7 +108,7 @@ describe('redriving stuck messages', () => {
 
     const { code, noted } = await run('redrive', '--all');
 
-    expect([code, noted.at(-1)]).toEqual([2, '0 due again, 1 left as they are']);
+    expect([code, noted.at(-1)]).toEqual([2, '0 due again, 1 skipped']);
     expect((await rows()).get('stripe#evt_1#1')).toMatchObject({ state: 'stuck', attempts: 7 });
   });
 
@@ -129,7 +129,7 @@ describe('redriving stuck messages', () => {
 
     const code = await operator.run('outbox', 'redrive', '--all');
 
-    expect([code, operator.noted.at(-1)]).toEqual([2, '1 due again, interrupted: the rest is as it was']);
+    expect([code, operator.noted.at(-1)]).toEqual([2, '1 due again, interrupted; run the command again to continue']);
   });
 
   it.each([

@@ -34,7 +34,7 @@ describe('oncehook secret, as a process', () => {
 
     expect(run.code).toBe(0);
     expect(stored()).toEqual({ stripe: [FIRST] });
-    expect(run.stderr).toBe(`in local AWS (${state.content.apiUrl})\n`);
+    expect(run.stderr).toBe(`Using the local emulator (${state.content.apiUrl})\n`);
     expect(shown(run)).not.toContain(FIRST.slice(0, 12));
   });
 
@@ -75,8 +75,6 @@ describe('oncehook secret, as a process', () => {
     const run = await secret(['show', 'stripe']);
 
     expect(run.code).toBe(1);
-    expect(run.stderr).toMatch(
-      /\noncehook: local AWS does not answer any more: start it again with npx oncehook start\n$/,
-    );
+    expect(run.stderr).toMatch(/\noncehook: The local emulator is not responding. Restart it: npx oncehook start\n$/);
   });
 });

@@ -111,7 +111,7 @@ describe('a new secret', () => {
     const { code, noted } = await secret(['add', 'github'], store, { stdin: GITHUB_OLD });
 
     expect({ code, writes: store.writes }).toEqual({ code: 1, writes: 0 });
-    expect(noted).toEqual(['oncehook: github has this secret already, so nothing was changed']);
+    expect(noted).toEqual(['oncehook: github already has this secret. Nothing was changed.']);
   });
 
   it('beside two is refused until one is dropped', async () => {
@@ -301,7 +301,7 @@ describe('two operators at once', () => {
     const { code, noted } = await secret(['set', 'github'], store, { stdin: GITHUB_NEW });
 
     expect(code).toBe(0);
-    expect(noted).toEqual(['note: stored, but not checked for a change at the same moment: access denied']);
+    expect(noted).toEqual(['note: Stored, but the check for concurrent changes failed: access denied']);
   });
 });
 
@@ -330,7 +330,7 @@ describe('where secrets are kept', () => {
 
     expect(code).toBe(1);
     expect(operator.noted).toEqual([
-      'oncehook: nothing runs here: start it with npx oncehook start, or name a stack in AWS with --stack NAME',
+      'oncehook: The local emulator is not running. Run npx oncehook start, or pass --stack NAME.',
     ]);
   });
 });

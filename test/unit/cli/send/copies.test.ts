@@ -65,7 +65,7 @@ describe('the copies of one send', () => {
     expect(code).toBe(1);
     expect(operator.sent).toHaveLength(2);
     expect(operator.printed.at(-1)).toBe('1 answer: 1 processed');
-    expect(operator.noted).toEqual(['oncehook: it hung up; start local AWS with npx oncehook start']);
+    expect(operator.noted).toEqual(['oncehook: it hung up. Start the local emulator: npx oncehook start']);
   });
 
   it('are at most 100000, and at most 256 at once', async () => {

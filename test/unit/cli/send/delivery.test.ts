@@ -89,9 +89,7 @@ describe('a body of your own', () => {
     await operator.run(...SEND, '--id', 'evt_2', '--file', fileWith('{"id":"evt_1","type":"invoice.paid"}'));
 
     expect(operator.sent[0]?.headers['x-github-delivery']).toBe('d-1');
-    expect(operator.noted).toEqual([
-      'note: --id is not applied: the id is in the body, and the bytes of a file are sent as they are',
-    ]);
+    expect(operator.noted).toEqual(['note: --id is ignored: the ID is in the body, and files are sent unchanged.']);
   });
 
   it('says when it is of another type', async () => {
@@ -100,7 +98,7 @@ describe('a body of your own', () => {
     await operator.run(...SEND, '--file', fileWith('{"id":"evt_1","type":"charge.refunded"}'));
 
     expect(operator.noted).toEqual([
-      'note: the body makes this charge.refunded, not invoice.paid',
+      'note: The payload has type charge.refunded, not invoice.paid',
       'note: no handler for charge.refunded; there are: invoice.paid',
     ]);
   });
@@ -110,7 +108,7 @@ describe('a body of your own', () => {
     ['issues', '{"action":"opened"}', 'issues', []],
     ['push', '{"commits":[]}', 'push', []],
     ['push', 'payload=%7B%7D', 'push', []],
-    ['issues.opened', '{"action":"closed"}', 'issues', ['note: the body makes this issues.closed, not issues.opened']],
+    ['issues.opened', '{"action":"closed"}', 'issues', ['note: The payload has type issues.closed, not issues.opened']],
   ])('of GitHub has the event header of %s', async (type, body, header, notes) => {
     const operator = atLocalAws();
 

@@ -62,14 +62,12 @@ describe('a body that has the time or the signature inside', () => {
       return (await prepareDelivery({ source, type, id: undefined, file, now: NOW, uuid: 'u' })).notes;
     };
 
-    expect(await notesOf(linear(), 'Issue.update')).toEqual([
-      'the time and the signature in the body are written anew',
-    ]);
+    expect(await notesOf(linear(), 'Issue.update')).toEqual(['The timestamp and signature in the body are replaced.']);
     expect(await notesOf(mux(), 'Issue')).toEqual([]);
   });
 
   it('is refused where it has no place for them', () => {
     expect(prepared(linear(), '[]')).toThrow('the body must be a JSON object');
-    expect(prepared(mailgun(), '{}')).toThrow('the body cannot be signed: this scheme signs the field signature.token');
+    expect(prepared(mailgun(), '{}')).toThrow('Cannot sign the body: this scheme signs the field signature.token');
   });
 });

@@ -153,19 +153,19 @@ describe('a body of your own', () => {
       'adyen',
       'REFUND',
       '{"notificationItems":[{"NotificationRequestItem":{"pspReference":"A","eventCode":"REFUND","big":12345678901234567890}}]}',
-      ['note: the signatures in the body are written anew'],
+      ['note: The signatures in the body are replaced.'],
     ],
     [
       'graph',
       'updated',
       '{"value":[{"id":"a","changeType":"updated","clientState":"of another"}]}',
-      ['note: the clientState in the body is written anew'],
+      ['note: The clientState in the body is replaced.'],
     ],
     [
       'sslcommerz',
       'VALID',
       'tran_id=T-1&val_id=V+1&status=VALID&verify_sign=old&verify_key=old',
-      ['note: the signature in the body is written anew'],
+      ['note: The signature in the body is replaced.'],
     ],
     ['postmark', 'Bounce', '{"RecordType":"Bounce","MessageID":"m","ID":7}', []],
   ])('of %s %s is signed: %s', async (source, type, body, noted) => {

@@ -88,8 +88,7 @@ describe('oncehook send, as a process', () => {
     expect(run).toEqual({
       code: 1,
       stdout: '',
-      stderr:
-        'oncehook: nothing runs here: start it with npx oncehook start, or name another receiver with --url URL\n',
+      stderr: 'oncehook: The local emulator is not running. Run npx oncehook start, or pass --url URL.\n',
     });
   });
 
@@ -104,7 +103,7 @@ describe('oncehook send, as a process', () => {
     gone.remove();
     expect(run.code).toBe(1);
     expect(run.stderr).toMatch(
-      /^oncehook: 127\.0\.0\.1:\d+ refuses the connection: nothing listens there; start local AWS with npx oncehook start\n$/,
+      /^oncehook: 127\.0\.0\.1:\d+ refused the connection. Start the local emulator: npx oncehook start\n$/,
     );
   });
 
@@ -139,7 +138,7 @@ describe('oncehook send, as a process', () => {
 
     const run = await runCli(['send', 'stripe', 'invoice.paid'], { env: { ONCEHOOK_ENTRY: file } });
 
-    expect(run).toEqual({ code: 1, stdout: '', stderr: `oncehook: ${file} cannot be loaded: half written\n` });
+    expect(run).toEqual({ code: 1, stdout: '', stderr: `oncehook: Cannot load ${file}: half written\n` });
   });
 
   it('names a sources module that cannot import, and does not print it', async () => {

@@ -47,7 +47,7 @@ describe('a line that is not shown', () => {
   ])('is broken off by %s, and the terminal echoes again', async (_name, keys) => {
     const { line, raw } = type(...keys);
 
-    await expect(line).rejects.toThrow('broken off, so nothing was done');
+    await expect(line).rejects.toThrow('Cancelled. Nothing was changed.');
     expect(raw).toEqual([true, false]);
   });
 
