@@ -1,8 +1,10 @@
 import { Command, Option } from 'commander';
 import { once } from '../lambda/core/once.ts';
+import { addConsoleCommand } from './console/command.ts';
 import type { Context, ExitCode } from './context.ts';
 import { addDlqCommand } from './dlq/command.ts';
 import { addDoctorCommand } from './doctor/command.ts';
+import { addEventsCommand } from './events/command.ts';
 import { addFlagAliases } from './flag-aliases.ts';
 import { addInboxCommand } from './inbox/command.ts';
 import { addInitCommand } from './init/command.ts';
@@ -44,6 +46,8 @@ export function createProgram(base: Context, end: (code: ExitCode) => void): Com
   addSendCommand(program, context, end);
   addSecretCommand(program, context, end);
   addStatsCommand(program, context, end);
+  addConsoleCommand(program, context, end);
+  addEventsCommand(program, context, end);
   addInboxCommand(program, context, end);
   addDlqCommand(program, context, end);
   addOutboxCommand(program, context, end);
