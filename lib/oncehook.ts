@@ -39,7 +39,8 @@ const RUNTIME = join(import.meta.dirname, '../dist/runtime');
 /** @throws UserError with the bundling error and the problems of all other props. */
 function makeFunctions(scope: Construct, id: string, props: OncehookProps): BundledFunctions {
   try {
-    if (typeof props.entry !== 'string') throw new UserError('entry is missing: the module that exports `sources`');
+    if (typeof props.entry !== 'string')
+      throw new UserError('entry is required: set it to the module that exports `sources`');
     if (!existsSync(RUNTIME)) throw new UserError(`${RUNTIME} does not exist. Run: npm run build`);
     return bundleFunctions({ ...jobFromProps(scope, id, props), runtime: RUNTIME });
   } catch (error) {

@@ -24,10 +24,10 @@ export interface Parts extends PartProps {
   readonly consume: FunctionWithRole | undefined;
   /** Absent in a stack without the deliverer. */
   readonly deliveries: Deliveries | undefined;
-  /** Absent in a receiver that asks no provider what it sent. */
+  /** Absent unless a source has `reconcileEvery`. */
   readonly reconciliation: Reconciliation | undefined;
   readonly history: EventHistory | undefined;
-  /** Is told of each alarm that rings. */
+  /** Absent without `alarmEmail`. */
   readonly alarmTopic: ITopic | undefined;
 }
 

@@ -38,7 +38,7 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       minifySyntax: true,
       plugins: [...plugins, leaveEntry, leaveOnDemand, withoutUnused, standIns, builtIns, versionOnly],
     }),
-    // Minified here, because nothing is joined to it.
+    // Fully minified, because it is deployed as it is.
     build({
       ...COMMON,
       entryPoints: [ON_DEMAND],

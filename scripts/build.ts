@@ -1,5 +1,5 @@
 /**
- * Builds what runs in Lambda into `dist/runtime`, to which the construct joins a module of sources: `node scripts/build.ts`.
+ * Builds what runs in Lambda into `dist/runtime`, which the construct bundles with the user's entry: `node scripts/build.ts`.
  * Every synth runs it first, so it builds only when one of the files has changed that the runtime is made of.
  */
 import { createHash } from 'node:crypto';

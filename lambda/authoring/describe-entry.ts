@@ -5,22 +5,22 @@ import { describeTables, type TableDefinitions } from './define-tables.ts';
 import { encodeSource } from './source-snapshot.ts';
 import { hasWholeSeconds } from './whole-seconds.ts';
 
-/** What the stack and local AWS have to know of a source: plain data. */
+/** A source as plain data, for the construct and the local emulator. */
 export interface SourceDescription {
   readonly name: string;
   readonly provider: {
     /** The preset's name. */
     readonly name: string;
     readonly secret: Source['provider']['scheme']['secret'];
-    /** Over how long the provider sends one event again. */
+    /** How long the provider retries an event. */
     readonly retryHorizon: Source['provider']['retryHorizon'];
-    /** Whether it takes events of the provider's test mode alone. */
+    /** Whether it accepts only test-mode events. */
     readonly testMode: boolean;
   };
   readonly onFailure: Source['onFailure'];
-  /** After how many hours without an event an alarm rings. */
+  /** Hours without an event before an alarm fires. */
   readonly quietAfterHours: number | undefined;
-  /** How often its provider is asked what it sent. */
+  /** Hours between reconciliation runs. */
   readonly reconcileEveryHours: number | undefined;
   /** Event types that have a handler. */
   readonly types: readonly string[];
@@ -43,7 +43,7 @@ export interface EntryDescription {
   readonly tables?: TableDefinitions | undefined;
 }
 
-/** What is the matter with a module; the end of a sentence that begins with its name. */
+/** Why a module cannot be used. The text follows the module's name. */
 export interface EntryProblem {
   readonly problem: string;
   /** If the import threw: the stack as `file:line:column`, innermost first. */

@@ -2,8 +2,7 @@ import { UserError } from '../core/user-error.ts';
 import { userTableVariable } from '../environment.ts';
 
 /**
- * Names of tables by the keys under which the construct was given them. Where your compiler wants to know the keys, or to
- * let you know them, declare them once beside your sources:
+ * Table names by their keys in the construct's `tables` prop. Augment this interface to type the keys.
  *
  * @example
  * declare module 'oncehook' {
@@ -17,10 +16,9 @@ export interface Tables {
 }
 
 /**
- * The tables that the construct was given: `tables: { orders: this.orders }` there is `TableName: tables.orders` here. In a
- * deployed function that is the table's real name; outside of Lambda, in a test of a handler, it is the key.
+ * The names of the tables in the construct's `tables` prop: `TableName: tables.orders`. Outside Lambda, the name is the key.
  *
- * @throws UserError in a deployed function that has no such table.
+ * @throws In Lambda, if the key is unknown.
  */
 export const tables: Tables = new Proxy(Object.create(null), { get: (_none, key) => nameOf(String(key)) });
 
@@ -28,5 +26,5 @@ function nameOf(key: string): string {
   const name = process.env[userTableVariable(key)];
   if (name !== undefined) return name;
   if (process.env['AWS_LAMBDA_FUNCTION_NAME'] === undefined) return key;
-  throw new UserError(`there is no table ${key}: give it to the construct, in \`tables\``);
+  throw new UserError(`unknown table ${key}: add it to the \`tables\` prop of the construct`);
 }

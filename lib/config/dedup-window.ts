@@ -29,9 +29,9 @@ export function windowProblems(windowDays: DedupWindowDays, sources: readonly So
     .filter((source) => source.provider.retryHorizon > windowDays * MS_PER_DAY)
     .map(
       (source) =>
-        `dedupWindowDays is ${daysText(windowDays)}, but source "${source.name}" (${source.provider.name}) may send an ` +
-        `event again for ${daysText(source.provider.retryHorizon / MS_PER_DAY)}: it would be applied twice. ` +
-        `Set at least ${Math.ceil(source.provider.retryHorizon / MS_PER_DAY)}, or leave it out.`,
+        `dedupWindowDays is ${daysText(windowDays)}, but source "${source.name}" (${source.provider.name}) may redeliver ` +
+        `an event for ${daysText(source.provider.retryHorizon / MS_PER_DAY)}: it would be applied twice. ` +
+        `Set at least ${Math.ceil(source.provider.retryHorizon / MS_PER_DAY)}, or omit the setting.`,
     );
 }
 

@@ -6,14 +6,14 @@ export function domainProblems(settings: SettingsProps): readonly string[] {
   const pair =
     (domainName === undefined) === (domainCertificateArn === undefined)
       ? []
-      : ['domainName and domainCertificateArn belong together: set both, or neither'];
+      : ['domainName needs domainCertificate or domainCertificateArn: set both a name and a certificate, or neither'];
   const regions = settingRegionsOf(settings);
   const [first, other] = regions;
   return first === undefined || other === undefined || first.region === other.region
     ? pair
     : [
         ...pair,
-        `${first.name} is in ${first.region} and ${other.name} in ${other.region}: both have to be in the Region of the stack`,
+        `${first.name} is in ${first.region} and ${other.name} in ${other.region}: both must be in the stack's Region`,
       ];
 }
 

@@ -21,8 +21,8 @@ export function warnOfNetwork(scope: Construct, { vpc, vpcSubnets }: Settings['n
       if (missing.length === 0) return;
       Annotations.of(scope).addWarningV2(
         'oncehook:no-way-out',
-        `The subnets of the functions have no way out by a NAT, and the app makes no endpoint in the VPC for ${missing.join(', ')}: ` +
-          'without one no webhook is answered.',
+        `The functions' subnets have no NAT gateway, and the app defines no VPC endpoint for ${missing.join(', ')}: ` +
+          'deliveries will time out. Add the endpoints, or use subnets with egress.',
       );
     },
   });

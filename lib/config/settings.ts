@@ -12,7 +12,7 @@ type ValueOf<Of> = Of extends Setting<infer Value> ? Value : never;
 /** The settings, every one of them checked. Units are in the names. */
 export type CheckedSettings = { readonly [Name in keyof typeof SETTINGS]: ValueOf<(typeof SETTINGS)[Name]> };
 
-/** All that the parts of a receiver were told, and have in common. */
+/** The resolved configuration that a receiver's child constructs share. */
 export interface Settings extends CheckedSettings {
   readonly removalPolicy: RemovalPolicy;
   /** What tells this receiver from others of its stack, in names: letters and digits, or nothing where there is but one. */
@@ -36,7 +36,7 @@ export interface Settings extends CheckedSettings {
   readonly layers: readonly ILayerVersion[];
 }
 
-/** What this repository's app is told by its context. */
+/** The settings in the CDK context of this repository's app. */
 export interface AppSettings extends SettingsProps {
   readonly stage: Stage;
   /** What the ARNs among the settings tie the stack to; else the deploy decides. */

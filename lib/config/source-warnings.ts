@@ -12,22 +12,22 @@ export function warnOfSources(scope: Construct, sources: readonly SourceDescript
     if (onFailure === 'ask-provider') {
       Annotations.of(scope).addWarningV2(
         `oncehook:ask-provider:${name}`,
-        `Source "${name}": with onFailure 'ask-provider' an event whose handler fails is in no queue of yours. That it ` +
-          `is not lost is then a promise of ${provider.name}, for as long as it sends again.`,
+        `Source "${name}": with onFailure 'ask-provider' a failed event is not queued. ` +
+          `It is lost if ${provider.name} stops retrying before it succeeds.`,
       );
     }
     if (keepsData && provider.testMode) {
       Annotations.of(scope).addWarningV2(
         `oncehook:test-mode:${name}`,
-        `Source "${name}" takes events of ${provider.name}'s test mode alone and refuses live ones. Say ` +
-          `${provider.name}({ mode: 'live' }) where it goes live.`,
+        `Source "${name}" accepts only test-mode events and rejects live ones. Use ` +
+          `${provider.name}({ mode: 'live' }) in production.`,
       );
     }
     for (const type of typesWithTies) {
       Annotations.of(scope).addWarningV2(
         `oncehook:tie:${name}:${type}`,
-        `Source "${name}", event type "${type}": the sequence looks like a time in whole seconds. Of two changes within ` +
-          "one second the later one is dropped; with tie: 'apply' both are applied.",
+        `Source "${name}", event type "${type}": the sequence looks like a time in whole seconds. If two changes share ` +
+          "a second, the later one is dropped. Set tie: 'apply' to apply both.",
       );
     }
   }

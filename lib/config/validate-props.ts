@@ -78,7 +78,7 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
   return [
     // The CDK's table asks for it.
     ...(props.customerKeyArn !== undefined && Token.isUnresolved(Stack.of(receiver).region)
-      ? ['customerKeyArn needs a stack that says its Region: env: { region: … }']
+      ? ['a customer managed key requires a stack with an explicit Region: env: { region: … }']
       : []),
     ...(deliverTo !== undefined && declarations.consumer ? [TWO_CONSUMERS] : []),
     ...tableProblems(receiver, props),
@@ -91,8 +91,8 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
       .filter((name) => name.startsWith('ONCEHOOK_') || !/^[A-Za-z][A-Za-z0-9_]+$/.test(name))
       .map((name) =>
         name.startsWith('ONCEHOOK_')
-          ? `environment.${name}: names with ONCEHOOK_ are the receiver's own`
-          : `environment.${name}: a name is a letter and then letters, digits and _`,
+          ? `environment.${name}: names with ONCEHOOK_ are reserved; rename the variable`
+          : `environment.${name}: a name is a letter followed by letters, digits or underscores`,
       ),
     ...Object.entries({ path, initialPath })
       .filter(([, value]) => value !== undefined && !/^(\/[A-Za-z0-9._~-]+)+$/.test(value))
@@ -103,7 +103,8 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
     ...(api === undefined
       ? []
       : OF_OUR_API.filter((name) => props[name] !== undefined).map(
-          (name) => `${name} is for an API that the receiver makes; set it on your own, or leave \`api\` out`,
+          (name) =>
+            `${name} applies only to an API that the construct creates; configure it on your API, or omit \`api\``,
         )),
     ...(removalPolicy === RemovalPolicy.SNAPSHOT
       ? ['removalPolicy must be RETAIN or DESTROY: queues have no snapshots']
@@ -142,13 +143,13 @@ function tableProblems(
 }
 
 const TWO_CONSUMERS =
-  'deliverTo and `consumer` both want the messages of the outbox queue, and each message goes to one of them: export no ' +
-  '`consumer`, or leave deliverTo out';
+  'deliverTo and `consumer` cannot be combined, because they would compete for outbox messages: remove the ' +
+  '`consumer` export or deliverTo';
 
 const badKeys = (prop: string, values: object): readonly string[] =>
   Object.keys(values)
     .filter((key) => !/^[A-Za-z][A-Za-z0-9]{0,39}$/.test(key))
-    .map((key) => `${prop}: the key ${JSON.stringify(key)} must be a letter and then up to 39 letters or digits`);
+    .map((key) => `${prop}: the key ${JSON.stringify(key)} must be a letter followed by up to 39 letters or digits`);
 
 /** The functions ask the services of their own Region. */
 function checkRegion(receiver: Construct, name: string, region: string | undefined): readonly string[] {
@@ -172,6 +173,6 @@ function elsewhere(receiver: Construct, name: string, { tableArn, env }: ITable)
     .filter(({ ours, its }) => Token.compareStrings(ours, its) === TokenComparison.DIFFERENT)
     .map(
       ({ what, ours, its }) =>
-        `${name} is in the ${what} ${its} and the receiver in ${ours}: a commit writes to the tables of one ${what} alone`,
+        `${name} is in the ${what} ${its} and the receiver in ${ours}: a DynamoDB transaction is limited to one ${what}`,
     );
 }

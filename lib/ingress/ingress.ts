@@ -128,7 +128,7 @@ export class Ingress extends Construct {
     acknowledge(route, {
       id: 'AwsSolutions-APIG4',
       reason:
-        'Providers cannot sign in to AWS. `receive` checks their signature over the raw bytes before it does anything.',
+        'Providers authenticate with signatures, which the function verifies over the raw bytes before any write.',
     });
     return route;
   }

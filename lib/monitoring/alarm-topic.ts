@@ -16,7 +16,7 @@ export interface AlarmTopicProps {
   readonly email: string;
 }
 
-/** Where the alarms of the stack tell that they ring. */
+/** The SNS topic for alarm notifications. */
 export class AlarmTopic extends Construct {
   readonly topic: ITopic;
 

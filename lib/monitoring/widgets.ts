@@ -50,7 +50,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
         setPeriodToTimeRange: true,
         metrics: [total(METRICS.duplicates), duplicateRate()],
       }),
-      graph(18, 'Dedup hits, and their share of the received events', {
+      graph(18, 'Dedup hits and duplicate rate', {
         left: [total(METRICS.duplicates)],
         right: [duplicateRate()],
         rightYAxis: PERCENT,
@@ -66,13 +66,13 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
 
     // What came in and what became of it.
     [
-      graph(8, 'Received, processed, and ignored for want of a handler', {
+      graph(8, 'Received, processed and ignored events', {
         left: [total(METRICS.received), total(METRICS.processed), total(METRICS.ignored)],
       }),
-      graph(8, 'Copies that met their event in progress, and take-overs of a claim that ended', {
+      graph(8, 'Concurrent duplicates and lease takeovers', {
         left: [total(METRICS.inProgress), total(METRICS.takeovers)],
       }),
-      graph(8, 'Deliveries rejected, and not acknowledged; all answers of 4xx and 5xx', {
+      graph(8, 'Rejected deliveries and error responses', {
         left: [
           total(METRICS.rejected),
           total(METRICS.notAcknowledged),
@@ -85,31 +85,31 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
 
     // How long it takes to apply an event, and what got in its way.
     [
-      graph(6, 'Handler: time of an attempt', {
-        left: [percentile(METRICS.handlerMs, 50, '50 %'), percentile(METRICS.handlerMs, 99, '99 %')],
+      graph(6, 'Handler duration', {
+        left: [percentile(METRICS.handlerMs, 50, 'p50'), percentile(METRICS.handlerMs, 99, 'p99')],
         leftYAxis: MS,
       }),
-      graph(6, 'Commit: time of the transaction', {
-        left: [percentile(METRICS.commitMs, 50, '50 %'), percentile(METRICS.commitMs, 99, '99 %')],
+      graph(6, 'Commit duration', {
+        left: [percentile(METRICS.commitMs, 50, 'p50'), percentile(METRICS.commitMs, 99, 'p99')],
         leftYAxis: MS,
       }),
-      graph(6, 'Commits sent again after a conflict', { left: [total(METRICS.commitConflicts)] }),
-      graph(6, 'Events overtaken by a newer one, or older than the window; copies with another body', {
+      graph(6, 'Commit conflicts', { left: [total(METRICS.commitConflicts)] }),
+      graph(6, 'Superseded, expired and body mismatches', {
         left: [total(METRICS.superseded), total(METRICS.expired), total(METRICS.bodyMismatch)],
       }),
     ],
 
     // What was not applied at once: how much of it there is, how long it waits, and what was given up.
     [
-      graph(8, 'Events queued, failed attempts, and events parked', {
+      graph(8, 'Events queued, failed and parked', {
         left: [total(METRICS.queued), total(METRICS.failed), total(METRICS.parked)],
         ...(usesSql(parts) && { right: [total(METRICS.databaseUnavailable)] }),
       }),
-      graph(8, 'Events queue: the oldest event that waits', {
+      graph(8, 'Events queue: oldest message', {
         left: [events.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
         leftYAxis: SECONDS,
       }),
-      graph(8, 'Events DLQ: events, and the oldest one', {
+      graph(8, 'Events DLQ: depth and age', {
         left: [deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
         right: [deadLetters.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
         rightYAxis: SECONDS,
@@ -118,19 +118,19 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
 
     // How soon messages leave the outbox, how many, and what did not arrive.
     [
-      graph(8, 'Outbox: from commit to queue, and the oldest message that waits', {
+      graph(8, 'Outbox: dispatch lag and oldest message', {
         left: [
-          percentile(METRICS.outboxLagMs, 99, 'Lag, 99 %'),
-          highest(METRICS.outboxLagMs, 'Lag, longest'),
-          highest(METRICS.outboxOldestMs, 'Oldest that waits'),
+          percentile(METRICS.outboxLagMs, 99, 'Lag p99'),
+          highest(METRICS.outboxLagMs, 'Lag max'),
+          highest(METRICS.outboxOldestMs, 'Oldest pending'),
         ],
         leftYAxis: MS,
       }),
-      graph(8, 'Outbox: messages sent, and stuck', {
+      graph(8, 'Outbox: sent and stuck messages', {
         left: [total(METRICS.outboxDispatched)],
         right: [highest(METRICS.outboxStuck)],
       }),
-      graph(8, 'Outbox: messages in the DLQ, and batches the stream gave up', {
+      graph(8, 'Outbox: DLQ depth and stream failures', {
         left: [
           outbox.queues.deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' }),
           outbox.queues.streamFailures.metricApproximateNumberOfMessagesVisible({ label: 'Stream failures' }),
@@ -141,7 +141,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       ? []
       : [
           [
-            graph(24, 'Consumer: messages applied, and copies that were not applied again', {
+            graph(24, 'Consumer: applied messages and duplicates', {
               left: [total(METRICS.consumed), total(METRICS.consumerDuplicates)],
             }),
           ],
@@ -150,11 +150,11 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       ? []
       : [
           [
-            graph(16, 'Targets: messages delivered, and failed attempts', {
+            graph(16, 'Targets: delivered messages and failed attempts', {
               left: [total(METRICS.delivered)],
               right: [total(METRICS.deliveryFailed)],
             }),
-            graph(8, 'Targets: the oldest message that waits, and messages in the DLQ', {
+            graph(8, 'Targets: oldest message and DLQ depth', {
               left: [deliveries.queues.deliveries.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
               right: [deliveries.queues.deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
               leftYAxis: SECONDS,
@@ -167,7 +167,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       ? []
       : [
           [
-            graph(24, 'Events that were sent and never arrived, by source', {
+            graph(24, 'Reconciliation: missing events and problems', {
               left: parts.sources.flatMap(({ name, reconcileEveryHours: hours }) =>
                 hours === undefined ? [] : [ofSource(METRICS.missing, name, { statistic: Stats.MAXIMUM })],
               ),
@@ -184,7 +184,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       graph(8, 'Functions: throttled invocations', {
         left: functions.map(({ lambda, name }) => lambda.metricThrottles({ label: name })),
       }),
-      graph(8, 'Functions: duration, 99 %', {
+      graph(8, 'Functions: p99 duration', {
         left: functions.map(({ lambda, name }) => lambda.metricDuration({ label: name, statistic: 'p99' })),
         leftYAxis: MS,
       }),

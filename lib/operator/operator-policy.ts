@@ -55,12 +55,11 @@ export class OperatorPolicy extends Construct {
       policy,
       {
         id: 'AwsSolutions-IAM5[Resource::*]',
-        reason: 'CloudWatch and Lambda know no resource for the reading of metrics and the list of mappings.',
+        reason: 'These read-only CloudWatch and Lambda actions are account-wide.',
       },
       {
         id: 'AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:cloudformation:<AWS::Region>:<AWS::AccountId>:stack/<AWS::StackName>/*]',
-        reason:
-          'The star is the id of the one stack of this name. IAM is asked for it when the stack is asked for by name.',
+        reason: 'The wildcard is the ID of the one stack with this name, which a lookup by name requires.',
       },
     );
   }

@@ -21,58 +21,50 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
   const { queues: outboxQueues } = props.outbox;
   const taken = new Set<string>();
   const add = (id: string, value: string, description: string) => {
-    if (taken.has(id)) throw new UserError(`two names become the one output ${id}; change one of them`);
+    if (taken.has(id)) throw new UserError(`two sources or tables would share the output ${id}; rename one of them`);
     taken.add(id);
     // By the receiver alone, and not by its place in the tree, which would end it in a hash.
     new CfnOutput(scope, id, { value, description }).overrideLogicalId(`${settings.ownPart}${id}`);
   };
 
-  add('ApiUrl', ingress.url, 'The HTTP API');
+  add('ApiUrl', ingress.url, 'Base URL of the HTTP API');
   if (ingress.domainTarget !== undefined) {
-    add('DomainTarget', ingress.domainTarget, 'Where DNS has to lead your domain: a CNAME, or an alias record');
+    add('DomainTarget', ingress.domainTarget, 'Target for the CNAME or alias record of your domain');
   }
   for (const { name: source } of props.sources) {
     add(
       `WebhookUrl${pascalCase(source)}`,
       `${ingress.url}${webhookPath(source, props.path)}`,
-      `Paste it at the provider of ${source}`,
+      `Webhook URL to register with the provider of ${source}`,
     );
   }
-  add(
-    'SigningSecretName',
-    props.secret.arn,
-    'Id of the secret with every signing secret: its ARN, which stands for its name everywhere',
-  );
+  add('SigningSecretName', props.secret.arn, 'ARN of the secret that holds the signing secrets');
   if (reconciliation !== undefined) {
-    add('ApiKeysName', reconciliation.apiKeys.arn, 'Id of the secret with the API keys of providers: its ARN');
+    add('ApiKeysName', reconciliation.apiKeys.arn, 'ARN of the secret that holds provider API keys');
   }
-  add('InboxTableName', storage.inbox.tableName, 'What was applied');
-  add('OutboxTableName', storage.outbox.tableName, 'Messages that are owed');
-  add('SequencesTableName', storage.sequences.tableName, 'The last sequence applied, by resource');
+  add('InboxTableName', storage.inbox.tableName, 'Inbox table: the status of each event');
+  add('OutboxTableName', storage.outbox.tableName, 'Outbox table: unsent messages');
+  add('SequencesTableName', storage.sequences.tableName, 'Sequences table: the last applied sequence of each resource');
   for (const { key, table } of storage.userTables) {
     add(`TableName${key.charAt(0).toUpperCase()}${key.slice(1)}`, table.tableName, `Your table ${key}`);
   }
-  add('EventsQueueUrl', eventsQueues.events.queueUrl, 'Events that wait for their next attempt');
-  add('EventsDlqUrl', eventsQueues.deadLetters.queueUrl, 'Events that were given up, with their raw bytes');
-  add('BodiesBucketName', eventsQueues.bodies.bucketName, 'Bodies that are too large for a message');
-  add('OutboxQueueUrl', outboxQueues.outbox.queueUrl, 'Messages for your consumers');
-  add('OutboxDlqUrl', outboxQueues.deadLetters.queueUrl, 'Messages that a consumer gave up or received too often');
+  add('EventsQueueUrl', eventsQueues.events.queueUrl, 'Queue of events awaiting an attempt');
+  add('EventsDlqUrl', eventsQueues.deadLetters.queueUrl, 'Dead-letter queue of parked events');
+  add('BodiesBucketName', eventsQueues.bodies.bucketName, 'Bucket for bodies too large for SQS');
+  add('OutboxQueueUrl', outboxQueues.outbox.queueUrl, 'Queue of emitted messages');
+  add('OutboxDlqUrl', outboxQueues.deadLetters.queueUrl, 'Dead-letter queue of emitted messages');
   if (deliveries !== undefined) {
-    add('DeliveriesQueueUrl', deliveries.queues.deliveries.queueUrl, 'Messages that wait for their target');
-    add('DeliveriesDlqUrl', deliveries.queues.deadLetters.queueUrl, 'Messages that their target did not take in a day');
+    add('DeliveriesQueueUrl', deliveries.queues.deliveries.queueUrl, 'Queue of outbound webhooks');
+    add('DeliveriesDlqUrl', deliveries.queues.deadLetters.queueUrl, 'Dead-letter queue of outbound webhooks');
   }
   if (history !== undefined) {
     add('HistoryTableName', history.table.tableName, 'Event history table');
     add('HistoryPayloadPolicyArn', history.payloadPolicyArn, 'IAM policy for operators who may read stored payloads');
   }
-  add('DashboardUrl', props.dashboardUrl, 'Dedup hits and the rest');
-  add('MetricNamespace', settings.metricNamespace, 'Where CloudWatch has its metrics');
-  if (alarmTopic !== undefined) add('AlarmTopicArn', alarmTopic.topicArn, 'Where the alarms tell that they ring');
-  add(
-    'OperatorPolicyArn',
-    props.operatorPolicyArn,
-    'Attach it to who runs `oncehook --stack`: what that needs, and no more',
-  );
+  add('DashboardUrl', props.dashboardUrl, 'CloudWatch dashboard');
+  add('MetricNamespace', settings.metricNamespace, 'CloudWatch namespace of the metrics');
+  if (alarmTopic !== undefined) add('AlarmTopicArn', alarmTopic.topicArn, 'SNS topic for alarm notifications');
+  add('OperatorPolicyArn', props.operatorPolicyArn, 'IAM policy for operators who run `oncehook --stack`');
 }
 
 /** `github-test` → `GithubTest`: an output's id is letters and digits only. */

@@ -48,7 +48,7 @@ export class Deliveries extends Construct {
     this.deliver = new FunctionWithRole(this, 'Deliver', {
       settings,
       bundle: 'deliver',
-      description: 'Oncehook: posts messages of the outbox queue to the targets of the settings',
+      description: 'Oncehook: sends outbox messages as outbound webhooks',
       timeout,
       memoryMb: MEMORY_MB,
       environment: writeEnvironment('deliver', {

@@ -42,7 +42,7 @@ export class OutboxQueues extends Construct {
     });
   }
 
-  /** What the functions are told of them. */
+  /** The functions' configuration for these queues. */
   get environment() {
     return { outboxQueueUrl: this.outbox.queueUrl, outboxDlqUrl: this.deadLetters.queueUrl };
   }

@@ -21,7 +21,7 @@ export class Outbox extends Construct {
     acknowledge(this.queues.streamFailures, {
       id: 'AwsSolutions-SQS3',
       reason:
-        'It is itself where failures end: Lambda sends to it what it gave up of the stream, and people read it. ' +
+        'This queue is the failure destination of the outbox stream. ' +
         'The check knows DLQs of queues and functions, not those of event source mappings.',
     });
   }

@@ -40,7 +40,7 @@ export class Reconciliation extends Construct {
     this.reconcile = new FunctionWithRole(this, 'Reconcile', {
       settings,
       bundle: 'reconcile',
-      description: 'Oncehook: asks providers what they sent, and looks for what never arrived',
+      description: 'Oncehook: checks provider event lists for missing events',
       timeout: TIMEOUT,
       memoryMb: MEMORY_MB,
       // It names events as the receiver does, which may be by a function of the user's.

@@ -7,7 +7,7 @@ export interface Acknowledgement {
   readonly reason: string;
 }
 
-/** Says to the checks why something is as it is. Versions of the CDK that know no such word (before 2.260) go without. */
+/** Records exceptions with their reasons. Does nothing before CDK 2.260, which lacks the API. */
 export function acknowledge(scope: IConstruct, ...rules: readonly Acknowledgement[]): void {
   // Not by its name: an import of what is not there would fail in a compiled app.
   const validations: typeof cdk.Validations | undefined = Reflect.get(cdk, 'Validations');

@@ -1,7 +1,7 @@
-import { CfnElement, Duration, Stack } from 'aws-cdk-lib';
+import { Duration } from 'aws-cdk-lib';
 import { BlockPublicAccess, Bucket, BucketEncryption, type IBucket, ObjectOwnership } from 'aws-cdk-lib/aws-s3';
 import { Construct, type IConstruct } from 'constructs';
-import { acknowledge } from './acknowledge.ts';
+import { acknowledge, acknowledgeWildcard } from './acknowledge.ts';
 import { durabilityOf } from './durability.ts';
 import type { PartProps } from './part-props.ts';
 
@@ -37,20 +37,16 @@ export class Bodies extends Construct {
     acknowledge(bucket, {
       id: 'AwsSolutions-S1',
       reason:
-        'Two functions of this stack alone read and write it, and log what they do by event. Access logs would need a ' +
+        'The functions that use it log each event. Access logs would need a ' +
         'second bucket, which keeps the names of the objects for longer than the objects themselves.',
     });
   }
 }
 
-/** Says to the checks why a role or a policy may do something with every object of the bucket. */
-export function acknowledgeObjects(policy: IConstruct, bucket: IBucket): void {
-  const { defaultChild } = bucket.node;
-  if (!CfnElement.isCfnElement(defaultChild)) throw new Error('the bucket is not one of this stack');
-
-  acknowledge(policy, {
-    id: `AwsSolutions-IAM5[Resource::<${Stack.of(bucket).getLogicalId(defaultChild)}.Arn>/*]`,
-    reason:
-      'An object is named after what is in it, which nobody knows beforehand. The star is within the one bucket of bodies.',
-  });
-}
+/** Acknowledges that a role or policy covers every object of the bucket. */
+export const acknowledgeObjects = (policy: IConstruct, bucket: IBucket): void =>
+  acknowledgeWildcard(
+    policy,
+    bucket.arnForObjects('*'),
+    'Object keys are content hashes, which are not known in advance.',
+  );

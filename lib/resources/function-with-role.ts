@@ -80,10 +80,10 @@ export class FunctionWithRole extends Construct {
     if (bytes > MAX_VARIABLE_BYTES) {
       // Nothing else that is told to a function can be long.
       const [whose, advice] = runsHandlers
-        ? ['environment, tables and secrets', ': what is long belongs into a secret, or into a module of yours']
+        ? ['environment, tables and secrets', ': move long values into a secret or a module']
         : ['deliverTo', ''];
       throw new UserError(
-        `${whose}: the variables of a function take ${bytes} bytes or more, and Lambda has ${MAX_VARIABLE_BYTES} for them${advice}`,
+        `${whose}: a function's environment variables need at least ${bytes} bytes, but Lambda allows ${MAX_VARIABLE_BYTES}${advice}`,
       );
     }
     this.name = props.bundle;
@@ -136,7 +136,7 @@ export class FunctionWithRole extends Construct {
     if (tracing !== Tracing.DISABLED || isInVpc) {
       acknowledge(this.role, {
         id: 'AwsSolutions-IAM5[Resource::*]',
-        reason: 'Neither X-Ray nor the network interfaces of Lambda have resources to name.',
+        reason: 'X-Ray and Lambda network interfaces do not support resource-level permissions.',
       });
     }
   }

@@ -33,7 +33,7 @@ const KEY_ACTIONS = [
 const READ_QUEUE = ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes'];
 
 /**
- * Everything `receive` may do, but for its own logs. A transaction needs
+ * Everything `receive` may do, besides logging. A transaction needs
  * no action of its own: DynamoDB asks for the action of each item in it.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis-iam.html
@@ -57,7 +57,7 @@ export function receiveGrants(
 }
 
 /**
- * Everything `work` may do, but for its own logs. A message that is to wait is hidden for longer, or sent anew.
+ * Everything `work` may do, besides logging. A message that is to wait is hidden for longer, or sent anew.
  *
  * @see https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObject.html
  */
@@ -73,7 +73,7 @@ export function workGrants(storage: Storage, queues: EventsQueues): readonly Pol
   ];
 }
 
-/** Everything `consume` may do, but for its own logs. */
+/** Everything `consume` may do, besides logging. */
 export function consumeGrants(storage: Storage, queues: OutboxQueues): readonly PolicyStatement[] {
   return [
     ...inboxGrants(storage),
@@ -84,7 +84,7 @@ export function consumeGrants(storage: Storage, queues: OutboxQueues): readonly 
 }
 
 /**
- * Everything `deliver` may do, but for its own logs. It takes messages of the outbox queue, puts one a target into the
+ * Everything `deliver` may do, besides logging. It takes messages of the outbox queue, puts one a target into the
  * deliveries queue, and hides there what it could not deliver. It touches no table.
  */
 export function deliverGrants(
@@ -100,7 +100,7 @@ export function deliverGrants(
 }
 
 /**
- * Everything `dispatch` may do, but for its own logs. Lambda reads the stream and reports a batch it gave up with the
+ * Everything `dispatch` may do, besides logging. Lambda reads the stream and reports a batch it gave up with the
  * function's role. A batch of messages needs no action of its own: SQS asks for `SendMessage`.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-ddb.html
@@ -117,7 +117,7 @@ export function dispatchGrants(storage: Storage, queues: OutboxQueues): readonly
   ];
 }
 
-/** Everything `sweep` may do, but for its own logs. */
+/** Everything `sweep` may do, besides logging. */
 export function sweepGrants(storage: Storage, queues: OutboxQueues): readonly PolicyStatement[] {
   return [
     onTable(storage.outbox.tableArn, ['Scan', 'DeleteItem', 'UpdateItem']),
@@ -127,7 +127,7 @@ export function sweepGrants(storage: Storage, queues: OutboxQueues): readonly Po
 }
 
 /**
- * Everything `reconcile` may do, but for its own logs. It reads rows, and one secret that is its own. Of the DLQ it sees how many
+ * Everything `reconcile` may do, besides logging. It reads rows, and one secret that is its own. Of the DLQ it sees how many
  * messages there are, and receives none, which would hide it from operators.
  */
 export const reconcileGrants = (

@@ -83,7 +83,7 @@ export class Storage extends Construct {
     ];
   }
 
-  /** What the functions are told of the tables. */
+  /** The functions' configuration for these tables. */
   get environment() {
     return {
       inboxTable: this.inbox.tableName,

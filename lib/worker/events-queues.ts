@@ -37,7 +37,7 @@ export class EventsQueues extends Construct {
     this.bodies = new Bodies(this, 'Bodies', { settings }).bucket;
   }
 
-  /** What the functions are told of them. */
+  /** The functions' configuration for these queues. */
   get environment() {
     return {
       eventsQueueUrl: this.events.queueUrl,

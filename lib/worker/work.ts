@@ -20,7 +20,7 @@ export class WorkFunction extends FunctionWithRole {
     super(scope, id, {
       settings,
       bundle: 'work',
-      description: 'Oncehook: applies queued events once, and tries again those that failed',
+      description: 'Oncehook: processes and retries queued events',
       timeout: Duration.seconds(settings.workTimeoutSeconds),
       memoryMb: settings.workMemoryMb,
       // An event that is put off becomes a new message of the queue that calls this function. Lambda takes that for a

@@ -170,7 +170,7 @@ it('a key of the user asks for a stack that says its Region, without which the C
   const stack = new Stack(new App({ outdir: aFolder() }), 'Shop');
 
   expect(() => receiver(stack, 'Webhooks', { customerKeyArn: new Key(stack, 'TablesKey').keyArn })).toThrow(
-    'customerKeyArn needs a stack that says its Region: env: { region: … }',
+    'a customer managed key requires a stack with an explicit Region: env: { region: … }',
   );
 });
 

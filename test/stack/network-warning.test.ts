@@ -16,7 +16,9 @@ describe('a VPC without a way out', () => {
   };
 
   it('is warned of, with the services that the app makes no endpoint for', () => {
-    expect(warningsWith()).toEqual([expect.stringMatching(/no way out .* for DynamoDB, S3, SQS, Secrets Manager: /)]);
+    expect(warningsWith()).toEqual([
+      expect.stringMatching(/no NAT gateway, .* for DynamoDB, S3, SQS, Secrets Manager: /),
+    ]);
     expect(warningsWith('dynamodb', 's3', 'secretsmanager')).toEqual([expect.stringMatching(/ for SQS: /)]);
   });
 

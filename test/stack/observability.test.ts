@@ -93,8 +93,8 @@ describe('the dashboard', () => {
   });
 
   it.each([
-    ['Handler: time of an attempt', METRICS.handlerMs],
-    ['Commit: time of the transaction', METRICS.commitMs],
+    ['Handler duration', METRICS.handlerMs],
+    ['Commit duration', METRICS.commitMs],
   ])('shows of each attempt what half of them and 99 % do not exceed: %s', (title, metric) => {
     const shown = widgets.find(({ properties }) => properties.title === title)?.properties.metrics;
 
@@ -107,7 +107,7 @@ describe('the dashboard', () => {
   it.each([
     ['errors', 'Errors', 'Sum'],
     ['throttled invocations', 'Throttles', 'Sum'],
-    ['duration, 99 %', 'Duration', 'p99'],
+    ['p99 duration', 'Duration', 'p99'],
   ])('shows %s of every function', (what, metric, stat) => {
     for (const [built, last] of [
       [template, 'consume'],

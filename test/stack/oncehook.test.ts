@@ -69,7 +69,7 @@ describe('a receiver of an entry', () => {
     const build = () => new Oncehook(theirStack(), 'Webhooks', { entry: undefined as never, path: 'in/', joinMs: -1 });
 
     expect(build).toThrow(
-      /^entry is missing: the module that exports `sources`\npath must begin with .*\njoinMs must be .*; it is -1$/,
+      /^entry is required: set it to the module that exports `sources`\npath must begin with .*\njoinMs must be .*; it is -1$/,
     );
   });
 

@@ -44,6 +44,8 @@ describe('the outputs', () => {
   it('refuse two sources whose names would be one output', () => {
     const sources = someSources({ 'a-1': aPreset(), a1: aPreset() });
 
-    expect(() => aStack({ sources })).toThrow('two names become the one output WebhookUrlA1; change one of them');
+    expect(() => aStack({ sources })).toThrow(
+      'two sources or tables would share the output WebhookUrlA1; rename one of them',
+    );
   });
 });

@@ -222,7 +222,7 @@ describe('the dedup window', () => {
 
   it('that is shorter is refused with the source and both numbers', () => {
     expect(() => read({ dedupWindowDays: '2' })).toThrow(
-      /dedupWindowDays is 2 days, but source "shop" \(patient\) may send an event again for 3 days/,
+      /dedupWindowDays is 2 days, but source "shop" \(patient\) may redeliver an event for 3 days/,
     );
   });
 

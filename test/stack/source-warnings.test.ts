@@ -29,9 +29,7 @@ describe('a source that leaves retries to its provider', () => {
     });
 
     expect(warningsOf(sources)).toEqual([
-      expect.stringMatching(
-        /^Source "repo": with onFailure 'ask-provider' .* is then a promise of asked, for as long as it sends again/,
-      ),
+      expect.stringMatching(/^Source "repo": with onFailure 'ask-provider' .* is lost if asked stops retrying/),
     ]);
   });
 
@@ -45,7 +43,7 @@ describe('a source that takes test events alone', () => {
     defineSources({ stripe: { provider: stripe({ mode }), on: { thing: async () => {} } } });
 
   it.each([
-    ['test', 'prod', [expect.stringContaining(`Say stripe({ mode: 'live' }) where it goes live`)]],
+    ['test', 'prod', [expect.stringContaining(`Use stripe({ mode: 'live' }) in production`)]],
     ['test', 'dev', []],
     ['live', 'prod', []],
     ['both', 'prod', []],

@@ -38,7 +38,7 @@ it('whatever is wrong with the props is told at once, in the words of the props'
     });
 
   expect(linesOf(build)).toEqual([
-    'tables: the key "my-orders" must be a letter and then up to 39 letters or digits',
+    'tables: the key "my-orders" must be a letter followed by up to 39 letters or digits',
     expect.stringMatching(/^tables\.abroad is in the Region us-east-1 and the receiver in eu-central-1/),
     expect.stringMatching(/^tables\.theirs is in the account 444455556666 and the receiver in 111122223333/),
     'secrets.mail is in us-east-1 and the receiver in eu-central-1',
@@ -57,8 +57,8 @@ describe.each([
     // Quotes are measured with the backslash that JSON gives them, and characters in UTF-8.
     propsWith: (text: string): Partial<ReceiverProps> => ({ environment: { TERMS: `"é"${text}` } }),
     problem:
-      'environment, tables and secrets: the variables of a function take 4097 bytes or more, and Lambda has 4096 for them: ' +
-      'what is long belongs into a secret, or into a module of yours',
+      "environment, tables and secrets: a function's environment variables need at least 4097 bytes, but Lambda allows 4096: " +
+      'move long values into a secret or a module',
   },
   {
     name: 'WebhooksDeliveriesDeliver',
@@ -66,7 +66,7 @@ describe.each([
       declarations: { sources: describeSources(someSources({ patient: aPreset() })), consumer: false },
       deliverTo: { billing: { url: `https://example.com/${text}` } },
     }),
-    problem: 'deliverTo: the variables of a function take 4097 bytes or more, and Lambda has 4096 for them',
+    problem: "deliverTo: a function's environment variables need at least 4097 bytes, but Lambda allows 4096",
   },
 ])("what $name is told has to fit Lambda's room for variables", ({ name, propsWith, problem }) => {
   const build = (length: number) => {
@@ -103,6 +103,6 @@ it('settings of an API are refused beside an API of the user', () => {
   const stack = theirStack();
 
   expect(() => receiver(stack, 'Webhooks', { api: new HttpApi(stack, 'Api'), throttleBurst: 5 })).toThrow(
-    'throttleBurst is for an API that the receiver makes',
+    'throttleBurst applies only to an API that the construct creates',
   );
 });

@@ -18,7 +18,7 @@ export async function secret(key: string): Promise<string> {
   const id = process.env[userSecretVariable(key)];
   if (id === undefined) {
     if (process.env['AWS_LAMBDA_FUNCTION_NAME'] === undefined) return process.env[`ONCEHOOK_TEST_SECRET_${key}`] ?? key;
-    throw new UserError(`there is no secret ${key}: give it to the construct, in \`secrets\``);
+    throw new UserError(`unknown secret ${key}: add it to the \`secrets\` prop of the construct`);
   }
   const last = known.get(key);
   if (last !== undefined && last.until > Date.now()) return last.value;
@@ -34,6 +34,6 @@ async function read(id: string): Promise<string> {
   const { GetSecretValueCommand, SecretsManagerClient } = await loadSecretsManager();
   const client = new SecretsManagerClient(clientLimits(1500));
   const { SecretString: text } = await client.send(new GetSecretValueCommand({ SecretId: id }));
-  if (text === undefined) throw new Error('the secret is binary, and not text');
+  if (text === undefined) throw new Error('the secret is binary; store it as a string');
   return text;
 }

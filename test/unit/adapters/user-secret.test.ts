@@ -62,5 +62,5 @@ it('a secret has its key for a value in tests of a handler', async () => {
 it('a secret that the construct was not given is an error in Lambda', async () => {
   vi.stubEnv('AWS_LAMBDA_FUNCTION_NAME', 'receive');
 
-  await expect(secret('shop')).rejects.toThrow('there is no secret shop: give it to the construct, in `secrets`');
+  await expect(secret('shop')).rejects.toThrow('unknown secret shop: add it to the `secrets` prop of the construct');
 });

@@ -19,5 +19,5 @@ it('a table has its key for a name in tests of a handler', () => {
 it('a table that the construct was not given is an error in Lambda', () => {
   process.env['AWS_LAMBDA_FUNCTION_NAME'] = 'receive';
 
-  expect(() => tables['orders']).toThrow('there is no table orders: give it to the construct, in `tables`');
+  expect(() => tables['orders']).toThrow('unknown table orders: add it to the `tables` prop of the construct');
 });
