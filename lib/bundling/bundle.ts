@@ -6,8 +6,6 @@ import { findEsbuild } from './find-esbuild.ts';
 import { BUNDLER_FILE } from './functions.ts';
 import type { BundledFunctions, BundleJob } from './job.ts';
 
-export { compileEntry } from './compile-entry.ts';
-
 export type BundleOptions = Pick<BundleJob, 'entry' | 'runtime' | 'outdir'> & Partial<BundleJob>;
 
 /**

@@ -52,7 +52,10 @@ export async function compileEntry(entry: string, oncehook: string, bundling: Bu
 
 const linkOncehook = (url: string): Plugin => ({
   name: 'link-oncehook',
-  setup: ({ onResolve }) => onResolve({ filter: /^oncehook$/ }, () => ({ path: url, external: true })),
+  setup({ onResolve }) {
+    onResolve({ filter: /^oncehook$/ }, () => ({ path: url, external: true }));
+    onResolve({ filter: /^file:/ }, () => ({ external: true }));
+  },
 });
 
 /** Collects the imports that Node can load from `folder`, and those that only a layer can provide. */
