@@ -44,8 +44,12 @@ export { awsSns } from './providers/aws-sns.ts';
 export { bitbucket } from './providers/bitbucket.ts';
 export { discord } from './providers/discord.ts';
 export { dropbox } from './providers/dropbox.ts';
-export type { CodeScheme } from './providers/engine/code-scheme.ts';
+export type { CodeInput, CodeScheme, CodeVerification } from './providers/engine/code-scheme.ts';
+export { definePreset, hmacScheme } from './providers/engine/define-preset.ts';
+export type { Handshake } from './providers/engine/handshake.ts';
+export type { HmacOptions } from './providers/engine/hmac-options.ts';
 export type { AnyPreset, KnownTypes, ProviderPreset } from './providers/engine/preset.ts';
+export type { HmacScheme, Scheme, SecretFormat } from './providers/engine/scheme.ts';
 export type {
   BodiesByNameAndAction,
   BodiesByType,
