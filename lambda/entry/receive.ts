@@ -6,6 +6,7 @@ import { clientLimits } from '../adapters/client-limits.ts';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createHttpsExchange } from '../adapters/provider-keys/https-request.ts';
 import { createBodyStore } from '../adapters/s3/body-store.ts';
+import { mapStack } from '../adapters/source-map.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
 import { createTelemetry } from '../adapters/telemetry/telemetry.ts';
@@ -27,6 +28,7 @@ const receive = createReceiveFunction(config, {
   telemetry,
   clock: systemClock,
   chance: systemChance,
+  mapStack,
   dynamodb: createDynamoClient(),
   sqs: createSqsClient(TIMEOUT_MS),
   secretsManager: new SecretsManagerClient(clientLimits(TIMEOUT_MS)),

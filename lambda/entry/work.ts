@@ -3,6 +3,7 @@
  */
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createBodyStore } from '../adapters/s3/body-store.ts';
+import { mapStack } from '../adapters/source-map.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
 import { createTelemetry } from '../adapters/telemetry/telemetry.ts';
@@ -20,6 +21,7 @@ const work = createWorkFunction(config, {
   telemetry,
   clock: systemClock,
   chance: systemChance,
+  mapStack,
   dynamodb: createDynamoClient(),
   sqs: createSqsClient(),
   bodies,

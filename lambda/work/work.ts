@@ -28,6 +28,7 @@ import { between, type DurationMs, hours, milliseconds, plus, seconds } from '..
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
 import type { EventContext } from '../process/event-context.ts';
+import { reportOutcomes } from '../process/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { ruleFor } from '../process/rule-for.ts';
 import { redeliveredCopy } from '../process/whole-delivery.ts';
@@ -77,6 +78,7 @@ export function createWork(deps: WorkDeps): Work {
       outcome,
       between(now, deps.clock.now()),
     );
+    await reportOutcomes(deps, deps.sources.get(source)?.onOutcome, [{ event: envelope, outcome }], invocation);
     return settle(deps, message, envelope, outcome, keep);
   };
 }
