@@ -35,8 +35,8 @@ export function createOperatorHistory(place: DynamoTable, objects: ObjectStore):
     try {
       return await ask(action, call);
     } catch (error) {
-      if (!(error instanceof UserError) || !/^access denied/i.test(error.message)) throw error;
-      throw new UserError(`${error.message}\nPayloads need the policy in the stack output HistoryPayloadPolicyArn.`);
+      if (!(error instanceof UserError)) throw error;
+      throw new UserError(error.message.replace('OperatorPolicyArn', 'HistoryPayloadPolicyArn'));
     }
   }
 

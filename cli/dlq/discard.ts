@@ -1,6 +1,7 @@
 /** Discard permanently deletes exactly the DLQ messages that the operator confirmed. */
 
 import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
@@ -116,7 +117,10 @@ export async function requireNotApplied(
 }
 
 function rowKeysOf(deadLetter: DeadLetter): readonly string[] {
-  if (deadLetter.kind === 'event') return [deadLetter.identity];
+  if (deadLetter.kind === 'event') {
+    const { source, earlierIds = [] } = deadLetter.envelope;
+    return [deadLetter.identity, ...earlierIds.map(({ eventId }) => inboxKey(source, eventId))];
+  }
   return deadLetter.kind === 'outbox' && deadLetter.target === undefined ? [deadLetter.rowKey] : [];
 }
 

@@ -80,8 +80,10 @@ async function* parkedCandidates(services: EventServices): AsyncIterable<EventSu
   }
 }
 
+const isEvent = ({ row }: InboxRecord): boolean => !isOwnSource(row.source) && row.markerOf === undefined;
+
 const eventRows = (rows: readonly ListedRow[]): readonly InboxRecord[] =>
-  rows.flatMap((listed) => (listed.kind === 'row' && !isOwnSource(listed.record.row.source) ? [listed.record] : []));
+  rows.flatMap((listed) => (listed.kind === 'row' && isEvent(listed.record) ? [listed.record] : []));
 
 const newestFirst = (events: readonly EventSummary[]): readonly EventSummary[] =>
   events.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt));

@@ -30,7 +30,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
     cursor = page.cursor;
   } while (cursor !== undefined && listed < options.limit);
   const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
-  terminal.note(listed === 0 ? 'No events match.' : `${countOf(listed)}.${more}`);
+  terminal.note(listed === 0 ? 'No matching events.' : `${countOf(listed)}.${more}`);
   return EXIT.done;
 }
 

@@ -18,7 +18,7 @@ export interface EventPayload extends Pick<StoredEvent, 'headers'> {
 const MAX_INFLATED_BYTES = 64 * 1024 * 1024;
 
 /** Looks an event up by the provider's ID or by the ID that Oncehook lists. */
-async function findEvent(
+export async function findEvent(
   { history, inbox, clock }: EventServices,
   source: string,
   eventId: string,
@@ -29,7 +29,7 @@ async function findEvent(
     const record = await history?.read(key);
     const row = await inbox.read(record?.rowKey ?? key);
     if (record !== undefined && !hasExpired(record, clock.now())) return { record, inbox: row };
-    if (row !== undefined) return { record: undefined, inbox: row };
+    if (row !== undefined && row.row.markerOf === undefined) return { record: undefined, inbox: row };
   }
   return undefined;
 }

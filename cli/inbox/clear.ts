@@ -21,6 +21,9 @@ import { printable } from '../printable.ts';
 
 /** @throws UserError for a row that must be left as it is. */
 export function requireClearable({ row }: InboxRecord, now: number): void {
+  if (row.markerOf !== undefined) {
+    throw new UserError(`This row marks an earlier ID of ${printable(row.markerOf)}. Clear that event instead.`);
+  }
   if (row.status === 'cleared') {
     throw new UserError('The event is already cleared, so its next delivery will be applied. Nothing was changed.');
   }

@@ -45,7 +45,8 @@ function applyState(record: HistoryRecord, { state, at, parkReason, envelope }: 
   // These two only ever describe a new record: an event that was once handled must not become eligible for backfill.
   if (state === 'ignored' || state === 'expired') return record;
   if (state === 'accepted') return ['ignored', 'expired'].includes(record.state) ? { ...record, state } : record;
-  if (at < (record.changedAt ?? 0) || (state === 'queued' && record.state === 'queued')) return record;
+  const { changedAt = 0 } = record;
+  if (at < changedAt || (state === 'queued' && (at === changedAt || record.state === 'queued'))) return record;
 
   if (isDiscardedDelivery(record, envelope.receivedAt) && state !== 'finished') return record;
   return withExpiry({ ...record, state, changedAt: at, parkReason: parkReason ?? record.parkReason }, at);
