@@ -24,6 +24,9 @@ const LAYER_MODULES = ['nodejs', 'nodejs/node24'];
 /** Marks this plugin's own calls to esbuild's resolver. */
 const OWN_CALL = Symbol('own call');
 
+/** A generated module. The suffix keeps esbuild from inferring its format from the specifier's extension. */
+const virtual = (namespace: string, path: string) => ({ namespace, path: `${path}.js`, pluginData: path });
+
 export const externalModules = (job: Job): Plugin => ({
   name: 'external-modules',
   setup({ onResolve, onLoad, resolve: resolveImport }) {
@@ -39,7 +42,7 @@ export const externalModules = (job: Job): Plugin => ({
     onResolve({ filter: /^server-only$/ }, ({ path }) => ({ path, namespace: 'empty' }));
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
 
-    onResolve({ filter: /./, namespace: 'external-import' }, ({ path }) => ({ path, namespace: 'external' }));
+    onResolve({ filter: /./, namespace: 'external-import' }, ({ path }) => virtual('external', path));
     onResolve({ filter: /./, namespace: 'external' }, () => ({ external: true }));
     onResolve(
       { filter: new RegExp([`^${LAYER_ROOT}`, ...listed].join('|')) },
@@ -49,15 +52,15 @@ export const externalModules = (job: Job): Plugin => ({
         // The app itself may be in /opt, or map a layer path in its tsconfig.
         if (path.startsWith('/') && existsSync(path)) return undefined;
         if (!isListed(path) && (await find(path, resolveDir)).errors.length === 0) return undefined;
-        if (kind === 'require-call') return { path, namespace: 'external' };
+        if (kind === 'require-call') return virtual('external', path);
 
         const copy = locate(job, path);
         if (typeof copy === 'string') {
           // A placeholder has no list of names to re-export.
-          if (job.target === 'host') return { path, namespace: 'external' };
-          return path.endsWith('.mjs') ? { external: true } : { path, namespace: 'external-import' };
+          if (job.target === 'host') return virtual('external', path);
+          return path.endsWith('.mjs') ? { external: true } : virtual('external-import', path);
         }
-        if (!copy.isEsModule) return { path, namespace: 'external-import' };
+        if (!copy.isEsModule) return virtual('external-import', path);
         if (job.target !== 'host') return { external: true };
         const { path: file, errors } = await find(copy.specifier, copy.folder);
         return { path: pathToFileURL(file).href, external: true, errors };
@@ -65,10 +68,10 @@ export const externalModules = (job: Job): Plugin => ({
     );
 
     // This step makes a default import honour `__esModule`, whatever the importer's package type.
-    onLoad({ filter: /./, namespace: 'external-import' }, ({ path }) => ({
+    onLoad({ filter: /./, namespace: 'external-import' }, ({ pluginData: path }) => ({
       contents: `export * from ${JSON.stringify(path)}; export { default } from ${JSON.stringify(path)};`,
     }));
-    onLoad({ filter: /./, namespace: 'external' }, ({ path }) => {
+    onLoad({ filter: /./, namespace: 'external' }, ({ pluginData: path }) => {
       const copy = job.target === 'host' ? locate(job, path) : 'absent';
       if (copy === 'absent') return { contents: `module.exports = require(${JSON.stringify(path)});` };
       if (copy === 'remote') return { contents: placeholderFor(path) };
@@ -111,7 +114,8 @@ function locate({ entry, layers, bundling }: Job, path: string): LocalCopy | 're
   // The app's copy comes first: a layer's native binaries are built for Lambda.
   for (const folder of [dirname(resolve(entry)), ...inLayers]) {
     const manifest = findManifest(name, folder);
-    if (manifest !== undefined) return { folder, specifier: path, isEsModule: manifest.type === 'module' };
+    if (manifest !== undefined)
+      return { folder, specifier: path, isEsModule: manifest.type === 'module' || path.endsWith('.mjs') };
   }
   return 'remote';
 }

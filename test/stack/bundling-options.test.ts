@@ -118,7 +118,7 @@ it('the CLI compiles an entry without knowing the options', async () => {
     ...READS_OWN_FILE,
     'mail.html': '<p>',
     'webhooks.ts':
-      "import '/opt/nodejs/tax'; import font from 'fonts'; import mail from './mail.html'; console.log(font, mail, __dirname);",
+      "import tax from '/opt/nodejs/tax.mjs'; export { tax }; import font from 'fonts'; import mail from './mail.html'; console.log(font, mail, __dirname);",
   });
 
   const code = await compileEntry(join(folder, 'webhooks.ts'), 'node:path');
