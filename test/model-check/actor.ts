@@ -3,7 +3,7 @@ import { isOncehookError } from '../../lambda/core/errors.ts';
 import type { BodyStore, Chance, Clock, Invocation } from '../../lambda/core/ports.ts';
 import { epochMs } from '../../lambda/core/time.ts';
 import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
-import { outcomeOf } from './faults.ts';
+import { type Answer, outcomeOf, type Request } from './faults.ts';
 import { change, type State, type World } from './state.ts';
 
 /** What a role has to act with. */
@@ -26,19 +26,6 @@ export interface Role {
   /** Whether there is anything for it to do yet. @default there is */
   readonly canBegin?: (world: World) => boolean;
   readonly act: (hands: Hands) => Promise<void>;
-}
-
-export interface Answer {
-  readonly value?: unknown;
-  readonly error?: unknown;
-}
-
-export interface Request {
-  readonly action: string;
-  /** For people. */
-  readonly about: string;
-  readonly apply: () => unknown;
-  readonly settle: (answer: Answer) => void;
 }
 
 /** How a guard is taken out, where the requests are sent. */

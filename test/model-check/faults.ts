@@ -1,5 +1,17 @@
 import { OncehookError } from '../../lambda/core/errors.ts';
-import type { Answer, Request } from './actor.ts';
+
+export interface Answer {
+  readonly value?: unknown;
+  readonly error?: unknown;
+}
+
+export interface Request {
+  readonly action: string;
+  /** For people. */
+  readonly about: string;
+  readonly apply: () => unknown;
+  readonly settle: (answer: Answer) => void;
+}
 
 /** What can happen to one request. `none` is no fault. */
 export type Fault =

@@ -6,18 +6,9 @@
  * list is always the same one.
  */
 import { hash } from 'node:crypto';
-import {
-  type Actor,
-  type Answer,
-  createActor,
-  type Life,
-  type Request,
-  type Role,
-  unborn,
-  type Without,
-} from './actor.ts';
+import { type Actor, createActor, type Life, type Role, unborn, type Without } from './actor.ts';
 import { createDynamoDB } from './dynamodb.ts';
-import { type Fault, faultsOf, outcomeOf } from './faults.ts';
+import { type Answer, type Fault, faultsOf, outcomeOf, type Request } from './faults.ts';
 import { createSqs } from './sqs.ts';
 import { change, digestOf, digestOfWorld, type State, type World } from './state.ts';
 import { zombieIn } from './zombie.ts';
