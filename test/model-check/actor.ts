@@ -102,10 +102,10 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
   const sleeps: { readonly until: number; readonly wake: () => void }[] = [];
   let tokens = 0;
 
-  const ask = (action: string, about: string, apply: () => unknown): Promise<unknown> =>
+  const ask = (action: string, about: string, apply: () => unknown, entries?: Request['entries']): Promise<unknown> =>
     new Promise((resolve, reject) => {
       const settle = ({ value, error }: Answer): void => (error === undefined ? resolve(value) : reject(error));
-      requests.push({ action, about, apply, settle }, ...delayed.splice(0));
+      requests.push({ action, about, apply, settle, entries }, ...delayed.splice(0));
     });
 
   const clientOf = (service: Services['sqs']) =>
@@ -114,7 +114,8 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
         const action = command.constructor.name.slice(0, -'Command'.length);
         const input = services.without?.condition?.(command.input) ?? command.input;
         const apply = (): object => service(action, input);
-        if (services.without?.order?.(action, input) !== true) return ask(action, aboutOf(input), apply);
+        if (services.without?.order?.(action, input) !== true)
+          return ask(action, aboutOf(input), apply, Reflect.get(input, 'Entries'));
         delayed.push({ action, about: `${aboutOf(input)} (out of order)`, apply, settle: () => {} });
         const { Entries: entries = [] } = input as { readonly Entries?: readonly object[] };
         return Promise.resolve({ Successful: entries });

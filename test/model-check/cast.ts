@@ -101,18 +101,26 @@ const CONSUME_HIDDEN_MS = 180_000;
 const SENT_AGAIN_MS = 60_000;
 
 /** A sender's request, made again until one of its kind is answered with success. */
-export const delivery = (source: string, body: string, aheadMs = 0): Role => ({
+export const delivery = (source: string, body: string, { aheadMs = 0, deployed = sources } = {}): Role => ({
   name: 'receive',
   aheadMs,
   async act(hands) {
     const isThis = (owed: Owed): boolean => owed.source === source && owed.body === body;
     const others = hands.state.owed.filter((owed) => !isThis(owed));
     change(hands, { owed: [...others, { source, body, dueAt: hands.state.now + SENT_AGAIN_MS }] });
-    const answer = await createReceiveFunction(config, partsOf(hands))(
+    const answer = await createReceiveFunction(config, { ...partsOf(hands), sources: deployed })(
       deliveryOf({ source, body }),
       hands.invoke(RECEIVE_MS),
     );
     if (answer.statusCode < 300) change(hands, { owed: hands.state.owed.filter((owed) => !isThis(owed)) });
+  },
+});
+
+/** A request from a provider that never retries, such as GitHub. */
+export const singleDelivery = (source: string, body: string): Role => ({
+  name: 'receive',
+  async act(hands) {
+    await createReceiveFunction(config, partsOf(hands))(deliveryOf({ source, body }), hands.invoke(RECEIVE_MS));
   },
 });
 

@@ -9,6 +9,8 @@ export interface Request {
   readonly action: string;
   /** For people. */
   readonly about: string;
+  /** Of an SQS batch. */
+  readonly entries?: readonly { readonly Id: string }[] | undefined;
   readonly apply: () => unknown;
   readonly settle: (answer: Answer) => void;
 }
@@ -32,7 +34,9 @@ export type Fault =
   /** The queue has the message twice. */
   | 'twice'
   /** The queue takes all of a batch but the first message. */
-  | 'in part';
+  | 'in part'
+  /** The request succeeds, but every entry of the batch fails. */
+  | 'entries failed';
 
 const OF_WRITES: readonly Fault[] = [
   'refused',
@@ -65,7 +69,7 @@ const BY_ACTION: Readonly<Record<string, readonly Fault[]>> = {
   GetItem: OF_READS,
   Scan: OF_READS,
   SendMessage: OF_SENDINGS,
-  SendMessageBatch: [...OF_SENDINGS, 'in part'],
+  SendMessageBatch: [...OF_SENDINGS, 'in part', 'entries failed'],
   ReceiveMessage: OF_READS,
   DeleteMessage: OF_DELETIONS,
   ChangeMessageVisibility: ['refused', 'killed before'],
@@ -122,6 +126,10 @@ export function outcomeOf(request: Request, fault: Fault | 'arrives late'): Answ
       const { Successful: [first, ...others] = [] } = value as { readonly Successful?: readonly { Id: string }[] };
       return { value: { Successful: others, Failed: [{ ...first, Code: 'InternalError', SenderFault: false }] } };
     }
+    case 'entries failed':
+      return {
+        value: { Failed: request.entries?.map(({ Id }) => ({ Id, Code: 'InternalError', SenderFault: false })) },
+      };
     case 'unanswered':
       apply(request);
       return { error: errorOf(fault, request.action) };

@@ -18,6 +18,7 @@ export interface Guard {
 /** A write with a condition, or one of a transaction. */
 export interface Write {
   readonly Item?: object;
+  readonly Key?: Readonly<Record<string, { readonly S?: string }>>;
   readonly TableName?: string;
   readonly ConditionExpression?: string;
   readonly UpdateExpression?: string;
@@ -73,12 +74,15 @@ const at =
     kindOf(write) === kind &&
     `${write.UpdateExpression} ${write.ConditionExpression}`.includes(part);
 
-const claims = at('inbox', 'Put');
+const claims: IsMeant = (write) => at('inbox', 'Put')(write) && !markers(write);
 const takesOver = at('inbox', 'Update', ':mine');
 const steps = at('inbox', 'Update', '#step');
 const clears = at('inbox', 'Update', ':cleared');
 const advances = at('sequences', 'Update');
 const names = at('inbox', 'Put', 'appliedAs');
+const markers = at('inbox', 'Put', 'markerOf');
+const reads: IsMeant = (write) => write.TableName === 'accounts';
+const shares: IsMeant = (write) => write.Key?.['resource']?.S?.startsWith('also:') === true;
 
 const [PARKED, STUMBLED, CLEARED, VERSIONS] = [
   'parked by the worker, after a while',
@@ -113,6 +117,11 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'order: newer than the last': guard(condition('lastSequence < :sequence', advances), VERSIONS, 'none', 'order'),
   'order: or the first': guard(permission('attribute_not_exists(lastSequence)', advances), VERSIONS, 'none', 'order'),
   'order: or the same event': guard(permission('(lastSequence = :sequence AND eventId = :eventId)', advances), 'a cleared version', 'none', 'I2'),
+  'order: shared between twins': guard(condition('lastSequence < :sequence', shares), 'ordered twins from two sources', 'none', 'order'),
+  'read: still the same value': guard(condition('#read1 = :read0', reads), 'two increments', 'none', 'lost update'),
+  'read: still absent': guard(condition('attribute_not_exists(#read0)', reads), 'two writes that exclude each other', 'none', 'write skew'),
+  'read: still present': guard(condition('attribute_exists(#read0)', reads), 'a write against a delete', 'none', 'lost delete'),
+  'marker: the earlier ID is still unused': guard(condition('attribute_not_exists(id) OR attribute_exists(markerOf) OR expiresAt <= :now', markers), 'two releases with different ID rules', 'none', 'I'),
   'name: nobody has it': guard(condition('attribute_not_exists(id)', names), 'two events of one change', 'none', 'I1'),
   'name: or this event has': guard(permission('appliedAs = :mine', names), 'a cleared twin', 'none', 'I2'),
   'name: or its window is over': guard(permission('expiresAt <= :now', names), 'a twin after the window', 'none', 'I2'),

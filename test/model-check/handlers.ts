@@ -29,6 +29,15 @@ const stumble: Handler<never> = async (event, work) => {
   return credit(event, work);
 };
 
+const creditsOf = async (work: Work, accountId: string): Promise<number> =>
+  (await work.get({ TableName: TABLES.accounts, Key: { accountId }, attributes: ['credits'] }))?.credits ?? 0;
+
+const setVersion: Handler<never> = async (event, work) => {
+  add(work, event.id, 'credits');
+  work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: 'version', value: event.id } } });
+};
+const order = { resource: () => 'one', sequence: (event: { readonly id: string }) => event.id.slice(1) };
+
 const on = {
   credit,
   /** Fails once. */
@@ -61,20 +70,47 @@ const on = {
     return credit(event, work);
   }) satisfies Handler<never>,
   /** Sets a value by its version. */
-  version: {
+  version: { handle: setVersion, order },
+  /** The same, as twins that arrive through several sources. */
+  'twin version': {
+    order,
     handle: (async (event, work) => {
-      add(work, event.id, 'credits');
-      work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: 'version', value: event.id } } });
+      work.alsoOnce(event.id);
+      return setVersion(event, work);
     }) satisfies Handler<never>,
-    order: { resource: () => 'one', sequence: (event: { readonly id: string }) => event.id.slice(1) },
   },
+  /** Reads a counter and writes it back, which risks a lost update. */
+  increment: (async (_event, work) => {
+    const next = (await creditsOf(work, 'counter')) + 1;
+    work.write({
+      Update: {
+        TableName: TABLES.accounts,
+        Key: { accountId: 'counter' },
+        UpdateExpression: 'SET credits = :next',
+        ExpressionAttributeValues: { ':next': next },
+      },
+    });
+  }) satisfies Handler<never>,
+  /** Credits one of two accounts unless the other was credited, which risks write skew. */
+  either: (async (event, work) => {
+    if ((await creditsOf(work, event.id === 'e1' ? 'e2' : 'e1')) === 0) add(work, event.id, 'credits');
+  }) satisfies Handler<never>,
+  /** Credits an account only while it exists. */
+  'if open': (async (_event, work) => {
+    if (await work.get({ TableName: TABLES.accounts, Key: { accountId: 'counter' }, attributes: [] }))
+      add(work, 'counter', 'credits');
+  }) satisfies Handler<never>,
+  close: (async (_event, work) =>
+    work.write({ Delete: { TableName: TABLES.accounts, Key: { accountId: 'counter' } } })) satisfies Handler<never>,
 };
 
 const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });
 const batched = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true, batch: '$' });
+const earlier = hmac({ header: 'x-signature', id: '$.earlierId', type: '$.type', redelivers: true });
 
 export const PROVIDERS: Readonly<Record<string, typeof provider>> = {
   shop: provider,
+  upgraded: provider,
   asking: provider,
   queued: provider,
   list: batched,
@@ -83,11 +119,15 @@ export const PROVIDERS: Readonly<Record<string, typeof provider>> = {
 
 export const sources = defineSources({
   shop: { provider, on },
+  upgraded: { provider: { ...provider, earlierIdRules: [{ version: 2, id: earlier.id }] }, on },
   asking: { provider, on, onFailure: 'ask-provider' },
   queued: { provider, on, process: 'queued' },
   list: { provider: batched, on, process: 'inline' },
   queuedlist: { provider: batched, on, process: 'queued' },
 });
+
+/** The source `upgraded` before its ID rule changed. */
+export const earlierSources = defineSources({ upgraded: { provider: earlier, on } });
 
 /** Counts the receipts of each event. One of them kills its process until somebody mends it. */
 export const consumer = onceConsumer<{ readonly event: string }>(async ({ payload }, work) => {

@@ -2,7 +2,6 @@
 
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { days } from '../../lambda/core/time.ts';
-import { TABLES } from '../support/config.ts';
 import type { Role } from './actor.ts';
 import {
   clear,
@@ -19,86 +18,17 @@ import {
   redrive,
   redriveStuck,
   secondWorker,
+  singleDelivery,
   stuck,
   sweeperOf,
   worker,
 } from './cast.ts';
 import type { Scenario } from './explore.ts';
-import { EMPTY, type State } from './state.ts';
+import { earlierSources } from './handlers.ts';
+import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, total } from './judges.ts';
+import { EMPTY } from './state.ts';
 
 const event = (type: string, id = 'e1', more: object = {}): string => JSON.stringify({ id, type, ...more });
-
-/** How often an event was credited, or its receipt counted. */
-function booked({ tables }: State, id: string, field: 'credits' | 'receipts'): number {
-  const rows = [...(tables[TABLES.accounts]?.values() ?? [])];
-  return Number(rows.find(({ accountId }) => accountId?.S === id)?.[field]?.N ?? 0);
-}
-
-/** Every event was applied once, and so was its message. */
-const once =
-  (...ids: readonly string[]) =>
-  (state: State): readonly string[] =>
-    ids.flatMap((id) =>
-      (['credits', 'receipts'] as const).flatMap((field) => {
-        const times = booked(state, id, field);
-        if (times === 1) return [];
-        return [
-          times === 0 ? `I2: the ${field} of ${id} are lost` : `I1: the ${field} of ${id} were made ${times} times`,
-        ];
-      }),
-    );
-
-/** It was applied so often at least, and so often at most. */
-const times =
-  (least: number, most: number) =>
-  (state: State): readonly string[] => {
-    const made = booked(state, 'e1', 'credits');
-    return made >= least && made <= most ? [] : [`I1: e1 was applied ${made} times, and not ${least} to ${most}`];
-  };
-
-/** Exactly one of two events that are one change. */
-const oneOf =
-  (...ids: readonly string[]) =>
-  (state: State): readonly string[] => {
-    const times = ids.reduce((sum, id) => sum + booked(state, id, 'credits'), 0);
-    return times === 1 ? [] : [`I1: one change was applied ${times} times`];
-  };
-
-/** The newest version is what is there, and no event was applied twice. */
-const newest =
-  (last: string, ...ids: readonly string[]) =>
-  (state: State): readonly string[] => {
-    const rows = [...(state.tables[TABLES.accounts]?.values() ?? [])];
-    const value = rows.find(({ accountId }) => accountId?.S === 'version')?.['value']?.S;
-    return [
-      ...(value === last ? [] : [`order: ${value} is there, and ${last} is newer`]),
-      ...ids.filter((id) => booked(state, id, 'credits') > 1).map((id) => `I1: ${id} was applied more than once`),
-    ];
-  };
-
-/** Once, and at most once more each time that it was cleared after it had been applied. */
-function onceAndWhenCleared(state: State): readonly string[] {
-  const row = [...(state.tables[TABLES.inbox]?.values() ?? [])].find(({ id }) => id?.S?.endsWith('#e1'));
-  const cleared = row?.['history']?.L?.filter(({ M: entry }) => entry?.['was']?.S === 'processed') ?? [];
-  // Two who look at the same application decide about one.
-  return times(1, 1 + new Set(cleared.map(({ M: entry }) => entry?.['processedAt']?.S)).size)(state);
-}
-
-/** It was applied, and again after it was cleared, unless the clearing failed. */
-const cleared =
-  (id: string) =>
-  (state: State): readonly string[] => {
-    const isCleared = [...(state.tables[TABLES.inbox]?.values() ?? [])].some(({ history }) => history !== undefined);
-    const made = booked(state, id, 'credits');
-    return made === (isCleared ? 2 : 1) ? [] : [`I2: ${id} was cleared, and applied ${made} times in all`];
-  };
-
-/** What nobody will ever look at again. */
-function leftOver({ tables, owed, queues }: State): readonly string[] {
-  const rows = [...(tables[TABLES.outbox]?.values() ?? [])].map(({ id }) => `the outbox row ${id?.S}`);
-  const messages = Object.entries(queues).flatMap(([url, list]) => list.map(({ id }) => `${id} in ${url}`));
-  return [...rows, ...messages, ...owed.map(({ body }) => body)].map((what) => `I4: left over is ${what}`);
-}
 
 const scenario = (
   name: string,
@@ -131,13 +61,21 @@ const mixed = delivery('list', `[${event('stumble', 'e1')},${event('credit', 'e2
 /** Over what each event of a list has in its message. */
 const large = delivery('queuedlist', `[${event('credit', 'e1', { filler: 'x'.repeat(10_240) })}]`);
 const clearOne = clear('shop', event('credit'), 'e1');
+const twinVersions = ['v2', 'v1'].flatMap((id) => ['shop', 'asking'].map((source) => send('twin version', id, source)));
+const increments = ['e1', 'e2'].map((id) => send('increment', id));
+const counting = { before: [send('increment', 'e0')] };
+const renamed = event('credit', 'e1', { earlierId: 'old' });
+const [oldRelease, newRelease] = [
+  delivery('upgraded', renamed, { deployed: earlierSources }),
+  delivery('upgraded', renamed),
+];
 const WINDOW = days(config.dedupWindowDays);
 const settled = (role: Role): readonly Role[] => [role, dispatcherOf(config), consumerOf(config)];
 
 export const SCENARIOS: readonly Scenario[] = [
   scenario('two deliveries', 1, [one, one]),
   scenario('three deliveries', 1, [one, one, one]),
-  scenario('two deliveries, clocks apart', 1, [one, delivery('shop', event('credit'), 5000)]),
+  scenario('two deliveries, clocks apart', 1, [one, delivery('shop', event('credit'), { aheadMs: 5000 })]),
   scenario('two deliveries that write nothing', 1, [send('nothing'), send('nothing')], () => []),
   scenario('the provider is asked to send again', 1, [asking, asking]),
   scenario('a failed attempt and its copy', 1, [stumbling, stumbling, worker]),
@@ -146,6 +84,25 @@ export const SCENARIOS: readonly Scenario[] = [
   scenario('a step before a failure', 1, [stepping, stepping]),
   scenario('two events of one change', 1, [snapshot, thin], oneOf('e1', 'e2')),
   scenario('two versions of one thing', 1, [older, newer], newest('v2', 'v1', 'v2')),
+  scenario('ordered twins from two sources', 0, twinVersions, newest('v2', 'v1', 'v2')),
+  scenario('two increments', 1, increments, total('lost update', 3, 'counter'), counting),
+  scenario(
+    'two writes that exclude each other',
+    1,
+    [send('either'), send('either', 'e2')],
+    total('write skew', 1, 'e1', 'e2'),
+  ),
+  scenario(
+    'a write against a delete',
+    0,
+    [send('if open'), send('close', 'e2')],
+    total('lost delete', 0, 'counter'),
+    counting,
+  ),
+  scenario('two releases with different ID rules', 1, [newRelease, oldRelease], oneOf('e1', 'old')),
+  scenario('a brief SQS fault without a provider retry', 3, [singleDelivery('queued', event('credit'))], once('e1'), {
+    kinds: ['refused', 'unanswered', 'in part', 'entries failed'],
+  }),
   scenario('a list', 1, [list('list'), list('list')], once('e1', 'e2')),
   scenario('a list of which one fails', 1, [mixed, worker], once('e1', 'e2')),
   scenario('a queued list', 1, [list('queuedlist'), worker, worker], once('e1', 'e2')),

@@ -1,0 +1,83 @@
+/** Checks of a schedule's final state. Each returns the violations that it finds. */
+import { TABLES } from '../support/config.ts';
+import type { State } from './state.ts';
+
+/** How often an event was credited, or its receipt counted. */
+function booked({ tables }: State, id: string, field: 'credits' | 'receipts'): number {
+  const rows = [...(tables[TABLES.accounts]?.values() ?? [])];
+  return Number(rows.find(({ accountId }) => accountId?.S === id)?.[field]?.N ?? 0);
+}
+
+/** Every event was applied once, and so was its message. */
+export const once =
+  (...ids: readonly string[]) =>
+  (state: State): readonly string[] =>
+    ids.flatMap((id) =>
+      (['credits', 'receipts'] as const).flatMap((field) => {
+        const times = booked(state, id, field);
+        if (times === 1) return [];
+        return [
+          times === 0 ? `I2: the ${field} of ${id} are lost` : `I1: the ${field} of ${id} were made ${times} times`,
+        ];
+      }),
+    );
+
+/** It was applied so often at least, and so often at most. */
+export const times =
+  (least: number, most: number) =>
+  (state: State): readonly string[] => {
+    const made = booked(state, 'e1', 'credits');
+    return made >= least && made <= most ? [] : [`I1: e1 was applied ${made} times, and not ${least} to ${most}`];
+  };
+
+/** Exactly one of two events that are one change. */
+export const oneOf =
+  (...ids: readonly string[]) =>
+  (state: State): readonly string[] => {
+    const times = ids.reduce((sum, id) => sum + booked(state, id, 'credits'), 0);
+    return times === 1 ? [] : [`I1: one change was applied ${times} times`];
+  };
+
+/** The newest version is what is there, and no event was applied twice. */
+export const newest =
+  (last: string, ...ids: readonly string[]) =>
+  (state: State): readonly string[] => {
+    const rows = [...(state.tables[TABLES.accounts]?.values() ?? [])];
+    const value = rows.find(({ accountId }) => accountId?.S === 'version')?.['value']?.S;
+    return [
+      ...(value === last ? [] : [`order: ${value} is there, and ${last} is newer`]),
+      ...ids.filter((id) => booked(state, id, 'credits') > 1).map((id) => `I1: ${id} was applied more than once`),
+    ];
+  };
+
+/** Once, and at most once more each time that it was cleared after it had been applied. */
+export function onceAndWhenCleared(state: State): readonly string[] {
+  const row = [...(state.tables[TABLES.inbox]?.values() ?? [])].find(({ id }) => id?.S?.endsWith('#e1'));
+  const cleared = row?.['history']?.L?.filter(({ M: entry }) => entry?.['was']?.S === 'processed') ?? [];
+  // Two who look at the same application decide about one.
+  return times(1, 1 + new Set(cleared.map(({ M: entry }) => entry?.['processedAt']?.S)).size)(state);
+}
+
+/** It was applied, and again after it was cleared, unless the clearing failed. */
+export const cleared =
+  (id: string) =>
+  (state: State): readonly string[] => {
+    const isCleared = [...(state.tables[TABLES.inbox]?.values() ?? [])].some(({ history }) => history !== undefined);
+    const made = booked(state, id, 'credits');
+    return made === (isCleared ? 2 : 1) ? [] : [`I2: ${id} was cleared, and applied ${made} times in all`];
+  };
+
+/** What nobody will ever look at again. */
+export function leftOver({ tables, owed, queues }: State): readonly string[] {
+  const rows = [...(tables[TABLES.outbox]?.values() ?? [])].map(({ id }) => `the outbox row ${id?.S}`);
+  const messages = Object.entries(queues).flatMap(([url, list]) => list.map(({ id }) => `${id} in ${url}`));
+  return [...rows, ...messages, ...owed.map(({ body }) => body)].map((what) => `I4: left over is ${what}`);
+}
+
+/** The accounts have this many credits in total; otherwise the anomaly occurred. */
+export const total =
+  (anomaly: string, expected: number, ...ids: readonly string[]) =>
+  (state: State): readonly string[] => {
+    const sum = ids.reduce((all, id) => all + booked(state, id, 'credits'), 0);
+    return sum === expected ? [] : [`${anomaly}: ${ids.join(' + ')} is ${sum}, expected ${expected}`];
+  };
