@@ -1,47 +1,70 @@
 import type { HandlerAnswer, JsonValue, Work } from '../core/handler/handler.ts';
+import type { Hooks } from '../core/handler/hooks.ts';
+import { anyThat, choiceOf, optional, readOptions } from '../core/options.ts';
 import { UserError } from '../core/user-error.ts';
 
-/** One outbox message as its consumer sees it. */
+/** An outbox message, as passed to a consumer. */
 export interface ConsumedMessage<Payload = JsonValue> {
-  /** The outbox id: the same on every copy. */
+  /** The outbox ID, which is the same on every delivery of the message. */
   readonly id: string;
+  /** The topic passed to `work.emit`. */
   readonly topic: string;
-  /** As it was emitted. Integers beyond 2^53 are `bigint`. Not validated. */
+  /** The payload passed to `work.emit`, parsed from JSON and not validated. Integers beyond 2^53 are `bigint`. */
   readonly payload: Payload;
+  /** The group passed to `work.emit`, if any. */
   readonly group: string | undefined;
 }
 
-/** What a consumer can do: all that a handler can, but for emitting messages, which it would get itself. */
+/** The `work` argument of a consumer. It has no `emit`, because the consumer would receive its own messages. */
 export type ConsumerWork = Omit<Work, 'emit'>;
 
-/** Applies one message: asks for writes, and returns what to remember, or nothing. */
+/** Applies one message. It may return a result to store in the inbox. */
 export type MessageHandler<Payload = JsonValue> = (
   message: ConsumedMessage<Payload>,
   work: ConsumerWork,
 ) => HandlerAnswer;
 
-/** The consumer of the outbox queue, as the functions and the stack use it. */
-export interface Consumer<Payload = never> {
+/**
+ * Options of a consumer. The hooks are those of `defineSources`, so one object can serve both. They see a message as an
+ * event whose `source` is `outbox:`, whose `type` is the topic and whose `body` is the payload.
+ */
+export interface ConsumerOptions extends Hooks {
+  /**
+   * Whether a failed condition on one of the consumer's writes fails the attempt or reruns the consumer.
+   * @default 'fail'
+   */
+  readonly onConditionFailed?: 'fail' | 'rerun' | undefined;
+}
+
+/** The consumer of the outbox queue. Export it from the entry module as `consumer`. */
+export interface Consumer<Payload = never> extends ConsumerOptions {
   readonly handle: MessageHandler<Payload>;
 }
 
+const hook = optional(anyThat('a function', (given): given is object => typeof given === 'function'));
+const OPTIONS = { around: hook, onOutcome: hook, onConditionFailed: optional(choiceOf('fail', 'rerun')) };
+
 /**
- * Makes a consumer that applies each message of the outbox queue once, however often the queue delivers it: the
- * inbox remembers message ids as it does event ids. A message exists only if its event was applied, so this is the place
- * for what must not happen otherwise.
+ * Creates a consumer that applies each outbox message once, however often SQS delivers it. A message exists only if
+ * its event was committed, so use a consumer for side effects such as email.
  *
- * A message is received five times at most; then it waits in the outbox DLQ. `Permanent` sends it there at once.
- * `RetryLater` counts as a receive, waits 12 hours at most and is granted for a day in all.
+ * After five receives a message moves to the outbox dead-letter queue; `Permanent` moves it there immediately.
+ * `RetryLater` uses one receive and waits up to 12 hours at a time, 24 hours in total.
  *
  * @example
  * export const consumer = onceConsumer<Receipt>(async (message, work) => {
  *   await work.step('receipt-mail', (key) => mailer.sendReceipt({ ...message.payload, idempotencyKey: key }));
  * });
- * @throws UserError unless `handle` is a function.
+ * @throws UserError if `handle` is not a function or an option is invalid.
  */
-export function onceConsumer<Payload = JsonValue>(handle: MessageHandler<Payload>): Consumer<Payload> {
+export function onceConsumer<Payload = JsonValue>(
+  handle: MessageHandler<Payload>,
+  options: ConsumerOptions = {},
+): Consumer<Payload> {
   if (typeof handle !== 'function') {
-    throw new UserError('onceConsumer takes a function of a message');
+    throw new UserError('onceConsumer takes a function: onceConsumer(async (message, work) => { … })');
   }
-  return { handle };
+  const { problems } = readOptions(options, OPTIONS);
+  if (problems.length > 0) throw new UserError(problems.map((problem) => `consumer: ${problem}`).join('\n'));
+  return { ...options, handle };
 }

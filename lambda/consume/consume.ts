@@ -21,12 +21,15 @@ import type { OutboxDeadLetters } from '../adapters/sqs/outbox-dead-letters.ts';
 import type { Consumer } from '../authoring/once-consumer.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { retryWait } from '../core/backoff.ts';
+import { isOncehookError } from '../core/errors.ts';
+import { isSqlHandler } from '../core/handler/sql-handler.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Chance, Clock, ConsumerTelemetry, Invocation } from '../core/ports.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, type DurationMs, hours, milliseconds, plus, seconds } from '../core/time.ts';
 import { LEASE_MARGIN } from '../process/claim.ts';
 import type { EventContext } from '../process/event-context.ts';
+import { reportOutcomes } from '../process/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type BatchResponse, workThrough } from '../work/work-through.ts';
 import { messageRule } from './message-rule.ts';
@@ -82,12 +85,13 @@ async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Inv
       messageId: message.messageId,
       reason: read.reason,
     });
-    return 'keep';
+    return settleUnreadable(deps, message);
   }
 
   const startedAt = deps.clock.now();
   const outcome = await deps.processEvent(read.event, contextOf(deps, message, read), invocation);
   deps.telemetry.messageEnded(read.name, outcome, between(startedAt, deps.clock.now()));
+  await reportOutcomes(deps, deps.consumer.onOutcome, [{ event: read.event, outcome }], invocation);
 
   const wait = waitAfter(deps, message, outcome, invocation);
   if (wait === 'none') return 'done';
@@ -95,12 +99,24 @@ async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Inv
   return 'keep';
 }
 
+/** A SQL consumer's queue allows enough receives for a database outage, so SQS would keep this message for a day. */
+async function settleUnreadable(deps: ConsumeDeps, message: QueueMessage): Promise<MessageFate> {
+  if (!isSqlHandler(deps.consumer.handle) || message.receives < MAX_ATTEMPTS) return 'keep';
+  try {
+    await deps.deadLetters.send(message, 'receives');
+    return 'done';
+  } catch (error) {
+    if (!isOncehookError(error)) throw error;
+    return 'keep';
+  }
+}
+
 const contextOf = (
   deps: ConsumeDeps,
   message: QueueMessage,
   { name, force }: Extract<ReadMessage, { readonly kind: 'read' }>,
 ): EventContext => ({
-  rule: messageRule(deps.consumer.handle, name),
+  rule: messageRule(deps.consumer.handle, name, deps.consumer),
   deadline: undefined,
   olderThanWindow: force ? 'process' : 'park',
   // A message cannot note when later was first asked for; it was not before its first receive.

@@ -1,38 +1,47 @@
-import type { ConsumerWork, MessageHandler } from '../authoring/once-consumer.ts';
-import type { EventRule, Work } from '../core/handler/handler.ts';
+import type { ConsumerOptions, ConsumerWork, MessageHandler } from '../authoring/once-consumer.ts';
+import type { Handler, SourceRule, Work } from '../core/handler/handler.ts';
 import { isRetryLater, RetryLater } from '../core/handler/handler-errors.ts';
+import { SQL_ATTEMPT } from '../core/handler/sql-handler.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import { invalidWork } from '../process/writes.ts';
 
 /**
- * Longest wait that is asked of SQS at once, in seconds: 12 hours, as long as it hides a message.
+ * The maximum visibility timeout of SQS.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ChangeMessageVisibility.html
  */
 const LONGEST_WAIT_SECONDS = 12 * 3600;
 
-/** The rule of one message: its handler, as {@link EventRule}s are run. */
-export const messageRule = <Payload>(handle: MessageHandler<Payload>, name: MessageName): EventRule<Payload> => ({
-  async handle({ body }, work) {
+/** Wraps a consumer in the rule that `processEvent` runs for one message. */
+export function messageRule<Payload>(
+  consume: MessageHandler<Payload>,
+  name: MessageName,
+  options: ConsumerOptions = {},
+): SourceRule<Payload> {
+  const handle: Handler<Payload> = async ({ body }, work) => {
     try {
-      return await handle({ ...name, payload: body }, withoutEmit(work));
+      return await consume({ ...name, payload: body }, withoutEmit(work));
     } catch (error) {
-      // Longer waits are asked for again. As they are, the first one would use up the day that all may take together.
+      // The consumer asks again for the rest. Uncapped, one request would use up the 24 hours allowed in total.
       if (isRetryLater(error) && error.seconds > LONGEST_WAIT_SECONDS) {
         throw new RetryLater(LONGEST_WAIT_SECONDS, error.message);
       }
       throw error;
     }
-  },
-});
+  };
+  if (SQL_ATTEMPT in consume) Object.assign(handle, { [SQL_ATTEMPT]: consume[SQL_ATTEMPT] });
+  return { handle, around: options.around, onConditionFailed: options.onConditionFailed ?? 'fail' };
+}
 
-/** Refuses also those who reach `emit` by a cast: its message would come back to this consumer. */
+/** Rejects `emit` at run time too, for JavaScript and for casts. */
 function withoutEmit(work: Work): ConsumerWork {
-  const refusing: Work = {
+  const restricted: Work = {
     ...work,
     emit() {
-      throw invalidWork('work.emit: a consumer of the outbox queue cannot emit; it would get the message itself');
+      throw invalidWork(
+        'work.emit: a consumer cannot emit, because it would receive its own message. Emit from the event handler.',
+      );
     },
   };
-  return refusing;
+  return restricted;
 }

@@ -1,6 +1,7 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { createOutboxDeadLetters } from '../adapters/sqs/outbox-dead-letters.ts';
+import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import type { Consumer } from '../authoring/once-consumer.ts';
 import { consumeBatch, MAX_ATTEMPTS, RETRY_AFTER_SECONDS } from '../consume/consume.ts';
 import type { ConsumerTelemetry } from '../core/ports.ts';
@@ -21,7 +22,8 @@ export interface ConsumeParts extends ApplyParts {
 
 /** The outbox queue's messages, each applied once. */
 export function createConsumeFunction(config: Environment<'consume'>, parts: ConsumeParts): Serve<BatchResponse> {
-  const { consumer, telemetry, clock, chance, sqs } = parts;
+  const { consumer, telemetry, clock, chance } = parts;
+  const { sqs, during } = createSendRetries(parts);
   const deps = {
     consumer,
     telemetry,
@@ -34,5 +36,5 @@ export function createConsumeFunction(config: Environment<'consume'>, parts: Con
       parts,
     ),
   };
-  return (event, invocation) => consumeBatch(deps, readMessages(event), invocation);
+  return during((event, invocation) => consumeBatch(deps, readMessages(event), invocation));
 }

@@ -2,6 +2,7 @@
  * The consume function: messages of the outbox queue.
  */
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
+import { mapStack } from '../adapters/source-map.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemChance, systemClock } from '../adapters/system.ts';
 import { createConsumerTelemetry } from '../adapters/telemetry/consumer-telemetry.ts';
@@ -13,7 +14,7 @@ import { serve } from './serve.ts';
 
 // The stack deploys no consumer then.
 if (consumer === undefined) {
-  throw new UserError('there is no `consumer`');
+  throw new UserError('The entry module does not export a `consumer`.');
 }
 
 const config = readEnvironment('consume', process.env);
@@ -21,6 +22,7 @@ const telemetry = createConsumerTelemetry(config.metricNamespace);
 const consume = createConsumeFunction(config, {
   consumer,
   telemetry,
+  mapStack,
   clock: systemClock,
   chance: systemChance,
   dynamodb: createDynamoClient(),

@@ -1,8 +1,10 @@
 import { LOG_FIELDS, METRICS } from '../../contract.ts';
 import { cutText } from '../../core/encoding/cut-text.ts';
+import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
 import { sourceOfMessage } from '../../core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../../core/outcome.ts';
 import type { ConsumerTelemetry } from '../../core/ports.ts';
+import { errorFields } from './error-fields.ts';
 import { createLog, type MetricValue } from './log.ts';
 
 /** Most of a topic that a line shows. */
@@ -22,8 +24,7 @@ export function createConsumerTelemetry(
         [LOG_FIELDS.durationMs]: duration,
         [LOG_FIELDS.attempt]: 'attempt' in outcome ? outcome.attempt : undefined,
         [LOG_FIELDS.reason]: 'reason' in outcome ? outcome.reason : undefined,
-        errorName: 'error' in outcome ? outcome.error?.name : undefined,
-        errorMessage: 'error' in outcome ? outcome.error?.message : undefined,
+        ...errorFields(outcome),
       };
       log.write(levelOf(outcome), 'message outcome', fields, {
         source: sourceOfMessage(id) || undefined,
@@ -38,7 +39,10 @@ export function createConsumerTelemetry(
 }
 
 /** The others are counted by SQS: what stays in the queue and what comes into the DLQ. */
-function countsOf({ kind }: EventOutcome): readonly MetricValue[] {
+function countsOf(outcome: EventOutcome): readonly MetricValue[] {
+  const { kind } = outcome;
+  if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
+    return [{ name: METRICS.databaseUnavailable, value: 1 }];
   if (kind === 'processed') return [{ name: METRICS.consumed, value: 1 }];
   return kind === 'duplicate' ? [{ name: METRICS.consumerDuplicates, value: 1 }] : [];
 }

@@ -1,5 +1,5 @@
 import type { SQSClient } from '@aws-sdk/client-sqs';
-import { type MessageHandler, onceConsumer } from '../../../lambda/authoring/once-consumer.ts';
+import { type ConsumerOptions, type MessageHandler, onceConsumer } from '../../../lambda/authoring/once-consumer.ts';
 import type { MessageName } from '../../../lambda/core/outbox/outbox-row.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry } from '../../../lambda/core/ports.ts';
@@ -22,6 +22,7 @@ export interface Put {
 }
 
 interface Wishes {
+  readonly options?: ConsumerOptions;
   readonly isFifo?: boolean;
   readonly clock?: ManualClock;
   /** A real server in the place of the queue in memory. */
@@ -44,7 +45,14 @@ export async function aConsumer(handle: MessageHandler<never>, wishes: Wishes = 
   };
   const chance = { token: () => `token-${++tokens}`, random: () => 0.5 };
   const config = { ...CONFIG, outboxQueueUrl: sqs.queueUrl, outboxDlqUrl: sqs.dlqUrl, outboxFifo: isFifo };
-  const parts = { consumer: onceConsumer(handle), telemetry, clock, chance, dynamodb: stage.client, sqs: sqs.client };
+  const parts = {
+    consumer: onceConsumer(handle, wishes.options),
+    telemetry,
+    clock,
+    chance,
+    dynamodb: stage.client,
+    sqs: sqs.client,
+  };
   const answer = createConsumeFunction(config, parts);
   const consume = (event: unknown, remainingMs = INVOCATION_MS) =>
     answer(event, { endsAt: plus(clock.now(), remainingMs), signal: new AbortController().signal });

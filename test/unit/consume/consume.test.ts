@@ -143,7 +143,7 @@ describe('a consumed message', () => {
       {
         outcome: {
           kind: 'parked',
-          error: { message: expect.stringContaining('a consumer of the outbox queue cannot') },
+          error: { message: expect.stringContaining('a consumer cannot emit') },
         },
       },
     ]);
