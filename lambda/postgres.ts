@@ -1,0 +1,10 @@
+/** `oncehook/postgres`: handlers and consumers that apply each event exactly once in a PostgreSQL transaction. */
+export { type DrizzleDatabase, type DrizzleTransaction, fromDrizzle } from './postgres/adapters/drizzle.ts';
+export { fromKysely, type KyselyDatabase, type KyselyTransaction } from './postgres/adapters/kysely.ts';
+export { fromPg, type PgClient, type PgPool } from './postgres/adapters/pg.ts';
+export { fromPglite, type PgliteDatabase, type PgliteTransaction } from './postgres/adapters/pglite.ts';
+export { fromPrisma, type PrismaDatabase, type PrismaTransaction } from './postgres/adapters/prisma.ts';
+export type { Database, SqlQuery, SqlRow, TransactionOptions } from './postgres/database.ts';
+export { type Postgres, type PostgresOptions, postgres } from './postgres/define.ts';
+export type { PrepareWork, SqlConsumerWork, SqlPhases, SqlWork } from './postgres/handler.ts';
+export { schemaSql } from './postgres/schema.ts';

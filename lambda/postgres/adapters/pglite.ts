@@ -1,0 +1,31 @@
+import type { Database, SqlQuery, SqlRow } from '../database.ts';
+import { requireClient } from './require-client.ts';
+
+/** The part of a PGlite transaction that Oncehook uses. */
+export interface PgliteTransaction {
+  query(text: string, values?: unknown[]): Promise<{ readonly rows: readonly SqlRow[] }>;
+}
+
+/** The part of a PGlite instance that Oncehook uses. */
+export interface PgliteDatabase<Tx> {
+  transaction(run: (tx: Tx) => Promise<void>): Promise<unknown>;
+}
+
+/**
+ * Adapts an in-process PGlite database, for testing handlers written for `fromPg`: `work.tx.query(text, values)`
+ * returns `rows` in both.
+ *
+ * @example testReceiver({ sources, postgres: { db, database: fromPglite(new PGlite()) } })
+ */
+export function fromPglite<Tx extends PgliteTransaction>(pglite: PgliteDatabase<Tx>): Database<Tx> {
+  requireClient(pglite, 'exec', 'fromPglite takes a PGlite instance: fromPglite(new PGlite())');
+  return {
+    async transaction(run, { setup }) {
+      await pglite.transaction(async (tx) => {
+        const query: SqlQuery = async (text, values = []) => (await tx.query(text, [...values])).rows;
+        for (const statement of setup) await query(statement);
+        await run(tx, query);
+      });
+    },
+  };
+}

@@ -1,0 +1,55 @@
+import { OUTBOX_SOURCE } from '../consume/read-message.ts';
+import type { HandlerAnswer } from '../core/handler/handler.ts';
+import { Permanent } from '../core/handler/handler-errors.ts';
+import type { Steps } from '../process/steps.ts';
+import { createUnitOfWork, encodeResult, type UnitOfWork } from '../process/unit-of-work.ts';
+import { checkChange, checkRecord, type SqlAttempt, type Verdict } from './guards.ts';
+import type { SqlWork } from './handler.ts';
+import { encodeOutput } from './output.ts';
+import { transact } from './transaction.ts';
+import { buildSqlWork } from './work.ts';
+
+/** The transactional phase of a handler, and the state of the attempt that it continues. */
+export interface ApplyPhase {
+  readonly run: (work: SqlWork<unknown>) => HandlerAnswer;
+  /** Holds the event's order and its `alsoOnce` name. */
+  readonly unit: UnitOfWork;
+  /** The name that `prepare` passed to `alsoOnce`. */
+  readonly name: string | undefined;
+  readonly steps: Steps;
+}
+
+/** Applies the event in one transaction. `onName` is told the `alsoOnce` name, also when the handler then fails. */
+export const applyInTransaction = (
+  attempt: SqlAttempt,
+  phase: ApplyPhase,
+  onName: (name: UnitOfWork['alsoOnce']) => void,
+): Promise<Verdict> =>
+  transact<Verdict>(attempt.deps, attempt.deadline, async ({ store, runHandler }) => {
+    const { deps, claim, invocation } = attempt;
+    const { order, alsoOnce: preparedName } = phase.unit;
+    const before = (await checkRecord(attempt, store)) ?? (await checkChange(attempt, store, phase.unit));
+    if (before !== undefined) return { end: 'rollback', value: before };
+
+    // A rerun must not keep the messages of the run that was rolled back.
+    const unit = createUnitOfWork(claim, invocation, phase.steps, { ...deps, order });
+    if (phase.name !== undefined) unit.work.alsoOnce(phase.name);
+    const returned = await runHandler(async (tx) => {
+      try {
+        return await phase.run(buildSqlWork(unit.work, tx, claim.event.source === OUTBOX_SOURCE));
+      } finally {
+        onName(unit.alsoOnce);
+        await unit.close();
+      }
+    });
+    const { alsoOnce, messages } = unit;
+    const isNewName = alsoOnce !== undefined && preparedName === undefined;
+    const output = { result: encodeResult(returned), messages, alsoOnce };
+    // This statement fails in an aborted transaction. COMMIT would not: it rolls back and reports no error.
+    const isComplete = await store.completeRecord(attempt.record, encodeOutput(output));
+    if (!isComplete)
+      throw new Permanent('The handler rolled back work.tx. Throw an error instead; Oncehook ends the transaction.');
+    const after = isNewName ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
+    if (after !== undefined) return { end: 'rollback', value: after };
+    return { end: 'commit', value: { kind: 'applied', output } };
+  });

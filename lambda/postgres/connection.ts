@@ -1,0 +1,73 @@
+import { UserError } from '../core/user-error.ts';
+import type { Database } from './database.ts';
+import { buildSchemaStatements, quoteSchema } from './schema.ts';
+
+/** The user's database, opened on first use and kept for the life of the function instance. */
+export interface Connection {
+  /** A quoted identifier. */
+  readonly schema: string;
+  open(): Promise<Database<unknown>>;
+  /**
+   * Makes the next `open` call the user's function again, unless `failed` was already replaced. This picks up a rotated
+   * password and abandons a pool whose only client is stuck. The old pool is not closed: the application may share it.
+   */
+  discard(failed: Promise<Database<unknown>>): void;
+  /** The statements that follow `BEGIN`. */
+  setup(timeoutMs: number): readonly string[];
+  override(database: Database<unknown>): Promise<() => void>;
+}
+
+/** Generous, because PGlite starts during its first transaction. */
+const DDL_TIMEOUT_MS = 60_000;
+
+/** Creates the connection state behind one `postgres()` call. */
+export function createConnection(
+  connect: () => Database<unknown> | Promise<Database<unknown>>,
+  { schema, isolation }: { readonly schema: string; readonly isolation: string | undefined },
+): Connection {
+  let opened: Promise<Database<unknown>> | undefined;
+  let testDatabase: Promise<Database<unknown>> | undefined;
+  const level = isolation === undefined ? [] : [`set transaction isolation level ${isolation}`];
+  return {
+    schema: quoteSchema(schema),
+    open() {
+      if (testDatabase !== undefined) return testDatabase;
+      opened ??= Promise.resolve().then(connect).then(requireAdapter);
+      return opened;
+    },
+    discard(failed) {
+      if (opened === failed) opened = undefined;
+    },
+    setup(timeoutMs) {
+      // PGlite ignores the statement timeout and does not recover from the idle timeout.
+      if (testDatabase !== undefined) return level;
+      // SET LOCAL, because session settings leak between the clients of a transaction-mode pooler.
+      return [
+        ...level,
+        `set local lock_timeout = ${Math.ceil(timeoutMs / 2)}`,
+        `set local statement_timeout = ${timeoutMs}`,
+        `set local idle_in_transaction_session_timeout = ${timeoutMs}`,
+      ];
+    },
+    async override(database) {
+      await requireAdapter(database).transaction(
+        async (_tx, query) => {
+          for (const statement of buildSchemaStatements(schema)) await query(statement);
+        },
+        { setup: [], timeoutMs: DDL_TIMEOUT_MS },
+      );
+      const installed = Promise.resolve(database);
+      testDatabase = installed;
+      return () => {
+        if (testDatabase === installed) testDatabase = undefined;
+      };
+    },
+  };
+}
+
+/** Drizzle, Kysely and PGlite also have a `transaction` method, so they are recognized by their other members. */
+function requireAdapter(database: Database<unknown>): Database<unknown> {
+  const hasTransaction = typeof database?.transaction === 'function';
+  if (hasTransaction && !['_', 'withoutPlugins', 'waitReady'].some((member) => member in database)) return database;
+  throw new UserError('Expected a database adapter. Wrap the client in fromPg, fromDrizzle, fromPrisma or fromKysely.');
+}

@@ -1,0 +1,117 @@
+import { type ConsumedMessage, type Consumer, onceConsumer } from '../authoring/once-consumer.ts';
+import type { Handler, HandlerAnswer, JsonValue, WebhookEvent } from '../core/handler/handler.ts';
+import { Permanent } from '../core/handler/handler-errors.ts';
+import type { Hooks } from '../core/handler/hooks.ts';
+import { SQL_ATTEMPT } from '../core/handler/sql-handler.ts';
+import { choiceOf, optional, readOptions, textOf, withDefault } from '../core/options.ts';
+import { UserError } from '../core/user-error.ts';
+import { createSqlAttempt } from './attempt.ts';
+import { createConnection } from './connection.ts';
+import type { Database } from './database.ts';
+import type { SqlConsumerWork, SqlPhases, SqlWork } from './handler.ts';
+import { RUN_PHASES, type RunPhases } from './run-handler.ts';
+import { DEFAULT_SCHEMA } from './schema.ts';
+
+/** Options of {@link postgres}. */
+export interface PostgresOptions {
+  /**
+   * The PostgreSQL schema of Oncehook's tables. Receivers that share a database need different schemas.
+   * @default 'oncehook'
+   */
+  readonly schema?: string;
+  /**
+   * The isolation level of each transaction. Serialization failures rerun the transaction.
+   * @default the database's `default_transaction_isolation`
+   */
+  readonly isolation?: 'read committed' | 'repeatable read' | 'serializable';
+}
+
+/** Creates handlers and consumers that commit to one PostgreSQL database. `Tx` is the type of `work.tx`. */
+export interface Postgres<Tx> {
+  /**
+   * Creates an event handler whose SQL writes and messages commit once, atomically. Use it directly under `on` or as a
+   * rule's `handle`; do not call it from another handler.
+   */
+  handler<Body = unknown>(apply: (event: WebhookEvent<Body>, work: SqlWork<Tx>) => HandlerAnswer): Handler<Body>;
+  /** Creates an event handler that makes remote calls before its transaction opens. */
+  handler<Body = unknown, Prepared = unknown>(
+    phases: SqlPhases<WebhookEvent<Body>, SqlWork<Tx>, Prepared>,
+  ): Handler<Body>;
+  /** Creates an outbox consumer whose SQL writes commit once per message. Use it in place of `onceConsumer`. */
+  consumer<Payload = JsonValue>(
+    apply: (message: ConsumedMessage<Payload>, work: SqlConsumerWork<Tx>) => HandlerAnswer,
+    hooks?: Hooks,
+  ): Consumer<Payload>;
+  /** Creates an outbox consumer that makes remote calls before its transaction opens. */
+  consumer<Payload = JsonValue, Prepared = unknown>(
+    phases: SqlPhases<ConsumedMessage<Payload>, SqlConsumerWork<Tx>, Prepared>,
+    hooks?: Hooks,
+  ): Consumer<Payload>;
+  /**
+   * For tests: creates Oncehook's tables in `database` and uses it, without server-side timeouts, until the returned
+   * function is called. `testReceiver` calls this for its `postgres` option.
+   */
+  override(database: Database<unknown>): Promise<() => void>;
+}
+
+const OPTIONS = {
+  schema: withDefault(
+    textOf('a string', (name) => name),
+    DEFAULT_SCHEMA,
+  ),
+  isolation: optional(choiceOf('read committed', 'repeatable read', 'serializable')),
+};
+
+/**
+ * Declares a PostgreSQL database for handlers. Create its tables first with `oncehook postgres schema`.
+ *
+ * @param connect Creates the client. It is called on first use, never at import, and again after a connection failure,
+ * so read the password and create the pool inside it.
+ * @example
+ * const db = postgres(async () => fromPg(new Pool({ connectionString: await secret('db'), max: 1 })));
+ * const countEvent = db.handler(async (event, work) => {
+ *   await work.tx.query('update totals set events = events + 1 where type = $1', [event.type]);
+ * });
+ */
+export function postgres<Tx>(
+  connect: () => Database<Tx> | Promise<Database<Tx>>,
+  options: PostgresOptions = {},
+): Postgres<Tx> {
+  if (typeof connect !== 'function') {
+    throw new UserError('postgres() takes a function that returns an adapter: postgres(() => fromPg(new Pool()))');
+  }
+  const { problems, values } = readOptions(options, OPTIONS);
+  if (values === undefined || problems.length > 0)
+    throw new UserError(problems.map((problem) => `postgres(): ${problem}`).join('\n'));
+  const connection = createConnection(connect, values);
+  const attempt = createSqlAttempt(connection);
+
+  const handler = (definition: object) => {
+    const phases = decodePhases(definition);
+    const handle = async (input: unknown, work: object): Promise<void> => {
+      const runPhases: RunPhases | undefined = Reflect.get(work, RUN_PHASES);
+      if (runPhases !== undefined) return runPhases(phases, input);
+      throw new Permanent(
+        'A SQL handler cannot be called from another function. Register it directly, wrap it with the `around` hook, and test it with testReceiver.',
+      );
+    };
+    return Object.assign(handle, { [SQL_ATTEMPT]: attempt });
+  };
+  return {
+    handler,
+    consumer: (definition: object, hooks?: Hooks) => onceConsumer(handler(definition), hooks),
+    override: connection.override,
+  };
+}
+
+/** Normalizes both forms of a definition. The attempt passes `work.tx` through without knowing its type. */
+function decodePhases(definition: object): SqlPhases<unknown, SqlWork<unknown>, unknown> {
+  const given = typeof definition === 'function' ? { prepare: () => undefined, apply: definition } : definition;
+  const { prepare, apply, ...others }: Record<string, unknown> = { ...given };
+  if (typeof prepare !== 'function' || typeof apply !== 'function' || Object.keys(others).length > 0) {
+    throw new UserError(
+      'A SQL handler is a function or { prepare, apply }. Rule options go beside it: { handle: db.handler(…), order, schema }.',
+    );
+  }
+  return given as SqlPhases<unknown, SqlWork<unknown>, unknown>;
+}

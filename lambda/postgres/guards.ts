@@ -1,0 +1,105 @@
+/**
+ * The checks that decide whether an event may be applied. Each one also writes its row, and so holds a lock until the
+ * transaction ends. Where SQL has no sequence or name, DynamoDB's counts, so a rule can switch to `db.handler`.
+ */
+import type { ChangeName } from '../core/inbox/change-name.ts';
+import type { Claim } from '../core/inbox/claim.ts';
+import { decideClaim } from '../core/inbox/claim-decision.ts';
+import { expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
+import type { EventOrder } from '../core/inbox/order.ts';
+import { isStale, sequencesOf } from '../core/inbox/sequence.ts';
+import type { Invocation } from '../core/ports.ts';
+import type { EpochMs } from '../core/time.ts';
+import type { ProcessDeps } from '../process/attempt.ts';
+import type { EventContext } from '../process/event-context.ts';
+import { findTwin, type TwinFound } from '../process/find-twin.ts';
+import { retryWrite } from '../process/retry-write.ts';
+import { decodeOutput, type Output } from './output.ts';
+import type { RecordId, SqlStore } from './store.ts';
+import { type TransactionDeps, transact } from './transaction.ts';
+
+/** One attempt of a SQL handler. */
+export interface SqlAttempt {
+  readonly deps: ProcessDeps & TransactionDeps;
+  readonly claim: Claim;
+  readonly context: EventContext;
+  readonly invocation: Invocation;
+  readonly record: RecordId;
+  /** No transaction starts or commits after this. */
+  readonly deadline: EpochMs;
+}
+
+/** What the database decided about an event. */
+export type Verdict =
+  | { readonly kind: 'applied'; readonly output: Output }
+  | { readonly kind: 'stale' }
+  | TwinFound
+  /** The record has a higher generation than the claim. */
+  | { readonly kind: 'outdated' }
+  /** The handler ran `COMMIT` itself and did not finish. */
+  | { readonly kind: 'incomplete' };
+
+/** What is known so far about the change that an event makes. */
+export interface Change {
+  readonly order?: EventOrder | undefined;
+  readonly alsoOnce?: ChangeName | undefined;
+}
+
+/**
+ * Runs the checks in a transaction that is rolled back. Unlike a `SELECT`, this waits for a commit that is still in
+ * flight, and fails on a replica that could be behind.
+ */
+export const inspect = (attempt: SqlAttempt, change: Change = {}): Promise<Verdict | undefined> =>
+  transact(attempt.deps, attempt.deadline, async ({ store }) => ({
+    end: 'rollback',
+    value: (await checkRecord(attempt, store)) ?? (await checkChange(attempt, store, change)),
+  }));
+
+/** Inserts the event's record, or returns the verdict of the one that exists. */
+export async function checkRecord({ deps, record }: SqlAttempt, store: SqlStore): Promise<Verdict | undefined> {
+  const found = await store.insertRecord(record, expiryOf(deps.clock.now(), deps.window));
+  if (found === undefined) return undefined;
+  if (found.generation > record.generation) return { kind: 'outdated' };
+  return found.output === undefined ? { kind: 'incomplete' } : { kind: 'applied', output: decodeOutput(found.output) };
+}
+
+/** Takes the name and advances the sequences, or returns why it cannot. Safe to repeat within a transaction. */
+export async function checkChange(
+  attempt: SqlAttempt,
+  store: SqlStore,
+  { order, alsoOnce }: Change,
+): Promise<Verdict | undefined> {
+  const { deps, claim, invocation } = attempt;
+  const twin = alsoOnce === undefined ? undefined : await checkName(attempt, store, alsoOnce);
+  if (twin !== undefined || order === undefined) return twin;
+  for (const { key, holder } of sequencesOf(claim.event, order, alsoOnce)) {
+    const advanced = await store.advanceSequence(key, holder, order);
+    const inherited =
+      advanced === 'created' ? await retryWrite(deps, invocation, () => deps.inbox.readSequence(key)) : undefined;
+    if (advanced === 'stale' || isStale(inherited, order, holder)) return { kind: 'stale' };
+  }
+  return undefined;
+}
+
+async function checkName(
+  { deps, claim, context, invocation }: SqlAttempt,
+  store: SqlStore,
+  name: ChangeName,
+): Promise<TwinFound | undefined> {
+  const read = (key: string) => retryWrite(deps, invocation, () => deps.inbox.read(key));
+  const holder = await store.lockName(name.key, claim.event.key);
+  const nameRow = await read(name.key);
+  const now = deps.clock.now();
+  if (holder !== claim.event.key) {
+    // `inbox clear also: NAME` frees the name from the event that held it then, not from one that has taken it since.
+    const isCleared = nameRow?.status === 'cleared' && nameRow.appliedAs === holder;
+    const holderRow = await read(holder);
+    const isExpired = holderRow === undefined || decideClaim(holderRow, claim.token, now).kind === 'forgotten';
+    if (!isCleared && !isExpired) return { kind: 'applied-as', key: holder };
+    await store.transferName(name.key, claim.event.key);
+  }
+  const isOld =
+    context.olderThanWindow !== 'process' &&
+    mayBeForgotten({ ...claim.event, receivedAt: claim.receivedAt }, now, deps.window);
+  return findTwin({ clock: deps.clock, inbox: { read: async () => nameRow } }, claim, name, isOld);
+}

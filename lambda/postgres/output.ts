@@ -1,0 +1,29 @@
+import type { CommitRequest } from '../core/inbox/commit-request.ts';
+import { largestRowBytes } from '../core/outbox/outbox-row.ts';
+import { invalidWork } from '../process/writes.ts';
+
+/** The part of the DynamoDB commit that a SQL record stores, so that any later attempt can send it. */
+export type Output = Pick<CommitRequest, 'result' | 'messages' | 'alsoOnce'>;
+
+/**
+ * DynamoDB's 4 MB per transaction, less room for the inbox rows.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html
+ */
+export const MAX_MESSAGES_BYTES = 3_500_000;
+
+/** @throws OncehookError `INVALID_WORK` for messages that DynamoDB would reject after PostgreSQL has committed. */
+export function encodeOutput({ result, messages, alsoOnce }: Output): string {
+  const bytes = messages.reduce((sum, message) => sum + largestRowBytes(message), 0);
+  if (bytes > MAX_MESSAGES_BYTES) {
+    throw invalidWork(`work.emit: the messages total ${bytes} bytes; the limit per event is ${MAX_MESSAGES_BYTES}`);
+  }
+  return JSON.stringify({ result, messages, alsoOnce }, function (this: Record<string, unknown>, key, value: unknown) {
+    // `value` has already been through Buffer's toJSON.
+    const original = this[key];
+    return original instanceof Uint8Array ? { base64: Buffer.from(original).toString('base64') } : value;
+  });
+}
+
+/** A user's field named `base64` is not mistaken for bytes: in an attribute value it holds an object, never a string. */
+export const decodeOutput = (text: string): Output =>
+  JSON.parse(text, (_key, value) => (typeof value?.base64 === 'string' ? Buffer.from(value.base64, 'base64') : value));

@@ -1,0 +1,54 @@
+import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
+import { isFinished } from '../core/inbox/inbox-row.ts';
+import { summarise } from '../core/outcome.ts';
+import type { Invocation, Telemetry } from '../core/ports.ts';
+import { between, days, plus, seconds, toEpochSeconds } from '../core/time.ts';
+import { type TransactionDeps, transact } from './transaction.ts';
+
+/** Records per batch. Each costs one DynamoDB read. */
+export const PRUNE_BATCH = 50;
+
+/** Half a batch, so that pruning outpaces inserts. */
+const EVENTS_PER_BATCH = PRUNE_BATCH / 2;
+
+/** Lets a quiet receiver work off the records of a busier period. */
+const PRUNE_INTERVAL = seconds(60);
+
+/** The longest that pruning may delay a response. */
+const PRUNE_TIMEOUT = seconds(1);
+
+interface PruneDeps extends TransactionDeps {
+  readonly inbox: Pick<InboxStore, 'read'>;
+  readonly telemetry: Pick<Telemetry, 'warn'>;
+}
+
+/** Deletes a batch of expired records if one is due. Call it after each applied event. Never throws. */
+export type Prune = (deps: PruneDeps, invocation: Invocation) => Promise<void>;
+
+/** Pruning runs in the functions that apply events, because only they can open the user's database. */
+export function createPrune(): Prune {
+  let events = 0;
+  let prunedAt = 0;
+  return async (deps, invocation) => {
+    const now = deps.clock.now();
+    events += 1;
+    if (events < EVENTS_PER_BATCH && now - prunedAt < PRUNE_INTERVAL) return;
+    if (between(now, invocation.endsAt) < 3 * PRUNE_TIMEOUT) return;
+    events = 0;
+    prunedAt = now;
+    try {
+      await transact(deps, plus(now, PRUNE_TIMEOUT), async ({ store }) => {
+        // The row locks keep a replay from committing between the inbox read and the delete. The new expiry keeps the
+        // records that stay from filling every batch.
+        const keys = await store.deferExpired(toEpochSeconds(now), toEpochSeconds(plus(now, days(1))), PRUNE_BATCH);
+        const rows = await Promise.all(keys.map((key) => deps.inbox.read(key)));
+        // While the inbox row is unfinished, the record is the only proof that the event was applied.
+        const canDelete = rows.map((row) => row === undefined || isFinished(row));
+        await store.deleteRecords(keys.filter((_, n) => canDelete[n]));
+        return { end: 'commit', value: undefined };
+      });
+    } catch (error) {
+      deps.telemetry.warn('could not prune expired PostgreSQL records', { error: summarise(error).message });
+    }
+  };
+}

@@ -1,0 +1,76 @@
+import type { SourceRule } from '../core/handler/handler.ts';
+import type { ChangeName } from '../core/inbox/change-name.ts';
+import { type AttemptFailure, handle, toFailure } from '../process/handle.ts';
+import { retryWrite } from '../process/retry-write.ts';
+import { createSteps } from '../process/steps.ts';
+import { createUnitOfWork } from '../process/unit-of-work.ts';
+import { invalidWork } from '../process/writes.ts';
+import { applyInTransaction } from './apply.ts';
+import { type Change, inspect, type SqlAttempt, type Verdict } from './guards.ts';
+import type { SqlPhases, SqlWork } from './handler.ts';
+import { buildPrepareWork } from './work.ts';
+
+/** The property of `work` through which a SQL handler passes its phases to the running attempt. */
+export const RUN_PHASES: unique symbol = Symbol.for('oncehook.runSqlPhases');
+
+/** Runs `prepare` and `apply` for an event or a message. */
+export type RunPhases = <Input, Prepared>(
+  phases: SqlPhases<Input, SqlWork<unknown>, Prepared>,
+  input: Input,
+) => Promise<void>;
+
+export type HandlerEnding =
+  | Verdict
+  | { readonly kind: 'claim-lost' }
+  | { readonly kind: 'failure'; readonly failure: AttemptFailure; readonly change: Change };
+
+/** Runs a SQL handler inside the ordinary `handle`, which validates the body, reads the order and calls the hooks. */
+export async function runHandler(
+  attempt: SqlAttempt,
+  rule: SourceRule<never>,
+  recorded: Promise<void> | undefined,
+): Promise<HandlerEnding> {
+  const { deps, claim, invocation } = attempt;
+  // Kept outside the handler, so that neither a `catch` in `prepare` nor a hook can hide them.
+  const seen: { verdict?: Verdict | undefined; checkError?: unknown; alsoOnce?: ChangeName | undefined } = {};
+
+  const mustStop = async (): Promise<boolean> => {
+    if (unit.order === undefined && unit.alsoOnce === undefined) return false;
+    const verdict = await inspect(attempt, unit).catch((error) => {
+      seen.checkError = error;
+      throw error;
+    });
+    seen.verdict ??= verdict;
+    return seen.verdict !== undefined;
+  };
+  const retry = <T>(write: () => Promise<T>): Promise<T> => retryWrite(deps, invocation, write);
+  // One transaction before each step checks both the name and the sequences.
+  const steps = createSteps({ ...deps, retry, findTwin: async () => undefined, isStale: mustStop }, claim);
+  const unit = createUnitOfWork(claim, invocation, steps, { ...deps, order: rule.order });
+
+  const runPhases: RunPhases = async (phases, input) => {
+    let name: string | undefined;
+    const prepared = await phases.prepare(
+      input,
+      buildPrepareWork(unit.work, (given) => {
+        name = given;
+      }),
+    );
+    const [running] = await unit.close();
+    if (running !== undefined) throw invalidWork(`step ${running} was still running when prepare returned; await it`);
+    if (seen.checkError !== undefined || seen.verdict !== undefined || steps.hasLostClaim()) return;
+    // Before BEGIN, so that no lock is held while the history is written.
+    await recorded;
+    const run = (work: SqlWork<unknown>) => phases.apply(input, work, prepared);
+    seen.verdict = await applyInTransaction(attempt, { run, unit, name, steps }, (alsoOnce) => {
+      seen.alsoOnce = alsoOnce;
+    });
+  };
+  Object.assign(unit.work, { [RUN_PHASES]: runPhases });
+
+  const handled = await handle(rule, claim, unit);
+  if (steps.hasLostClaim()) return { kind: 'claim-lost' };
+  if (seen.verdict !== undefined) return seen.verdict;
+  const failure = handled.kind === 'done' || seen.checkError !== undefined ? toFailure(seen.checkError) : handled;
+  return { kind: 'failure', failure, change: { order: unit.order, alsoOnce: seen.alsoOnce ?? unit.alsoOnce } };
+}

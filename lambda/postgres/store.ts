@@ -1,0 +1,129 @@
+/** Every statement that Oncehook runs on its own tables. `attempt.ts` explains how they fit together. */
+import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
+import type { EventOrder } from '../core/inbox/order.ts';
+import type { EpochSeconds } from '../core/time.ts';
+import type { SqlQuery } from './database.ts';
+import { namedError } from './errors.ts';
+import { SCHEMA_VERSION } from './schema.ts';
+
+/** Identifies one application of an event. */
+export interface RecordId {
+  readonly key: string;
+  readonly generation: number;
+}
+
+/** A committed record. It lacks `output` only if a handler ran `COMMIT` itself. */
+export interface StoredRecord {
+  readonly generation: number;
+  readonly output: string | undefined;
+}
+
+/** Oncehook's tables, within one transaction. */
+export interface SqlStore {
+  /**
+   * Inserts the record, replacing one of a lower generation. Waits for a transaction that is inserting the same key.
+   *
+   * @returns the record that prevented the insert, if any.
+   */
+  insertRecord(id: RecordId, expiresAt: EpochSeconds | undefined): Promise<StoredRecord | undefined>;
+  /** Stores the output and `processed_at`. Returns false if the inserted record was rolled back. */
+  completeRecord(id: RecordId, output: string): Promise<boolean>;
+  /** Advances and locks a sequence. `created` means that it had no row. */
+  advanceSequence(key: string, holder: string, order: EventOrder): Promise<'created' | 'advanced' | 'stale'>;
+  /** Takes an `alsoOnce` name if it is free, and locks it either way. Returns the key of the event that holds it. */
+  lockName(key: string, eventKey: string): Promise<string>;
+  /** Gives a locked name to another event. */
+  transferName(key: string, eventKey: string): Promise<void>;
+  /** Locks expired records that no other transaction is using, and moves their expiry to `next`. Returns their keys. */
+  deferExpired(now: EpochSeconds, next: EpochSeconds, limit: number): Promise<readonly string[]>;
+  /** Deletes records and their names. */
+  deleteRecords(keys: readonly string[]): Promise<void>;
+}
+
+/** PostgreSQL text cannot hold NUL, which an event ID or a resource can. */
+const encodeKey = (key: string): string => key.replaceAll('\\', '\\\\').replaceAll('\0', '\\0');
+const decodeKey = (text: unknown): string => String(text).replace(/\\(.)/g, (_, next) => (next === '0' ? '\0' : next));
+
+/** @param schema A quoted identifier. */
+export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
+  const events = `${schema}.oncehook_events`;
+  const names = `${schema}.oncehook_names`;
+  // Part of the first statement, so that the check costs no round trip.
+  const version = `array(select version from ${schema}.oncehook_versions)::text as versions`;
+  return {
+    async insertRecord({ key, generation }, expiresAt) {
+      const [inserted] = await query(
+        `insert into ${events} as e (key, generation, expires_at) values ($1, $2, to_timestamp($3))
+         on conflict (key) do update
+         set generation = excluded.generation, expires_at = excluded.expires_at, processed_at = null, output = null
+         where e.generation < excluded.generation
+         returning ${version}`,
+        [encodeKey(key), String(generation), expiresAt?.toString() ?? null],
+      );
+      // A rejected upsert still locks the row, so it cannot be pruned before this read.
+      const [found] =
+        inserted === undefined
+          ? await query(`select generation::text, output, ${version} from ${events} where key = $1`, [encodeKey(key)])
+          : [];
+      requireVersion((inserted ?? found)?.['versions'] ?? '');
+      return found && { generation: Number(found['generation']), output: found['output'] ?? undefined };
+    },
+    async completeRecord({ key, generation }, output) {
+      const rows = await query(
+        `update ${events} set processed_at = now(), output = $3 where key = $1 and generation = $2 returning key`,
+        [encodeKey(key), String(generation), output],
+      );
+      return rows.length > 0;
+    },
+    async advanceSequence(key, holder, { sequence, tie }) {
+      // The second condition keeps a replayed event from being superseded by itself. xmax is 0 on an inserted row.
+      const [row] = await query(
+        `insert into ${schema}.oncehook_sequences as s (key, sequence, holder) values ($1, $2, $3)
+         on conflict (key) do update set sequence = excluded.sequence, holder = excluded.holder
+         where s.sequence ${tie === 'apply' ? '<=' : '<'} excluded.sequence
+           or (s.sequence = excluded.sequence and s.holder = excluded.holder)
+         returning (xmax = 0)::text as created`,
+        [encodeKey(key), sequence, encodeKey(holder)],
+      );
+      if (row === undefined) return 'stale';
+      return row['created'] === 'true' ? 'created' : 'advanced';
+    },
+    async lockName(key, eventKey) {
+      const [row] = await query(
+        `insert into ${names} as n (key, applied_as) values ($1, $2)
+         on conflict (key) do update set applied_as = n.applied_as returning applied_as`,
+        [encodeKey(key), encodeKey(eventKey)],
+      );
+      return decodeKey(row?.['applied_as']);
+    },
+    async transferName(key, eventKey) {
+      await query(`update ${names} set applied_as = $2 where key = $1`, [encodeKey(key), encodeKey(eventKey)]);
+    },
+    async deferExpired(now, next, limit) {
+      const rows = await query(
+        `update ${events} set expires_at = to_timestamp($2) where key = any(array(
+           select key from ${events} where expires_at <= to_timestamp($1) order by expires_at limit $3 for update skip locked
+         )) returning key`,
+        [String(now), String(next), String(limit)],
+      );
+      return rows.map((row) => decodeKey(row['key']));
+    },
+    async deleteRecords(keys) {
+      if (keys.length === 0) return;
+      await query(
+        `delete from ${events} where key in (${keys.map((_, n) => `$${n + 1}`).join(', ')})`,
+        keys.map(encodeKey),
+      );
+    },
+  };
+}
+
+function requireVersion(versions: string): void {
+  const found = Math.max(0, ...(versions.match(/\d+/g) ?? []).map(Number));
+  if (found === SCHEMA_VERSION) return;
+  const fix = found > SCHEMA_VERSION ? 'Deploy a newer Oncehook.' : 'Apply the output of `oncehook postgres schema`.';
+  throw namedError(
+    DATABASE_UNAVAILABLE,
+    `Oncehook's tables have schema version ${found}, but this package needs version ${SCHEMA_VERSION}. ${fix}`,
+  );
+}
