@@ -1,0 +1,10 @@
+import { drizzle } from 'drizzle-orm/node-postgres';
+import { secret } from 'oncehook';
+import { fromDrizzle, postgres } from 'oncehook/postgres';
+import { Pool } from 'pg';
+import * as schema from './schema.ts';
+
+export const db = postgres(async () => {
+  const pool = new Pool({ connectionString: await secret('databaseUrl'), max: 1, connectionTimeoutMillis: 2000 });
+  return fromDrizzle(drizzle(pool, { schema }));
+});
