@@ -1,0 +1,86 @@
+import { PGlite } from '@electric-sql/pglite';
+import { Kysely, PGliteDialect, sql } from 'kysely';
+import type { PoolClient } from 'pg';
+import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import type { Hooks } from '../../../lambda/core/handler/hooks.ts';
+import { type Consumer, defineSources, type Handler, standardWebhooks } from '../../../lambda/oncehook.ts';
+import { type Database, fromKysely, fromPglite, postgres } from '../../../lambda/postgres.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
+
+const pglite = new PGlite();
+const db = postgres<PoolClient & Kysely<unknown>>(() => Promise.reject(new Error('tests do not connect')));
+beforeEach(
+  async () =>
+    void (await pglite.exec(
+      'drop schema if exists oncehook cascade; drop table if exists log; create table log (entry text)',
+    )),
+);
+afterAll(() => pglite.close());
+
+async function deliverTwice(
+  paid: Handler,
+  {
+    consumer = db.consumer(async () => {}),
+    hooks = {},
+    database = fromPglite(pglite),
+  }: { consumer?: Consumer; hooks?: Hooks; database?: Database<unknown> } = {},
+) {
+  const sources = defineSources({ shop: { provider: standardWebhooks(), on: { paid } } }, hooks);
+  const receiver = await testReceiver({ sources, consumer, postgres: { db, database } });
+  onTestFinished(receiver.close);
+  const first = await receiver.send('shop', { type: 'paid' }, { id: 'evt_1' });
+  await receiver.send('shop', { type: 'paid' }, { id: 'evt_1' });
+  await receiver.drain();
+  return {
+    first,
+    parked: receiver.parked,
+    log: (await pglite.query<{ entry: string }>('table log')).rows.map(({ entry }) => entry),
+  };
+}
+
+const record = db.handler(async (event, work) => {
+  await work.tx.query('insert into log values ($1)', [event.id]);
+  work.emit('receipt', 'sent');
+});
+
+it('runs a pg handler and consumer once each', async () => {
+  const consumer = db.consumer({
+    prepare: (message, work) => work.step('mail', async () => `${message.topic} ${message.payload}`),
+    apply: async (_message, work, entry) => void (await work.tx.query('insert into log values ($1)', [entry])),
+  });
+
+  expect((await deliverTwice(record, { consumer })).log).toEqual(['evt_1', 'receipt sent']);
+});
+
+it('runs a Kysely handler', async () => {
+  const database = fromKysely(new Kysely({ dialect: new PGliteDialect({ pglite }) }));
+  const handler = db.handler(
+    async (event, work) => void (await sql`insert into log values (${event.id})`.execute(work.tx)),
+  );
+
+  expect((await deliverTwice(handler, { database })).log).toEqual(['evt_1']);
+});
+
+it('keeps a committed event processed when the around hook then throws', async () => {
+  const hooks: Hooks = { around: (_event, next) => next().then(() => Promise.reject(new Error('tracing'))) };
+
+  expect(await deliverTwice(record, { hooks })).toMatchObject({ first: { outcome: 'processed' }, log: ['evt_1'] });
+});
+
+it.each(['write', 'get', 'query', 'step'])(
+  'explains that work.%s is not available in the transaction',
+  async (member) => {
+    const { first } = await deliverTwice(db.handler(async (_event, work) => Reflect.get(work, member)()));
+
+    expect(first).toMatchObject({
+      outcome: 'parked',
+      error: { message: expect.stringContaining(`work.${member} is not available`) },
+    });
+  },
+);
+
+it('rolls back a consumer that emits', async () => {
+  const consumer = { handle: record as never };
+
+  expect(await deliverTwice(record, { consumer })).toMatchObject({ log: ['evt_1'], parked: [{ reason: 'permanent' }] });
+});
