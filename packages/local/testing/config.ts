@@ -12,6 +12,9 @@ export const QUEUES = {
   outbox: { name: 'outbox', dlq: 'outbox-dlq', maxReceives: 5 },
 };
 
+/** The outbox queue's limit for a SQL consumer, which waits out database outages. */
+export const MAX_SQL_RECEIVES = 500;
+
 export const buildConfig = ({
   tables = {},
   maxAttempts = 5,
