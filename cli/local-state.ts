@@ -1,7 +1,7 @@
 import { UserError } from '../lambda/core/user-error.ts';
 import { valueAt } from '../lambda/providers/engine/read-location.ts';
 
-/** What the file says in which a running local AWS tells how to reach it. `cli/aws/resources.ts` reads more of it. */
+/** The state file of a running local emulator. `cli/aws/resources.ts` reads more of it. */
 export interface LocalState {
   /** Without a slash at the end. */
   readonly apiUrl: string;
@@ -27,7 +27,7 @@ export function decodeLocalState(text: string): LocalState {
   } catch {
     // Said below.
   }
-  throw new UserError('.oncehook/local.json cannot be read: end local AWS and start it again with npx oncehook start');
+  throw new UserError('.oncehook/local.json cannot be read: restart the local emulator with npx oncehook start');
 }
 
 const NEEDED = [

@@ -1,7 +1,7 @@
 /**
  * Writes the package `oncehook-local` into `dist/oncehook-local`, ready to be packed: `node scripts/build-local.ts`.
  *
- * It is local AWS in one file, and the two programs that it starts. Nothing is a dependency: all that it uses is inside, and
+ * It is the local emulator in one file, and the two programs that it starts. Nothing is a dependency: all that it uses is inside, and
  * its notices with it.
  */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -19,7 +19,7 @@ export function createCleanup(): Cleanup {
         failures.push(error);
       }
     }
-    if (failures.length > 0) throw new AggregateError(failures, 'local AWS did not stop cleanly');
+    if (failures.length > 0) throw new AggregateError(failures, 'the local emulator did not stop cleanly');
   }
 
   return {

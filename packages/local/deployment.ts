@@ -26,7 +26,7 @@ export interface DeploymentDeps {
   /** As people see it. */
   readonly peoplesPlace: Place;
   readonly dynamodb: DynamoDBClient;
-  /** Whether that is the one of local AWS. */
+  /** Whether that is the one of the local emulator. */
   readonly isEmbedded: boolean;
   readonly secrets: SecretStore;
   readonly sqs: Pick<SqsServer, 'createQueues' | 'urlOf'>;
@@ -110,7 +110,7 @@ export function createDeployment({
     for (const [key, name] of imported) {
       if (await tableExists(dynamodb, name)) continue;
       onWarning(
-        `table ${key} is made elsewhere: say its keys with --table ${key}=PARTITION,SORT, or its handlers fail`,
+        `table ${key} is imported, so its key schema is unknown. Pass --table ${key}=PARTITION,SORT to create it.`,
       );
     }
   }
@@ -128,7 +128,7 @@ export function createDeployment({
       const missing = seedUserSecrets(secrets, { made, asked: names.secrets, roles: spec.roles, values: secretValues });
       for (const key of missing) {
         onWarning(
-          `secret ${key} has no value here: start with --secrets FILE, and write {"${key}": "…"} into that file`,
+          `secret ${key} has no local value. If a handler needs it, put {"${key}": "…"} in a file and pass --secrets FILE.`,
         );
       }
       seedSigningSecrets(secrets, names.signingSecretId, receiver.sources);

@@ -29,13 +29,13 @@ export async function followChanges(stack: StackSource, actions: ChangeActions):
   };
 
   const endWatch = await stack.watch({
-    onCode: (key) => apply(async () => ((await actions.redeploy(key)) ? `${key} has new code` : undefined)),
+    onCode: (key) => apply(async () => ((await actions.redeploy(key)) ? `${key} reloaded` : undefined)),
     onStack: (changed) =>
       apply(async () => {
         const urls = await actions.deploy(changed);
-        return ['the stack has changed', ...urls].join('; new: ');
+        return ['stack updated', ...urls].join('; new: ');
       }),
-    onFailure: (problem) => onNotice({ kind: 'failure', text: `${problem}; what runs stays as it was` }),
+    onFailure: (problem) => onNotice({ kind: 'failure', text: `${problem}\nThe previous version is still running.` }),
   });
   return async () => {
     await endWatch();

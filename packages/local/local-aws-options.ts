@@ -5,7 +5,7 @@ import type { AppStackOptions } from './synth/app-stack.ts';
 import type { StackSource } from './synth/stack-source.ts';
 import type { TableKeys } from './template/table-specs.ts';
 
-/** How local AWS is run. */
+/** How the local emulator is run. */
 export interface LocalAwsOptions {
   /** 0 picks a free one. @default 0 */
   readonly port?: number;

@@ -12,7 +12,7 @@ export interface Credentials {
   readonly secretAccessKey: string;
 }
 
-/** A running local AWS. */
+/** A running local emulator. */
 export interface LocalAws {
   /** Without a trailing slash. */
   readonly apiUrl: string;

@@ -8,7 +8,7 @@ const { join } = require('node:path');
 const NEEDED = 22;
 
 if (Number(process.versions.node.split('.')[0]) < NEEDED) {
-  console.error(`oncehook: local AWS needs Node ${NEEDED} or later; this is ${process.versions.node}`);
+  console.error(`oncehook: the local emulator needs Node ${NEEDED} or later; this is ${process.versions.node}`);
   process.exit(1);
 }
 

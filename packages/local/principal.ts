@@ -38,7 +38,7 @@ export interface Principal {
   readonly denied: readonly Deed[];
   /** What goes wrong with their calls. */
   readonly faults: Faults;
-  /** Frees the ports; the end of local AWS does it as well. */
+  /** Frees the ports; the end of the local emulator does it as well. */
   stop(): Promise<void>;
 }
 

@@ -70,7 +70,7 @@ export async function startServices(options: ServicesOptions): Promise<Services>
 
 async function useDynamoDb(url: string, access: DynamoDbAccess): Promise<EmbeddedDynamoDb> {
   if (!(await isAnswering(url, access))) {
-    throw new UserError(`no DynamoDB answers at ${url}: start it, or leave out --dynamodb and ONCEHOOK_DYNAMODB`);
+    throw new UserError(`cannot reach DynamoDB at ${url}: start it, or omit --dynamodb and ONCEHOOK_DYNAMODB`);
   }
   return {
     url,

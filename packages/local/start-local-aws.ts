@@ -229,7 +229,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     consoleUrl = consoleServer.url;
   }
   if (stateFile !== false) cleanup.add(() => removeStateFile(stateFile));
-  if (built.leftOut.length > 0) onNotice({ kind: 'warning', text: `left out of the app: ${built.leftOut.join(', ')}` });
+  if (built.leftOut.length > 0) onNotice({ kind: 'warning', text: `not emulated: ${built.leftOut.join(', ')}` });
   await deploy(built);
   services.secrets.onChange(sayWhereItIs);
   if (options.watch === true) cleanup.add(await followChanges(stack, { redeploy: fleet.redeploy, deploy, onNotice }));

@@ -4,10 +4,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalAws } from './local-aws.ts';
 
-/** Where the CLI looks for the running local AWS, unless `ONCEHOOK_STATE_FILE` names another place. */
+/** Where the CLI looks for the running local emulator, unless `ONCEHOOK_STATE_FILE` names another place. */
 export const STATE_FILE = process.env['ONCEHOOK_STATE_FILE'] ?? resolve('.oncehook/local.json');
 
-/** Which local AWS runs here and how to reach it. */
+/** Which local emulator runs here and how to reach it. */
 export type LocalState = Pick<
   LocalAws,
   | 'apiUrl'
@@ -34,7 +34,7 @@ export type LocalState = Pick<
   readonly pid: number;
 };
 
-/** What the state file says of a local AWS that this process runs. */
+/** What the state file says of a local emulator that this process runs. */
 export const stateOf = (aws: LocalAws): LocalState => ({
   v: 1,
   ...(aws.sources[0]?.snapshot !== undefined && {
@@ -74,7 +74,7 @@ export function removeStateFile(file: string): void {
 }
 
 /**
- * Makes sure that no other local AWS is on this state file. One left by a process that is gone
+ * Makes sure that no other local emulator is on this state file. One left by a process that is gone
  * is no obstacle.
  *
  * @throws UserError naming the running one.
@@ -85,7 +85,7 @@ export async function refuseSecondRunner(file: string): Promise<void> {
   // The process number may be somebody else's by now, so it must also serve the URL it says.
   if (!(await answers(state.apiUrl))) return;
   throw new UserError(
-    `local AWS runs already at ${state.apiUrl} (process ${state.pid}): use it, or end it with Ctrl-C or kill ${state.pid}`,
+    `the local emulator is already running at ${state.apiUrl} (process ${state.pid}): use it, or stop it with Ctrl-C or kill ${state.pid}`,
   );
 }
 

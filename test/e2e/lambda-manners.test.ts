@@ -81,7 +81,7 @@ async function outboxRowsOf(eventId: string): Promise<number> {
   return Items.filter(({ id }) => String(id).startsWith(`shop#${eventId}#`)).length;
 }
 
-describe('the receive function on local AWS', () => {
+describe('the receive function on the local emulator', () => {
   it('is killed when its handler outlives the time-out, and the redelivery has the event applied', async () => {
     const delivery = sign('msg_slow', 'slip.paid', { gate: gate.url });
 

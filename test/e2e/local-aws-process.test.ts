@@ -2,9 +2,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
 import { startGuardian } from '../../packages/local/processes/guardian.ts';
 import type { LocalState } from '../../packages/local/state-file.ts';
 import { childrenOf, type ProcessRow, remainingOf } from '../support/process-list.ts';
@@ -252,20 +254,16 @@ describe('npm start', () => {
   });
 
   it.each([
-    {
-      what: 'with a DynamoDB that does not answer',
-      args: ['--port', '0', '--dynamodb', 'http://127.0.0.1:9'],
-      environment: {},
-      message: /^oncehook: no DynamoDB answers at http:\/\/127\.0\.0\.1:9: start it, or/m,
-    },
-    {
-      what: 'with a setting that is none',
-      args: ['--port', '0', '-c', 'receiveTimeoutSeconds=fast'],
-      environment: {},
-      message: /^oncehook: the app does not build: .*receiveTimeoutSeconds/m,
-    },
-  ])('$what says in one line what to do', async ({ args, environment, message }) => {
-    const runner = startRunner(args, environment);
+    ['an unreachable DynamoDB', '--dynamodb=http://127.0.0.1:PORT', /^oncehook: cannot reach DynamoDB at http/m],
+    ['a debugger port in use', '--inspect=PORT', /^oncehook: Debugger port \d+ is unavailable/m],
+    [
+      'an invalid setting',
+      '--context=receiveTimeoutSeconds=fast',
+      /^oncehook: CDK synthesis failed: .*receiveTimeoutSeconds/m,
+    ],
+  ])('explains %s without a stack trace', async (_what, flag, message) => {
+    await using broken = createServer((request) => request.destroy());
+    const runner = startRunner(['--port', '0', flag.replace('PORT', String(await listenOnLoopback(broken, 0)))]);
 
     const status = await endOf(runner);
 

@@ -24,7 +24,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 const secretOf = (aws: LocalAws, source: string): string => aws.secrets[source]?.[0] ?? '';
 
-describe('the project’s own stack on local AWS', () => {
+describe('the project’s own stack on the local emulator', () => {
   let aws: LocalAws;
   let clients: Clients;
   let stateFile: string;
@@ -212,7 +212,7 @@ const sourcesModule = (gate: string, more: boolean) => `
   });
 `;
 
-describe('another sources module on local AWS', () => {
+describe('another sources module on the local emulator', () => {
   let aws: LocalAws;
   let gate: Gate;
   let entry: string;
@@ -285,7 +285,7 @@ describe('another sources module on local AWS', () => {
       standardDelivery(secretOf(aws, 'slow'), 'msg_old', 'thing.done', {}),
     );
 
-    const changed = nextNotice('the stack has changed');
+    const changed = nextNotice('stack updated');
     await writeFile(entry, sourcesModule(gate.url, true));
     const { text } = await changed;
     const added = await send(
@@ -297,6 +297,6 @@ describe('another sources module on local AWS', () => {
     expect(failure).toMatchObject({ kind: 'failure', text: expect.stringMatching(/webhooks\.ts:1:24: /) });
     expect(meanwhile.outcome).toBe('processed');
     expect(added.outcome).toBe('processed');
-    expect(text).toBe(`the stack has changed; new: ${aws.apiUrl}/webhooks/another`);
+    expect(text).toBe(`stack updated; new: ${aws.apiUrl}/webhooks/another`);
   });
 });

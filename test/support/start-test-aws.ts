@@ -14,7 +14,7 @@ export interface TestAwsOptions extends LocalAwsOptions {
 /** Of each function. A start is all processor time, so more of them would only stand in line on a small machine. */
 const INSTANCES = 4;
 
-/** A local AWS of the test's own, on the embedded DynamoDB. */
+/** A local emulator of the test's own, on the embedded DynamoDB. */
 export const startTestAws = ({ entry, plugins, pool, ...options }: TestAwsOptions = {}): Promise<LocalAws> =>
   startLocalAws({
     stateFile: false,
@@ -24,7 +24,7 @@ export const startTestAws = ({ entry, plugins, pool, ...options }: TestAwsOption
   });
 
 /**
- * Puts a local AWS on DynamoDB Local, if there is a Java for it: so the same test says that the embedded one is no
+ * Puts a local emulator on DynamoDB Local, if there is a Java for it: so the same test says that the embedded one is no
  * easier to please. A database there is known by its access key, so tables are a test's own all the same.
  */
 export function onDynamoDbLocal(): Pick<LocalAwsOptions, 'dynamodbEndpoint'> {

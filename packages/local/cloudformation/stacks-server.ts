@@ -31,7 +31,10 @@ export const startStacksServer = ({ accessKeyId, stack, outputs }: StacksServerD
         case 'ListStacks':
           return listStacks(stack(), input);
         default:
-          return { code: 'UnknownOperationException', message: `local AWS has no ${action} of CloudFormation` };
+          return {
+            code: 'UnknownOperationException',
+            message: `the local emulator does not support ${action} of CloudFormation`,
+          };
       }
     },
   });

@@ -20,7 +20,7 @@ export async function createTables(client: DynamoDBClient, tables: readonly Tabl
     if (existing !== undefined) {
       if (shapeOf(existing) !== shapeOf(table.create)) {
         throw new UserError(
-          `table ${table.logicalId} was kept from an earlier run with other keys: remove that data, or choose another folder with --data DIR`,
+          `table ${table.logicalId} exists with different keys or indexes. Restart the emulator; with --data, choose a new folder.`,
         );
       }
       continue;

@@ -7,7 +7,7 @@ export function withoutUnknownIndexes(table: TableSpec, warn: (text: string) => 
   for (const index of [...local, ...global]) {
     if (known.includes(index)) continue;
     warn(
-      `${table.logicalId} is without its index ${index.IndexName}: to query that, name a DynamoDB with --dynamodb URL`,
+      `${table.logicalId} was created without the unsupported index ${index.IndexName}. To query it, use DynamoDB Local with --dynamodb URL.`,
     );
   }
   return { ...table, create: { ...create, ...(known.length > 0 && { GlobalSecondaryIndexes: known }) } };

@@ -24,7 +24,7 @@ export async function applyFault(
   switch (fault.kind) {
     case 'refuse':
       chosen.done();
-      return service.describeError({ code: fault.code, message: fault.message ?? 'local AWS was told to fail' });
+      return service.describeError({ code: fault.code, message: fault.message ?? 'injected fault' });
     case 'throttle':
       chosen.done();
       return service.describeThrottling(call, fault.at);

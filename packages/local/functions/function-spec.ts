@@ -1,4 +1,4 @@
-/** What local AWS needs to know of one Lambda function. */
+/** What the local emulator needs to know of one Lambda function. */
 export interface FunctionSpec {
   readonly logicalId: string;
   /** The folder name of its bundle, such as `receive`: what people call it. */

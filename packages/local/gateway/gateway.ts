@@ -1,5 +1,5 @@
 /**
- * Stands between the functions and the services, and is where local AWS is as unkind as the real one.
+ * Stands between the functions and the services, and is where the local emulator is as unkind as the real one.
  *
  * A call comes in with the credentials of one instance. It is counted, held against the role of the
  * function, given to the faults, and handed on under the credentials that everything here shares,
@@ -86,7 +86,7 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
     if (call === undefined) return service.describeError(NOT_JSON);
     if (call === 'unknown') {
       const action = `${service.name} ${request.headers['x-amz-target'] ?? `${request.method} ${request.path}`}`;
-      const message = `local AWS does not know ${action}: write down in packages/local/gateway/services what it needs`;
+      const message = `the local emulator does not support ${action}`;
       onTrouble(caller, message);
       return service.describeError({ code: 'UnknownOperationException', message });
     }

@@ -17,9 +17,9 @@ export async function listenOnLoopback(server: Server, port: number): Promise<nu
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'EADDRINUSE')
-      throw new UserError(`port ${port} is in use: end what uses it, or choose another with --port N`);
+      throw new UserError(`port ${port} is in use: stop the other process, or choose another with --port N`);
     if (code === 'EACCES')
-      throw new UserError(`port ${port} is not allowed for you: choose one from 1024 with --port N`);
+      throw new UserError(`port ${port} needs elevated permissions: choose 1024 or higher with --port N`);
     throw error;
   }
   const address = server.address();

@@ -57,7 +57,7 @@ export function checkPolicies({ roleName, policies }: FunctionRole): void {
     for (const statement of statementsOf(document)) {
       const trouble = troubleOf(statement);
       if (trouble !== undefined)
-        throw new UserError(`local AWS cannot judge a policy of ${roleName}: ${name}: ${trouble}`);
+        throw new UserError(`the local emulator cannot evaluate a policy of ${roleName}: ${name}: ${trouble}`);
     }
   }
 }
@@ -65,7 +65,7 @@ export function checkPolicies({ roleName, policies }: FunctionRole): void {
 function troubleOf(statement: Statement): string | undefined {
   const effect = statement['Effect'];
   if (effect !== 'Allow' && effect !== 'Deny') return `Effect is ${JSON.stringify(effect)}`;
-  if (JSON.stringify(statement).includes('${')) return 'a statement has a variable of IAM';
+  if (JSON.stringify(statement).includes('${')) return 'a statement uses a policy variable';
   const missing = ['Action', 'Resource'].find(
     (element) => textsOf(statement[element] ?? statement[`Not${element}`]).length === 0,
   );

@@ -67,7 +67,7 @@ export function startLambdaServer({ accessKeyId, stack, isPaused }: LambdaServer
         case undefined:
           return {
             code: 'UnknownOperationException',
-            message: `local AWS has no ${request.method} ${request.path} of Lambda`,
+            message: `the local emulator does not support ${request.method} ${request.path} of Lambda`,
           };
         case 'ListEventSourceMappings':
           return listMappings(known.parameters);

@@ -30,7 +30,9 @@ export function filterLogEvents(
   if (Number(startTime) > Number(endTime)) return refusal('endTime must not be before startTime');
   const matches = readFilterPattern(String(input['filterPattern'] ?? ''));
   if (matches === undefined)
-    return refusal(`Invalid filter pattern, or one that local AWS does not know: ${input['filterPattern']}`);
+    return refusal(
+      `Invalid filter pattern, or one that the local emulator does not support: ${input['filterPattern']}`,
+    );
 
   const isAsked = (entry: LogEntry): boolean =>
     entry.n > Number(nextToken) && entry.atMs >= Number(startTime) && entry.atMs <= Number(endTime);

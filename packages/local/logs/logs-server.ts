@@ -20,7 +20,10 @@ export const startLogsServer = ({ accessKeyId, logs, logGroups }: LogsServerDeps
     answer(request) {
       const action = targetActionOf(request);
       if (action !== 'FilterLogEvents') {
-        return { code: 'UnknownOperationException', message: `local AWS has no ${action} of CloudWatch Logs` };
+        return {
+          code: 'UnknownOperationException',
+          message: `the local emulator does not support ${action} of CloudWatch Logs`,
+        };
       }
       const input = recordOf(JSON.parse(request.body.toString('utf8')));
       const functionKeys = logGroups().get(logGroupOf(input));

@@ -28,7 +28,7 @@ function parse(text: string, where: string): unknown {
 
 function readPattern(pattern: unknown, where: string): Filter {
   if (typeof pattern !== 'object' || pattern === null || Array.isArray(pattern)) {
-    throw new UserError(`${where} has a filter pattern that is no object: ${JSON.stringify(pattern)}`);
+    throw new UserError(`${where} has a filter pattern that is not an object: ${JSON.stringify(pattern)}`);
   }
   const fields = Object.entries(pattern).map(([name, wanted]): Filter => {
     const passes = Array.isArray(wanted) ? readValues(wanted, where) : readPattern(wanted, where);
@@ -43,7 +43,7 @@ function readValues(values: readonly unknown[], where: string): Filter {
     const [rule, argument] = Object.entries(wanted)[0] ?? [];
     if (rule === 'exists' && typeof argument === 'boolean') return (value) => (value !== undefined) === argument;
     throw new UserError(
-      `${where} has the filter rule ${JSON.stringify(wanted)}, which local AWS does not know. Add it to packages/local/mappings/filter.ts`,
+      `${where} has the filter rule ${JSON.stringify(wanted)}, which local emulator does not support`,
     );
   });
   return (value) => rules.some((passes) => passes(value));

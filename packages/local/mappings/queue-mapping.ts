@@ -77,7 +77,7 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
   async function poll(): Promise<void> {
     try {
       deps.requireAccess();
-      if (troubles.befalls('read-fails')) throw new Error('local AWS was told to fail');
+      if (troubles.befalls('read-fails')) throw new Error('injected fault');
       const messages = await collect();
       trouble = undefined;
       if (messages.length > 0) begin(messages.map((each) => buildQueueRecord(each, spec.queueArn, deps.region)));
@@ -119,13 +119,14 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
       const done = await answerTo(batch);
       if (done.length === 0) continue;
       try {
-        if (troubles.befalls('delete-fails')) throw new Error('local AWS was told to fail');
+        if (troubles.befalls('delete-fails')) throw new Error('injected fault');
         await queue.deleteMessages(
           spec.queueName,
           batch.filter(({ messageId }) => done.includes(messageId)).map(({ receiptHandle }) => receiptHandle),
         );
       } catch (error) {
-        if (!flow.isStopped) deps.say(`not deleted, so what is done comes again (${done.length}): ${oneLine(error)}`);
+        if (!flow.isStopped)
+          deps.say(`processed messages were not deleted and will be redelivered (${done.length}): ${oneLine(error)}`);
       }
     }
   }
@@ -139,7 +140,7 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
     );
     if (round > MOST_ROUNDS && !spec.mayLoop) {
       deps.say(
-        `stopped, as Lambda does after ${MOST_ROUNDS} rounds: its own messages call it; \`RecursiveLoop: Allow\` lets it go on`,
+        `recursive loop stopped after ${MOST_ROUNDS} rounds, as in Lambda. Set \`RecursiveLoop: Allow\` to permit it.`,
       );
       return [];
     }
@@ -152,7 +153,7 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
   function sayOnce(text: string): void {
     if (flow.isStopped || text === trouble) return;
     trouble = text;
-    deps.say(`the queue mapping of ${spec.functionKey} stands still: ${text}`);
+    deps.say(`the queue mapping of ${spec.functionKey} is stalled: ${text}`);
   }
 
   return {

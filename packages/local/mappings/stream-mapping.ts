@@ -83,7 +83,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
   function sayOnce(text: string): void {
     if (flow.isStopped || text === trouble) return;
     trouble = text;
-    deps.say(`the stream mapping of ${spec.functionKey} stands still: ${text}`);
+    deps.say(`the stream mapping of ${spec.functionKey} is stalled: ${text}`);
   }
 
   /** A shard is read when its parent has been read to its end. */
@@ -98,7 +98,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
     if (position === 'ended') return 'ended';
     const iterator = iterators.get(shard.id) ?? (await openShard(shard.id, position));
     if (iterator === undefined) return end(shard, iterators);
-    if (deps.troubles.befalls('read-fails')) throw new Error('local AWS was told to fail');
+    if (deps.troubles.befalls('read-fails')) throw new Error('injected fault');
     const { records, next } = await readRecords(shard, position, iterator);
     const all = records.map((record) => buildStreamRecord(record, spec.streamArn, deps.region));
     await deliverBatch(all.filter(passes), spec, {
@@ -168,7 +168,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
       await deps.sendToQueue(onFailure, message);
     } catch (error) {
       // Lambda counts it as DestinationDeliveryFailures and goes on as well.
-      deps.say(`the failure destination did not take it: ${oneLine(error)}`);
+      deps.say(`sending to the failure destination failed: ${oneLine(error)}`);
     }
   }
 

@@ -20,13 +20,14 @@ const SHORT_PERIODS = [1, 5, 10, 20, 30];
 export function readMetricQuery(query: Readonly<Record<string, unknown>>): MetricQuery | ServiceError {
   const id = String(query['Id']);
   if (!/^[a-z]\w*$/.test(id)) return refusal(`the id ${id} must begin with a lower-case letter`);
-  if (query['MetricStat'] === undefined) return refusal(`${id}: local AWS knows no metric math and no SEARCH`);
+  if (query['MetricStat'] === undefined)
+    return refusal(`${id}: the local emulator does not support metric math or SEARCH`);
   const { Metric: asked, Period: period, Stat: stat, Unit: unit } = recordOf(query['MetricStat']);
   const seconds = Number(period);
   if (!SHORT_PERIODS.includes(seconds) && !(seconds > 0 && seconds % 60 === 0))
     return refusal(`${id}: a period is ${SHORT_PERIODS.join(', ')} or a multiple of 60 seconds`);
   const statistic = statisticOf(String(stat));
-  if (statistic === undefined) return refusal(`${id}: local AWS does not know the statistic ${stat}`);
+  if (statistic === undefined) return refusal(`${id}: the local emulator does not support the statistic ${stat}`);
 
   const { Namespace: namespace, MetricName: name, Dimensions: dimensions } = recordOf(asked);
   const pairs = listOf(dimensions)

@@ -38,7 +38,10 @@ export function startMetricsServer({ accessKeyId, logs, countVisible }: MetricsS
     async answer(request) {
       const action = targetActionOf(request);
       if (action !== 'GetMetricData')
-        return { code: 'UnknownOperationException', message: `local AWS has no ${action} of CloudWatch` };
+        return {
+          code: 'UnknownOperationException',
+          message: `the local emulator does not support ${action} of CloudWatch`,
+        };
       const found = await getMetricData(recordOf(JSON.parse(request.body.toString('utf8'))), valuesOf);
       return isError(found) ? found : monitoringAnswer(found);
     },

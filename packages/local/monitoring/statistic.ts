@@ -12,7 +12,7 @@ const BY_NAME: Readonly<Record<string, Statistic | undefined>> = {
 };
 
 /**
- * A statistic by CloudWatch's name for it; `undefined` for those that local AWS does not know. A percentile is the
+ * A statistic by CloudWatch's name for it; `undefined` for those that the local emulator does not support. A percentile is the
  * value at that rank.
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/Statistics-definitions.html

@@ -12,7 +12,7 @@ export function readSecretValues(file: string): Readonly<Record<string, string>>
   try {
     content = JSON.parse(readFileSync(file, 'utf8'));
   } catch {
-    throw new UserError(`${file} cannot be read: it has to be JSON such as {"mail": "…"}`);
+    throw new UserError(`${file} cannot be read: expected JSON such as {"mail": "…"}`);
   }
   return Object.fromEntries(
     Object.entries(recordOf(content)).map(([key, value]) => [

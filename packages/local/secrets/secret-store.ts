@@ -18,7 +18,7 @@ export interface StoredSecret {
 export const CURRENT = 'AWSCURRENT';
 const PREVIOUS = 'AWSPREVIOUS';
 
-/** The secrets of one local AWS, in memory; whoever keeps them saves {@link SecretStore.all} on a change. */
+/** The secrets of one local emulator, in memory; whoever keeps them saves {@link SecretStore.all} on a change. */
 export interface SecretStore {
   /** By name or ARN. */
   find(id: string): StoredSecret | undefined;

@@ -41,7 +41,8 @@ export async function startSecretsServer(store: SecretStore, accessKeyId: string
     const action = String(request.headers['x-amz-target']).replace(/^secretsmanager\./, '');
     const input = recordOf(await json(request));
     const run = ACTIONS[action];
-    if (run === undefined) return { error: 'UnknownOperationException', message: `local AWS has no ${action}` };
+    if (run === undefined)
+      return { error: 'UnknownOperationException', message: `the local emulator does not support ${action}` };
     const secret = store.find(String(input['SecretId']));
     if (secret === undefined)
       return { error: 'ResourceNotFoundException', message: "Secrets Manager can't find the specified secret." };

@@ -49,10 +49,9 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
   });
   guardian.guard(child);
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  if (child.exitCode !== 0)
-    throw new UserError(`the app does not build: ${reasonIn(errors) ?? reasonIn(output) ?? app}`);
+  if (child.exitCode !== 0) throw new UserError(`CDK synthesis failed: ${reasonIn(errors) ?? reasonIn(output) ?? app}`);
   if (!existsSync(join(outDir, 'manifest.json')))
-    throw new UserError(`\`${app}\` ran and made no stack: is it a CDK app?`);
+    throw new UserError(`\`${app}\` did not synthesize a stack: is it a CDK app?`);
   return readAssembly(outDir);
 }
 
@@ -68,9 +67,10 @@ const HOW_TO_WRITE = {
 async function readProject(directory: string) {
   const file = join(directory, 'cdk.json');
   if (!existsSync(file))
-    throw new UserError(`there is no cdk.json in ${directory}: start it in the folder of your CDK app`);
+    throw new UserError(`there is no cdk.json in ${directory}: run this command in the folder of your CDK app`);
   const { build, app, context } = { build: undefined, app: undefined, context: undefined, ...(await readJson(file)) };
-  if (typeof app !== 'string') throw new UserError(`${file} has no "app", which says how to run your CDK app`);
+  if (typeof app !== 'string')
+    throw new UserError(`${file} has no "app". Set it to the command that runs your CDK app.`);
   // What `cdk` has looked up in the account, such as a VPC.
   const lookedUp = join(directory, 'cdk.context.json');
   return {

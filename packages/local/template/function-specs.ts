@@ -21,7 +21,8 @@ export function readFunctionSpecs(template: Template, resolver: Resolver, place:
   return resourcesOf(template, 'AWS::Lambda::Function').map((resource) => {
     const { logicalId, properties } = resource;
     const runtime = properties['Runtime'];
-    if (runtime !== RUNTIME) throw new UserError(`${logicalId} has the runtime ${runtime}: local AWS runs ${RUNTIME}`);
+    if (runtime !== RUNTIME)
+      throw new UserError(`${logicalId} has the runtime ${runtime}: the local emulator runs ${RUNTIME}`);
     const codeDirectory = resolve(template.directory, assetPathOf(resource));
     const name = physicalId(template, resource, place);
     const logging = recordOf(properties['LoggingConfig']);
@@ -55,5 +56,5 @@ function readVariables({ properties }: Resource, resolver: Resolver): Readonly<R
 function assetPathOf({ logicalId, metadata }: Resource): string {
   const path = metadata['aws:asset:path'];
   if (typeof path === 'string') return path;
-  throw new UserError(`${logicalId} does not say where its code is: make it with lambda.Code.fromAsset`);
+  throw new UserError(`${logicalId} has no local code asset: use lambda.Code.fromAsset`);
 }

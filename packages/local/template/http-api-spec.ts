@@ -19,7 +19,7 @@ export function readHttpApiSpec(template: Template, resolver: Resolver, place: P
   const [api, ...others] = resourcesOf(template, 'AWS::ApiGatewayV2::Api');
   if (api === undefined || others.length > 0) {
     throw new UserError(
-      `local AWS serves one HTTP API, and the template has ${others.length + (api === undefined ? 0 : 1)}`,
+      `the local emulator serves one HTTP API, and the template has ${others.length + (api === undefined ? 0 : 1)}`,
     );
   }
   if (api.properties['ProtocolType'] !== 'HTTP') throw new UserError(`${api.logicalId} is not an HTTP API`);
@@ -51,7 +51,7 @@ function readRoute(route: Resource, template: Template, resolver: Resolver): Rou
   };
   if (type !== 'AWS_PROXY' || format !== '2.0') {
     throw new UserError(
-      `${integration.logicalId} is ${type} ${format}: local AWS knows AWS_PROXY with payload format 2.0`,
+      `${integration.logicalId} is ${type} ${format}: the local emulator supports only AWS_PROXY with payload format 2.0`,
     );
   }
   const uri = resolver.text(integration.properties['IntegrationUri'], `${integration.logicalId}.IntegrationUri`);

@@ -21,7 +21,7 @@ export interface MappingEnds {
  * The event source mappings of the stack, but for those that are switched off.
  *
  * @throws UserError for one that is not from the stream of one of the stack's tables or from one of its queues,
- * or has what local AWS does not know.
+ * or has what the local emulator does not support.
  */
 export function readMappingSpecs(template: Template, resolver: Resolver, ends: MappingEnds): readonly MappingSpec[] {
   return resourcesOf(template, 'AWS::Lambda::EventSourceMapping')
@@ -36,7 +36,7 @@ function readMapping({ logicalId, properties }: Resource, resolver: Resolver, en
     allowOnly(known) {
       const unknown = Object.keys(properties).find((name) => !known.has(name));
       if (unknown !== undefined)
-        throw new UserError(`${logicalId} has ${unknown}, which local AWS does not know of such a mapping`);
+        throw new UserError(`${logicalId} has ${unknown}, which local emulator does not support for this event source`);
     },
   };
   const sourceArn = String(mapping.read('EventSourceArn'));
@@ -46,7 +46,7 @@ function readMapping({ logicalId, properties }: Resource, resolver: Resolver, en
   const table = ends.tables.find(({ name }) => name === tableName);
   if (table?.create.StreamSpecification === undefined) {
     throw new UserError(
-      `${logicalId} reads ${sourceArn}: local AWS maps the streams of the stack's tables, and the stack's queues`,
+      `${logicalId} reads ${sourceArn}: the local emulator maps the streams of the stack's tables, and the stack's queues`,
     );
   }
   return readStreamMapping(mapping, { streamArn: sourceArn, tableName: table.name }, ends.functions);

@@ -73,7 +73,7 @@ export function physicalAttribute(
       return queueName(template, resource, readName);
     if (attribute === 'StreamArn') return streamArnOf(arn);
   }
-  throw new UserError(`local AWS has no ${attribute} of ${resource.logicalId}, a ${resource.type}`);
+  throw new UserError(`the local emulator does not support ${attribute} of ${resource.logicalId}, a ${resource.type}`);
 }
 
 /** Of the stream that a table has here. */

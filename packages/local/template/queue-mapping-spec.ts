@@ -29,7 +29,7 @@ const DEFAULT_VISIBILITY_SECONDS = 30;
 /**
  * Reads a mapping from a queue by the limits of Lambda.
  *
- * @throws UserError for what Lambda refuses, and for what local AWS does not know of a queue's mapping.
+ * @throws UserError for what Lambda refuses, and for what the local emulator does not support for queues's mapping.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-parameters.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-scaling.html
  */
@@ -57,13 +57,13 @@ export function readQueueMapping(
   const responseTypes = listOf(read('FunctionResponseTypes'));
   const strange = responseTypes.find((type) => type !== 'ReportBatchItemFailures');
   if (strange !== undefined)
-    throw new UserError(`${logicalId} has the response type ${strange}: Lambda knows ReportBatchItemFailures`);
+    throw new UserError(`${logicalId} has the response type ${strange}: Lambda supports only ReportBatchItemFailures`);
 
   const { key, name, timeoutMs, mayLoop } = functionOf(read('FunctionName'), functions, logicalId);
   const visibilitySeconds = Number(queue.attributes['VisibilityTimeout'] ?? DEFAULT_VISIBILITY_SECONDS);
   if (visibilitySeconds * 1000 < timeoutMs) {
     throw new UserError(
-      `${logicalId} is refused by Lambda: the visibility timeout of ${queue.logicalId}, ${visibilitySeconds} s, is less than the ${timeoutMs / 1000} s that ${name} may take`,
+      `${logicalId} would be rejected by Lambda: the visibility timeout of ${queue.logicalId}, ${visibilitySeconds} s, is less than the ${timeoutMs / 1000} s that ${name} may take`,
     );
   }
   return {

@@ -3,7 +3,7 @@ import type { SecretFormat } from '../../../lambda/providers/engine/scheme.ts';
 import type { SynthesizedStack } from './assembly.ts';
 import { listOf, recordOf } from './template.ts';
 
-/** What local AWS has to know of a source. */
+/** What the local emulator has to know of a source. */
 export interface SourceDescription {
   readonly name: string;
   /** The preset's name. */
@@ -68,7 +68,7 @@ export function findReceiver(stacks: readonly SynthesizedStack[], wanted: string
   if (found === undefined) throw new UserError(`the app has no receiver ${wanted}, but ${paths.join(' and ')}`);
   if (others.length > 0) {
     throw new UserError(
-      `the app has ${all.length} receivers: say which with --receiver ${paths.join(' or --receiver ')}`,
+      `the app has ${all.length} receivers: choose one with --receiver ${paths.join(' or --receiver ')}`,
     );
   }
   return { path: found.path, stack: found.stack, receiver: decodeReceiver(found.data, found.path) };
@@ -77,7 +77,9 @@ export function findReceiver(stacks: readonly SynthesizedStack[], wanted: string
 function decodeReceiver(value: unknown, path: string): Receiver {
   const data = recordOf(value);
   if (data['v'] !== VERSION) {
-    throw new UserError(`${path} is of another version of Oncehook than local AWS: install both in the same one`);
+    throw new UserError(
+      `${path} uses another version of Oncehook. Install the same version of oncehook and oncehook-local.`,
+    );
   }
   return {
     sources: listOf(data['sources']).map(recordOf).map(decodeSource),

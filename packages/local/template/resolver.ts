@@ -20,7 +20,7 @@ export type Placeholder = (name: string, problem: string) => string;
 /** One that is fit for a name. */
 export const placeholderValue = (name: string): string => `unknown-${name}`;
 
-/** @param placeholder for values that local AWS only hands on; without it they are refused */
+/** @param placeholder for values that the local emulator only hands on; without it they are refused */
 export function createResolver(template: Template, place: Place, placeholder?: Placeholder): Resolver {
   const pseudo: Readonly<Record<string, string>> = {
     'AWS::AccountId': place.accountId,
@@ -43,7 +43,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
 
   function resourceOf(name: string, where: string) {
     const resource = template.resources.get(name);
-    if (resource === undefined) throw new UserError(`${where} refers to ${name}, which is not in local AWS`);
+    if (resource === undefined) throw new UserError(`${where} refers to ${name}, which is not in the local emulator`);
     return resource;
   }
 
@@ -105,7 +105,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
       case 'Fn::GetStackOutput':
         throw new UserError(`${where} comes from a stack that is not in this app`);
       default:
-        throw new UserError(`${where} uses ${name}, which local AWS does not know`);
+        throw new UserError(`${where} uses ${name}, which local emulator does not support`);
     }
   }
 
@@ -124,7 +124,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
     const resolved = resolve(value, where);
     if (typeof resolved === 'string') return resolved;
     if (typeof resolved === 'number' || typeof resolved === 'boolean') return String(resolved);
-    throw new UserError(`${where} must come to a text, and comes to ${JSON.stringify(resolved)}`);
+    throw new UserError(`${where} must resolve to a string, but resolves to ${JSON.stringify(resolved)}`);
   }
 
   return { resolve, text };

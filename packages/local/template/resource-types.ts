@@ -1,6 +1,6 @@
 import type { Resource, Template } from './template.ts';
 
-/** Types that local AWS builds or goes by. */
+/** Types that the local emulator builds or goes by. */
 const RUN = new Set([
   'AWS::DynamoDB::GlobalTable',
   'AWS::DynamoDB::Table',
@@ -26,7 +26,7 @@ const RUN = new Set([
  * is kept of the logs, and what people look at.
  */
 const KNOWINGLY_IGNORED = new Set([
-  // Local AWS has an address of its own.
+  // The local emulator has an address of its own.
   'AWS::ApiGatewayV2::ApiMapping',
   'AWS::ApiGatewayV2::DomainName',
   'AWS::CDK::Metadata',
@@ -46,7 +46,7 @@ const KNOWINGLY_IGNORED = new Set([
   'AWS::SQS::QueuePolicy',
 ]);
 
-/** Whether local AWS builds it, or goes by it, or can do without it. */
+/** Whether the local emulator builds it, or goes by it, or can do without it. */
 export const isKnown = ({ type }: Resource): boolean => RUN.has(type) || KNOWINGLY_IGNORED.has(type);
 
 /** Every resource of one of the types, in the template's order. */

@@ -34,15 +34,15 @@ function roleOf(functionId: string, template: Template, warn: (text: string) => 
   const [roleId, attribute] = listOf(reference['Fn::GetAtt']);
   const role = attribute === 'Arn' ? template.resources.get(String(roleId)) : undefined;
   if (role?.type !== 'AWS::IAM::Role') {
-    throw new UserError(`${functionId} has a role of another stack: local AWS needs the role in the template`);
+    throw new UserError(`${functionId} has a role of another stack: the local emulator needs the role in the template`);
   }
   if (role.properties['PermissionsBoundary'] !== undefined) {
-    warn(`${role.logicalId} has a permissions boundary, which is not looked at here`);
+    warn(`${role.logicalId} has a permissions boundary, which the local emulator ignores`);
   }
   const managed = listOf(role.properties['ManagedPolicyArns']);
   for (const foreign of managed.filter((policy) => managedIn(template, policy) === undefined)) {
     warn(
-      `${role.logicalId} has the managed policy ${JSON.stringify(foreign)}, whose text is not here: it allows nothing`,
+      `${role.logicalId} has the managed policy ${JSON.stringify(foreign)}, which is not in the template and grants nothing locally`,
     );
   }
   return role;

@@ -38,7 +38,9 @@ export function readScheduleSpecs(
         .map((target) => {
           const unknown = Object.keys(target).find((name) => !OF_TARGET.has(name));
           if (unknown !== undefined) {
-            throw new UserError(`${rule.logicalId} has a target with ${unknown}, which local AWS does not know`);
+            throw new UserError(
+              `${rule.logicalId} has a target with ${unknown}, which local emulator does not support`,
+            );
           }
           const { key, name, arn } = functionOf(target['Arn'], functions, rule.logicalId);
           requirePermission(template, resolver, { ruleId: rule.logicalId, ruleArn, name, arn });
@@ -61,7 +63,9 @@ function readRate({ logicalId, properties }: Resource): number {
   const [, count, unit = ''] = /^rate\((\d+) (minute|hour|day)s?\)$/.exec(expression) ?? [];
   const unitMs = UNIT_MS[unit];
   if (unitMs === undefined || properties['EventPattern'] !== undefined) {
-    throw new UserError(`${logicalId} is the rule ${expression}: local AWS knows rate(N minutes), hours and days`);
+    throw new UserError(
+      `${logicalId} is the rule ${expression}: the local emulator supports only rate(N minutes), hours and days`,
+    );
   }
   return Number(count) * unitMs;
 }

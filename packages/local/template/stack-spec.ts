@@ -17,7 +17,7 @@ import { readSecretSpecs, type SecretSpec } from './secret-specs.ts';
 import { readTableSpecs, type TableSpec } from './table-specs.ts';
 import type { Template } from './template.ts';
 
-/** Everything of a stack that local AWS runs, with every reference resolved. */
+/** Everything of a stack that the local emulator runs, with every reference resolved. */
 export interface StackSpec {
   readonly name: string;
   readonly tables: readonly TableSpec[];
@@ -38,7 +38,7 @@ export interface StackSpec {
 /**
  * Reads a template into what has to run.
  *
- * @throws UserError naming the logical id of what local AWS cannot run.
+ * @throws UserError naming the logical id of what the local emulator cannot run.
  */
 export function readStackSpec(template: Template, place: Place): StackSpec {
   const warnings = new Set<string>();
@@ -46,7 +46,7 @@ export function readStackSpec(template: Template, place: Place): StackSpec {
   const resolver = createResolver(template, place);
   const forValues = createResolver(template, place, (name, problem) => {
     const value = placeholderValue(name);
-    warn(`${problem}: its value here is ${value}`);
+    warn(`${problem}: using the placeholder ${value}`);
     return value;
   });
   const forPolicies = createResolver(template, place, (name) => `arn:aws:unknown:::${name}`);

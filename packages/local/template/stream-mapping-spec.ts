@@ -27,7 +27,7 @@ const KNOWN = new Set([
   'Tags',
 ]);
 
-/** @throws UserError for what local AWS does not know of a stream's mapping. */
+/** @throws UserError for what the local emulator does not support of a stream's mapping. */
 export function readStreamMapping(
   { logicalId, read, allowOnly }: MappingReader,
   source: Pick<StreamMappingSpec, 'streamArn' | 'tableName'>,
@@ -36,10 +36,12 @@ export function readStreamMapping(
   allowOnly(KNOWN);
   const startAt = read('StartingPosition');
   if (startAt !== 'TRIM_HORIZON' && startAt !== 'LATEST') {
-    throw new UserError(`${logicalId} starts at ${startAt}: local AWS knows TRIM_HORIZON and LATEST`);
+    throw new UserError(`${logicalId} starts at ${startAt}: the local emulator supports only TRIM_HORIZON and LATEST`);
   }
   if (Number(read('MaximumBatchingWindowInSeconds') ?? 0) > 0 || Number(read('ParallelizationFactor') ?? 1) > 1) {
-    throw new UserError(`${logicalId} has a batching window or parallel batches, which local AWS does not have`);
+    throw new UserError(
+      `${logicalId} has a batching window or parallel batches, which local emulator does not support`,
+    );
   }
   const { key, name, arn } = functionOf(read('FunctionName'), functions, logicalId);
   const maxAgeSeconds = limitOf(read('MaximumRecordAgeInSeconds'));

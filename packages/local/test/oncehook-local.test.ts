@@ -14,6 +14,6 @@ it('says in one line that a Node.js is too old', () => {
   expect({ status, stdout, stderr }).toEqual({
     status: 1,
     stdout: '',
-    stderr: 'oncehook: local AWS needs Node 22 or later; this is 20.11.0\n',
+    stderr: 'oncehook: the local emulator needs Node 22 or later; this is 20.11.0\n',
   });
 });

@@ -334,7 +334,7 @@ describe('what an operator asks', () => {
   it('needs a policy that can be judged', async () => {
     const policy = { Version: '2012-10-17', Statement: [{ Effect: 'Perhaps', Action: '*', Resource: '*' }] };
 
-    await expect(aws.asPrincipal({ policy })).rejects.toThrow('cannot judge a policy of operator');
+    await expect(aws.asPrincipal({ policy })).rejects.toThrow('cannot evaluate a policy of operator');
   });
 });
 

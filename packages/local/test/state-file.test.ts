@@ -96,7 +96,7 @@ describe('the state file', () => {
     const refused = refuseSecondRunner(file);
 
     await expect(refused).rejects.toThrow(
-      `local AWS runs already at ${other.state.apiUrl} (process ${other.state.pid})`,
+      `the local emulator is already running at ${other.state.apiUrl} (process ${other.state.pid})`,
     );
     await other.kill();
   });

@@ -18,7 +18,7 @@ interface Options {
 }
 
 /**
- * Local AWS's DynamoDB in the test's memory, standing where the SDK client does: it takes the SDK's commands, and a
+ * The local emulator's DynamoDB in the test's memory, standing where the SDK client does: it takes the SDK's commands, and a
  * test can have a hand on each. Conflicts and throttling are injected with `intercept`.
  */
 export function createMemoryDynamoDB(options: Options = {}): MemoryDynamoDB {

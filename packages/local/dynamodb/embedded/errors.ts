@@ -16,7 +16,7 @@ export class NotModelled extends DynamoDbError {
   constructor(what: string) {
     super(
       'UnknownOperationException',
-      `the embedded DynamoDB does not know ${what}: name another one with --dynamodb URL`,
+      `the embedded DynamoDB does not support ${what}. Use DynamoDB Local with: oncehook start --dynamodb URL`,
     );
   }
 }

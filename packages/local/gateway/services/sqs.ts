@@ -108,7 +108,7 @@ function applyPart({ input }: ServiceCall, { failed, unanswered, code }: BatchPa
   };
 }
 
-const FAILED = 'local AWS was told to fail';
+const FAILED = 'injected fault';
 
 function refusal(type: string, code: string, message: string): Answer {
   const status = statusOf(code);

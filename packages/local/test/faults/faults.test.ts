@@ -45,7 +45,7 @@ describe('a call that meets a fault', () => {
 
     await expect(put()).rejects.toMatchObject({
       name: code,
-      message: 'local AWS was told to fail',
+      message: 'injected fault',
       $metadata: { httpStatusCode: status, requestId: expect.any(String) },
     });
 

@@ -70,7 +70,7 @@ describe('a batch that is sent in part', () => {
 
     expect(answer.Successful?.map(({ Id }) => Id)).toEqual(['a', 'c']);
     expect(answer.Failed).toEqual([
-      { Id: 'b', Code: 'ThrottlingException', Message: 'local AWS was told to fail', SenderFault: false },
+      { Id: 'b', Code: 'ThrottlingException', Message: 'injected fault', SenderFault: false },
     ]);
     expect(await bodies()).toEqual(['body of a', 'body of c']);
     expect(injected.partial).toBe(1);

@@ -188,9 +188,7 @@ describe('a call that the gateway cannot judge', () => {
 
     expect(answer.status).toBe(400);
     expect(answer.body.toString()).toContain('com.amazon.coral.service#UnknownOperationException');
-    expect(opened.troubles).toEqual([
-      `local AWS does not know dynamodb DynamoDB_20120810.${action}: write down in packages/local/gateway/services what it needs`,
-    ]);
+    expect(opened.troubles).toEqual([`the local emulator does not support dynamodb DynamoDB_20120810.${action}`]);
     expect(opened.arrived).toEqual([]);
   });
 

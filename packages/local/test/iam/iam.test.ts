@@ -68,14 +68,14 @@ describe('what IAM decides', () => {
     [{ Effect: 'Allow', Resource: INBOX }, 'a statement has no Action'],
     [{ Effect: 'Allow', NotAction: 'dynamodb:PutItem' }, 'a statement has no Resource'],
     // biome-ignore lint/suspicious/noTemplateCurlyInString: a variable of IAM, which JavaScript must not fill in
-    [allow('s3:GetObject', 'arn:aws:s3:::bodies/${aws:userid}/*'), 'a statement has a variable of IAM'],
+    [allow('s3:GetObject', 'arn:aws:s3:::bodies/${aws:userid}/*'), 'a statement uses a policy variable'],
   ])('stays what it was when a new policy cannot be judged: %j', async (statement, trouble) => {
     const { iam, ask } = await iamWith(allow('dynamodb:GetItem', INBOX));
 
     const replaced = iam.replace([aRole(statement)]);
 
     await expect(replaced).rejects.toThrow(
-      `local AWS cannot judge a policy of Oncehook-dev-ReceiveRole: Receive: ${trouble}`,
+      `the local emulator cannot evaluate a policy of Oncehook-dev-ReceiveRole: Receive: ${trouble}`,
     );
     expect(ask('dynamodb:GetItem', INBOX)).toBe(true);
   });

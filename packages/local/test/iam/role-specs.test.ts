@@ -109,8 +109,8 @@ describe('the role of a function', () => {
 
     expect(roles.flatMap(grantsOf)).toMatchObject([{ resource: 'arn:aws:unknown:::Database-Arn' }]);
     expect(warnings).toEqual([
-      'ReceiveRole has a permissions boundary, which is not looked at here',
-      'ReceiveRole has the managed policy "arn:aws:iam::aws:policy/Admin", whose text is not here: it allows nothing',
+      'ReceiveRole has a permissions boundary, which the local emulator ignores',
+      'ReceiveRole has the managed policy "arn:aws:iam::aws:policy/Admin", which is not in the template and grants nothing locally',
     ]);
   });
 });

@@ -38,8 +38,8 @@ describe('a filter of a stream', () => {
 
   it.each([
     ['{"a":[{"prefix":"x"}]}', '"prefix":"x"'],
-    ['{"a":"x"}', 'no object'],
-    ['[1]', 'no object'],
+    ['{"a":"x"}', 'not an object'],
+    ['[1]', 'not an object'],
     ['{"a":', 'not JSON'],
   ])('is refused when it is %s', (pattern, message) => {
     expect(() => readFilter([pattern], 'Mapping')).toThrow(message);

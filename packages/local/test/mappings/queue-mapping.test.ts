@@ -312,7 +312,7 @@ describe('the mapping of a queue', () => {
     await expect.poll(() => asked).toBeGreaterThan(1);
 
     expect(batches).toEqual([]);
-    expect(said).toEqual([`the queue mapping of work stands still: ${message}`]);
+    expect(said).toEqual([`the queue mapping of work is stalled: ${message}`]);
     message = undefined;
     await expectEmpty();
   });
@@ -339,7 +339,7 @@ describe('the mapping of a queue', () => {
     await expectEmpty();
 
     expect(batches.map(bodiesOf)).toEqual([['a'], ['a']]);
-    expect(said).toEqual(['not deleted, so what is done comes again (1): local AWS was told to fail']);
+    expect(said).toEqual(['processed messages were not deleted and will be redelivered (1): injected fault']);
   });
 
   it('begins no batch while it is paused, and the pause waits for the one that runs', async () => {

@@ -314,7 +314,7 @@ describe('the mapping of a stream', () => {
     await settle();
 
     expect(started.batches).toEqual([]);
-    expect(started.said).toEqual([`the stream mapping of dispatch stands still: ${message}`]);
+    expect(started.said).toEqual([`the stream mapping of dispatch is stalled: ${message}`]);
     message = undefined;
     started.tick();
     await settle();
@@ -330,7 +330,7 @@ describe('the mapping of a stream', () => {
 
     expect(numbers(started)).toEqual(['12', '3']);
     expect(started.sent).toEqual([]);
-    expect(started.said).toContain('the failure destination did not take it: not authorized');
+    expect(started.said).toContain('sending to the failure destination failed: not authorized');
   });
 
   it('comes back by itself when the stream does not answer for a while', async () => {
@@ -366,7 +366,7 @@ describe('the mapping of a stream', () => {
     await settle();
 
     expect(numbers(started)).toEqual([]);
-    expect(started.said).toEqual(['the stream mapping of dispatch stands still: local AWS was told to fail']);
+    expect(started.said).toEqual(['the stream mapping of dispatch is stalled: injected fault']);
     fails = false;
     started.tick();
     await settle();

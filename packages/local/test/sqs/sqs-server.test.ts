@@ -91,8 +91,10 @@ describe('the SQS server', () => {
 describe('the messages that are gone at the end', () => {
   it('are said by queue, and not at all when there are none', () => {
     expect(sayLostMessages({})).toBeUndefined();
-    expect(sayLostMessages({ outbox: 1 })).toBe('1 message is gone with the queues, which are in memory: 1 in outbox');
-    expect(sayLostMessages({ outbox: 2, dead: 1 })).toContain('3 messages are gone');
+    expect(sayLostMessages({ outbox: 1 })).toBe(
+      '1 message is discarded, because local queues are not persisted: 1 in outbox',
+    );
+    expect(sayLostMessages({ outbox: 2, dead: 1 })).toContain('3 messages are discarded');
   });
 });
 

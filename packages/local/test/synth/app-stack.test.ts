@@ -71,7 +71,7 @@ async function toldOf(changes: readonly (() => void)[]): Promise<readonly string
   return told;
 }
 
-const FAILURE = expect.stringContaining('the app does not build');
+const FAILURE = expect.stringContaining('CDK synthesis failed');
 
 it('a change of a file that the functions are made of runs the app again and tells what is new', async () => {
   const contents = ['{ "code": "2", "memory": 128 }', '{ "code": ', '{ "code": "3", "memory": 256 }'];

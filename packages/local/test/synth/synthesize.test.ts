@@ -45,10 +45,10 @@ it('an app is built and run by the shell with its context, what was looked up an
 });
 
 it.each([
-  ['without a cdk.json', {}, /^there is no cdk\.json in .*: start it in the folder of your CDK app$/],
+  ['without a cdk.json', {}, /^there is no cdk\.json in .*: run this command in the folder of your CDK app$/],
   ['with a comma too many', { 'cdk.json': '{ "app": "true", }' }, /cdk\.json cannot be read: /],
   ['without an app in it', { 'cdk.json': {} }, /cdk\.json has no "app"/],
-  ['with an app that makes nothing', { 'cdk.json': { app: 'true' } }, /^`true` ran and made no stack/],
+  ['with an app that makes nothing', { 'cdk.json': { app: 'true' } }, /^`true` did not synthesize a stack/],
   [
     'with an app that leaves half a manifest',
     { 'cdk.json': { app: 'mkdir -p "$CDK_OUTDIR" && printf \'{ "artifacts": \' > "$CDK_OUTDIR/manifest.json"' } },
@@ -57,12 +57,12 @@ it.each([
   [
     'with an app that refuses in a line of ours',
     { 'cdk.json': { app: 'echo "oncehook: stage must be dev" >&2; exit 1' } },
-    /^the app does not build: stage must be dev$/,
+    /^CDK synthesis failed: stage must be dev$/,
   ],
   [
     'with an app that does not compile',
     { 'cdk.json': { app: 'echo "bin/app.ts(3,7): error TS2322"; exit 2' } },
-    /^the app does not build: \nbin\/app\.ts\(3,7\): error TS2322$/,
+    /^CDK synthesis failed: \nbin\/app\.ts\(3,7\): error TS2322$/,
   ],
   [
     'with an app that throws',

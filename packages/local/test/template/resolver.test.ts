@@ -45,13 +45,17 @@ describe('CloudFormation functions in a template', () => {
   });
 
   it.each([
-    ['an unknown function', { 'Fn::GetAZs': '' }, 'Here.Value uses Fn::GetAZs, which local AWS does not know'],
+    ['an unknown function', { 'Fn::GetAZs': '' }, 'Here.Value uses Fn::GetAZs, which local emulator does not support'],
     ['a value of another app', { 'Fn::ImportValue': 'x' }, 'Here.Value comes from a stack that is not in this app'],
-    ['a resource that is not there', { Ref: 'Nowhere' }, 'Here.Value refers to Nowhere, which is not in local AWS'],
+    [
+      'a resource that is not there',
+      { Ref: 'Nowhere' },
+      'Here.Value refers to Nowhere, which is not in the local emulator',
+    ],
     [
       'an attribute without a meaning here',
       { 'Fn::GetAtt': ['ReceiveRole', 'RoleId'] },
-      'no RoleId of ReceiveRole, a AWS::IAM::Role',
+      'not support RoleId of ReceiveRole, a AWS::IAM::Role',
     ],
     ['an entry past the end', { 'Fn::Select': [3, ['a']] }, 'Fn::Select has no entry 3'],
   ])('%s is refused by name', (_, value, message) => {

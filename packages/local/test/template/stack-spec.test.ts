@@ -101,8 +101,8 @@ describe('a stack read from its template', () => {
       Array(2).fill({ MAILER: 'unknown-Mailer-FunctionUrl', ORDERS: 'unknown-Shop-Orders' }),
     );
     expect(warnings).toEqual([
-      'the environment variable MAILER refers to Mailer, which is not in local AWS: its value here is unknown-Mailer-FunctionUrl',
-      'the environment variable ORDERS comes from a stack that is not in this app: its value here is unknown-Shop-Orders',
+      'the environment variable MAILER refers to Mailer, which is not in the local emulator: using the placeholder unknown-Mailer-FunctionUrl',
+      'the environment variable ORDERS comes from a stack that is not in this app: using the placeholder unknown-Shop-Orders',
     ]);
   });
 
@@ -154,7 +154,7 @@ describe('a stack read from its template', () => {
     [
       'a function without a folder',
       { Receive: { ...aTemplateBody().Resources.Receive, Metadata: {} } },
-      'Receive does not say where its code is',
+      'Receive has no local code asset',
     ],
     [
       'another payload format',

@@ -151,7 +151,7 @@ describe('an unmodified client of S3', () => {
     const copy = s3.send(new CopyObjectCommand({ Bucket, Key: 'copy', CopySource: `${Bucket}/there` }));
 
     await expect(copy).rejects.toMatchObject({ name: 'NotImplemented' });
-    expect(troubles.at(-1)).toContain(`local AWS does not know s3 PUT /${Bucket}/copy`);
+    expect(troubles.at(-1)).toContain(`the local emulator does not support s3 PUT /${Bucket}/copy`);
   });
 });
 
