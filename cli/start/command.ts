@@ -5,7 +5,7 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 export function addStartCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   program
     .command('start')
-    .summary('run the receiver on this machine, without an AWS account')
+    .summary('run the receiver in the local emulator, without an AWS account')
     // Options and help are those of the program that is started.
     .argument('[options...]')
     .allowUnknownOption()
@@ -13,7 +13,7 @@ export function addStartCommand(program: Command, context: Context, end: (code: 
     .action(async (options: readonly string[]) => {
       if (program.getOptionValueSource('entry') === 'cli') {
         throw new UserError(
-          'start takes no --entry: it runs the app, whose construct names one; --receiver chooses among several',
+          'start does not accept --entry. It uses the entry prop of the construct. To choose a construct, use --receiver.',
         );
       }
       await context.startLocalAws(options);

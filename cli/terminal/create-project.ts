@@ -69,7 +69,10 @@ function ownManifest(text: string, folder: string, specOf: (name: PackageName) =
     .replaceAll(/^-+|-+$/g, '');
   manifest.name = name === '' || name === 'oncehook' ? manifest.name : name;
   manifest.scripts.pretest = 'node bin/check-node.cjs';
-  manifest.dependencies['oncehook'] = specOf('oncehook');
+  const spec = specOf('oncehook') ?? '';
+  manifest.dependencies['oncehook'] = spec;
+  // A git install is built by its `prepare` script, which npm approves by URL.
+  if (!/^(\^|file:)/.test(spec)) manifest.allowScripts = { ...manifest.allowScripts, [spec.replace(/#.*/, '')]: true };
   manifest.devDependencies['oncehook-local'] = specOf('oncehook-local');
   return `${JSON.stringify(manifest, undefined, 2)}\n`;
 }

@@ -32,15 +32,15 @@ async function run(command: string, cwd = project) {
 const START = ['npm start', 'Oncehook is ready'] as const;
 const ALONE = { 'npm install': 'added ', 'npm test': 'pass 1' };
 const WHILE_IT_RUNS = {
-  'npx oncehook send stripe invoice.paid --times 2': '2 answers: 1 processed, 1 duplicate',
+  'npx oncehook send stripe invoice.paid --times 2': '2 responses: 1 processed, 1 duplicate',
   'npx oncehook stats': 'Dedup hits: 1 (',
 };
 /** As far as one comes without an account. */
 const IN_AWS = {
   'npx cdk bootstrap': 'Unable to resolve AWS account',
   'npx cdk deploy': 'Unable to resolve AWS account',
-  'npx oncehook secret set stripe --stack Webhooks': 'no AWS Region',
-  'npx oncehook stats --stack Webhooks': 'no AWS Region',
+  'npx oncehook secret set stripe --stack Webhooks': 'No AWS Region',
+  'npx oncehook stats --stack Webhooks': 'No AWS Region',
 };
 
 describe('a project made by init', () => {

@@ -37,11 +37,21 @@ it('start hands on every option, and its help is that of what is started', async
 });
 
 it.each([
-  ['init', 'init takes no --entry: it writes lambda/webhooks.ts'],
-  ['start', 'start takes no --entry: it runs the app, whose construct names one; --receiver chooses among several'],
+  ['init', 'init does not accept --entry. It always creates lambda/webhooks.ts.'],
+  [
+    'start',
+    'start does not accept --entry. It uses the entry prop of the construct. To choose a construct, use --receiver.',
+  ],
 ])('%s does not ignore the entry that it is given', async (command, message) => {
   const operator = anOperator();
 
   expect(await operator.run(command, '--entry', 'src/hooks.ts')).toBe(1);
   expect(operator.noted).toEqual([`oncehook: ${message}`]);
+});
+
+it('init lists the templates when given an unknown one', async () => {
+  const operator = anOperator();
+
+  expect(await operator.run('init', '--template', 'github')).toBe(1);
+  expect(operator.noted.join('\n')).toContain('stripe-billing, stripe-postgres, github-app');
 });

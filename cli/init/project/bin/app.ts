@@ -7,4 +7,4 @@ const accounts = new TableV2(stack, 'Accounts', {
   partitionKey: { name: 'accountId', type: AttributeType.STRING },
 });
 
-new Oncehook(stack, 'Oncehook', { entry: 'lambda/webhooks.ts', tables: { accounts } });
+new Oncehook(stack, 'Oncehook', { entry: 'lambda/webhooks.ts', tables: { accounts }, history: true });

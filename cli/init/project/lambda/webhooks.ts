@@ -1,7 +1,7 @@
 import { defineSources, stripe } from 'oncehook';
 import { creditInvoice } from './handlers/credit-invoice.ts';
 
-/** What comes in, and what is done with it. Each key is the last part of a webhook's URL. */
+/** Webhook sources and their handlers. Each key is the last segment of the source's URL. */
 export const sources = defineSources({
   stripe: { provider: stripe(), on: { 'invoice.paid': creditInvoice } },
 });

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { attempt } from 'oncehook/testing';
-import { creditInvoice } from '../lambda/handlers/credit-invoice.ts';
+import { testReceiver } from 'oncehook-local/testing';
+import { sources } from '../lambda/webhooks.ts';
 
-test('a paid invoice is added to the balance of its customer', async () => {
-  const body = { data: { object: { customer: 'cus_1', amount_paid: 4900 } } };
+test('an invoice delivered twice is credited once', async (t) => {
+  const receiver = await testReceiver({ sources, tables: { accounts: { partitionKey: 'accountId' } } });
+  t.after(receiver.close);
+  const event = { id: 'evt_1', type: 'invoice.paid', data: { object: { customer: 'cus_1', amount_paid: 4900 } } };
 
-  const { outcome, writes } = await attempt(creditInvoice, { body });
+  const first = await receiver.send('stripe', event);
+  const second = await receiver.send('stripe', event);
 
-  assert.equal(outcome, 'committed');
-  assert.deepEqual(writes[0]?.Update?.Key, { accountId: 'cus_1' });
-  assert.deepEqual(writes[0]?.Update?.ExpressionAttributeValues, { ':amount': 4900 });
+  assert.deepEqual([first.outcome, second.outcome], ['processed', 'duplicate']);
+  assert.deepEqual(receiver.items('accounts'), [{ accountId: 'cus_1', balance: 4900 }]);
 });

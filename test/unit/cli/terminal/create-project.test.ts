@@ -64,6 +64,7 @@ describe('a new project', () => {
     createProject(project, install('git+file:///src/oncehook#main'), '1.2.3');
 
     expect(manifestOf(project).dependencies.oncehook).toBe('git+file:///src/oncehook#main');
+    expect(manifestOf(project).allowScripts).toMatchObject({ 'git+file:///src/oncehook': true });
     expect(manifestOf(project).devDependencies).not.toHaveProperty('oncehook-local');
     expect(readFileSync(join(project, 'test/credit-invoice.test.ts'), 'utf8')).toContain("'oncehook/local/testing'");
   });

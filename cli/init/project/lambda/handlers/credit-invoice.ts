@@ -5,7 +5,7 @@ interface InvoicePaid {
   data: { object: { customer: string; amount_paid: number } };
 }
 
-/** Adds what was paid to the customer's balance, once for each event. */
+/** Adds the paid amount to the customer's balance, exactly once per event. */
 export const creditInvoice: Handler<InvoicePaid> = async (event, work) => {
   const { customer, amount_paid: amount } = event.body.data.object;
 

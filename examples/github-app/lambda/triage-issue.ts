@@ -1,0 +1,40 @@
+import { createAppAuth } from '@octokit/auth-app';
+import { Octokit } from '@octokit/core';
+import type { EmitterWebhookEvent } from '@octokit/webhooks';
+import { type Handler, secret, tables } from 'oncehook';
+import { logger } from './observability.ts';
+
+/** Labels a new issue and counts it for its repository. */
+export const triageIssue: Handler<EmitterWebhookEvent<'issues.opened'>['payload']> = async (event, work) => {
+  const { installation, issue, repository } = event.body;
+
+  // Only deliveries to an installed App have an installation. The sample from `oncehook send` has none.
+  if (installation !== undefined) {
+    // GitHub has no idempotency keys, but adding a label is safe to repeat after a crash.
+    await work.step('label', async () => {
+      const octokit = await installationClient(installation.id);
+      await octokit.request('POST /repos/{owner}/{repo}/issues/{issue_number}/labels', {
+        owner: repository.owner.login,
+        repo: repository.name,
+        issue_number: issue.number,
+        labels: ['needs-triage'],
+        request: { signal: work.signal },
+      });
+    });
+  }
+
+  work.write({
+    Update: {
+      TableName: tables.repositories,
+      Key: { repositoryId: repository.id },
+      UpdateExpression: 'ADD issuesOpened :one',
+      ExpressionAttributeValues: { ':one': 1 },
+    },
+  });
+  logger.info('issue triaged', { delivery: event.id, repository: repository.full_name, issue: issue.number });
+};
+
+async function installationClient(installationId: number): Promise<Octokit> {
+  const { appId, privateKey } = JSON.parse(await secret('githubApp'));
+  return new Octokit({ authStrategy: createAppAuth, auth: { appId, privateKey, installationId } });
+}

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
+import { type TestContext, test } from 'node:test';
+import * as Sentry from '@sentry/node';
+import { testReceiver } from 'oncehook-local/testing';
+import { sources } from '../lambda/webhooks.ts';
+
+const privateKey = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({
+  type: 'pkcs8',
+  format: 'pem',
+});
+const delivery = { type: 'issues.opened', id: 'delivery-1' };
+const opened = {
+  action: 'opened',
+  installation: { id: 5 },
+  issue: { number: 12 },
+  repository: { id: 7, name: 'shop', full_name: 'example/shop', owner: { login: 'example' } },
+};
+
+/** A receiver, and a fake GitHub API that responds to label requests with `statuses`, then with 200. */
+async function setUp(t: TestContext, statuses: number[] = []) {
+  const requests: string[] = [];
+  t.mock.method(globalThis, 'fetch', async (url: string) => {
+    if (url.endsWith('/access_tokens')) return Response.json({ token: 'test', expires_at: '2099-01-01T00:00:00Z' });
+    requests.push(new URL(url).pathname);
+    return Response.json({ message: 'from the fake API' }, { status: statuses.shift() ?? 200 });
+  });
+  const receiver = await testReceiver({
+    sources,
+    tables: { repositories: { partitionKey: { name: 'repositoryId', type: 'N' } } },
+    secrets: { githubApp: JSON.stringify({ appId: 1, privateKey }) },
+  });
+  t.after(receiver.close);
+  return { receiver, requests };
+}
+
+test('a redelivered issue is labeled and counted once', async (t) => {
+  const { receiver, requests } = await setUp(t);
+
+  await receiver.send('github', opened, delivery);
+  await receiver.send('github', opened, delivery);
+  await receiver.drain();
+
+  assert.deepEqual(requests, ['/repos/example/shop/issues/12/labels']);
+  assert.deepEqual(receiver.items('repositories'), [{ repositoryId: 7, issuesOpened: 1 }]);
+});
+
+test('a GitHub outage is reported to Sentry and retried', async (t) => {
+  const reports: unknown[] = [];
+  Sentry.init({
+    dsn: 'http://test@127.0.0.1/1',
+    defaultIntegrations: false,
+    transport: () => ({ send: async () => ({}), flush: async () => true }),
+    beforeSend(report) {
+      reports.push([report.tags?.delivery, report.exception?.values?.[0]?.type]);
+      return report;
+    },
+  });
+  const { receiver } = await setUp(t, [503]);
+
+  await receiver.send('github', opened, delivery);
+  await receiver.drain();
+
+  assert.deepEqual(reports, [['delivery-1', 'HttpError']]);
+  assert.deepEqual(receiver.items('repositories'), [{ repositoryId: 7, issuesOpened: 1 }]);
+});

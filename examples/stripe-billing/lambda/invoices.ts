@@ -1,0 +1,24 @@
+import type { Handler } from 'oncehook';
+import { z } from 'zod';
+import { Revenue, Subscription } from './entities.ts';
+
+/** The fields that the handlers rely on. An event that fails validation is parked. */
+export const InvoiceEvent = z.object({
+  data: z.object({ object: z.object({ customer: z.string(), currency: z.string(), amount_paid: z.int() }) }),
+});
+
+type InvoiceHandler = Handler<z.infer<typeof InvoiceEvent>>;
+
+export const recordPayment: InvoiceHandler = async (event, work) => {
+  const { customer: customerId, currency, amount_paid: total } = event.body.data.object;
+  work.write({ Update: Revenue.update({ customerId, currency }).add({ total }).params() });
+};
+
+/** Stops renewals for a customer whose invoice was written off. The consumer makes the Stripe calls. */
+export const stopRenewals: InvoiceHandler = async (event, work) => {
+  const customerId = event.body.data.object.customer;
+  const { Items } = await work.query(Subscription.query.byCustomer({ customerId }).params());
+  for (const { subscriptionId, status } of Items) {
+    if (status === 'active' || status === 'past_due') work.emit('renewal.stop', { subscriptionId });
+  }
+};

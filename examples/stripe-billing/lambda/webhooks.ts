@@ -1,0 +1,17 @@
+import { defineSources, onceConsumer, stripe } from 'oncehook';
+import type Stripe from 'stripe';
+import { InvoiceEvent, recordPayment, stopRenewals } from './invoices.ts';
+import { cancelAtPeriodEnd, syncSubscription } from './subscriptions.ts';
+
+export const sources = defineSources({
+  stripe: {
+    provider: stripe<Stripe.Event>(),
+    on: {
+      'invoice.paid': { schema: InvoiceEvent, handle: recordPayment },
+      'invoice.marked_uncollectible': { schema: InvoiceEvent, handle: stopRenewals },
+      'customer.subscription.*': syncSubscription,
+    },
+  },
+});
+
+export const consumer = onceConsumer(cancelAtPeriodEnd);
