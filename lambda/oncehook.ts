@@ -16,6 +16,7 @@ export { defineTables } from './authoring/define-tables.ts';
 export {
   type ConsumedMessage,
   type Consumer,
+  type ConsumerOptions,
   type ConsumerWork,
   type MessageHandler,
   onceConsumer,

@@ -12,6 +12,7 @@ interface RootManifest {
 export const ENTRY_POINTS = {
   '.': 'lambda/oncehook.ts',
   './cdk': 'lib/oncehook.ts',
+  './postgres': 'lambda/postgres.ts',
   './testing': 'lambda/testing.ts',
 } as const;
 
