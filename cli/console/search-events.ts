@@ -1,9 +1,9 @@
 import type { EventServices } from '../events/event-services.ts';
-import { listEvents } from '../events/list-events.ts';
-import { showEvent } from '../events/show-event.ts';
-import type { EventPage, EventRow } from './api.ts';
-
-type Filter = Parameters<typeof listEvents>[1];
+import { summaryOf } from '../events/event-summary.ts';
+import { type EventQuery, listEvents } from '../events/list-events.ts';
+import { matches } from '../events/search-history.ts';
+import { findEvent } from '../events/show-event.ts';
+import type { EventPage } from './api.ts';
 
 const PAGE_SIZE = 50;
 
@@ -11,27 +11,14 @@ const PAGE_SIZE = 50;
 export async function searchEvents(
   services: EventServices,
   sources: readonly string[],
-  { q, ...filter }: Filter & { readonly q?: string },
+  { q, ...filter }: EventQuery & { readonly q?: string },
 ): Promise<EventPage> {
   if (q === undefined) return listEvents(services, { ...filter, limit: PAGE_SIZE });
   const [tagged, ...found] = await Promise.all([
     services.history === undefined ? undefined : listEvents(services, { ...filter, tag: q, limit: PAGE_SIZE }),
-    ...(filter.source === undefined ? sources : [filter.source]).map((source) => showEvent(services, source, q)),
+    ...(filter.source === undefined ? sources : [filter.source]).map((source) => findEvent(services, source, q)),
   ]);
-  // A handler's result may hold a bigint, and the list does not show it.
-  const byId = found.flatMap((event) =>
-    event !== undefined && matches(event, filter) ? [{ ...event, result: undefined }] : [],
-  );
+  const byId = found.flatMap((event) => (event !== undefined && matches(event, filter) ? [summaryOf(event)] : []));
   const byTag = tagged?.events.filter(({ key }) => !byId.some((event) => event.key === key)) ?? [];
   return { events: filter.cursor === undefined ? [...byId, ...byTag] : byTag, cursor: tagged?.cursor };
-}
-
-function matches(event: EventRow, { type, status, from, to }: Filter): boolean {
-  const receivedAt = Date.parse(event.receivedAt);
-  return (
-    event.type === (type ?? event.type) &&
-    event.status === (status ?? event.status) &&
-    receivedAt >= (from ?? 0) &&
-    receivedAt < (to ?? Infinity)
-  );
 }

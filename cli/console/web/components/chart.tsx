@@ -5,11 +5,12 @@ import type { SourceTraffic } from '../../api.ts';
 import { formatNumber } from '../format.ts';
 import { Time } from './values.tsx';
 
+/** Dashes keep a series visible under another with the same values. */
 const SERIES = [
-  { key: 'received', label: 'Received' },
-  { key: 'duplicates', label: 'Dedup hits' },
-  { key: 'failed', label: 'Failed attempts' },
-  { key: 'rejected', label: 'Rejected' },
+  { key: 'received', label: 'Received', dash: [] },
+  { key: 'duplicates', label: 'Dedup hits', dash: [] },
+  { key: 'failed', label: 'Failed attempts', dash: [5, 4] },
+  { key: 'rejected', label: 'Rejected', dash: [2, 3] },
 ] as const;
 
 const HEIGHT = 170;
@@ -48,7 +49,10 @@ export function Chart({ timesMs, traffic }: { readonly timesMs: number[]; readon
     // Runs of zeros become gaps; otherwise the last series would paint a red line under healthy traffic.
     const line = (values: number[]) =>
       values.map((value, n) => (sum(values.slice(Math.max(0, n - 1), n + 2)) === 0 ? null : value));
-    plot.current?.setData([timesMs, ...SERIES.map(({ key }) => line(traffic[key]))]);
+    plot.current?.setData([
+      timesMs,
+      ...SERIES.map(({ key }) => (key === 'received' ? traffic[key] : line(traffic[key]))),
+    ]);
   }, [timesMs, traffic]);
 
   return (
@@ -103,8 +107,9 @@ function buildOptions(element: HTMLElement, onHover: (index: number) => void): u
     ],
     series: [
       {},
-      ...SERIES.map(({ key }) => ({
+      ...SERIES.map(({ key, dash }) => ({
         width: 2,
+        dash: dash.map((length) => length * devicePixelRatio),
         stroke: () => colorOf(key),
         fill: () => colorOf(key).replace(')', ', 0.1)'),
         points: { show: false },

@@ -10,7 +10,10 @@ export function SearchBox({ query, hasHistory }: { readonly query: Query; readon
   const input = useRef<HTMLInputElement>(null);
   const label = hasHistory ? 'Search by event ID or tag' : 'Search by event ID';
 
-  useLayoutEffect(() => setText(q), [q]);
+  useLayoutEffect(() => {
+    // Emptying the box clears the search, which must not erase what is typed next.
+    if (q !== '' || document.activeElement !== input.current) setText(q);
+  }, [q]);
   useLayoutEffect(() => {
     const focus = (event: KeyboardEvent): void => {
       if (event.key !== '/' || document.activeElement?.matches('input, textarea, select')) return;
@@ -36,7 +39,10 @@ export function SearchBox({ query, hasHistory }: { readonly query: Query; readon
         placeholder={label}
         spellcheck={false}
         value={text}
-        onInput={(event) => setText(event.currentTarget.value)}
+        onInput={(event) => {
+          setText(event.currentTarget.value);
+          if (event.currentTarget.value === '' && q !== '') search(event);
+        }}
       />
       <kbd>/</kbd>
     </form>

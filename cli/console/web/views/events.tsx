@@ -57,7 +57,11 @@ export function Events({ session, query }: ViewProps): VNode {
               return <Empty title="No matches on this page">Select Next to keep searching.</Empty>;
             if (cursor !== undefined) return <Empty title="No more events" />;
             if (isFiltered)
-              return <Empty title="No matching events">IDs, tags and types must match exactly, including case.</Empty>;
+              return (
+                <Empty title="No matching events">
+                  IDs and tags must match exactly, including case. Types accept a wildcard, such as invoice.*
+                </Empty>
+              );
             return (
               <Empty title="No events yet">
                 {session.hasEmulator ? (

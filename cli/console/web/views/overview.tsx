@@ -54,7 +54,11 @@ export function Overview({ session, query }: ViewProps): VNode {
             <Card key={name} title={name} actions={<a href={href('events', { source: name })}>View events</a>}>
               {counts !== undefined && <Chart timesMs={timesMs} traffic={counts} />}
               <div class="card-foot url">
-                <code>{url}</code>
+                <code>
+                  {url.slice(0, -name.length)}
+                  <wbr />
+                  {name}
+                </code>
                 <CopyButton text={url} label={`${name} webhook URL`} />
               </div>
             </Card>
