@@ -1,0 +1,225 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { LocalAws } from '../../packages/local/local-aws.ts';
+import { startTestAws } from '../support/start-test-aws.ts';
+import { audit, click, expectText, launchBrowser, openPage, search } from './browser.ts';
+import { deliver } from './deliver.ts';
+
+let aws: LocalAws;
+let browser: Browser;
+beforeAll(async () => {
+  browser = await launchBrowser();
+  aws = await startTestAws({
+    console: true,
+    entry: join(import.meta.dirname, 'webhooks.ts'),
+    context: { history: 'true' },
+  });
+});
+afterAll(() => Promise.all([browser?.close(), aws?.stop()]));
+
+const open = (route: string): Promise<Page> => openPage(browser, `${aws.consoleUrl}#/${route}`);
+const expectIds = (page: Page) => expectText(page.locator('.primary-cell a'));
+const expectMain = (page: Page) => expectText(page.getByRole('main'));
+
+it('shows empty, loading and error states', async () => {
+  const page = await open('events');
+  await expectMain(page).toContain('No events yet');
+  await audit(page, 'empty');
+
+  const outage = Promise.withResolvers<void>();
+  await page.route('**/api/parked', (route) => outage.promise.then(() => route.abort()));
+  await click(page, 'Parked');
+  await page.getByRole('status', { name: 'Loading' }).waitFor();
+  outage.resolve();
+  await expectText(page.getByRole('alert')).toContain('not responding');
+
+  await page.unrouteAll();
+  await expectMain(page).toContain('No parked events');
+});
+
+describe('with an applied, a failed and an ignored event of one customer', () => {
+  beforeAll(async () => {
+    await deliver(aws, 'evt_paid', 'invoice.paid', 'cus_7');
+    await deliver(aws, 'evt_paid', 'invoice.paid', 'cus_7');
+    await deliver(aws, 'evt_other', 'invoice.paid', 'cus_8');
+    await deliver(aws, 'evt_dispute', 'charge.dispute.created', 'cus_7');
+    await deliver(aws, 'evt_created', 'invoice.created', 'cus_7');
+  });
+
+  it('charts each source and copies its webhook URL', async () => {
+    const page = await open('overview');
+
+    await expectText(page.locator('.legend')).toMatch(
+      /^Received 5 Dedup hits 1 Failed attempts [1-9] Rejected 0 Received 0/,
+    );
+    await audit(page, 'overview');
+    await click(page, 'Copy stripe webhook URL');
+    expect(await page.evaluate('navigator.clipboard.readText()')).toBe(aws.webhookUrl('stripe'));
+  });
+
+  it('finds the three by tag, and opens one by ID, with the keyboard alone', async () => {
+    const page = await open('overview');
+
+    await page.keyboard.type('/cus_7\n');
+    await expectIds(page).toBe('evt_created evt_dispute evt_paid');
+    await expectText(page.locator('tbody .badge')).toBe('ignored failed processed');
+    await audit(page, 'events');
+
+    await search(page, ' evt_other ');
+    await expectIds(page).toBe('evt_other');
+    await page.getByRole('link', { name: 'evt_other' }).press('Enter');
+    await expectText(page.locator('main:focus h1')).toBe('invoice.paid processed');
+  });
+
+  it('keeps filters in the URL, with times in UTC', async () => {
+    const page = await open('events?q=cus_7');
+
+    await page.getByLabel('Status').selectOption('ignored');
+    await page.reload();
+    await expectIds(page).toBe('evt_created');
+    expect(await page.getByLabel('Status').inputValue()).toBe('ignored');
+
+    await page.getByLabel('To', { exact: true }).fill('2020-01-01T09:00');
+    await expectMain(page).toContain('No matching events');
+    expect(decodeURIComponent(page.url())).toContain('to=2020-01-01T00:00:00.000Z');
+    await page.goBack();
+    await expectIds(page).toBe('evt_created');
+  });
+
+  it('shows a failed attempt with its cause and source line', async () => {
+    const page = await open('event?source=stripe&eventId=evt_dispute');
+
+    await expectMain(page).toMatch(
+      /Attempt 1 .* support ticket Caused by Error: the help desk .*webhooks\.ts:\d+.*"cus_7"/,
+    );
+    await audit(page, 'event');
+  });
+
+  it('lists deliveries, including the duplicate', async () => {
+    const page = await open('deliveries');
+
+    await expectMain(page).toMatch(/Duplicate 1 .* duplicate evt_paid stripe invoice\.paid/);
+    await audit(page, 'deliveries');
+    await click(page, 'evt_other');
+    await expectMain(page).toContain('"credited": 4900');
+  });
+});
+
+it('adds new events live, and pages through them', async () => {
+  const page = await open('events?q=cus_busy');
+  await expectMain(page).toContain('No matching events');
+  const ids = Array.from({ length: 52 }, (_, n) => `evt_${100 + n}`);
+
+  for (const id of ids) await deliver(aws, id, 'invoice.created', 'cus_busy');
+
+  await expectIds(page).toBe(ids.slice(2).reverse().join(' '));
+  await click(page, 'Next');
+  await expectIds(page).toBe('evt_101 evt_100');
+  await click(page, 'Previous');
+  await expectIds(page).toMatch(/^evt_151 /);
+});
+
+it('keeps large integers intact in the payload and the result', async () => {
+  await deliver(aws, 'evt_big', 'invoice.paid', 'cus_big', { amount_paid: 820982911946154509n });
+
+  const page = await open('event?source=stripe&eventId=evt_big');
+
+  await expectMain(page).toMatch(/"credited": 820982911946154509 .*"amount_paid": 820982911946154509,/);
+});
+
+it('searches and downloads a 4 MiB payload while rendering only a part', async () => {
+  const lines = Array.from({ length: 60_000 }, (_, n) => ({
+    id: `line_${n}`,
+    amount: n,
+    description: 'Metered usage',
+  }));
+  const padding = 'x'.repeat(4 * 1024 * 1024 - JSON.stringify(lines).length - 256);
+  const body = await deliver(aws, 'evt_large', 'invoice.paid', 'cus_large', { padding, lines });
+  const page = await open('event?source=stripe&eventId=evt_large');
+
+  await page.getByLabel('Find in payload').fill('line_59990');
+  expect(await page.locator('*').count()).toBeLessThan(5000);
+  await click(page, 'Find next');
+
+  await expectText(page.locator('mark')).toBe('line_59990');
+  await expectMain(page).toContain('4.0 MiB');
+  await audit(page, 'large');
+  const [download] = await Promise.all([page.waitForEvent('download'), click(page, 'Download')]);
+  expect((await readFile(await download.path())).equals(Buffer.from(body))).toBe(true);
+});
+
+it('groups parked events by error, and redrives a group once after a confirmation', async () => {
+  await deliver(aws, 'evt_refund_1', 'charge.refunded', 'cus_21');
+  await deliver(aws, 'evt_refund_2', 'charge.refunded', 'cus_22');
+  await deliver(aws, 'evt_fraction', 'invoice.paid', 'cus_23', { amount_paid: 49.5 });
+  const page = await open('parked');
+  const group = page.getByRole('article').filter({ hasText: 'account … does not exist' });
+  await expectText(group).toContain('2 events');
+  await audit(page, 'parked');
+  for (const customer of ['cus_21', 'cus_22']) await deliver(aws, `evt_${customer}`, 'invoice.paid', customer);
+
+  await click(group, 'Redrive');
+  await page.keyboard.press('Escape');
+  await click(group, 'Redrive');
+  await click(page, 'Redrive 2 events');
+
+  await expectText(page.getByRole('dialog')).toContain('Redrove 2 of 2 events');
+  await click(page, 'Close');
+  await expectIds(page).toBe('evt_fraction');
+  await click(page, 'Tables');
+  await expectMain(page).toContain('cus_21 4000 2');
+  await expectMain(page).toContain('cus_22 4000 2');
+  await audit(page, 'tables');
+});
+
+it('discards an event and records who did it and why', async () => {
+  await deliver(aws, 'evt_unwanted', 'charge.refunded', 'cus_gone');
+  const page = await open('event?source=stripe&eventId=evt_unwanted');
+
+  await click(page, 'Discard');
+  await page.getByLabel('Reason').fill('refunded manually');
+  await page.getByLabel('Your name').fill('on-call');
+  await audit(page, 'discard');
+  await click(page, 'Discard 1 event');
+  await click(page, 'Close');
+
+  await expectMain(page).toMatch(/^charge\.refunded discarded .* on-call: refunded manually/);
+});
+
+it('shows markup in IDs, tags, errors and payloads as text', async () => {
+  const id = '../<b>evt</b>?a=1&b#%+🙂';
+  await deliver(aws, id, 'charge.refunded', '<b>cus</b>');
+  const page = await open('events');
+
+  await search(page, '<b>cus</b>');
+  await click(page, id);
+
+  await expectMain(page).toMatch(/Tags <b>cus<\/b> .* account <b>cus<\/b> does not exist .*"customer": "<b>cus<\/b>"/);
+  expect(await page.locator('b').count()).toBe(0);
+  const [download] = await Promise.all([page.waitForEvent('download'), click(page, 'Download')]);
+  expect(download.suggestedFilename()).toMatch(/^stripe-\w+\.txt$/);
+});
+
+it('sends a sample event twice, and explains a type without a sample', async () => {
+  const page = await open('send');
+
+  await page.getByLabel('Event ID', { exact: true }).fill('evt_sample');
+  await click(page, 'Send event');
+  await expectMain(page).toMatch(/processed evt_sample 200 .* duplicate evt_sample 200/);
+  await audit(page, 'send');
+
+  await page.getByLabel('Type').fill('no.such.type');
+  await click(page, 'Send event');
+  await expectText(page.getByRole('alert')).toContain('sample');
+});
+
+it('remembers the chosen theme', async () => {
+  const page = await open('overview');
+
+  await page.getByLabel('Theme').selectOption('dark');
+  await page.reload();
+
+  expect(await page.evaluate('getComputedStyle(document.body).colorScheme')).toBe('dark');
+});

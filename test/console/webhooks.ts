@@ -1,0 +1,30 @@
+import { defineSources, github, type Handler, Permanent, stripe, tables } from 'oncehook';
+import { countCommits } from '../../lambda/handlers/count-commits.ts';
+import { credit } from '../../lambda/handlers/credit.ts';
+import type { InvoicePaid } from '../../lambda/handlers/credit-invoice.ts';
+
+const creditInvoice: Handler<InvoicePaid> = async (event, work) => {
+  const { customer, amount_paid: amount } = event.body.data.object;
+  credit(work, String(customer), amount);
+  return { credited: amount };
+};
+
+/** Parks the event until the account exists, so that a test can fix the cause and redrive. */
+const refundCharge: Handler<InvoicePaid> = async (event, work) => {
+  const accountId = String(event.body.data.object.customer);
+  const account = await work.get({ TableName: tables.accounts, Key: { accountId }, attributes: ['balance'] });
+  if (account === undefined) throw new Permanent(`account ${accountId} does not exist`);
+  credit(work, accountId, -900);
+};
+
+const openDispute: Handler = async () => {
+  throw new Error('could not open a support ticket', { cause: new Error('the help desk is unavailable') });
+};
+
+export const sources = defineSources({
+  stripe: {
+    provider: stripe(),
+    on: { 'invoice.paid': creditInvoice, 'charge.refunded': refundCharge, 'charge.dispute.created': openDispute },
+  },
+  github: { provider: github(), on: { push: countCommits } },
+});
