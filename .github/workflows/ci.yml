@@ -16,7 +16,6 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with: { node-version: 24, cache: npm }
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends default-jre-headless
       - run: .ci/run
 
   macos:
