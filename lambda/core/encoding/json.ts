@@ -24,7 +24,35 @@ const keepDigits: Reviver = (_key, value, context) => {
 
 /** @throws SyntaxError for text that is not JSON. */
 export function parseJson(text: string): unknown {
-  return MAY_HOLD_LARGE_INTEGER.test(text) ? parseWith(text, keepDigits) : parseWith(text);
+  if (!MAY_HOLD_LARGE_INTEGER.test(text)) return parseWith(text);
+  try {
+    return parseWith(text, keepDigits);
+  } catch (error) {
+    if (error instanceof RangeError) return parseDeeplyNested(text);
+    throw error;
+  }
+}
+
+/**
+ * A reviver recurses and overflows the stack at a few thousand levels; plain parsing does not. So this parses a second copy
+ * with its numbers quoted, and walks both without recursion.
+ */
+function parseDeeplyNested(text: string): unknown {
+  let isInString = false;
+  const quoted = text.replace(/\\.|"|-?\d[\d.eE+-]*/g, (token) => {
+    if (token === '"') isInString = !isInString;
+    return isInString || token === '"' ? token : `"${token}"`;
+  });
+  const root = { value: parseWith(text) };
+  const pending: [object, object][] = [[root, { value: parseWith(quoted) }]];
+  for (const [parent, sources] of pending) {
+    for (const [key, value] of Object.entries(parent)) {
+      const source = Reflect.get(sources, key);
+      if (typeof value === 'object' && value !== null) pending.push([value, source]);
+      else Reflect.set(parent, key, keepDigits(key, value, { source }));
+    }
+  }
+  return root.value;
 }
 
 interface RawJson {
