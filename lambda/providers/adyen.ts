@@ -53,6 +53,7 @@ export function adyen(options: NoOptions = {}): ProviderPreset<CodeScheme> {
       [ITEM, 'merchantReference'],
       [ITEM, 'additionalData', 'shopperReference'],
     ],
+    successBody: { contentType: 'text/plain', text: '[accepted]' },
     retryHorizonHours: 720,
     redelivers: true,
   });

@@ -48,6 +48,7 @@ export function gitlab(options: GitlabOptions = {}): ProviderPreset & KnownTypes
       [{ json: ['object_kind'] }],
       [{ json: ['event_name'] }],
     ],
+    defaultType: 'event',
     headers: [
       'idempotency-key',
       'webhook-id',

@@ -1,16 +1,22 @@
 import { choiceOf, type OptionRule, oneOf, optional, positive, textOf, withDefault } from '../core/options.ts';
 import { CHOSEN_TEXT, definePreset, optionsOf, refusalOf } from './engine/define-preset.ts';
+import {
+  DEFAULT_TYPE,
+  genericRules,
+  headersIn,
+  listOf,
+  locationProblems,
+  locationRule,
+  locationsRule,
+} from './engine/generic-options.ts';
 import type { HmacOptions } from './engine/hmac-options.ts';
-import { parseHeaderName, parseLocation, parsePath } from './engine/location.ts';
+import { parseHeaderName, parsePath } from './engine/location.ts';
 import type { EventTime, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import { parseSignedTemplate } from './engine/signed-template.ts';
 
 /** As long as Stripe and Paddle go on, the longest automatic plans of the usual senders but Adyen's. */
 const RETRY_HORIZON_HOURS = 72;
-
-/** What a handler gets it may log, return or write: credentials of whoever stands before us are not for it. */
-const AUTHENTICATING = ['authorization', 'proxy-authorization', 'cookie', 'set-cookie', 'x-api-key'];
 
 /**
  * Any sender that puts an HMAC of the body into a header.
@@ -34,14 +40,29 @@ const AUTHENTICATING = ['authorization', 'proxy-authorization', 'cookie', 'set-c
 export function hmac(options: HmacOptions): ProviderPreset {
   const given = optionsOf('hmac', options, rules());
   const { header, prefix, timestampHeader, timestampUnit, idHeader, secretEncoding, headers: more, ...others } = given;
-  const { hash, encoding, lenient, signed, signs, ...behaviour } = others;
-  const { id, type, eventTime } = behaviour;
-  const locations = [...id, ...type.flat(), ...(eventTime === undefined ? [] : [eventTime.from])];
-  const named = locations.flatMap((location) => ('header' in location ? [location.header] : []));
-  const headers = [idHeader, ...named, ...more].filter((name) => name !== undefined);
-  const problems = headers
-    .filter((name) => name === header || AUTHENTICATING.includes(name))
-    .map((name) => `must not read or show ${name}: it authenticates, and what authenticates is for no handler`);
+  const {
+    hash,
+    encoding,
+    lenient,
+    signed,
+    signs,
+    type = [],
+    defaultType,
+    urlCheck,
+    successBody,
+    ...behaviour
+  } = others;
+  const { id, eventTime, batch } = behaviour;
+  const locations = [
+    ...(idHeader === undefined ? [] : [{ header: idHeader }]),
+    ...[id, ...type, eventTime?.from ?? []].flat(),
+    ...more.map((name) => ({ header: name })),
+    ...(batch === undefined ? [] : [{ json: batch }]),
+  ];
+  const problems = locationProblems(locations, header, given.body);
+  if (successBody !== undefined && (given.emptyAnswers === true || given.successStatus === 204)) {
+    problems.push('cannot send successBody with emptyAnswers or successStatus 204: remove one of them');
+  }
   if (signed.includes('timestamp') !== (timestampHeader !== undefined)) {
     problems.push('needs timestampHeader and {timestamp} in signed together: only a signed time proves anything');
   }
@@ -71,16 +92,20 @@ export function hmac(options: HmacOptions): ProviderPreset {
       secret: { ...CHOSEN_TEXT, encoding: secretEncoding },
     },
     // Nothing says that an unknown sender's equal entries are duplicates.
-    ...(given.batch !== undefined && { unnamed: options.id === 'batch-position' ? 'position' : 'occurrence' }),
+    ...(batch !== undefined && { unnamed: options.id === 'batch-position' ? 'position' : 'occurrence' }),
     commasInHeaders: true,
-    headers,
+    type,
+    defaultType: defaultType ?? (batch === undefined || type.length === 0 ? DEFAULT_TYPE : undefined),
+    headers: headersIn(locations),
+    handshake: urlCheck,
+    successBody,
   });
 }
 
 function rules() {
   const header = textOf('the name of a header', parseHeaderName);
-  const location = textOf('a location such as header:x-event-id or $.data.id', parseLocation);
-  const locations = oneOrMore(location, `${location.what}, or a list of them`);
+  const location = locationRule();
+  const locations = locationsRule();
   const unit = choiceOf('s', 'ms', 'iso8601');
   const eventTime: OptionRule<EventTime> = {
     what: `{ from, unit }: ${location.what}, and ${unit.what}`,
@@ -108,39 +133,19 @@ function rules() {
     secretEncoding: oneOf('utf8', 'base64', 'hex'),
     lenient: oneOf(true, false),
     signs: oneOf('wire', 'inflated'),
-    body: oneOf('json', 'json-or-form-payload'),
+    ...genericRules(),
     id: {
       ...locations,
       read: (given: unknown) => (given === 'body-hash' || given === 'batch-position' ? [] : locations.read(given)),
     },
-    type: oneOrMore(locations, locations.what),
     eventTime: optional(eventTime),
     batch: optional(textOf('$ or a path such as $.events', parsePath)),
     headers: withDefault(listOf(header, 'a list of header names'), []),
     successStatus: oneOf(200, 204),
+    successBody: optional(textOf('a string', (text) => ({ contentType: 'text/plain; charset=utf-8', text }))),
     emptyAnswers: optional(choiceOf(true, false)),
     deadlineSeconds: optional(positive()),
     retryHorizonHours: withDefault(positive(), RETRY_HORIZON_HOURS),
     redelivers: choiceOf(true, false),
-  };
-}
-
-function listOf<Value>(rule: OptionRule<Value>, what: string): OptionRule<readonly Value[]> {
-  return {
-    what,
-    read(given) {
-      if (!Array.isArray(given)) return undefined;
-      const values = given.map(rule.read).filter((value) => value !== undefined);
-      return values.length === given.length ? values : undefined;
-    },
-  };
-}
-
-/** A list that is not empty, or its only entry. */
-function oneOrMore<Value>(rule: OptionRule<Value>, what: string): OptionRule<readonly Value[]> {
-  const list = listOf(rule, what);
-  return {
-    what,
-    read: (given) => (Array.isArray(given) && given.length === 0 ? undefined : list.read([given].flat())),
   };
 }

@@ -11,6 +11,8 @@ export interface ShopifyOptions {
    * @default 'webhooks'
    */
   readonly family?: 'webhooks' | 'events';
+  /** The subscription's format. With `xml`, `event.body` is a string and the ID is the webhook ID header. @default 'json' */
+  readonly format?: 'json' | 'xml';
 }
 
 /**
@@ -38,7 +40,10 @@ export interface ShopifyOptions {
  * @see https://shopify.dev/docs/apps/build/events/verify-deliveries
  */
 export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTypes<ShopifyEventType> {
-  const { family } = optionsOf('shopify', options, { family: oneOf('webhooks', 'events') });
+  const { family, format } = optionsOf('shopify', options, {
+    family: oneOf('webhooks', 'events'),
+    format: oneOf('json', 'xml'),
+  });
   const start = family === 'events' ? 'shopify' : 'x-shopify';
   const topic = { header: `${start}-topic` };
   const eventId = { header: `${start}-event-id` };
@@ -57,7 +62,8 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
         shape: { pattern: '^(?!shp(at|ca|pa)_)', description: 'the client secret, not an access token' },
       },
     }),
-    id: family === 'events' ? [delivery, ...byEvent] : [...byEvent, delivery],
+    body: format === 'xml' ? 'text' : 'json',
+    id: family === 'events' || format === 'xml' ? [delivery, ...byEvent] : [...byEvent, delivery],
     earlierIdRules:
       family === 'events' ? [{ version: 1, id: [...byEvent, delivery], onOtherBody: 'distinct' }] : undefined,
     type: [[topic]],

@@ -49,8 +49,12 @@ export function slack(options: NoOptions = {}): ProviderPreset & KnownTypes<Slac
     headers: ['x-slack-request-timestamp', 'x-slack-retry-num', 'x-slack-retry-reason'],
     deadlineSeconds: 3,
     controlTypes: ['app_rate_limited'],
+    emptyAnswers: true,
     retryHorizonHours: 24,
     redelivers: true,
-    handshake: [{ kind: 'echo-field', mark: { at: { json: ['type'] }, is: 'url_verification' }, field: ['challenge'] }],
+    handshake: [
+      { kind: 'echo-field', mark: { at: { json: ['type'] }, is: 'url_verification' }, field: ['challenge'] },
+      { kind: 'probe', method: 'POST', fields: ['ssl_check', 'token'] },
+    ],
   });
 }

@@ -1,9 +1,10 @@
 import { optional, positive } from '../core/options.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
-import { asSpecified, type StandardWebhooksOptions } from './standard-webhooks.ts';
+import { EXAMPLE_PLAN_HOURS, type StandardWebhooksOptions } from './standard-webhooks.ts';
 
-export type StandardWebhooksV1aOptions = Pick<StandardWebhooksOptions, 'retryHorizonHours'>;
+export type StandardWebhooksV1aOptions = Pick<StandardWebhooksOptions, 'retryHorizonHours'> & GenericOptions;
 
 /**
  * Any sender that follows Standard Webhooks 1.0.0 with asymmetric signatures, `v1a`. All but the signature
@@ -19,7 +20,10 @@ export type StandardWebhooksV1aOptions = Pick<StandardWebhooksOptions, 'retryHor
  * @see https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
  */
 export function standardWebhooksV1a(options: StandardWebhooksV1aOptions = {}): ProviderPreset {
-  const { retryHorizonHours } = optionsOf('standardWebhooksV1a', options, { retryHorizonHours: optional(positive()) });
+  const { retryHorizonHours = EXAMPLE_PLAN_HOURS, ...generic } = optionsOf('standardWebhooksV1a', options, {
+    retryHorizonHours: optional(positive()),
+    ...genericRules(),
+  });
   return definePreset({
     name: 'standard-webhooks-v1a',
     scheme: {
@@ -32,6 +36,7 @@ export function standardWebhooksV1a(options: StandardWebhooksV1aOptions = {}): P
       signed: ['id', { text: '.' }, 'timestamp', { text: '.' }, 'body'],
       secret: { encoding: 'base64', stripPrefix: 'whpk_', minKeyBytes: 32, publicKey: 'ed25519' },
     },
-    ...asSpecified(retryHorizonHours),
+    ...standardFields('standardWebhooksV1a', 'webhook', generic),
+    retryHorizonHours,
   });
 }

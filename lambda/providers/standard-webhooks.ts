@@ -1,10 +1,11 @@
 import { oneOf, optional, positive } from '../core/options.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { standardWebhooksScheme, WHSEC } from './engine/standard-webhooks-scheme.ts';
 
-export interface StandardWebhooksOptions {
+export interface StandardWebhooksOptions extends GenericOptions {
   /**
    * How the secret becomes key bytes. `base64` is the specification's: `whsec_` is removed where
    * present and the rest decoded. `utf8` takes the secret as text, as it stands.
@@ -26,7 +27,7 @@ export interface StandardWebhooksOptions {
   readonly retryHorizonHours?: number;
 }
 
-const EXAMPLE_PLAN_HOURS = 76;
+export const EXAMPLE_PLAN_HOURS = 76;
 
 /**
  * Any sender that follows Standard Webhooks 1.0.0 with symmetric signatures.
@@ -53,28 +54,24 @@ const EXAMPLE_PLAN_HOURS = 76;
  * @see https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
  */
 export function standardWebhooks(options: StandardWebhooksOptions = {}): ProviderPreset {
-  const { secretEncoding, unprefixedSecret, retryHorizonHours } = optionsOf('standardWebhooks', options, {
+  const {
+    secretEncoding,
+    unprefixedSecret,
+    retryHorizonHours = EXAMPLE_PLAN_HOURS,
+    ...generic
+  } = optionsOf('standardWebhooks', options, {
     secretEncoding: oneOf('base64', 'utf8'),
     unprefixedSecret: oneOf('base64', 'utf8'),
     retryHorizonHours: optional(positive()),
+    ...genericRules(),
   });
   return definePreset({
     name: 'standard-webhooks',
     scheme: standardWebhooksScheme('webhook', secretFormat(secretEncoding, unprefixedSecret)),
-    ...asSpecified(retryHorizonHours),
+    ...standardFields('standardWebhooks', 'webhook', generic),
+    retryHorizonHours,
   });
 }
-
-/** What senders that follow the specification have in common, whichever way they sign. */
-export const asSpecified = (retryHorizonHours = EXAMPLE_PLAN_HOURS) =>
-  ({
-    id: [{ header: 'webhook-id' }],
-    type: [[{ json: ['type'] }]],
-    eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },
-    headers: ['webhook-id', 'webhook-timestamp'],
-    retryHorizonHours,
-    redelivers: true,
-  }) as const;
 
 function secretFormat(encoding: 'base64' | 'utf8', unprefixed: 'base64' | 'utf8'): SecretFormat {
   if (encoding === 'utf8') return { encoding, minKeyBytes: WHSEC.minKeyBytes };

@@ -1,23 +1,28 @@
 import { oneOf, optional, textOf } from '../core/options.ts';
-import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, MADE_TEXT, optionsOf, refusalOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
 import type { StripeEventType } from './event-types.ts';
 
-/** The tolerance is an option of the source. */
+/** Options of {@link stripe}. The timestamp tolerance is an option of the source. */
 export interface StripeOptions {
   /**
-   * Which events are for this source: `test` and `live` refuse the other kind, `both` takes either. An
-   * endpoint has its own secret in each mode, but a live Connect endpoint also gets test events.
+   * The Stripe mode whose events this source accepts.
    *
-   * @default 'test', so that going live is a line of code that somebody wrote
+   * @default 'test', so that going live is an explicit change
    */
   readonly mode?: 'test' | 'live' | 'both';
   /**
-   * The API version that the handlers are written for, as Stripe writes it. A snapshot event of another one is parked with
-   * that reason.
+   * What happens to events of the other mode. `reject` responds 400, so Stripe retries and a wrong `mode` loses nothing.
+   * `ignore` responds 200 and stores nothing; use it for a live Connect endpoint, which also receives test events.
    *
-   * @default every version is taken
+   * @default 'reject'
+   */
+  readonly otherMode?: 'reject' | 'ignore';
+  /**
+   * The API version that the handlers expect, such as `2025-04-30.basil`. Snapshot events of another version are parked.
+   *
+   * @default every version is accepted
    */
   readonly apiVersion?: string;
 }
@@ -57,14 +62,20 @@ export interface StripeOptions {
 export function stripe<Event extends { readonly type: string } = never>(
   options: StripeOptions = {},
 ): ProviderPreset & KnownTypes<StripeEventType> & TypedBodies<BodiesByType<Event>> {
-  const { mode, apiVersion } = optionsOf('stripe', options, {
+  const { mode, otherMode, apiVersion } = optionsOf('stripe', options, {
     mode: oneOf('test', 'live', 'both'),
+    otherMode: oneOf('reject', 'ignore'),
     apiVersion: optional(
       textOf("as Stripe writes it, such as '2025-04-30.basil'", (text) =>
         /^\d{4}-\d{2}-\d{2}(\.[a-z]+)?$/.test(text) ? text : undefined,
       ),
     ),
   });
+  if (otherMode === 'ignore' && (options.mode === undefined || mode === 'both')) {
+    throw refusalOf('stripe', [
+      "needs mode: 'live' or 'test' with otherMode: 'ignore', to know which events to discard",
+    ]);
+  }
   return definePreset({
     name: 'stripe',
     scheme: hmacScheme({
@@ -102,6 +113,7 @@ export function stripe<Event extends { readonly type: string } = never>(
           only: {
             json: ['livemode'],
             is: mode === 'live',
+            ignore: otherMode === 'ignore',
             otherwise: `livemode is ${mode !== 'live'}, and this source takes ${mode} events alone: see the option mode of stripe()`,
           },
         }),

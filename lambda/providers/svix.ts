@@ -1,9 +1,10 @@
 import { oneOf } from '../core/options.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
+import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import { standardWebhooksScheme, WHSEC } from './engine/standard-webhooks-scheme.ts';
 
-export interface SvixOptions {
+export interface SvixOptions extends GenericOptions {
   /**
    * How a secret without `whsec_` becomes key bytes. Svix, Clerk and Resend decode it as base64 with and
    * without the prefix; a sender that takes such a secret as text needs `utf8`.
@@ -30,18 +31,15 @@ export interface SvixOptions {
  * @see https://docs.svix.com/receiving/verifying-payloads/how-manual
  */
 export function svix(options: SvixOptions = {}): ProviderPreset {
-  const { unprefixedSecret } = optionsOf('svix', options, {
+  const { unprefixedSecret, ...generic } = optionsOf('svix', options, {
     unprefixedSecret: oneOf('base64', 'utf8'),
+    ...genericRules(),
   });
   return definePreset({
     name: 'svix',
     scheme: standardWebhooksScheme('svix', unprefixedSecret === 'utf8' ? { ...WHSEC, unprefixed: 'utf8' } : WHSEC),
-    id: [{ header: 'svix-id' }],
-    type: [[{ json: ['type'] }], [{ json: ['event_type'] }]],
-    eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },
-    headers: ['svix-id', 'svix-timestamp'],
+    ...standardFields('svix', 'svix', generic, ['type', 'event_type']),
     deadlineSeconds: 15,
     retryHorizonHours: 28,
-    redelivers: true,
   });
 }

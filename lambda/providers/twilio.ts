@@ -55,6 +55,7 @@ export function twilio(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     eventTime: { from: { json: ['time'] }, unit: 'iso8601' },
     headers: ['i-twilio-idempotency-token'],
     deadlineSeconds: 15,
+    successBody: { contentType: 'text/xml', text: '<Response/>' },
     retryHorizonHours: 4,
     redelivers: false,
   });

@@ -39,6 +39,7 @@ export function zendesk(options: NoOptions = {}): ProviderPreset & KnownTypes<Ze
       { version: 1, id: [{ json: ['id'] }, { header: 'x-zendesk-webhook-invocation-id' }], onOtherBody: 'distinct' },
     ],
     type: [[{ json: ['type'] }]],
+    defaultType: 'trigger',
     eventTime: { from: { json: ['time'] }, unit: 'iso8601' },
     headers: ['x-zendesk-account-id', 'x-zendesk-webhook-id', 'x-zendesk-webhook-invocation-id'],
     deadlineSeconds: 12,

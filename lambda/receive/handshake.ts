@@ -28,7 +28,7 @@ export const MAX_CHALLENGE_CHARACTERS = 1024;
 export type HandshakeEnding = HandshakeAnswer | { readonly kind: 'rejected'; readonly rejection: Rejection };
 
 type Unsigned = Extract<Handshake, { kind: 'echo-query' }>;
-type Signed = Exclude<Handshake, Unsigned>;
+type Signed = Extract<Handshake, { mark: HandshakeMark }>;
 
 /** Answers an unsigned handshake. @returns `undefined` when the request is none of this source. */
 export function answerUnsigned(source: Source, request: InboundRequest): HandshakeEnding | undefined {
@@ -53,7 +53,7 @@ export function answerUnsigned(source: Source, request: InboundRequest): Handsha
 
 /** Whether the source has handshakes that are signed, so that every verified body has to be looked at. */
 export const hasSignedHandshake = (source: Source): boolean =>
-  (source.provider.handshake ?? []).some(({ kind }) => kind !== 'echo-query');
+  (source.provider.handshake ?? []).some((one) => 'mark' in one);
 
 export interface HandshakeDeps {
   readonly secrets: SigningSecrets;
@@ -73,7 +73,7 @@ export async function answerSigned(
   secretIndex: number,
 ): Promise<HandshakeEnding | undefined> {
   const handshake = (source.provider.handshake ?? []).find(
-    (one): one is Signed => one.kind !== 'echo-query' && isMarked(one.mark, request, body),
+    (one): one is Signed => 'mark' in one && isMarked(one.mark, request, body),
   );
   if (handshake === undefined) return undefined;
   switch (handshake.kind) {

@@ -8,7 +8,9 @@ import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';
+import { isRecord } from '../providers/engine/body-path.ts';
 import { repeatedHeader } from '../providers/engine/event-name.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
 import { typesAt, valueAt } from '../providers/engine/read-location.ts';
 import { batchId, createCollisionMarker, type IdContext, idsOf } from './event-id.ts';
 import { eventTimeAt } from './event-time.ts';
@@ -132,8 +134,8 @@ function identifyOne(
   const { source, allHeaders } = context;
   const { provider } = source;
   const [type, ...baseTypes] = typesAt(provider, allHeaders, body);
-  const needsOwnType = provider.optionalBatch === true && itemIndex !== undefined;
-  if (type === undefined || (needsOwnType && type === provider.defaultType)) return unusable('the event has no type');
+  if (type === undefined || lacksRequiredType(provider, type, body, itemIndex))
+    return unusable('the event has no type');
   const { only } = provider;
   const flag = only === undefined ? undefined : valueAt(body, only.json);
   const isExcluded = only !== undefined && flag !== undefined && flag !== only.is;
@@ -145,4 +147,12 @@ function identifyOne(
   if ('problem' in ids) return unusable(ids.problem);
   if (isExcluded) return { kind: 'unusable', reason: only.otherwise, ignored: { eventId: ids.eventId, type } };
   return { kind: 'event', event: { ...delivery, ...entry, ...ids, key: inboxKey(source.name, ids.eventId) } };
+}
+
+/** Whether a default type would hide a body that the preset does not understand, such as a batch sent to a source without `batch`. */
+function lacksRequiredType(provider: AnyPreset, type: string, body: unknown, itemIndex: number | undefined): boolean {
+  if (type !== provider.defaultType) return false;
+  if (provider.optionalBatch === true) return itemIndex !== undefined;
+  const expectsField = provider.body !== 'text' && provider.type.flat().some((location) => 'json' in location);
+  return expectsField && !isRecord(body);
 }

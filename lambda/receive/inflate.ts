@@ -36,7 +36,10 @@ export async function inflate(bytes: Uint8Array, encoding: string | undefined, m
   }
 }
 
+/** Some senders put their charset in `Content-Encoding`. Such a body is not compressed. */
+const CHARSET = /^(utf-?8|(us-)?ascii|latin-?1|iso-8859-\d+|windows-125\d)$/;
+
 const nameOf = (encoding: string | undefined): string => {
   const name = (encoding ?? '').trim().toLowerCase();
-  return name === '' ? 'identity' : name;
+  return name === '' || CHARSET.test(name) ? 'identity' : name;
 };

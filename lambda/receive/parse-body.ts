@@ -1,7 +1,7 @@
 import { parseJson } from '../core/encoding/json.ts';
 import { type Batching, eventsAt, isBatchBody } from '../providers/engine/batch.ts';
-import { formObject, looksLikeJson } from '../providers/engine/form.ts';
-import type { ProviderPreset } from '../providers/engine/preset.ts';
+import { formFields, formObject, looksLikeJson } from '../providers/engine/form.ts';
+import type { BodyFormat, ProviderPreset } from '../providers/engine/preset.ts';
 
 export type ParsedBody =
   /** The items of a batch, or the one body. */
@@ -11,8 +11,8 @@ export type ParsedBody =
 
 /** What is in a delivery, event by event. @param bytes After inflating. */
 export function parseBody(provider: Pick<ProviderPreset, 'body'> & Batching, bytes: Uint8Array): ParsedBody {
-  const body = readBody(provider, bytes);
-  if (body === undefined) return { kind: 'malformed', reason: 'the body is not JSON' };
+  const body = decodeBody(provider.body, bytes);
+  if ('reason' in body) return { kind: 'malformed', reason: body.reason };
   const items = eventsAt(provider, body.value);
   return items === undefined
     ? { kind: 'malformed', reason: 'the body has no list of events' }
@@ -29,16 +29,21 @@ export function readBody(
   provider: Pick<ProviderPreset, 'body'>,
   bytes: Uint8Array,
 ): { readonly value: unknown } | undefined {
+  const body = decodeBody(provider.body, bytes);
+  return 'reason' in body ? undefined : body;
+}
+
+function decodeBody(format: BodyFormat, bytes: Uint8Array): { readonly value: unknown } | { readonly reason: string } {
+  // A copy, so that a handler cannot change the bytes that are queued for its retry.
+  if (format === 'raw') return { value: new Uint8Array(bytes) };
   try {
     const text = UTF_8.decode(bytes);
-    if (provider.body === 'json-or-form' && !looksLikeJson(text)) {
-      return text === '' ? undefined : { value: formObject(text) };
-    }
-    const isForm = provider.body === 'json-or-form-payload' && text.startsWith(FORM_START);
-    const json = isForm ? new URLSearchParams(text).get('payload') : text;
-    return json === null ? undefined : { value: parseJson(json) };
-  } catch {
-    return undefined;
+    if (format === 'text') return { value: text };
+    if (format === 'json-or-form' && text !== '' && !looksLikeJson(text)) return { value: formObject(text) };
+    const isForm = format === 'json-or-form-payload' && text.startsWith(FORM_START);
+    return { value: parseJson(isForm ? (formFields(text)[0]?.[1] ?? '') : text) };
+  } catch (error) {
+    return { reason: error instanceof SyntaxError ? 'the body is not JSON' : 'the body is not UTF-8' };
   }
 }
 

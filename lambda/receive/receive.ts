@@ -2,15 +2,18 @@
  * One delivery, from request to outcome: verify → identify → for each event claim → handle → commit, or queue.
  * Nothing is written before the signature over the raw bytes is verified.
  */
+
 import type { Sources } from '../authoring/define-sources.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import type { DeliveryOutcome, Rejection } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
+import { milliseconds } from '../core/time.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';
 import { answerSigned, answerUnsigned, type HandshakeDeps, hasSignedHandshake } from './handshake.ts';
 import { identify } from './identify.ts';
 import { inflate, isKnownEncoding } from './inflate.ts';
 import { readBody } from './parse-body.ts';
+import { respondToProbe } from './probe.ts';
 import { type OnEndings, type ReceiveEventsDeps, receiveEvents, type TimedEnding } from './receive-events.ts';
 import { verify } from './verify.ts';
 
@@ -32,7 +35,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
     };
 
     if (source === undefined) return reject({ kind: 'unknown-source' });
-    const unsigned = answerUnsigned(source, request);
+    const unsigned = answerUnsigned(source, request) ?? respondToProbe(source.provider, request);
     if (unsigned !== undefined) return unsigned.kind === 'rejected' ? reject(unsigned.rejection) : unsigned;
     if (request.method !== 'POST') return reject({ kind: 'wrong-method' });
     if (request.body.length > deps.maxBodyBytes) return reject({ kind: 'too-large' });
@@ -61,6 +64,20 @@ export function createReceive(deps: ReceiveDeps): Receive {
     const identified = identify(source, request, inflated.bytes, verified);
     if (identified.kind !== 'identified') return reject(identified);
 
+    const { successStatus, successBody, emptyAnswers: isEmpty = false } = source.provider;
+    const handled = { kind: 'handled', isBatch: identified.isBatch, successStatus, successBody, isEmpty } as const;
+    const [first] = identified.items;
+    if (first?.kind === 'unusable' && first.ignored !== undefined) {
+      // Not reported to the history, where a backfill would find it.
+      const outcome = { kind: 'ignored' } as const;
+      deps.telemetry.eventEnded(
+        { ...first.ignored, source: source.name, secretIndex: verified.secretIndex },
+        outcome,
+        milliseconds(0),
+      );
+      return { ...handled, events: [{ eventId: first.ignored.eventId, outcome }] };
+    }
+
     const endings: TimedEnding[] = [];
     await receiveEvents(deps, source, identified, invocation, (ending) => {
       const { event, outcome, duration, count } = ending;
@@ -71,13 +88,10 @@ export function createReceive(deps: ReceiveDeps): Receive {
     });
     if (deps.onEndings !== undefined) await deps.onEndings(source, endings);
     return {
-      kind: 'handled',
+      ...handled,
       events: endings
         .toSorted((one, other) => placeOf(one.event) - placeOf(other.event))
         .map(({ event, outcome }) => ({ eventId: event.eventId, outcome })),
-      isBatch: identified.isBatch,
-      successStatus: source.provider.successStatus,
-      isEmpty: source.provider.emptyAnswers ?? false,
     };
   };
 }

@@ -47,12 +47,20 @@ function answerEvents(delivery: Extract<DeliveryOutcome, { readonly kind: 'handl
   const [first = { status: delivery.successStatus, outcome: 'ignored' }] = replies;
   const worst = replies.reduce((one, other) => (rank(other) > rank(one) ? other : one), first);
   const entries = delivery.events.map(({ eventId }, index) => ({ outcome: replies[index]?.outcome, eventId }));
-  return toAnswer(worst, delivery.isBatch ? { outcome: worst.outcome, events: entries } : entries[0]);
+  const response = toAnswer(worst, delivery.isBatch ? { outcome: worst.outcome, events: entries } : entries[0]);
+  const { successBody } = delivery;
+  if (successBody === undefined || worst.status !== 200) return response;
+  return {
+    ...response,
+    headers: { ...response.headers, 'content-type': successBody.contentType },
+    body: successBody.text,
+  };
 }
 
-const answerHandshake = ({ status, contentType, body }: HandshakeAnswer): HttpAnswer => ({
+const answerHandshake = ({ status, contentType, headers, body }: HandshakeAnswer): HttpAnswer => ({
   statusCode: status,
   headers: {
+    ...headers,
     ...(status === 204 ? {} : { 'content-type': contentType }),
     'x-content-type-options': 'nosniff',
     [OUTCOME_HEADER]: 'handshake',

@@ -12,6 +12,7 @@ import { verify as verifyGithub } from '@octokit/webhooks-methods';
 import { NodeRuntime, Webhooks as PaddleWebhooks } from '@paddle/paddle-node-sdk';
 import { EventWebhook } from '@sendgrid/eventwebhook';
 import '@shopify/shopify-api/adapters/web-api';
+import { parse as parseForm } from 'node:querystring';
 import { ApiVersion, LogSeverity, shopifyApi } from '@shopify/shopify-api';
 import { verifySlackRequest } from '@slack/bolt/dist/receivers/verify-request.js';
 import { verifyKey } from 'discord-interactions';
@@ -40,7 +41,6 @@ import {
   svix,
   twilio,
 } from '../../lambda/oncehook.ts';
-import { formObject } from '../../lambda/providers/engine/form.ts';
 import type { Delivery, Judge } from './delivery.ts';
 import { withPrivateKey, withSecret } from './sign.ts';
 import { SNS_JUDGE } from './sns.ts';
@@ -88,7 +88,7 @@ const TWILIO: Judge = {
     const text = Buffer.from(body).toString('utf8');
     return url.includes('bodySHA256')
       ? validateRequestWithBody(SECRET, signature, url, text, algorithm)
-      : validateRequest(SECRET, signature, url, formObject(text), algorithm);
+      : validateRequest(SECRET, signature, url, parseForm(text), algorithm);
   },
 };
 

@@ -1,9 +1,27 @@
-/** A form as an object of texts; a field that comes more than once is the list of its values. */
+/**
+ * The fields of a form, in order. Unlike `URLSearchParams`, it never substitutes a character.
+ *
+ * @throws URIError if percent escapes are not UTF-8.
+ */
+export const formFields = (text: string): readonly (readonly [string, string])[] =>
+  text
+    .replace(/^\?/, '')
+    .split('&')
+    .filter((field) => field !== '')
+    .map((field) => {
+      const at = field.includes('=') ? field.indexOf('=') : field.length;
+      return [decode(field.slice(0, at)), decode(field.slice(at + 1))];
+    });
+
+/** A percent sign that starts no escape stands for itself. */
+const decode = (text: string): string =>
+  decodeURIComponent(text.replaceAll('+', ' ').replace(/%(?![0-9a-f]{2})/gi, '%25'));
+
+/** A form as an object of strings; a repeated field is an array. @throws URIError as {@link formFields} does. */
 export function formObject(text: string): Readonly<Record<string, string | readonly string[]>> {
-  const form = new URLSearchParams(text);
   return Object.fromEntries(
-    [...new Set(form.keys())].map((name) => {
-      const values = form.getAll(name);
+    [...Map.groupBy(formFields(text), ([name]) => name)].map(([name, fields]) => {
+      const values = fields.map(([, value]) => value);
       const [only = ''] = values;
       return [name, values.length === 1 ? only : values];
     }),

@@ -14,6 +14,10 @@ export interface HandshakeMark {
  * HTML, and never longer than a challenge can be.
  */
 export type Handshake =
+  /** An unsigned request with this method, which gets an empty 200. Every source treats `HEAD` this way. */
+  | { readonly kind: 'probe'; readonly method: 'GET' | 'OPTIONS' }
+  /** The same for a posted form that has the first of these fields, and no unlisted one. */
+  | { readonly kind: 'probe'; readonly method: 'POST'; readonly fields: readonly [string, ...string[]] }
   /**
    * An unsigned request with a query parameter that is sent back as text. `where` has further
    * parameters and their values; `token` names one whose value's SHA-256, in hex, is known.

@@ -1,67 +1,62 @@
+import type { GenericOptions } from './generic-options.ts';
 import type { LocationText } from './location.ts';
-import type { BodyFormat } from './preset.ts';
 
-/** How a sender without a preset of its own signs and names its deliveries. */
-export interface HmacOptions {
-  /** The header with the signature. Header names may be written in any case. */
+/** How a provider without a preset signs its deliveries and identifies its events. Header names are case-insensitive. */
+export interface HmacOptions extends GenericOptions {
+  /** The signature header. */
   readonly header: string;
-  /** @default 'sha256' */
+  /** The hash function of the HMAC. @default 'sha256' */
   readonly hash?: 'sha1' | 'sha256' | 'sha512';
-  /** @default 'hex' */
+  /** The encoding of the signature. @default 'hex' */
   readonly encoding?: 'hex' | 'base64';
-  /** Fixed text before the signature, such as `sha256=`. */
+  /** A fixed string before the signature, such as `sha256=`. */
   readonly prefix?: string;
   /**
-   * What is signed: text with `{body}`, `{timestamp}` and `{id}` in it, for example
-   * `{timestamp}.{body}`.
+   * A template of the signed content, with `{body}` and optionally `{timestamp}` and `{id}`.
    *
    * @default '{body}'
    */
   readonly signed?: string;
-  /** The header with the signed timestamp; goes with `{timestamp}`. 300 s in both directions are let pass. */
+  /** The header that holds `{timestamp}`. It must be within 300 seconds of now, unless the source sets `toleranceSeconds`. */
   readonly timestampHeader?: string;
-  /** @default 's' */
+  /** The unit of that timestamp. @default 's' */
   readonly timestampUnit?: 's' | 'ms';
-  /** The header with the signed id; goes with `{id}`. */
+  /** The header that holds `{id}`. */
   readonly idHeader?: string;
-  /** How the secret becomes key bytes. @default 'utf8' */
+  /** How the secret is decoded into key bytes. @default 'utf8' */
   readonly secretEncoding?: 'utf8' | 'base64' | 'hex';
-  /** White space around the signature and the case of hex digits are let pass. @default true */
+  /** Whether whitespace around the signature and upper-case hex digits are accepted. @default true */
   readonly lenient?: boolean;
-  /** What of a compressed body is signed: the bytes on the wire, or what they inflate to. @default 'wire' */
+  /** Whether a compressed body is signed as sent or after decompression. @default 'wire' */
   readonly signs?: 'wire' | 'inflated';
 
-  /** @default 'json' */
-  readonly body?: BodyFormat;
   /**
-   * Where the event id is; of several, the first that holds one. Prefer the body: a
-   * header is signed only where it is `idHeader`. `body-hash` is for senders without ids: equal bodies
-   * are then one event, however often it happened.
+   * Where the event ID is; of several locations, the first with a value. Prefer the body, because only `idHeader` is signed.
+   *
+   * For providers without IDs, `body-hash` treats equal bodies, or equal entries of different batches, as duplicates.
+   * `batch-position` treats entries as duplicates only if the whole batch is equal.
    */
   readonly id: LocationText | 'body-hash' | 'batch-position' | readonly LocationText[];
-  /**
-   * Where the event type is, most specific first. A list inside the list is joined with dots, and passed
-   * over where a part of it is absent.
-   */
-  readonly type: LocationText | readonly (LocationText | readonly LocationText[])[];
-  /** Where the event's own time is. Without it, an event is as old as its first copy. */
+  /** Where the event's own time is. Without it, an event's age counts from its first delivery. */
   readonly eventTime?: { readonly from: LocationText; readonly unit: 's' | 'ms' | 'iso8601' };
-  /** The array of events, `$` for the body itself, where one delivery carries several; the paths above start in each. */
+  /** The array of events in a batch; `$` is the body itself. Other paths are then relative to each entry. */
   readonly batch?: '$' | `$.${string}`;
   /**
-   * More headers that handlers may see, beside those named above, `content-type` and `user-agent`. None
-   * that authenticates: the signature's, `authorization`, `cookie` and their like are refused.
+   * Headers that handlers see, besides `content-type`, `user-agent` and those used as locations. Headers that authenticate,
+   * such as the signature, `authorization` and `cookie`, are rejected.
    */
   readonly headers?: readonly string[];
 
-  /** @default 200 */
+  /** The HTTP status of a successful response. @default 200 */
   readonly successStatus?: 200 | 204;
-  /** Whether no answer has a body, as Xero demands; its header `x-oncehook-outcome` stays. @default false */
+  /** A fixed plain-text body for successful responses, in place of the JSON outcome. */
+  readonly successBody?: string;
+  /** Whether all responses have an empty body, as Xero requires. `x-oncehook-outcome` is still set. @default false */
   readonly emptyAnswers?: boolean;
-  /** How long the sender waits for an answer, where it says so. */
+  /** How long the provider waits for a response, if known. */
   readonly deadlineSeconds?: number;
-  /** Hours over which the sender may send one event again. @default 72 */
+  /** How long the provider may retry an event. @default 72 */
   readonly retryHorizonHours?: number;
-  /** Whether the sender sends again by itself when it sees no success. No guess is safe here, so there is no default. */
+  /** Whether the provider retries failed deliveries automatically. If not, events are queued before they are processed. */
   readonly redelivers: boolean;
 }

@@ -86,7 +86,7 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   /** Returns types that locations cannot express, or `undefined` to use `type`. Must not throw. */
   readonly classify?: (body: unknown, headers: Readonly<Record<string, string>>) => readonly string[] | undefined;
   /** The type of an event that has none. Without it such an event is malformed. */
-  readonly defaultType?: string;
+  readonly defaultType?: string | undefined;
   /** Types of control messages, such as pings and revocations. Only an exact key in `on` matches them, never a wildcard. */
   readonly controlTypes?: readonly string[];
   /** Body paths of the default history tags, such as customer and order IDs: at most five. A source's `tags` replaces them. */

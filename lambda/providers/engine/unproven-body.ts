@@ -4,6 +4,7 @@
  * without keeping large integers, which would take ten times as long; and the fields of a form are counted before one is read.
  */
 
+import { formFields } from './form.ts';
 import { textAt } from './read-location.ts';
 
 /**
@@ -26,9 +27,13 @@ export function unprovenJson(bytes: Uint8Array): unknown {
   }
 }
 
-/** The fields of a form in the order they came; `undefined` for more than `most`. */
+/** The fields of a form in the order they came; `undefined` for more than `most`, or escapes that are not UTF-8. */
 export function unprovenForm(text: string, most: number): readonly (readonly [string, string])[] | undefined {
-  return text.split('&', most + 1).length > most ? undefined : [...new URLSearchParams(text)];
+  try {
+    return text.split('&', most + 1).length > most ? undefined : formFields(text);
+  } catch {
+    return undefined;
+  }
 }
 
 /**

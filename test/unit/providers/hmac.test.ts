@@ -49,6 +49,7 @@ describe('hmac()', () => {
       id: [{ json: ['id'] }],
       type: [[{ json: ['type'] }]],
       commasInHeaders: true,
+      defaultType: 'event',
       headers: ['content-type', 'user-agent'],
       successStatus: 200,
       deadline: undefined,
@@ -116,7 +117,7 @@ describe('hmac()', () => {
     expect(hmac({ ...LEAST, id: 'body-hash' }).id).toEqual([]);
   });
 
-  it.each(['header', 'id', 'type', 'redelivers'])('refuses to be built without %s', (option) => {
+  it.each(['header', 'id', 'redelivers'])('refuses to be built without %s', (option) => {
     expect(() => build({ [option]: undefined })).toThrow(new RegExp(`hmac\\(\\) needs ${option}: `));
   });
 

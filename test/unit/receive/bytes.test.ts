@@ -83,7 +83,6 @@ describe('bytes', () => {
     ['white space', '   '],
     ['half an object', '{"id":'],
     ['bytes that are not UTF-8', Buffer.from([0x7b, 0xff, 0x7d])],
-    ['no type', '{"id":"e1"}'],
   ])('that are %s are malformed and write nothing', async (_case, body) => {
     const receiver = await make();
 

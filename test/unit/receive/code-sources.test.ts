@@ -220,9 +220,7 @@ describe('a payload on file', () => {
     const answers = [await receiver.send('adyen', payload), await receiver.send('adyen', payload)];
 
     const eventIds = ['AUTHORISATION|TSTPSP0000000001|true', 'CAPTURE|TSTPSP0000000002|true'];
-    const outcome = 'queued';
-    const answered = { outcome, events: eventIds.map((eventId) => ({ outcome, eventId })) };
-    expect(answers.map(bodyOf)).toEqual([answered, answered]);
+    expect(answers.map(({ body }) => body)).toEqual(['[accepted]', '[accepted]']);
     await receiver.workAll();
     expect(receiver.endings()).toEqual(
       ['processed', 'duplicate'].flatMap((kind) => eventIds.map((eventId) => ({ eventId, kind }))),
@@ -244,10 +242,7 @@ describe('a payload on file', () => {
     });
 
     const eventId = 'body_99fcb0da6bc0568b7eb9b3957d2267306c2b6838be4d7bd0616a8ca116b5854f';
-    expect([bodyOf(first), bodyOf(second)]).toEqual([
-      { outcome: 'queued', eventId },
-      { outcome: 'queued', eventId },
-    ]);
+    expect([first.body, second.body]).toEqual(['<Response/>', '<Response/>']);
     await receiver.workAll();
     expect(receiver.endings()).toEqual([
       { eventId, kind: 'processed' },

@@ -160,7 +160,7 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
   it('goes by no other method', async () => {
     const receiver = await make();
 
-    for (const method of ['GET', 'PUT', 'HEAD', 'OPTIONS', 'DELETE']) {
+    for (const method of ['GET', 'PUT', 'OPTIONS', 'DELETE']) {
       expect((await receiver.send(source, { ...delivery('c'), method })).statusCode).toBe(405);
     }
   });
@@ -291,7 +291,7 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
   it('goes by no other method', async () => {
     const receiver = await make();
 
-    for (const other of ['GET', 'PUT', 'HEAD', 'OPTIONS', 'DELETE'].filter((one) => one !== method)) {
+    for (const other of ['GET', 'PUT', 'OPTIONS', 'DELETE'].filter((one) => one !== method)) {
       expect((await ask(receiver, 'c', other)).statusCode).toBe(405);
     }
   });

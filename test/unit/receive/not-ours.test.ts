@@ -9,7 +9,7 @@ describe('a request that is not ours', () => {
     expect((await receiver.send('nobody', { body: '{}' })).statusCode).toBe(404);
   });
 
-  it.each(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS'])('by %s is answered 405', async (method) => {
+  it.each(['GET', 'PUT', 'DELETE', 'OPTIONS'])('by %s is answered 405', async (method) => {
     const receiver = await make();
 
     const answer = await receiver.send('plain', { body: '', method });

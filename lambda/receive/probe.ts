@@ -1,0 +1,29 @@
+/** Probes: unsigned requests by which a provider checks that the URL responds. Nothing is read, written or echoed. */
+import type { InboundRequest } from '../core/event.ts';
+import type { HandshakeAnswer } from '../core/outcome.ts';
+import type { Handshake } from '../providers/engine/handshake.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
+import { unprovenForm } from '../providers/engine/unproven-body.ts';
+
+/** Known probe forms are under 100 bytes. Longer bodies are not parsed before verification. */
+const MAX_PROBE_BYTES = 1024;
+
+/** @see https://github.com/cloudevents/spec/blob/main/cloudevents/http-webhook.md#4-abuse-protection */
+const CLOUDEVENTS_CONSENT = { allow: 'POST', 'webhook-allowed-origin': '*', 'webhook-allowed-rate': '*' };
+
+const EMPTY: HandshakeAnswer = { kind: 'handshake', status: 200, contentType: 'text/plain; charset=utf-8', body: '' };
+
+/** @returns `undefined` if the request is not a probe of this provider. */
+export function respondToProbe({ handshake = [] }: AnyPreset, request: InboundRequest): HandshakeAnswer | undefined {
+  if (request.method !== 'HEAD' && !handshake.some((one) => isProbe(one, request))) return undefined;
+  return request.method === 'OPTIONS' ? { ...EMPTY, headers: CLOUDEVENTS_CONSENT } : EMPTY;
+}
+
+function isProbe(handshake: Handshake, { method, body }: InboundRequest): boolean {
+  if (handshake.kind !== 'probe' || handshake.method !== method) return false;
+  if (handshake.method !== 'POST') return true;
+  if (body.length > MAX_PROBE_BYTES) return false;
+  const { fields } = handshake;
+  const names = unprovenForm(Buffer.from(body).toString(), fields.length)?.map(([name]) => name) ?? [];
+  return names.includes(fields[0]) && names.every((name) => fields.includes(name));
+}
