@@ -10,25 +10,19 @@ import type { SecretFormat } from './engine/scheme.ts';
 import { unprovenJson } from './engine/unproven-body.ts';
 
 /**
- * Adyen, standard webhooks (payments). Its platform webhooks sign the body, as `hmac()` describes with `header:
- * 'HmacSignature'`, `encoding: 'base64'` and `secretEncoding: 'hex'`.
+ * Adyen standard (payment) webhooks. For webhooks with a signature header, use `hmac()` with `header: 'HmacSignature'`,
+ * `encoding: 'base64'` and `secretEncoding: 'hex'`.
  *
- * - Signature: in each item, `additionalData.hmacSignature`, base64 of an HMAC-SHA256 with the key's hex
- *   decoded over `pspReference:originalReference:merchantAccountCode:merchantReference:amount.value:amount.currency:eventCode:success`,
- *   nothing for what is missing and nothing escaped (read in the official SDK, @adyen/api-library 32.1.0). One
- *   item that is not genuine refuses the delivery. A colon could move the borders between the fields, so one is
- *   refused but in `merchantReference`, the only field that merchants write as they like.
- * - Only these eight fields are protected. A delivery with another `reason` or `eventDate` is as genuine
- *   as before; a receiver cannot tell, so it is accepted, and a handler must not rely on other fields.
- * - No time is signed, so only the inbox stops a replay.
- * - The id is `eventCode` with `pspReference` and `success`, all signed: duplicates share them (second-hand). One payment can
- *   be refused and, seconds later, authorised under one `pspReference` (reported: Adyen/adyen-commercetools issue 1324).
- *   The type is `eventCode`. `eventDate` orders (second-hand), may differ between duplicates and is not signed.
- * - A delivery carries `notificationItems`, normally one; the SDK's own tool takes the first and only.
- * - Any 2xx within 10 s (documented). The older contract asked for the text `[accepted]` (recalled, not
- *   confirmed) and is not kept.
- * - Adyen sends again after 9, 18 and 27 s, then from its queue for up to 30 days (documented).
- * - A new key takes time to spread: the one before it stays valid for a while (documented).
+ * - Signature: each item has an HMAC-SHA256 of `pspReference`, `originalReference`, `merchantAccountCode`,
+ *   `merchantReference`, `amount.value`, `amount.currency`, `eventCode` and `success` (`@adyen/api-library` 32.1.0).
+ *   **Handlers must not trust other fields.** One invalid item rejects the delivery, as does a colon in a signed field
+ *   other than `merchantReference`. No timestamp is signed.
+ * - Secret: the HMAC key in hex. Keep the previous key for a while after a rotation.
+ * - Event ID: `eventCode`, `pspReference` and `success` (unconfirmed), because a payment can be refused and then
+ *   authorised (Adyen/adyen-commercetools#1324). Reports add `merchantAccountCode`. `eventDate` is unsigned and may
+ *   differ between duplicates.
+ * - Type: `eventCode`.
+ * - Response: `[accepted]`, which older webhook configurations require, within 10 s. Adyen retries for up to 30 days.
  *
  * @see https://docs.adyen.com/development-resources/webhooks/verify-hmac-signatures
  * @see https://docs.adyen.com/development-resources/webhooks/handle-webhook-events

@@ -11,24 +11,17 @@ import { findStaleness } from './engine/signed-timestamp.ts';
 import { unprovenJson } from './engine/unproven-body.ts';
 
 /**
- * Amazon SNS over HTTPS, also of others who notify by it, such as bKash. Raw message delivery is not
- * signed and not accepted.
+ * Amazon SNS over HTTPS, including providers that notify through it, such as bKash. Raw message delivery is unsigned
+ * and rejected.
  *
- * - Signature: `Signature`, base64 of RSA with SHA-1 (`SignatureVersion` 1) or SHA-256 (2) over the lines of
- *   name and value of certain fields, with the certificate at `SigningCertURL` (documented; read in
- *   sns-validator 0.3.5). `MessageAttributes` is not signed. Nothing is escaped there, so a value could be read
- *   as further lines, and one signature be good for two ids: a line break is refused but in `Message`, and so
- *   is a `MessageId` that is no UUID, which each is (documented).
- * - The "secret" is the topic's ARN. It is no secret, but SNS signs for everybody's topics, and AWS says to
- *   refuse an unexpected one (documented). A delivery of another topic is refused before anything is
- *   asked for, and the certificate comes from the SNS host of the topic's own Region and no other.
- * - `SubscriptionConfirmation` is answered by confirming, at that host, the configured topic with the token that
- *   was signed; the URL in the message is not followed. `UnsubscribeConfirmation` is an event like
- *   `Notification`, so that a handler can see it.
- * - The id is `MessageId`, the same on a retry (documented); the event's time is `Timestamp`, when it was published.
- *   The signature stays valid for ever: only the inbox stops a replay, or `toleranceSeconds` on the source, which
- *   has to be longer than the retries.
- * - Deadline 15 s, retries over at most an hour (recalled, not confirmed).
+ * - Signature: RSA with SHA-1 or SHA-256 (sns-validator 0.3.5), with a certificate from the SNS host of the topic's
+ *   Region. `MessageAttributes` is unsigned. Line breaks outside `Message` and IDs that are not UUIDs are rejected,
+ *   because they could make one signature valid for two events.
+ * - Secret: the topic ARN. SNS signs for every account, so other topics are rejected.
+ * - Event ID: `MessageId`. Signatures never expire; a `toleranceSeconds` on the source must exceed the retry period.
+ * - Type: `Notification`, or the control message `UnsubscribeConfirmation`.
+ * - `SubscriptionConfirmation` confirms the configured topic at that host. The URL in the message is not followed.
+ * - Timeout 15 s, retries for up to an hour (both unconfirmed).
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-verify-signature-of-message.html
  * @see https://docs.aws.amazon.com/sns/latest/dg/http-subscription-confirmation-json.html

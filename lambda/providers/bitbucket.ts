@@ -3,19 +3,13 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { BitbucketEventType } from './event-types.ts';
 
 /**
- * Bitbucket Cloud.
+ * Bitbucket Cloud webhooks. Set a secret in Bitbucket; unsigned deliveries are rejected.
  *
- * - Signature: `sha256=<hex>` in `x-hub-signature`, HMAC-SHA256 over the body with the secret as text
- *   (second-hand, and confirmed by the documented vector). Without a secret at Bitbucket nothing is signed,
- *   and everything is refused. No timestamp is signed, so only the inbox stops a replay.
- * - The id is `x-request-uuid` with `x-hook-uuid`, the same on every attempt (second-hand). The signature
- *   does not cover them, and the body has no id: whoever holds a genuine delivery can send it again under
- *   another id.
- * - The type is `x-event-key`, such as `repo:push`; not signed either.
- * - Bodies above 256 kB are not sent at all (documented).
- * - Deadline 10 s, and two more tries after a 5xx or a time-out (both recalled, not confirmed). Because few
- *   and unconfirmed tries are none to rely on, `redelivers` is false. Three days leave room for a resend by
- *   hand.
+ * - Signature: HMAC-SHA256 of the body in `x-hub-signature`. No timestamp is signed.
+ * - Event ID: the unsigned headers `x-request-uuid` and `x-hook-uuid`, stable across attempts (unconfirmed).
+ * - Type: the unsigned header `x-event-key`, such as `repo:push`.
+ * - Bitbucket does not send bodies over 256 kB.
+ * - Timeout 10 s and two retries (both unconfirmed), too few to rely on, so events are always queued.
  *
  * @see https://support.atlassian.com/bitbucket-cloud/docs/manage-webhooks/
  */

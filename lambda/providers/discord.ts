@@ -3,20 +3,14 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { DiscordEventType } from './event-types.ts';
 
 /**
- * Discord webhook events. Interactions are signed the same way, but want an answer of their own within 3 s
- * and are not events.
+ * Discord webhook events. Interactions need a computed response and are unsupported.
  *
- * - Signature: Ed25519, 128 hex digits in `x-signature-ed25519`, over `<x-signature-timestamp><body>`. The
- *   "secret" is the application's public key, 64 hex digits (read in the official SDK, discord-interactions
- *   4.4.0). The digits are decoded, so upper case verifies, as in the SDK.
- * - Discord names no tolerance and neither does its SDK, so an old timestamp passes and the inbox stops the
- *   replay; `toleranceSeconds` on the source sets a limit.
- * - A wrong signature has to be answered with 401: Discord sends some on purpose, and removes the URL
- *   (documented).
- * - An event has no id. Its time has microseconds, so the body's hash names it.
- * - Success is 204 without a body; deadline 3 s; retries for up to 10 minutes; no order (all documented).
- * - Handshakes, both signed: the PING of webhook events, `type` 0, is answered 204, that of interactions,
- *   `type` 1 without an `event`, with `{"type":1}` (documented).
+ * - Signature: Ed25519 of timestamp and body (discord-interactions 4.4.0). Any age is accepted unless the source sets
+ *   `toleranceSeconds`. Discord sends invalid signatures on purpose and expects 401.
+ * - Secret: the application's public key, 64 hex digits.
+ * - Event ID: the hash of the body, which holds a microsecond timestamp.
+ * - Type: `event.type`. Pings get Discord's expected response and are not events.
+ * - Response: 204 within 3 s. Discord retries for up to 10 minutes and guarantees no order.
  *
  * @see https://docs.discord.com/developers/events/webhook-events
  */

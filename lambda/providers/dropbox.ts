@@ -3,18 +3,14 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { DropboxEventType } from './event-types.ts';
 
 /**
- * Dropbox: notifications that something changed for some accounts, and no more than that.
+ * Dropbox change notifications. All facts here are unconfirmed.
  *
- * - Signature: bare hex in `x-dropbox-signature`, HMAC-SHA256 over the body with the app secret as text
- *   (recalled, not confirmed). No timestamp is signed.
- * - A notification has neither id nor time, and the next one for the same account has the same body. Were
- *   equal bodies one event, changes would be missed for as long as the dedup window; so every delivery is
- *   an event, and a copy makes the handler look once more. Let it list the changes from a stored cursor,
- *   which can be repeated.
- * - All of them have the type `changes`: the body names no other.
- * - Deadline 10 s, retries for some minutes (recalled, not confirmed; a day is assumed).
- * - Handshake: a GET with `challenge` in the query, not signed, is answered with it as text (recalled, not
- *   confirmed).
+ * - Signature: HMAC-SHA256 of the body in `x-dropbox-signature`, with the app secret. No timestamp is signed.
+ * - **Every delivery is a new event**, because different changes have equal bodies. Make the handler idempotent by
+ *   listing changes from a stored cursor.
+ * - Type: always `changes`.
+ * - URL check: the `challenge` of a GET is echoed.
+ * - Timeout 10 s. Dropbox retries for some minutes; the preset assumes a day.
  *
  * @see https://www.dropbox.com/developers/reference/webhooks
  */

@@ -4,23 +4,17 @@ import type { BodiesByNameAndAction, NamedPayload, TypedBodies } from './engine/
 import type { GithubEventType } from './event-types.ts';
 
 /**
- * GitHub webhooks of repositories, organisations and Apps.
+ * GitHub webhooks of repositories, organisations and apps, as JSON or as a form. With `github<EmitterWebhookEvent>()`,
+ * using the type from `@octokit/webhooks`, each key of `on` selects the type of `event.body`.
  *
- * - Signature: `sha256=<hex>` in `x-hub-signature-256`, HMAC-SHA256 over the body with the
- *   secret as text (documented; read in the official SDK, @octokit/webhooks-methods
- *   6.0.0). The older `x-hub-signature` with SHA-1 is not looked at. GitHub signs no
- *   timestamp, so only the inbox stops a replay.
- * - The id is the `x-github-delivery` header, the same when it is redelivered by hand (documented). The signature does not
- *   cover it: somebody who holds a genuine delivery can send it again under another id. The body cannot replace it: a
- *   `membership` or a `workflow_dispatch` says no time, and the next one has the same bytes (read in
- *   @octokit/webhooks-types 7.6.1). `docs/reference/providers.md` shows an `id` for pushes.
- * - The type is `x-github-event`, with the body's `action` where there is one: `issues.opened`,
- *   then `issues` (documented). This header is not signed either.
- * - Body: JSON, or a form with one field `payload`, signed over the form's bytes (recalled, not
- *   confirmed).
- * - Deadline 10 s (documented). GitHub never retries by itself (documented); deliveries of the
- *   last 3 days can be redelivered by hand or over the API (second-hand).
- * - The `x-github-hook-…` headers are recalled, not confirmed; a handler gets what is there.
+ * - Signature: HMAC-SHA256 of the body in `x-hub-signature-256` (`@octokit/webhooks-methods` 6.0.0). The SHA-1 header
+ *   is ignored. No timestamp is signed.
+ * - Event ID: the unsigned header `x-github-delivery`, stable across manual redeliveries. A body hash would lose
+ *   events: two `workflow_dispatch` events can have equal bodies.
+ * - Type: the unsigned header `x-github-event`, with and without `action`: `issues.opened`, then `issues`. `ping` and
+ *   `meta` are control messages.
+ * - Timeout 10 s. GitHub never retries, so events are always queued. Manual redelivery is possible for 3 days
+ *   (unconfirmed).
  *
  * @see https://docs.github.com/en/webhooks/using-webhooks/validating-webhook-deliveries
  * @see https://docs.github.com/en/webhooks/using-webhooks/handling-failed-webhook-deliveries

@@ -7,8 +7,7 @@ import type { GitlabEventType } from './event-types.ts';
 
 export interface GitlabOptions {
   /**
-   * What is set at GitLab: a signing token, from GitLab 19.0 on, or the older secret token, which is sent
-   * in clear and proves nothing about the body.
+   * The credential configured in GitLab: a signing token (GitLab 19.0 and later), or the older secret token.
    *
    * @default 'signing-token'
    */
@@ -16,21 +15,16 @@ export interface GitlabOptions {
 }
 
 /**
- * GitLab.
+ * GitLab webhooks and system hooks.
  *
- * - Signing token: Standard Webhooks in `webhook-id`, `webhook-timestamp` and `webhook-signature`, the
- *   secret `whsec_` and 32 bytes in base64 (documented in merge requests 230944 and 231325).
- * - Secret token: `x-gitlab-token` holds the secret itself, which is compared in constant time
- *   (documented). It does not cover the body and stops no replay: whoever sees one delivery can send any
- *   other. Both may be set while one moves to the other.
- * - The id is `webhook-id`, which equals `idempotency-key`; without a signature it is the latter, from
- *   GitLab 17.4 on. Both stay the same over a resend (documented). `x-gitlab-event-uuid` is shared by hooks
- *   that set each other off, so it is no id.
- * - Type: `object_kind` of the body, with the action first: `merge_request.open`, `merge_request`; system
- *   hooks have `event_name`. A custom template can take these fields away.
- * - Deadline 10 s on gitlab.com (second-hand). No delivery is sent again by itself as far as is documented;
- *   four failures in a row pause the hook, forty end it, 4xx and 5xx alike (documented). People can resend
- *   by hand, three days of which are allowed for.
+ * - Signature: Standard Webhooks, with a `whsec_` signing token. The older secret token is sent in clear in
+ *   `x-gitlab-token` and does not protect the body. GitLab can send both during a migration.
+ * - Event ID: `webhook-id`, or `idempotency-key` with a secret token (GitLab 17.4 and later). `x-gitlab-event-uuid` is
+ *   shared by recursive hooks and is not used.
+ * - Type: `object_kind` with and without the action (`merge_request.open`, `merge_request`), or `event_name`. A custom
+ *   template without them has the type `event`.
+ * - Timeout 10 s (unconfirmed). No retries are documented, so events are always queued. Four consecutive failures pause
+ *   the hook, and forty disable it.
  *
  * @see https://docs.gitlab.com/user/project/integrations/webhooks/
  */

@@ -2,15 +2,12 @@ import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 
 /**
- * GoCardless.
+ * GoCardless webhooks. Each element of `events` is an event.
  *
- * - Signature: bare hex in `webhook-signature`, HMAC-SHA256 over the body with the endpoint's secret as text (read in the
- *   official SDK, gocardless-nodejs, whose test vector verifies). No time is signed.
- * - A batch: `events`, each with an `id` that it keeps over retries and in other batches (second-hand). They may come out of
- *   order (documented); `created_at` says when each happened.
+ * - Signature: HMAC-SHA256 of the body in `webhook-signature` (gocardless-nodejs). No timestamp is signed.
+ * - Event ID: `id`, stable across retries and batches (unconfirmed). Events may arrive out of order; use `created_at`.
  * - Type: `payments.confirmed`, then `payments`.
- * - Deadline 10 s, any 2xx is success, 8 retries at growing intervals, of which the first are 1, 2 and 10 minutes
- *   (documented). How long they take in all is not published; three days are a guess to the safe side.
+ * - Timeout 10 s, 8 retries. Their duration is not published; the preset assumes three days.
  *
  * @see https://developer.gocardless.com/getting-started/partners/staying-up-to-date-with-webhooks/
  * @see https://support.gocardless.com/hc/en-nz/articles/360000989989-Webhook-retries-failures

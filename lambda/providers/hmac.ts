@@ -19,7 +19,7 @@ import { parseSignedTemplate } from './engine/signed-template.ts';
 const RETRY_HORIZON_HOURS = 72;
 
 /**
- * Any sender that puts an HMAC of the body into a header.
+ * Describes any provider that sends an HMAC of the body in a header.
  *
  * @example
  * shop: {
@@ -35,7 +35,7 @@ const RETRY_HORIZON_HOURS = 72;
  *   on: { 'order.paid': creditOrder },
  * }
  *
- * @throws UserError that names the options it does not know, or all that are missing or wrong.
+ * @throws UserError listing the unknown, missing and invalid options.
  */
 export function hmac(options: HmacOptions): ProviderPreset {
   const given = optionsOf('hmac', options, rules());
@@ -64,7 +64,9 @@ export function hmac(options: HmacOptions): ProviderPreset {
     problems.push('cannot send successBody with emptyAnswers or successStatus 204: remove one of them');
   }
   if (signed.includes('timestamp') !== (timestampHeader !== undefined)) {
-    problems.push('needs timestampHeader and {timestamp} in signed together: only a signed time proves anything');
+    problems.push(
+      'needs timestampHeader and {timestamp} in signed together: an unsigned timestamp does not prevent replays',
+    );
   }
   if (signed.includes('id') !== (idHeader !== undefined)) problems.push('needs idHeader and {id} in signed together');
   if (timestampUnit !== undefined && timestampHeader === undefined) {

@@ -5,27 +5,22 @@ import type { Scheme } from './engine/scheme.ts';
 import type { HubspotEventType } from './event-types.ts';
 
 export interface HubspotOptions {
-  /** Which of the signatures is checked; a delivery may have several. @default 'v3' */
+  /** The signature version to verify; a delivery may carry several. @default 'v3' */
   readonly signature?: 'v1' | 'v2' | 'v3';
 }
 
 /**
- * HubSpot.
+ * HubSpot app subscriptions (batches of up to 100) and workflow webhooks (single objects).
  *
- * - v3: bare base64 in `x-hubspot-signature-v3`, HMAC-SHA256 over
- *   `<method><URL><body><x-hubspot-request-timestamp>` with the client secret as text, 300 s (read in the
- *   official SDK, @hubspot/api-client 13.5.0; its limit is into the past, here it is both). Set `publicUrl`
- *   on the source. HubSpot signs a URL in which some percent escapes are decoded (second-hand), so one with
- *   escapes in its query is to be given whole and decoded.
- * - v1 and v2: hex in `x-hubspot-signature`, the plain SHA-256 of secret and body, or of secret, method,
- *   URL and body (documented vectors in the same SDK). No time is signed. Whoever sees one can append bytes
- *   after it, beginning with padding that is no JSON, so nothing comes of it here. Classic subscriptions
- *   send v1 (documented); take v3 where there is one.
- * - A batch: an array of up to 100 events (documented). An `eventId` alone may repeat (recalled, not
- *   confirmed), so an event is named by portal, subscription, `eventId`, `occurredAt` and object. A new association is told
- *   of from both its ends (documented), so both are in its name. `attemptNumber` grows with each retry and is not.
- * - Type: `subscriptionType`, such as `contact.creation`. Order: `occurredAt`, milliseconds; not promised.
- * - Deadline 5 s a batch, up to 10 retries over 24 h (documented).
+ * - Signature v3: HMAC-SHA256 of method, URL, body and timestamp with the client secret, within 300 s
+ *   (`@hubspot/api-client` 13.5.0). Set `publicUrl` on the source. If its query has percent escapes, give it whole and
+ *   decoded (unconfirmed).
+ * - Signatures v1 and v2: a plain SHA-256 without a timestamp. Prefer v3 where HubSpot sends it.
+ * - Event ID: portal, subscription, `eventId`, `occurredAt`, and the object or both ends of an association, because
+ *   `eventId` alone may repeat (unconfirmed). Workflows use `callbackId` or the body hash, so include a property that
+ *   changes.
+ * - Type: `subscriptionType`, or `workflow`. Order by `occurredAt`.
+ * - Timeout 5 s, 10 retries over 24 hours. Workflows retry for 3 days and need a dedup window at least that long.
  *
  * @see https://developers.hubspot.com/docs/apps/legacy-apps/authentication/validating-requests
  * @see https://developers.hubspot.com/changelog/bugfix-webhook-associationchanges

@@ -3,15 +3,14 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { IntercomEventType } from './event-types.ts';
 
 /**
- * Intercom.
+ * Intercom webhooks.
  *
- * - Signature: `sha1=<hex>` in `x-hub-signature`, HMAC-SHA1 over the body with the app's client secret as
- *   text (second-hand, from several sources). SHA-1 is enough inside an HMAC. No timestamp is signed.
- * - `id`, `notif_…`, names the notification (that it stays on a retry is recalled, not confirmed); `topic`
- *   is the type.
- * - Order is not promised; `created_at`, whole seconds, is to be used (documented).
- * - Deadline 5 s, and slower than 500 ms costs priority; success is 200; failures are sent again, how often
- *   is not said; 1,000 errors in a row pause the endpoint (all documented). A day is assumed.
+ * - Signature: HMAC-SHA1 of the body in `x-hub-signature`, with the client secret (unconfirmed). No timestamp is
+ *   signed.
+ * - Event ID: `id`, stable across retries (unconfirmed). Events may arrive out of order; use `created_at`.
+ * - Type: `topic`. `ping` is a control message.
+ * - Timeout 5 s. Responses slower than 500 ms lower the priority, and 1,000 consecutive errors pause the endpoint. The
+ *   preset assumes retries for a day.
  *
  * @see https://developers.intercom.com/docs/webhooks
  */

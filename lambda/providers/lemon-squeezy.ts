@@ -3,17 +3,13 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { LemonSqueezyEventType } from './event-types.ts';
 
 /**
- * Lemon Squeezy.
+ * Lemon Squeezy webhooks.
  *
- * - Signature: bare hex in `x-signature`, HMAC-SHA256 over the body with the signing secret as text
- *   (second-hand, confirmed by a vector). No timestamp is signed, so only the inbox stops a replay.
- * - An event has no id: `meta.webhook_id` names the webhook. It is named by event name, the id of what it
- *   is about and that one's `updated_at`, all of them signed. That time has whole seconds (documented), and one update of a
- *   subscription follows another sooner (reported: lmsqueezy/lemonsqueezy.js issue 116); so the name of a subscription's
- *   event also has what can be changed: status, variant and quantity.
- * - Type: `meta.event_name`, and not `x-event-name`, which is not signed.
- * - Only 200 counts as success; retries after 5, 25 and 125 s (recalled, not confirmed). A day leaves room
- *   for a resend by hand.
+ * - Signature: HMAC-SHA256 of the body in `x-signature`. No timestamp is signed.
+ * - Event ID: event name, object ID and `updated_at`. Subscriptions can change twice within a second
+ *   (lmsqueezy/lemonsqueezy.js#116), so theirs also includes status, variant and quantity.
+ * - Type: the signed field `meta.event_name`.
+ * - Retries after 5, 25 and 125 s (unconfirmed). The preset allows a day for manual resends.
  *
  * @see https://docs.lemonsqueezy.com/help/webhooks/signing-requests
  * @see https://docs.lemonsqueezy.com/guides/developer-guide/webhooks

@@ -3,19 +3,14 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { LinearEventType } from './event-types.ts';
 
 /**
- * Linear.
+ * Linear webhooks.
  *
- * - Signature: bare hex in `linear-signature`, HMAC-SHA256 over the body with the secret as text (read in
- *   the official SDK, @linear/sdk 98.0.0).
- * - Freshness: `webhookTimestamp`, milliseconds inside the signed body, within 60 s in both directions as
- *   in the SDK. The header `linear-timestamp` is not signed and not looked at. Retries get a new time
- *   (second-hand), so the window does not refuse them.
- * - The id is made of what is signed: action, type, and the id and `updatedAt` of what changed. Where the
- *   data has no such time it is `linear-delivery`, of which nobody says whether it stays the same on a
- *   retry.
- * - Type: `Issue.update`, then `Issue`. Order: `data.updatedAt`.
- * - Deadline 5 s, retries after 1 minute, 1 and 6 hours; an endpoint that keeps failing may be disabled
- *   (second-hand).
+ * - Signature: HMAC-SHA256 of the body in `linear-signature`. The body's `webhookTimestamp` must be within 60 s
+ *   (`@linear/sdk` 98.0.0); retries get a new one (unconfirmed).
+ * - Event ID: action, type, `data.id` and `data.updatedAt`. Without them, the unsigned header `linear-delivery`, which
+ *   may change on a retry.
+ * - Type: `Issue.update`, then `Issue`. Order by `data.updatedAt`.
+ * - Timeout 5 s; retries after 1 minute, 1 hour and 6 hours; a failing endpoint may be disabled (all unconfirmed).
  *
  * @see https://linear.app/developers/webhooks
  */

@@ -6,20 +6,14 @@ import type { MailgunEventType } from './event-types.ts';
 const TOLERANCE_SECONDS = { past: 29_100, future: 300 };
 
 /**
- * Mailgun event webhooks. Inbound routes, which send forms, are not covered.
+ * Mailgun event webhooks. Inbound routes send forms and are unsupported.
  *
- * - Signature: bare hex at `signature.signature` of the body, HMAC-SHA256 over
- *   `<signature.timestamp><signature.token>` with the webhook signing key as text (documented). **The event
- *   data is not signed**: whoever holds one genuine delivery can send other data with its signature. That
- *   is Mailgun's scheme, and such a delivery verifies here too.
- * - So the id is the token, which is signed, and other data under a used token is a duplicate and changes
- *   nothing. For money or access ask Mailgun's API about what the event says. `id` on the source can name
- *   events by `event-data.id` instead.
- * - A retry has the timestamp and the token of the first attempt (second-hand), over up to 8 h, so that is
- *   the tolerance into the past; a shorter `toleranceSeconds` refuses retries.
- * - `event-data.timestamp` has a fraction of a second.
- * - Success is 200, 406 stops the retries; they come after 5, 10, 15 minutes, 1, 2 and 4 hours
- *   (documented). No deadline is published.
+ * - Signature: HMAC-SHA256 of timestamp and token, with the webhook signing key. **The event data is unsigned.**
+ *   Confirm it with Mailgun's API before granting money or access.
+ * - Event ID: the signed token, so other data under a used token is a duplicate.
+ * - Type: `event-data.event`.
+ * - Mailgun retries for 8 hours with the first timestamp and token (unconfirmed). A shorter `toleranceSeconds` rejects
+ *   retries.
  *
  * @see https://documentation.mailgun.com/docs/mailgun/user-manual/webhooks/securing-webhooks
  */

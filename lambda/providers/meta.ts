@@ -6,9 +6,8 @@ import type { MetaEventType } from './event-types.ts';
 
 export interface MetaOptions {
   /**
-   * SHA-256 in hex of the verify token that is typed in at Meta. It lets Meta register this endpoint;
-   * choose a token that nobody can guess, because its hash is in the code. Without it a GET is answered
-   * 405.
+   * SHA-256 in hex of the verify token entered at Meta. Choose a random token, since its hash is in your code. Without
+   * this option, Meta's URL check gets 405.
    */
   readonly verifyTokenSha256?: string;
 }
@@ -21,26 +20,17 @@ const status = (...more: readonly string[]): readonly Location[] =>
   ['id', 'status', ...more].map((path) => ({ json: [...STATUSES, '0', ...path.split('.')] }));
 
 /**
- * Meta: WhatsApp, and other Graph API subscriptions that send `entry[].changes[]`. Messenger and Instagram
- * messaging, which send `entry[].messaging[]`, are not covered.
+ * Meta webhooks: WhatsApp, Messenger, Instagram and other Graph API subscriptions. Each change, message and status is
+ * an event with the body `{ field, value, entry }`, where `entry.id` is the account.
  *
- * - Signature: `sha256=<hex>` in `x-hub-signature-256`, HMAC-SHA256 over the body with the app secret as
- *   text (documented). Bodies have escapes such as `\/` that another writer of JSON would lose
- *   (second-hand). No timestamp is signed, so only the inbox stops a replay.
- * - One request carries up to 1,000 changes, and how they are grouped is not promised (documented), so each
- *   message and each status is an event of its own: `entry[].changes[]` with that one alone in its array. A
- *   message is named by its id, a status by message id and status; any other change by the hash of the
- *   delivery and its place.
- * - Of a message to a group each member sends a status (second-hand), and of an order each try to pay has one (documented):
- *   member and transaction are then in the name too.
- * - Type: `field` with the message's type or the status, such as `messages.text` and `messages.delivered`;
- *   then `field` alone.
- * - Statuses arrive out of order (second-hand); their `timestamp` has whole seconds.
- * - Neither deadline nor order is promised. Retries thin out over 36 h (documented for the Graph API), over
- *   7 days for WhatsApp (second-hand); the longer counts.
- * - Handshake: a GET with `hub.mode=subscribe`, `hub.verify_token` and `hub.challenge`, not signed, is
- *   answered with the challenge as text where the token's hash is the one of the option (documented); with
- *   another token 401, never 403.
+ * - Signature: HMAC-SHA256 of the body in `x-hub-signature-256`, with the app secret. No timestamp is signed.
+ * - Event ID: the message ID. Statuses add the status, and the group member (unconfirmed) or payment attempt. Anything
+ *   else has the hash of its own content and entry, because Meta regroups batches.
+ * - WhatsApp types: `messages.text` or `messages.delivered`, then `messages`. Statuses may arrive out of order. Other
+ *   changes have their `field`.
+ * - Messenger and Instagram types: `messaging.message`, `messaging.echo`, `messaging.deleted`, `messaging.postback` and
+ *   so on, then `messaging`. The same exist under `standby`.
+ * - Meta retries for 36 hours, or 7 days for WhatsApp (unconfirmed).
  *
  * @see https://developers.facebook.com/docs/graph-api/webhooks/getting-started
  * @see https://developers.facebook.com/docs/whatsapp/cloud-api/payments-api/payments-in/pg

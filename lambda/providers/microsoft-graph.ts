@@ -9,20 +9,15 @@ import { decodeSecret } from './engine/secret-key.ts';
 import { unprovenJson } from './engine/unproven-body.ts';
 
 /**
- * Microsoft Graph change notifications without resource data.
+ * Microsoft Graph change notifications without resource data. Each element of `value` is an event.
  *
- * - Nothing is signed. Every item of `value` carries the `clientState` of its subscription, which must be one of
- *   the source's secrets; one item with another refuses the delivery. Subscriptions may be mixed in one
- *   delivery (documented), so several with states of their own need them all as secrets, or one in common.
- *   The body, and with it the `clientState`, is what handlers get.
- * - `validationTokens`, which come with resource data alone, are not checked.
- * - Handshake: a POST with `validationToken` in the query is answered with it as text (documented).
- * - The id is an item's `id` where there is one (documented as optional), else subscription, change, resource and the
- *   `@odata.etag` of its version, which Outlook's have (documented). The next change of any other resource may have the same
- *   bytes, so such an item is an event of its own in every delivery, and a copy makes the handler look once more. The type
- *   is `lifecycleEvent` or `changeType`; an item has one of the two (documented).
- * - A success within 3 s, 202 advised and any 2xx taken; again for up to 4 h (documented). An endpoint of which
- *   10 % of the answers take longer than 2.9 s is throttled (documented).
+ * - Nothing is signed. Every item's `clientState` must be one of the source's secrets, and handlers see it in the body.
+ *   `validationTokens` are not checked.
+ * - Event ID: `id`, or subscription, change type, resource and `@odata.etag`. **An item with neither is a new event in
+ *   every delivery**, so its handler must be idempotent.
+ * - Type: `changeType`. A `lifecycleEvent` is a control message of that type.
+ * - URL check: `validationToken` is echoed.
+ * - Timeout 3 s, retries for 4 hours. Graph throttles an endpoint if 10% of responses take over 2.9 s.
  *
  * @see https://learn.microsoft.com/en-us/graph/change-notifications-delivery-webhooks
  * @see https://learn.microsoft.com/en-us/graph/api/resources/changenotification

@@ -3,14 +3,10 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { MuxEventType } from './event-types.ts';
 
 /**
- * Mux.
+ * Mux webhooks.
  *
- * - Signature: `t=<seconds>,v1=<hex>` in `mux-signature`, HMAC-SHA256 over `<t>.<body>` with the signing
- *   secret as text: Stripe's scheme (read in the official SDK, @mux/mux-node 15.3.0). Tolerance 300 s as in
- *   the SDK, here in both directions.
- * - `id` and `type` in the signed body; `created_at` is the event's time, and retries go on for 24 h
- *   (recalled, not confirmed).
- * - No deadline is published.
+ * - Signature: HMAC-SHA256 of timestamp and body in `mux-signature`, within 300 s (`@mux/mux-node` 15.3.0).
+ * - Event ID `id`, type `type`, retries for 24 hours (all unconfirmed).
  *
  * @see https://www.mux.com/docs/core/verify-webhook-signatures
  */

@@ -3,18 +3,15 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { PaddleEventType } from './event-types.ts';
 
 /**
- * Paddle Billing.
+ * Paddle Billing webhooks.
  *
- * - Signature: `ts=<seconds>;h1=<hex>` in `paddle-signature`, HMAC-SHA256 over `<ts>:<body>` with the
- *   destination's secret as text (read in the official SDK, @paddle/paddle-node-sdk 3.10.0). While a secret
- *   is rotated there are several `h1` (second-hand). All are tried; the SDK keeps the last alone and
- *   refuses such a header.
- * - Tolerance 5 s into the past, Paddle's own default (read in the SDK). A cold start or a clock that is a
- *   little off takes that long, so set a longer `toleranceSeconds` on the source, such as 300. 300 s into
- *   the future.
- * - `event_id` names the event; a replay by hand is another notification of the same event (recalled, not
- *   confirmed). `occurred_at`, with microseconds, tells older state.
- * - Deadline 5 s, success is 200, 60 retries over 3 days for live accounts (all documented).
+ * - Signature: HMAC-SHA256 of timestamp and body in `paddle-signature` (`@paddle/paddle-node-sdk` 3.10.0). During a
+ *   rotation, every `h1` value is tried.
+ * - The timestamp may be 5 s old, as in Paddle's SDK. A cold start can take that long, so **set `toleranceSeconds: 300`
+ *   on the source**.
+ * - Event ID: `event_id`, stable across manual replays (unconfirmed).
+ * - Type: `event_type`. Order by `occurred_at`.
+ * - Timeout 5 s, 60 retries over 3 days for live accounts.
  *
  * @see https://developer.paddle.com/webhooks/signature-verification
  */

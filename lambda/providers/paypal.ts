@@ -11,28 +11,19 @@ import { MAX_HEADER_LENGTH } from './engine/signed-headers.ts';
 import { findStaleness } from './engine/signed-timestamp.ts';
 
 export interface PaypalOptions {
-  /** Which PayPal this is; its certificates come from its own host and no other. @default 'live' */
+  /** The PayPal environment. Certificates are fetched only from its host. @default 'live' */
   readonly mode?: 'live' | 'sandbox';
 }
 
 /**
- * PayPal webhooks.
+ * PayPal webhooks. All facts here are unconfirmed.
  *
- * - Signature: `paypal-transmission-sig`, base64 of RSA with SHA-256 (`paypal-auth-algo` says
- *   `SHA256withRSA`) over `<paypal-transmission-id>|<paypal-transmission-time>|<webhook id>|<CRC32 of the body in decimal>`,
- *   with the certificate at `paypal-cert-url` (second-hand). The address must be one of the certificates on the
- *   mode's own host (recalled, not confirmed); what proves the certificate is the TLS connection to that
- *   host, and it must be valid now.
- * - The "secret" is the webhook's id, as PayPal shows it. It is no secret, but without it every
- *   delivery to any merchant would pass.
- * - Of the body only its CRC32 is signed, and a body with a wanted CRC32 is easily made. Whoever holds a
- *   genuine delivery can send another body with it: a handler of money has to ask PayPal for the resource.
- * - The transmission time is not judged, because it is not known whether a retry has a new one; with
- *   `toleranceSeconds` on the source it is.
- * - The id is `id` (`WH-…`), the same on a retry (recalled, not confirmed); the type is `event_type`; the
- *   event's time is `create_time`.
- * - Up to 25 tries over 3 days (second-hand). How long PayPal waits is not published.
- * - Events of the simulator are not signed with a certificate that can be had (second-hand).
+ * - Signature: RSA-SHA256 of transmission ID, time, webhook ID and the body's CRC32, with a currently valid certificate
+ *   from the mode's own host. Simulator events cannot be verified.
+ * - **A CRC32 is easy to match with another body.** Fetch the resource from PayPal before moving money.
+ * - Secret: the webhook ID. Without it, any merchant's delivery would pass.
+ * - The transmission time is checked only if the source sets `toleranceSeconds`, because retries may reuse it.
+ * - Event ID `id`, type `event_type`, up to 25 attempts over 3 days.
  *
  * @see https://developer.paypal.com/api/rest/webhooks/rest/
  */

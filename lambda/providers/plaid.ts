@@ -14,27 +14,20 @@ import { findStaleness } from './engine/signed-timestamp.ts';
 import { unprovenJson } from './engine/unproven-body.ts';
 
 export interface PlaidOptions {
-  /** Which Plaid this is; its keys come from its own host and no other. @default 'production' */
+  /** The Plaid environment. Keys are fetched only from its host. @default 'production' */
   readonly environment?: 'production' | 'sandbox';
 }
 
 /**
  * Plaid webhooks.
  *
- * - Signature: `plaid-verification`, a JWT whose header must say ES256 and name a key, `kid`. The key is
- *   asked for at `/webhook_verification_key/get`; `iat` must be at most 5 minutes old, and
- *   `request_body_sha256` the SHA-256 of the body in hex (documented, and second-hand). A key whose
- *   `expired_at` has passed proves nothing any more.
- * - The "secret" is `<client_id>:<secret>` of the Plaid account, with which the key is asked for. The
- *   answer is remembered, and a kid of another shape is never asked about.
- * - No delivery has an id. A body with a `timestamp`, as those of payments, wallets and consents, is named by its hash, and a
- *   new transfer by its `transfer_id` (fields read in the official SDK, plaid 47.0.0). All others say no more than that
- *   something changed, and do so in the same bytes the next time. Were equal bodies one event, changes would be missed for
- *   as long as the dedup window; so every such delivery is an event, a retry too, and handlers fetch what is new, which can
- *   be repeated.
- * - The type is `webhook_type` with `webhook_code`, as in `TRANSACTIONS.SYNC_UPDATES_AVAILABLE`.
- * - 200 within 10 s, then again after 30 s and four times the pause each time, up to 24 h (documented). Each
- *   try has a new JWT (recalled, not confirmed).
+ * - Signature: an ES256 JWT with the body's hash, at most 5 minutes old. Its key is fetched from Plaid and cached;
+ *   expired keys are rejected.
+ * - Secret: `CLIENT_ID:SECRET`, used to fetch keys.
+ * - Event ID: `transfer_id`, or the hash of a body that has a `timestamp` (plaid 47.0.0). **Any other delivery is a new
+ *   event**, because different changes have equal bodies. Its handler must be idempotent.
+ * - Type: `webhook_type.webhook_code`, such as `TRANSACTIONS.SYNC_UPDATES_AVAILABLE`.
+ * - Timeout 10 s, retries for 24 hours, each with a new JWT (unconfirmed).
  *
  * @see https://plaid.com/docs/api/webhooks/webhook-verification/
  */

@@ -5,19 +5,14 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 
 /**
- * Postmark: deliveries, bounces, opens, clicks, complaints, and inbound mail.
+ * Postmark webhooks: deliveries, bounces, opens, clicks, complaints and inbound mail.
  *
- * - Nothing is signed. Postmark sends basic authentication where the webhook's URL names a user and a password
- *   (documented): the secret is `<user>:<password>`, and the URL at Postmark
- *   `https://<user>:<password>@…/webhooks/<source>`. It proves who sent, and nothing about the body.
- * - The type is `RecordType`; inbound mail has none and is `Inbound`.
- * - The id is `MessageID` with what tells its events apart: a bounce's own `ID`, or recipient and time
- *   (documented for `MessageID`, the others recalled, not confirmed). Each link of a mail has a click of its own
- *   (documented), and who scans mail follows them all in one second, so the link is in the name. What has none of these
- *   is named by its body.
- * - 200 is success; 403 would end the retries and is never answered. Inbound mail is sent again ten times over
- *   about 10.7 h (documented).
- * - An inbound mail with attachments may be larger than this receiver takes (recalled, not confirmed: 35 MB).
+ * - Nothing is signed. The secret is `USER:PASSWORD` for basic authentication; give Postmark the URL
+ *   `https://USER:PASSWORD@HOST/webhooks/SOURCE`.
+ * - Event ID: type and `MessageID`, with the bounce ID, or recipient, time and clicked link (unconfirmed). Otherwise
+ *   the body hash.
+ * - Type: `RecordType`, or `Inbound`.
+ * - Inbound mail is retried ten times over about 11 hours. With attachments it can exceed the body size limit.
  *
  * @see https://postmarkapp.com/developer/webhooks/webhooks-overview
  * @see https://postmarkapp.com/developer/webhooks/click-webhook

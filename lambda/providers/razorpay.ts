@@ -3,17 +3,13 @@ import type { KnownTypes, Location, NoOptions, ProviderPreset } from './engine/p
 import type { RazorpayEventType } from './event-types.ts';
 
 /**
- * Razorpay webhooks. The signatures of checkout are something else.
+ * Razorpay webhooks. Checkout signatures are a different mechanism.
  *
- * - Signature: bare hex in `x-razorpay-signature`, HMAC-SHA256 over the body with the webhook's secret as
- *   text (read in the official SDK, razorpay 2.9.8). No timestamp is signed.
- * - The header `x-razorpay-event-id` is unique for each event (documented), but the signature does not cover it: whoever
- *   holds a genuine delivery could send it again under another. So where money moves the name is made of what is signed:
- *   the event, its `created_at` and the id of the refund, transfer, dispute or payment. A replay has the body of the first
- *   delivery (documented). All other events are named by the header.
- * - Order: `created_at`, whole seconds.
- * - Deadline 5 s (recalled, not confirmed); retries for 24 h, after which the webhook is disabled
- *   (documented).
+ * - Signature: HMAC-SHA256 of the body in `x-razorpay-signature` (razorpay 2.9.8). No timestamp is signed.
+ * - Event ID: the signed `event`, `created_at` and the ID of the refund, transfer, dispute or payment. Other events use
+ *   the unsigned header `x-razorpay-event-id`.
+ * - Type: `event`. `created_at` has whole seconds.
+ * - Timeout 5 s (unconfirmed). Razorpay retries for 24 hours and then disables the webhook.
  *
  * @see https://razorpay.com/docs/webhooks/validate-test/
  * @see https://razorpay.com/docs/webhooks/best-practices

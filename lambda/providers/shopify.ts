@@ -5,8 +5,8 @@ import type { ShopifyEventType } from './event-types.ts';
 
 export interface ShopifyOptions {
   /**
-   * `webhooks` have headers that begin with `x-shopify-`, the newer `events`, which are configured in the
-   * app's TOML, with `shopify-`.
+   * `webhooks` have `x-shopify-` headers. The newer `events`, configured in the app's TOML file, have `shopify-`
+   * headers.
    *
    * @default 'webhooks'
    */
@@ -16,24 +16,16 @@ export interface ShopifyOptions {
 }
 
 /**
- * Shopify, both families of headers.
+ * Shopify webhooks and events.
  *
- * - Signature: bare base64 in `…-hmac-sha256`, HMAC-SHA256 over the body with the app's client secret as
- *   text (read in the official SDK, @shopify/shopify-api 13.1.0). A webhook that was made by hand in a
- *   store's settings has another secret. No timestamp is signed, and no header, so topic, shop and ids can
- *   be trusted as far as TLS.
- * - A webhook's event is named by `x-shopify-event-id` with the topic and, where the body has it,
- *   `admin_graphql_api_id`: two subscriptions to one topic deliver one event under one event id (documented), and one event
- *   may concern several objects. Without an event id, which the SDK takes for optional, it is `x-shopify-webhook-id`, which
- *   stays on a retry (second-hand).
- * - Of the newer events, each subscription asks for data of its own, and copies are told by `shopify-webhook-id`
- *   (documented).
- * - Type: the topic, `orders/paid`.
- * - A retry sends the first payload again (documented), so older state may come after newer: order by
- *   `updated_at`. Payloads are full state.
- * - Deadline 5 s in all, 1 s to connect (second-hand); 8 retries within 4 h (documented); after 8 failures
- *   in a row a subscription that the Admin API made is deleted (second-hand). A delivery can be a day late
- *   (documented).
+ * - Signature: HMAC-SHA256 of the body (`@shopify/shopify-api` 13.1.0). No timestamp or header is signed.
+ * - Secret: the app's client secret. Webhooks created in a store's settings have a separate one.
+ * - Event ID: the event ID header, topic and `admin_graphql_api_id`, so that two subscriptions yield one event.
+ *   Otherwise, and for `family: 'events'`, the webhook ID header.
+ * - Type: the topic, such as `orders/paid`.
+ * - A retry repeats the first payload, and a delivery can be a day late. Order by `updated_at`.
+ * - 8 retries within 4 hours. Timeout 5 s, and 8 consecutive failures delete an Admin API subscription (both
+ *   unconfirmed).
  *
  * @see https://shopify.dev/docs/apps/build/webhooks/subscribe/https
  * @see https://shopify.dev/docs/apps/build/webhooks/ignore-duplicates

@@ -3,23 +3,17 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SlackEventType } from './event-types.ts';
 
 /**
- * Slack: the Events API, and interactivity, which comes as a form with one field `payload`.
+ * Slack's Events API and interactivity payloads. Slash commands are unsupported.
  *
- * - Signature: `v0=<hex>` in `x-slack-signature`, HMAC-SHA256 over `v0:<timestamp>:<body>` with the signing
- *   secret as text (documented; read in the official SDK, @slack/bolt 5.1.0). The `token` in the body is
- *   the older check and is not looked at.
- * - Tolerance 300 s in both directions, as in Slack's SDK for Python. The one for JavaScript has no limit
- *   into the future; a request from there could be kept back until its time comes, so it is refused.
- * - `event_id` names the event and stays the same on a retry (recalled, not confirmed). `app_rate_limited`
- *   has none and is named by team and minute. Slash commands are forms without `payload`, and want an
- *   answer of their own: they are not events and are refused.
- * - Type: the inner event's, with its `subtype` first (recalled, not confirmed), else the envelope's.
- * - Order: `event.ts` is unique in a channel and has a fraction, so it is no sequence as it stands
- *   (documented).
- * - Deadline 3 s; retries at once, after 1 and 5 minutes, and hourly for 24 h where Delayed Events is on;
- *   an endpoint of which 95 % fails within an hour is switched off (all documented).
- * - Handshake: `url_verification`, signed like the rest, is answered with its `challenge` as text
- *   (documented).
+ * - Signature: HMAC-SHA256 of timestamp and body in `x-slack-signature`, within 300 s (`@slack/bolt` 5.1.0). The legacy
+ *   `token` is ignored.
+ * - Event ID: `event_id`, stable across retries (unconfirmed). Interactions have the body hash; the control message
+ *   `app_rate_limited` has team and minute.
+ * - Type: the inner event's type with and without `subtype`, then the outer type. `event.ts` has a fraction and must be
+ *   converted for `order`.
+ * - Responses are empty, which closes a submitted modal. `url_verification` and `ssl_check` are handled for you.
+ * - Timeout 3 s. Three retries within minutes, then hourly for 24 hours with Delayed Events. Slack disables an endpoint
+ *   that fails 95% of deliveries in an hour.
  *
  * @see https://docs.slack.dev/authentication/verifying-requests-from-slack
  * @see https://docs.slack.dev/apis/events-api

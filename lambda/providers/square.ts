@@ -3,16 +3,11 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SquareEventType } from './event-types.ts';
 
 /**
- * Square.
+ * Square webhooks. Set `publicUrl` on the source to the exact notification URL.
  *
- * - Signature: bare base64 in `x-square-hmacsha256-signature`, HMAC-SHA256 over `<URL><body>` with the
- *   signature key as text (read in the official SDK, square 46.0.0). The URL is the notification URL
- *   exactly as it was configured: set `publicUrl` on the source. The older `x-square-signature` with SHA-1
- *   is not looked at. No timestamp is signed.
- * - `event_id` names the event; one may be sent twice (second-hand).
- * - Order: `data.object.<type>.version` of payments and orders (recalled, not confirmed); `created_at` is
- *   the event's time.
- * - Deadline 10 s, eleven retries within 24 h (both second-hand).
+ * - Signature: HMAC-SHA256 of URL and body (square 46.0.0). The SHA-1 header is ignored. No timestamp is signed.
+ * - Event ID `event_id`, type `type`. Order payments and orders by their `version` (unconfirmed).
+ * - Timeout 10 s, eleven retries within 24 hours (both unconfirmed).
  *
  * @see https://developer.squareup.com/docs/webhooks/step3validate
  */

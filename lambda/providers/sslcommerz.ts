@@ -8,18 +8,14 @@ import type { SecretFormat } from './engine/scheme.ts';
 import { unprovenForm } from './engine/unproven-body.ts';
 
 /**
- * SSLCommerz, instant payment notifications (IPN).
+ * SSLCommerz instant payment notifications (IPN).
  *
- * - Signature, all of it recalled and not confirmed, but agreeing with third-party code: `verify_sign` is the
- *   MD5 in hex of `name=value` of the fields that `verify_key` lists, with `store_passwd=<MD5 of the store password>`
- *   among them, sorted by name and joined with `&`. `verify_sign_sha2` is not looked at.
- * - This is a hint, not a proof: MD5 of a guessable password can be guessed at from one notification. Let the
- *   handler confirm with the validation API by `val_id`, and compare amount and currency.
- * - What is used for identity and money must be signed: of `tran_id`, `val_id`, `amount`, `currency` and `status`,
- *   all that are there must be listed, `tran_id` and `status` must be there, and no field may come twice. Nothing is
- *   escaped in what is signed, so none of them may hold `&` or `=`, and a body that reads as JSON is refused.
- * - The id is `val_id`, or `tran_id` with `status` where a payment failed and has none. The type is `status`.
- * - Deadline and retries are not known.
+ * - Signature: `verify_sign`, an MD5 of the fields in `verify_key` and the store password (unconfirmed). **The password
+ *   can be guessed offline.** Confirm `val_id`, amount and currency with the validation API.
+ * - `tran_id` and `status` must be signed, as must `val_id`, `amount` and `currency` if present. These must not contain
+ *   `&` or `=`. Repeated fields and JSON are rejected.
+ * - Event ID: `val_id`, or `tran_id` and `status` for a failed payment.
+ * - Type: `status`. Retries are unknown, so events are always queued.
  *
  * @see https://developer.sslcommerz.com/doc/v4/
  */

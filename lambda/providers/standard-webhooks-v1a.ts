@@ -7,15 +7,11 @@ import { EXAMPLE_PLAN_HOURS, type StandardWebhooksOptions } from './standard-web
 export type StandardWebhooksV1aOptions = Pick<StandardWebhooksOptions, 'retryHorizonHours'> & GenericOptions;
 
 /**
- * Any sender that follows Standard Webhooks 1.0.0 with asymmetric signatures, `v1a`. All but the signature
- * is as in `standardWebhooks()`.
+ * Standard Webhooks 1.0.0 with asymmetric `v1a` signatures. Otherwise the same as `standardWebhooks()`.
  *
- * - Signature: Ed25519 in `v1a,<base64>` entries of `webhook-signature`, over the same bytes. `v1` entries
- *   in the same header are passed over (documented; confirmed by the published vector).
- * - Not `v2a`: it signs a hash that has the endpoint's id in it. The official SDK verifies it, and not `v1a` (read in
- *   standardwebhooks 1.4.1); the specification names `v1a` alone, and no sender of `v2a` is known.
- * - The "secret" is the sender's public key, `whpk_` and 32 bytes in base64 (read in the source of the Svix
- *   server). It is no secret: whoever reads it can verify and not sign.
+ * - Signature: Ed25519. Other versions in the header are skipped, including the SDK's `v2a`, which the specification
+ *   does not define.
+ * - Secret: the provider's public key, `whpk_` and 32 bytes in base64.
  *
  * @see https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
  */

@@ -7,46 +7,28 @@ import { standardWebhooksScheme, WHSEC } from './engine/standard-webhooks-scheme
 
 export interface StandardWebhooksOptions extends GenericOptions {
   /**
-   * How the secret becomes key bytes. `base64` is the specification's: `whsec_` is removed where
-   * present and the rest decoded. `utf8` takes the secret as text, as it stands.
+   * How the secret is decoded. `base64` removes `whsec_` and decodes the rest; `utf8` uses the whole string.
    *
    * @default 'base64'
    */
   readonly secretEncoding?: 'base64' | 'utf8';
-  /**
-   * How a secret without `whsec_` becomes key bytes, where `secretEncoding` is `base64`. OpenAI's is text.
-   *
-   * @default 'base64'
-   */
+  /** How a secret without `whsec_` is decoded if `secretEncoding` is `base64`. @default 'base64' */
   readonly unprefixedSecret?: 'base64' | 'utf8';
-  /**
-   * Hours over which this sender repeats an event: the plan is each sender's own.
-   *
-   * @default 76, the example plan of the specification, 75 h 35 min, rounded up
-   */
+  /** How long the provider may retry an event. @default 76, the specification's example schedule */
   readonly retryHorizonHours?: number;
 }
 
 export const EXAMPLE_PLAN_HOURS = 76;
 
 /**
- * Any sender that follows Standard Webhooks 1.0.0 with symmetric signatures.
+ * Any provider that follows Standard Webhooks 1.0.0 with symmetric signatures.
  *
- * - Signature: `webhook-signature` is a list, separated by spaces, of `v1,<base64>`: HMAC-SHA256 over
- *   `<webhook-id>.<webhook-timestamp>.<body>`. Any match is enough, other versions, such as the
- *   asymmetric `v1a` and `v2a`, are passed over (documented; read in the official SDK,
- *   standardwebhooks 1.4.1).
- * - All three headers are required. An id is never blank and has no full stop: the
- *   specification forbids it, because the full stop separates the signed parts (documented).
- * - 300 s in both directions, as in the SDK.
- * - The id stays the same over retries, the timestamp is each attempt's own (documented).
- * - `type` and the ISO 8601 `timestamp` in the body are the specification's recommended payload; a sender
- *   may leave them out. 360Learning writes milliseconds there (documented), which are understood too.
- * - Secrets are `whsec_` and 24 to 64 random bytes in base64 (documented). Some senders use the secret's
- *   text as the key instead: OpenAI for secrets without the prefix (read in its SDK, openai
- *   6.49.0), for which there is `unprefixedSecret: 'utf8'`; Polar for all (second-hand), for which there is
- *   `secretEncoding: 'utf8'`.
- * - No deadline is common to all senders.
+ * - Signature: HMAC-SHA256 of ID, timestamp and body, within 300 s (standardwebhooks 1.4.1). One matching `v1`
+ *   signature is enough.
+ * - Secret: `whsec_` and 24 to 64 bytes in base64. OpenAI needs `unprefixedSecret: 'utf8'`, and Polar `secretEncoding:
+ *   'utf8'` (unconfirmed).
+ * - Event ID: the signed header `webhook-id`, which must not contain a dot.
+ * - Type: the body's `type`, or `event` if it has none. The event time is `timestamp`.
  *
  * @example
  * bazaar: { provider: standardWebhooks(), on: { 'slip.credited': creditSlip } }

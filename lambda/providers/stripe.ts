@@ -28,30 +28,17 @@ export interface StripeOptions {
 }
 
 /**
- * Stripe: snapshot events (`object: "event"`), which have the object in them, and thin ones (`object: "v2.core.event"`),
- * which name it. A handler is for one form, by the type as Stripe writes it: `invoice.paid` or `v1.invoice.paid`.
+ * Stripe snapshot events (`invoice.paid`) and thin events (`v1.invoice.paid`). With `stripe<Stripe.Event>()`, each key
+ * of `on` selects the type of `event.body`.
  *
- * - Signature: `t=<seconds>,v1=<hex>` in `stripe-signature`, HMAC-SHA256 over `<t>.<body>`;
- *   several `v1` while a secret is rolled, other schemes such as `v0` are passed over. The
- *   key is the whole endpoint secret as text, `whsec_` included (read in the official SDK,
- *   stripe 23.1.0).
- * - Tolerance 300 s as in the SDK, which has no limit into the future; this preset refuses beyond 300 s there too.
- * - `id` stays the same over retries and manual resends, and each attempt is signed anew with a
- *   new `t` (documented). `created` has whole seconds, and in thin events ISO 8601 text; several events share one,
- *   and Stripe says not to order by it (documented).
- * - The thin form of a type of API v1 has `v1.` before it. One change has an id in each form: to whom both are sent, as
- *   while he migrates, only the thin event fetched from the API says of which snapshot event it is the twin, in
- *   `snapshot_event` (documented; types read in the official SDK). `work.alsoOnce` applies such a change once.
- * - Retries: 3 days in live mode (documented). A person can resend for 15 days in the Dashboard
- *   and 30 with the CLI (documented); such a copy shows its age by `created`.
- * - `livemode` in the signed body of both forms says which mode an event is of; a live Connect endpoint gets both
- *   (documented). One of the other mode is genuine and not for this source: it is answered 400, logged with
- *   the reason and counted as rejected. Stripe goes on sending it, so nothing is lost while `mode` is put right.
- * - `api_version` says in which version a snapshot event is written; it is that of the endpoint, and never changes (types
- *   read in the official SDK). Thin events have none.
- * - How long Stripe waits for an answer is not published.
- * - Shortest secret: Stripe makes them, `whsec_` and 32 characters (recalled, not confirmed), so one
- *   below 16 was cut off when it was copied.
+ * - Signature: HMAC-SHA256 of timestamp and body in `stripe-signature`, within 300 s in either direction (stripe
+ *   23.1.0). During a rotation, every `v1` value is tried.
+ * - Secret: the endpoint's signing secret, including `whsec_`.
+ * - Event ID: `id`, stable across retries and resends. The snapshot and thin forms of one change have different IDs;
+ *   `work.alsoOnce` applies it once.
+ * - Several events can share one `created`, and Stripe advises against ordering by it.
+ * - Stripe retries for 3 days in live mode. Manual resends are possible for 15 days in the Dashboard and 30 with the
+ *   CLI.
  *
  * @see https://docs.stripe.com/webhooks
  * @see https://docs.stripe.com/webhooks/signature

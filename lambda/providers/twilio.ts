@@ -11,29 +11,20 @@ import type { SecretFormat } from './engine/scheme.ts';
 import { unprovenForm } from './engine/unproven-body.ts';
 
 /**
- * Twilio: messages, calls and their status callbacks.
+ * Twilio messages, calls, status callbacks and Event Streams. Set `publicUrl` on the source to the URL configured at
+ * Twilio.
  *
- * - Signature: `x-twilio-signature`, base64 of an HMAC-SHA1 over the public URL and, of a form, every
- *   parameter, sorted by name, as name and value without anything between them; a repeated name stands for its
- *   different values, sorted. The key is the account's auth token as text. With
- *   `x-twilio-webhooks-signature-settings: …,algorithm=HMAC_SHA256` it is SHA-256 and a shared key. A JSON body
- *   is signed by its SHA-256 in the query, `bodySHA256`, and the parameters are not (read in the official SDK,
- *   twilio 6.3.1, with the forms of the URL that it tries: without a port, with it or the usual one, and with
- *   the query escaped as older back ends do).
- * - No time is signed, so only the inbox stops a replay. Nothing stands between names and values, so
- *   whoever holds a genuine delivery can move that border: `a=bc` and `ab=c` are signed alike, and Twilio's own SDK takes
- *   both. So the event is named by the hash of the signed text, URL and parameters, and not by a parameter: wherever the
- *   border is, it is one event.
- * - `publicUrl` is the URL as Twilio has it; the query counts as it was sent.
- * - A resend has the same URL and parameters (recalled, not confirmed). Every callback of a message or a call differs in
- *   one, but for two equal inputs to a `<Gather>`: give each its own `action`, such as `?step=2`. `MessageSid` or `CallSid`
- *   alone would make one event of all that happens to a call. A request to the fallback URL is an event of its own.
- * - The type is the status: `message.delivered`, `call.completed` are `delivered` and `completed`; the URL says
- *   which of the two it is. Anything without a status is `received`.
- * - A status callback can overtake the one before it (recalled, not confirmed).
- * - Deadline 15 s (recalled, not confirmed). Twilio sends again only where the URL's fragment asks for it
- *   (documented); Event Streams for up to 4 h (documented).
- * - For messages and calls that want TwiML, the answer's JSON is none, and Twilio notes a warning.
+ * - Signature: HMAC-SHA1 or HMAC-SHA256 of the URL and the sorted form fields, with the auth token or shared key. JSON
+ *   is signed through `bodySHA256` in the query (twilio 6.3.1). No timestamp is signed.
+ * - Event ID: the hash of the signed text, because `a=bc` and `ab=c` have the same signature. Two equal `<Gather>`
+ *   inputs need different URLs, such as `?step=2`. Event Streams entries use their `id`.
+ * - A fallback request is a duplicate if the failed URL equals the fallback URL, with or without the latter's query
+ *   (unconfirmed).
+ * - Type: the message or call status, `EventType`, or the Event Streams `type`. `received` is an incoming message, and
+ *   anything else is `callback`.
+ * - Response: empty TwiML, which sends no reply and ends a call.
+ * - Timeout 15 s (unconfirmed). Twilio does not retry webhooks by default, so events are always queued. Event Streams
+ *   retries for 4 hours.
  *
  * @see https://www.twilio.com/docs/usage/webhooks/webhooks-security
  * @see https://www.twilio.com/docs/usage/webhooks/webhooks-connection-overrides

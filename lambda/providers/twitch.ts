@@ -4,19 +4,13 @@ import { valueAt } from './engine/read-location.ts';
 import type { TwitchEventType } from './event-types.ts';
 
 /**
- * Twitch EventSub over webhooks.
+ * Twitch EventSub webhooks.
  *
- * - Signature: `sha256=<hex>` in `twitch-eventsub-message-signature`, HMAC-SHA256 over
- *   `<id><timestamp><body>` with nothing between them (confirmed by a vector of Twitch's command line). The
- *   timestamp is a whole ISO 8601 time, so neither border can be moved.
- * - Tolerance 600 s in both directions: Twitch says to refuse older ones (recalled, not confirmed).
- * - The id is the signed header `twitch-eventsub-message-id`, the same on a retry (recalled, not
- *   confirmed); the type is the subscription's.
- * - Retries are counted in `twitch-eventsub-message-retry`; how long they go on is not published, a day is
- *   assumed. No deadline is published.
- * - The secret is chosen at subscription, 10 to 100 ASCII characters (recalled, not confirmed).
- * - Handshake: `webhook_callback_verification` in `twitch-eventsub-message-type`, signed like the rest, is
- *   answered with the body's `challenge` as text (recalled, not confirmed).
+ * - Signature: HMAC-SHA256 of ID, timestamp and body, checked against a vector of the Twitch CLI. The tolerance of 600
+ *   s is unconfirmed.
+ * - Event ID: the signed header `twitch-eventsub-message-id`, stable across retries (unconfirmed).
+ * - Type: the subscription type, or the control message `revocation`.
+ * - URL check: the signed `challenge` is echoed. The preset assumes retries for a day.
  *
  * @see https://dev.twitch.tv/docs/eventsub/handling-webhook-events/
  */

@@ -3,20 +3,14 @@ import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { ZendeskEventType } from './event-types.ts';
 
 /**
- * Zendesk webhooks, of events and of triggers.
+ * Zendesk webhooks of events, triggers and automations.
  *
- * - Signature: bare base64 in `x-zendesk-webhook-signature`, HMAC-SHA256 over `<timestamp><body>` with
- *   nothing between, the secret as text, although it looks like base64 (documented). The timestamp is a
- *   whole ISO 8601 time, so the border cannot be moved. Tolerance 300 s in both directions: Zendesk names
- *   none.
- * - Never set the secret that the documentation gives for tests before a webhook exists: everybody knows
- *   it.
- * - `id` names an event whose `type` begins with `zen:event-type:` (documented). The body of a trigger or an automation is
- *   whatever its author wrote, and an `id` there is the ticket's, the same for each change. So those are named by the header
- *   `x-zendesk-webhook-invocation-id` (second-hand), which is not signed; an invocation may have several attempts
- *   (documented). Give such a body a `type` too.
- * - Deadline 12 s (recalled, not confirmed). Only some answers are tried again, and there is a circuit
- *   breaker (documented); a 500 is not among them as far as is known, so `redelivers` is false.
+ * - Signature: HMAC-SHA256 of timestamp and body, within 300 s. Never use the public test secret from Zendesk's
+ *   documentation.
+ * - Event ID: `id` for `zen:event-type:` events. A trigger's `id` is usually the ticket's, so triggers use the unsigned
+ *   header `x-zendesk-webhook-invocation-id` (unconfirmed).
+ * - Type: `type`, otherwise `trigger`.
+ * - Timeout 12 s (unconfirmed). Zendesk retries only some failures, so events are always queued.
  *
  * @see https://developer.zendesk.com/documentation/webhooks/verifying/
  * @see https://developer.zendesk.com/api-reference/webhooks/event-types/webhook-event-types/

@@ -5,19 +5,15 @@ import { valueAt } from './engine/read-location.ts';
 import type { ZoomEventType } from './event-types.ts';
 
 /**
- * Zoom.
+ * Zoom webhooks.
  *
- * - Signature: `v0=<hex>` in `x-zm-signature`, HMAC-SHA256 over `v0:<x-zm-request-timestamp>:<body>` with
- *   the secret token as text: Slack's scheme under other names (documented).
- * - Tolerance 300 s in both directions: Zoom names none, it is Slack's.
- * - An event has no id. Its body has the time of the event in milliseconds and whom it concerns, and a
- *   retry sends the same body (recalled, not confirmed), so its hash is the name.
- * - Order: `event_ts`, in milliseconds; no order of delivery is promised.
- * - Deadline 3 s, success is 200 or 204, retries after 5, 20 and 60 minutes more, and the endpoint is
- *   validated again every 72 h (all documented).
- * - Handshake: `endpoint.url_validation`, signed like the rest, is answered with its `plainToken` and that
- *   token's HMAC-SHA256 in hex with the secret token (documented). A token with anything but the characters of base64
- *   and base64url is refused: the HMAC of `v0:…` would be the signature of a delivery.
+ * - Signature: HMAC-SHA256 of timestamp and body in `x-zm-signature`, with the secret token, within 300 s.
+ * - Event ID: the body hash (unconfirmed). Recordings can be retried with a new download token and use `event`,
+ *   `event_ts` and the meeting or session ID.
+ * - Type: `event`. Order by `event_ts`.
+ * - URL check, every 72 hours: `plainToken` is returned with its HMAC. Only base64 characters are accepted, so that the
+ *   check cannot sign a delivery.
+ * - Timeout 3 s, retries after 5, 20 and 60 minutes.
  *
  * @see https://developers.zoom.us/docs/api/webhooks/
  */

@@ -9,9 +9,9 @@ import type { ProviderPreset } from './preset.ts';
 import type { HmacScheme, Scheme, SecretFormat, SignatureFields, SignaturePlace } from './scheme.ts';
 
 interface Times {
-  /** How long the provider waits for an answer, where it says so. */
+  /** How long the provider waits for a response, if known. */
   readonly deadlineSeconds?: number | undefined;
-  /** As {@link ProviderPreset.retryHorizon}. */
+  /** How long the provider may retry an event. */
   readonly retryHorizonHours: number;
 }
 
@@ -22,10 +22,9 @@ type Particulars<AScheme extends Scheme | CodeScheme> = Times &
   Partial<Pick<ProviderPreset, Usual>>;
 
 /**
- * A preset whose body is JSON and whose success is 200 unless it says otherwise. `headers` are those that a handler may see
- * beside `content-type` and `user-agent`.
- *
- * It is unchangeable all the way down: every source that uses it shares it.
+ * Defines a preset for a provider that `hmac()` cannot describe. `body` defaults to `json` and `successStatus` to 200.
+ * Handlers see `content-type`, `user-agent` and `headers`. Write all header names in lower case. The result is deeply
+ * frozen.
  */
 export function definePreset<AScheme extends Scheme | CodeScheme>({
   headers = [],
@@ -80,8 +79,8 @@ export const MADE_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
 export const CHOSEN_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 14 };
 
 /**
- * How most providers sign, but for what is said here: an HMAC-SHA256 of the body, written in hex and nothing else, with a text
- * of theirs as the key.
+ * An HMAC scheme for {@link definePreset}. By default: SHA-256 of the body, as bare hex, with a UTF-8 secret of at
+ * least 16 bytes.
  */
 export const hmacScheme = (
   particulars: SignaturePlace & Partial<SignatureFields & Pick<HmacScheme, 'hash'>>,

@@ -1,18 +1,15 @@
 import type { DocumentRequest } from '../../core/document.ts';
 import type { Location } from './location.ts';
 
-/** Where a signed handshake shows that it is one: a value that no event has there. A number is compared by its digits. */
+/** The value that distinguishes a signed URL check from an event. Numbers are compared as strings. */
 export interface HandshakeMark {
   readonly at: Location;
   readonly is: string;
-  /** A field of the body that every event has, where the value alone does not tell. */
+  /** A body field that must be absent, if the value alone is not enough. */
   readonly without?: readonly string[];
 }
 
-/**
- * One way in which a provider checks an endpoint, as data. What comes back is text or JSON, never
- * HTML, and never longer than a challenge can be.
- */
+/** One way in which a provider checks the URL. Responses are short plain text or JSON, never HTML. */
 export type Handshake =
   /** An unsigned request with this method, which gets an empty 200. Every source treats `HEAD` this way. */
   | { readonly kind: 'probe'; readonly method: 'GET' | 'OPTIONS' }
@@ -43,7 +40,7 @@ export type Handshake =
       readonly plain: string;
       readonly proof: string;
     }
-  /** Signed; always the same answer. */
+  /** Signed; gets a fixed response. */
   | { readonly kind: 'fixed'; readonly mark: HandshakeMark; readonly status: 200 | 204; readonly json?: unknown }
   /** Signed; the provider is asked to confirm. @returns `undefined` when the body names nothing to confirm. */
   | {

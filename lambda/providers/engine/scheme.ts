@@ -2,7 +2,7 @@
 export type SignatureFormat =
   /** The whole value is one signature; a comma means that the header came twice. */
   | { readonly kind: 'bare' }
-  /** One signature behind a fixed text, such as `sha256=`. */
+  /** One signature after a fixed prefix, such as `sha256=`. */
   | { readonly kind: 'prefixed'; readonly prefix: string }
   /** `key=value` pairs; `signatureKey` may repeat, `timestampKey` may not. */
   | {
@@ -11,7 +11,7 @@ export type SignatureFormat =
       readonly signatureKey: string;
       readonly timestampKey: string;
     }
-  /** A list separated by spaces of `version,signature`; other versions are passed over. */
+  /** A space-separated list of `version,signature`. Other versions are skipped. */
   | { readonly kind: 'versioned-list'; readonly version: string };
 
 /** Where the signed timestamp is, how it is written and how far it may be from now. */
@@ -19,7 +19,7 @@ export interface SignedTimestamp {
   /** A path is into the body; `signature` is a pair of the signature header. */
   readonly from: { readonly header: string } | { readonly json: readonly string[] } | 'signature';
   readonly unit: 's' | 'ms' | 'iso8601';
-  /** Seconds that it may be away from now, inclusive, in both directions. Absent where the provider names no limit. */
+  /** The greatest accepted difference from the current time. Without it, any timestamp is accepted. */
   readonly toleranceSeconds?: number | { readonly past: number; readonly future: number };
 }
 
@@ -33,7 +33,7 @@ export type SignedPart =
   | { readonly text: string }
   | { readonly json: readonly string[] };
 
-/** What a public key is for. */
+/** The algorithm of a public key. */
 export type PublicKeyKind = 'ed25519' | 'ecdsa-p256';
 
 /** How a configured secret becomes key bytes. */
@@ -43,10 +43,7 @@ export interface SecretFormat {
   readonly stripPrefix?: string;
   /** How a secret without that prefix becomes key bytes, where that differs from `encoding`. */
   readonly unprefixed?: 'utf8';
-  /**
-   * Shorter keys are refused where a secret is configured. Verification does not ask for it:
-   * a key that the provider signs with is the right key, however short.
-   */
+  /** The CLI rejects shorter keys. Verification accepts any length. */
   readonly minKeyBytes: number;
   /** The format of the provider's secrets. The CLI checks it before storing a secret; verification does not. */
   readonly shape?: {
@@ -59,9 +56,9 @@ export interface SecretFormat {
   readonly publicKey?: PublicKeyKind;
 }
 
-/** What every scheme has that is not code. */
+/** Fields of every declarative scheme. */
 interface SchemeFields {
-  /** What of a compressed body is signed. @default 'wire' */
+  /** Whether a compressed body is signed as sent or after decompression. @default 'wire' */
   readonly signs?: 'wire' | 'inflated';
   readonly secret: SecretFormat;
 }
@@ -71,11 +68,11 @@ export type SignaturePlace =
   | { readonly header: string; readonly field?: undefined }
   | { readonly header?: undefined; readonly field: readonly string[] };
 
-/** What the schemes have in common that sign bytes of the delivery. */
+/** Fields of the schemes that sign the delivery. */
 export interface SignatureFields extends SchemeFields {
   readonly format: SignatureFormat;
   readonly encoding: 'hex' | 'base64';
-  /** White space around a signature and the case of hex digits are let pass. @default false */
+  /** Whether whitespace around the signature and upper-case hex digits are accepted. @default false */
   readonly lenient?: boolean;
   readonly timestamp?: SignedTimestamp | undefined;
   /** Header of the message id where it is part of the signed bytes. */
@@ -88,8 +85,7 @@ export type HmacScheme = SignatureFields &
   SignaturePlace & { readonly kind: 'hmac'; readonly hash: 'sha1' | 'sha256' | 'sha512' };
 
 /**
- * A plain hash of the secret and the signed bytes after it. Weaker than an HMAC: whoever sees one can
- * append bytes to what was signed, beginning with padding that is no JSON.
+ * A plain hash of the secret followed by the signed bytes. It allows length extension, so use it only with JSON bodies.
  */
 export type SecretHashScheme = SignatureFields &
   SignaturePlace & { readonly kind: 'secret-hash'; readonly hash: 'sha256' };
@@ -98,7 +94,7 @@ export type SecretHashScheme = SignatureFields &
 export type PublicKeyScheme = SignatureFields &
   SignaturePlace & { readonly kind: 'public-key'; readonly secret: { readonly publicKey: PublicKeyKind } };
 
-/** A header that holds the secret itself, and proves nothing about the rest. */
+/** A header that holds the secret itself. It does not protect the body. */
 export interface TokenScheme extends SchemeFields {
   readonly kind: 'token';
   /** Lower case. */
@@ -108,10 +104,10 @@ export interface TokenScheme extends SchemeFields {
 /** A scheme that signs bytes of the delivery. */
 export type SignatureScheme = HmacScheme | SecretHashScheme | PublicKeyScheme;
 
-/** A signature scheme as data; {@link verifySignature} is its one interpreter. */
+/** A declarative signature scheme. */
 export type Scheme = SignatureScheme | TokenScheme;
 
-/** For the operator's log and metrics only; the sender is told nothing but 401. */
+/** Why verification failed. It appears in logs and metrics; the caller sees only 401. */
 export type RejectionReason =
   /** The signature is absent or blank. */
   | 'missing_header'
@@ -162,10 +158,7 @@ export type Verification =
       readonly kind: 'verified';
       /** From 0, in the configured order: which secret matched, never the secret. */
       readonly secretIndex: number;
-      /**
-       * What was signed, where the body can be written in several ways without changing it. It names an event that has no
-       * id, so that all of them are copies.
-       */
+      /** The signed text, if different bodies can share it. Its hash identifies an event without an ID. */
       readonly signedText?: string;
       /** The signed text of the request that this one repeats with additions. It replaces `signedText` in the event ID. */
       readonly originalText?: string | undefined;
