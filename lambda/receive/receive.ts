@@ -8,6 +8,7 @@ import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import type { DeliveryOutcome, Rejection } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
+import { reportOutcomes } from '../process/hooks.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';
 import { answerSigned, answerUnsigned, type HandshakeDeps, hasSignedHandshake } from './handshake.ts';
 import { identify } from './identify.ts';
@@ -75,6 +76,8 @@ export function createReceive(deps: ReceiveDeps): Receive {
         outcome,
         milliseconds(0),
       );
+      const event = { source: source.name, eventId: first.ignored.eventId, types: [first.ignored.type] as const };
+      await reportOutcomes(deps, source.onOutcome, [{ event, outcome }], invocation);
       return { ...handled, events: [{ eventId: first.ignored.eventId, outcome }] };
     }
 
@@ -87,6 +90,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
       endings.push(ending);
     });
     if (deps.onEndings !== undefined) await deps.onEndings(source, endings);
+    await reportOutcomes(deps, source.onOutcome, endings, invocation);
     return {
       ...handled,
       events: endings

@@ -1,14 +1,16 @@
 import type { EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Source } from '../authoring/define-sources.ts';
-import type { Telemetry } from '../core/ports.ts';
+import type { Clock, Telemetry } from '../core/ports.ts';
 import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
-import { milliseconds } from '../core/time.ts';
+import { epochMs, milliseconds } from '../core/time.ts';
+import { reportOutcomes } from '../process/hooks.ts';
 import { isWanted } from '../process/rule-for.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
 import type { OnEndings } from '../receive/receive-events.ts';
 
 interface TakeApartDeps {
   readonly events: Pick<EventsQueue, 'sendAll'>;
+  readonly clock: Clock;
   readonly telemetry: Telemetry;
   readonly onEndings?: OnEndings | undefined;
 }
@@ -21,7 +23,7 @@ interface TakeApartDeps {
  * @returns whether the queue has all of them. If not, or after a crash, the message of the delivery comes again.
  */
 export async function takeApart(
-  { events, telemetry, onEndings }: TakeApartDeps,
+  { events, clock, telemetry, onEndings }: TakeApartDeps,
   source: Source,
   { body, force, types: queuedAs }: Envelope,
   { items, whole }: IdentifiedDelivery,
@@ -32,9 +34,10 @@ export async function takeApart(
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
     wasOneEvent || isWanted(source, event) ? 'wanted' : 'ignored',
   );
+  const ignoredEndings = ignored.map((event) => ({ event, outcome: { kind: 'ignored' } as const }));
   await onEndings?.(source, [
     ...wanted.map((event) => ({ event, outcome: { kind: 'queued', because: 'by-choice', attempt: 0 } as const })),
-    ...ignored.map((event) => ({ event, outcome: { kind: 'ignored' } as const })),
+    ...ignoredEndings,
   ]);
   const accepted = await events.sendAll(wanted.map((event) => ({ ...toEnvelope(event), body, force })));
   if (accepted.includes(false)) return false;
@@ -42,5 +45,6 @@ export async function takeApart(
     const named = { source: source.name, eventId, type: types[0], secretIndex: undefined };
     telemetry.eventEnded(named, { kind: 'ignored' }, milliseconds(0));
   }
+  await reportOutcomes({ clock, telemetry }, source.onOutcome, ignoredEndings, { endsAt: epochMs(Infinity) });
   return true;
 }
