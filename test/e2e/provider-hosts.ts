@@ -27,7 +27,7 @@ export async function startProviderHosts(
   const contexts = new Map<string, SecureContext>();
   const certificates: string[] = [];
   for (const name of names) {
-    const { certificate, privateKey } = selfSigned(name, from, to);
+    const { certificate, privateKey } = await selfSigned(name, from, to);
     certificates.push(certificate);
     contexts.set(
       name,

@@ -9,7 +9,10 @@ import type { Judge } from './delivery.ts';
 const TOPIC = 'arn:aws:sns:eu-central-1:123456789012:tides';
 const CERTIFICATE_URL = 'https://sns.eu-central-1.amazonaws.com/SimpleNotificationService-0123456789abcdef.pem';
 const [FROM, TO] = [new Date(Date.UTC(2020, 0)), new Date(Date.UTC(2100, 0))];
-const keys = { own: selfSigned('sns.test.invalid', FROM, TO), foreign: selfSigned('sns.test.invalid', FROM, TO) };
+const keys = {
+  own: await selfSigned('sns.test.invalid', FROM, TO),
+  foreign: await selfSigned('sns.test.invalid', FROM, TO),
+};
 
 // The validator fetches the certificate by itself, and nothing here may ask the network.
 https.get = ((_url: string, answer: (response: unknown) => void) => {

@@ -39,7 +39,7 @@ export interface CodeSender {
 
 /** When the certificate counts: at the time of the tests, and on any day that they are run. */
 export const CERTIFICATE_VALID = { from: epochMs(Date.UTC(2020, 0)), to: epochMs(Date.UTC(2100, 0)) };
-const rsa = selfSigned('test.invalid', new Date(CERTIFICATE_VALID.from), new Date(CERTIFICATE_VALID.to));
+const rsa = await selfSigned('test.invalid', new Date(CERTIFICATE_VALID.from), new Date(CERTIFICATE_VALID.to));
 const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const KEY_ID = 'bfbd5111-8e33-4643-8ced-b2e642a72f3c';
 
