@@ -117,12 +117,10 @@ function rules() {
     },
   };
   const template = textOf(
-    'a text with {body} once, {timestamp} and {id} at most once, and nothing else in braces',
+    'a string with {body} once, {timestamp} and {id} at most once, and nothing else in braces',
     parseSignedTemplate,
   );
-  const prefix = textOf('a text that is not empty and has no comma', (text) =>
-    /^[^,]+$/.test(text) ? text : undefined,
-  );
+  const prefix = textOf('a non-empty string without a comma', (text) => (/^[^,]+$/.test(text) ? text : undefined));
   return {
     header,
     hash: oneOf('sha256', 'sha1', 'sha512'),

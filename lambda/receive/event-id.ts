@@ -142,5 +142,5 @@ function applyOverride(source: Source, event: IdentifiableEvent): { readonly eve
   if (id === event.id) return { eventId: event.id };
   return typeof id === 'string' && id.trim() !== ''
     ? { eventId: inboxEventId(id) }
-    : { problem: 'the id override of the source gave no text' };
+    : { problem: 'the id override of the source did not return a non-empty string' };
 }

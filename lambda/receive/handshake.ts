@@ -82,14 +82,15 @@ export async function answerSigned(
     case 'prove-secret': {
       const secret = await secretAt(deps, source, secretIndex);
       const key = secret === undefined ? undefined : decodeSecret(source.provider.scheme.secret, secret);
-      if (key === undefined) return rejected({ kind: 'no-secret', reason: `${source.name} has no secret to prove` });
+      if (key === undefined)
+        return rejected({ kind: 'no-secret', reason: `${source.name} has no usable secret for the URL check` });
       return withChallenge(body, handshake.field, (challenge) =>
         PROVABLE.test(challenge)
           ? json(200, {
               [handshake.plain]: challenge,
               [handshake.proof]: createHmac('sha256', key).update(challenge).digest('hex'),
             })
-          : rejected({ kind: 'malformed', reason: `${handshake.field.join('.')} is no token to prove` }),
+          : rejected({ kind: 'malformed', reason: `${handshake.field.join('.')} is not a base64 token` }),
       );
     }
     case 'fixed':
@@ -112,13 +113,14 @@ async function confirm(
 ): Promise<HandshakeEnding> {
   const secret = await secretAt(deps, source, secretIndex);
   const request = secret === undefined ? undefined : handshake.request(body, secret);
-  if (request === undefined) return rejected({ kind: 'malformed', reason: 'nothing in the body can be confirmed' });
+  if (request === undefined)
+    return rejected({ kind: 'malformed', reason: 'the subscription confirmation has no valid token' });
   const answer = await deps.documents.call(request);
   switch (answer.kind) {
     case 'found':
       return json(200, { outcome: 'handshake' });
     case 'absent':
-      return rejected({ kind: 'malformed', reason: 'the provider knows nothing of what was to be confirmed' });
+      return rejected({ kind: 'malformed', reason: 'the provider rejected the subscription confirmation' });
     case 'unavailable':
       return rejected({ kind: 'key-unavailable', reason: `not confirmed: ${answer.reason}` });
     default:

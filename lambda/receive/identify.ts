@@ -67,7 +67,7 @@ export function identify(
   const { headers: allHeaders, body: rawBody, receivedAt } = request;
   const repeated = repeatedHeader(provider, allHeaders);
   const parsed: ParsedBody =
-    repeated === undefined ? parseBody(provider, plainBytes) : { kind: 'malformed', reason: `${repeated} came twice` };
+    repeated === undefined ? parseBody(provider, plainBytes) : { kind: 'malformed', reason: `${repeated} is repeated` };
   if (parsed.kind === 'malformed' && provider.batch === undefined) return parsed;
   if (parsed.kind === 'parsed' && parsed.items.length > MAX_EVENTS) return { kind: 'too-large' };
 

@@ -127,7 +127,7 @@ describe('hmac()', () => {
     [{ header: 7 }, /needs header to be the name of a header, got 7/],
     [{ hash: 'md5' }, /needs hash to be 'sha256' or 'sha1' or 'sha512', got "md5"/],
     [{ encoding: 'base64url' }, /needs encoding to be/],
-    [{ prefix: '' }, /needs prefix to be a text that is not empty/],
+    [{ prefix: '' }, /needs prefix to be a non-empty string/],
     [{ prefix: 'a,b' }, /needs prefix to be/],
     [{ secretEncoding: 'latin1' }, /needs secretEncoding to be/],
     [{ lenient: 'yes' }, /needs lenient to be true or false/],
@@ -169,13 +169,13 @@ describe('hmac()', () => {
     [{ timestampHeader: 'x-time', timestampUnit: 'min', signed: '{timestamp}{body}' }, /needs timestampUnit to be/],
     [{ idHeader: 'x-id' }, /needs idHeader and \{id\} in signed together/],
     [{ signed: '{id}.{body}' }, /needs idHeader and \{id\} in signed together/],
-    [{ signed: 'v0' }, /needs signed to be a text with \{body\} once/],
-    [{ signed: '' }, /needs signed to be a text with \{body\} once/],
-    [{ signed: '{body}{body}' }, /needs signed to be a text with \{body\} once/],
+    [{ signed: 'v0' }, /needs signed to be a string with \{body\} once/],
+    [{ signed: '' }, /needs signed to be a string with \{body\} once/],
+    [{ signed: '{body}{body}' }, /needs signed to be a string with \{body\} once/],
     [{ signed: '{id}{id}{body}', idHeader: 'x-id' }, /needs signed to be .+ \{id\} at most once/],
     [{ signed: '{url}{body}' }, /needs signed to be .+ nothing else in braces, got "\{url\}\{body\}"/],
     [{ signed: '{body' }, /needs signed to be .+ nothing else in braces/],
-    [{ signed: 5 }, /needs signed to be a text/],
+    [{ signed: 5 }, /needs signed to be a string/],
   ])('refuses %j', (changes, message) => {
     expect(() => build(changes)).toThrow(message);
   });

@@ -28,7 +28,7 @@ describe('headers', () => {
       const answer = await receiver.sendSigned('github', { body: '{}', headers });
 
       expect([answer.statusCode, bodyOf(answer)]).toEqual([400, { outcome: 'malformed' }]);
-      expect(receiver.rejections).toEqual([{ kind: 'malformed', reason: `${name} came twice` }]);
+      expect(receiver.rejections).toEqual([{ kind: 'malformed', reason: `${name} is repeated` }]);
     },
   );
 

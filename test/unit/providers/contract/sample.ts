@@ -13,7 +13,7 @@ export function testSample(preset: AnyPreset, secret: string): void {
   const { scheme } = preset;
   if (scheme.kind === 'code' ? scheme.privateKey === true : scheme.kind === 'public-key') {
     it('cannot be sent from here, and the reason is said', () => {
-      expect(() => requireSignable(sourceOf(preset))).toThrow(/it has a private key|a private key that only it has/);
+      expect(() => requireSignable(sourceOf(preset))).toThrow(/private key/);
     });
     return;
   }
