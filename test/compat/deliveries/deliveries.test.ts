@@ -1,0 +1,187 @@
+/** Runs the current code on the inbox rows and queued messages that `record.ts` recorded from each release. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import * as api from '../../../lambda/oncehook.ts';
+import { createReceiver, EVENTS } from '../../support/receiver.ts';
+import { factories } from '../../unit/providers/factories.ts';
+import { CASES } from './cases.ts';
+import { definitionOf, presetOf, REDELIVERY_MS, type Recording, type StoredState } from './recording.ts';
+
+const RELEASES = ['f4b8760', '7e2a0ef'];
+
+const recordings = RELEASES.flatMap((release) =>
+  readFileSync(new URL(`../fixtures/${release}/deliveries.jsonl`, import.meta.url), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => {
+      const recording: Recording = JSON.parse(line);
+      const { events = 1, collided = false } = CASES[recording.name] ?? {};
+      return {
+        ...recording,
+        release,
+        events,
+        collided: collided && release === 'f4b8760',
+        provider: presetOf(api, recording),
+      };
+    }),
+);
+type Subject = (typeof recordings)[number];
+
+/** Their providers send equal bytes for different changes, so every delivery is an event by design. */
+const NEVER_DUPLICATES = ['dropbox', 'microsoftGraph without an ID', 'plaid'];
+/** The releases dropped one of its entries, which a redelivery now recovers. */
+const PARTLY_DROPPED = 'meta change behind a dropped message';
+/** The releases treated its entries as one event. */
+const UNSPLIT = 'twilio stream of two';
+
+async function upgrade(subject: Subject, { rows, messages }: StoredState, legacyIds = true) {
+  const handled: string[] = [];
+  const steps: string[] = [];
+  const handle: api.Handler = async ({ type }, work) => {
+    await work.step('call', async () => steps.push(type));
+    handled.push(type);
+  };
+  const sources = api.defineSources({
+    s: { ...definitionOf(subject.provider, subject), legacyIds, on: { '*': handle, revocation: handle } },
+  });
+  const receiver = await createReceiver(
+    sources,
+    { s: [subject.secret] },
+    1_000_000,
+    async () => subject.document ?? { kind: 'absent' },
+  );
+  for (const row of rows) await receiver.stage.put('inbox', row);
+  receiver.clock.advance(REDELIVERY_MS);
+  return {
+    receiver,
+    handled,
+    steps,
+    counts: () => ({
+      applied: handled.length,
+      parked: receiver.parked().map(({ parked }) => parked?.reason),
+      queued: receiver.queued().length,
+    }),
+    async redeliver(request = subject.request) {
+      expect((await receiver.send('s', request)).statusCode).toBeLessThan(300);
+      await receiver.workAll();
+    },
+    async drain() {
+      for (const message of messages) receiver.queues.put(EVENTS, message);
+      await receiver.workAll();
+    },
+  };
+}
+
+const applied = (count: number) => ({ applied: count, parked: [], queued: 0 });
+const ambiguous = (count: number) => ({ applied: 0, parked: Array(count).fill('ambiguous-id'), queued: 0 });
+const dropped = ({ name }: Subject): number => (name === PARTLY_DROPPED ? 1 : 0);
+
+async function checkApplied(subject: Subject): Promise<void> {
+  const { redeliver, counts } = await upgrade(subject, subject.applied);
+
+  await redeliver();
+
+  expect(counts()).toEqual(subject.collided ? ambiguous(subject.events) : applied(dropped(subject)));
+}
+
+async function checkQueued(subject: Subject): Promise<void> {
+  const [before, after] = [await upgrade(subject, subject.queued), await upgrade(subject, subject.queued)];
+
+  await before.drain();
+  expect(before.counts()).toEqual(applied(subject.events - dropped(subject)));
+  await before.redeliver();
+  await after.redeliver();
+  await after.drain();
+
+  const expected = applied(NEVER_DUPLICATES.includes(subject.name) ? 2 : subject.events);
+  expect([before.counts(), after.counts()]).toEqual([expected, expected]);
+  expect(before.handled).toEqual(after.handled);
+}
+
+describe.each(recordings)('$name from $release', (subject) => {
+  if (subject.deduplicated) it('is not applied again', () => checkApplied(subject));
+
+  it('is applied once if still queued, before or after a redelivery', () => checkQueued(subject));
+
+  it('resumes a failed attempt without repeating its step', async () => {
+    const { drain, counts, steps } = await upgrade(subject, subject.failed);
+
+    await drain();
+
+    expect(counts()).toEqual(
+      subject.collided || subject.name === UNSPLIT ? ambiguous(subject.events) : applied(subject.effects),
+    );
+    expect(steps).toEqual([]);
+  });
+
+  const outcome = CASES[subject.name]?.similar?.outcome;
+  if (outcome !== undefined && subject.release === 'f4b8760') {
+    it(`makes another body with its earlier ID ${outcome}`, async () => {
+      const { redeliver, receiver } = await upgrade(subject, subject.applied);
+
+      await redeliver(subject.similar);
+
+      expect(receiver.endings()).toMatchObject([{ kind: outcome }]);
+    });
+  }
+});
+
+it('has a case for every preset, and a recording of every case whose preset was released', () => {
+  const released = new Set(recordings.map(({ preset }) => preset));
+  const due = Object.entries(CASES).flatMap(([name, { preset }]) => (released.has(preset) ? [name] : []));
+
+  expect(new Set(Object.values(CASES).map(({ preset }) => preset))).toEqual(
+    new Set([...factories.values()].map(({ name }) => name)),
+  );
+  expect(new Set(recordings.map(({ name }) => name))).toEqual(new Set(due));
+});
+
+const earlierRules = new Map(
+  recordings.flatMap(({ preset, provider }) =>
+    (provider.earlierIdRules ?? []).map(({ version }) => [`${preset} ${version}`, { preset, version }] as const),
+  ),
+);
+
+it.each([...earlierRules.values()])('fails without ID rule $version of $preset', async ({ preset, version }) => {
+  async function checkAll(): Promise<void> {
+    for (const subject of recordings.filter((one) => one.preset === preset)) {
+      const rest = subject.provider.earlierIdRules?.filter((rule) => rule.version !== version) ?? [];
+      const mutant = {
+        ...subject,
+        provider: { ...subject.provider, earlierIdRules: rest.length > 0 ? rest : undefined },
+      };
+      if (subject.deduplicated) await checkApplied(mutant);
+      await checkQueued(mutant);
+    }
+  }
+
+  await expect(checkAll()).rejects.toMatchObject({ name: 'AssertionError' });
+});
+
+it.each(recordings.filter(({ name }) => name === 'adyen report'))(
+  'with legacyIds: false does not look for the row of $release',
+  async (subject) => {
+    const { redeliver, counts, receiver } = await upgrade(subject, subject.applied, false);
+
+    await redeliver();
+
+    expect(counts()).toEqual(applied(1));
+    expect(receiver.stage.calls.filter(({ name }) => name.includes('Get'))).toEqual([]);
+  },
+);
+
+it.each(recordings.filter(({ name }) => name === UNSPLIT || name === 'twitch revocation'))(
+  'parks the queued $name of $release if only its former type has a handler',
+  async (subject) => {
+    const on = { [CASES[subject.name]?.type ?? '']: async () => {} };
+    const receiver = await createReceiver(
+      api.defineSources({ s: { ...definitionOf(subject.provider, subject), on } }),
+      {},
+    );
+
+    for (const message of subject.queued.messages) receiver.queues.put(EVENTS, message);
+    await receiver.workAll();
+
+    expect(receiver.parked().map(({ parked }) => parked?.reason)).toEqual(Array(subject.events).fill('no-handler'));
+  },
+);

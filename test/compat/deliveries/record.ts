@@ -1,0 +1,94 @@
+/**
+ * Records what a release stores for each delivery in `cases.ts`, by running that release's own receiver and worker.
+ *
+ *     node test/compat/deliveries/record.ts RELEASE CHECKOUT
+ *
+ * CHECKOUT is a checkout of the release with its dependencies installed.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import * as current from '../../../lambda/oncehook.ts';
+import type * as Support from '../../support/receiver.ts';
+import { sourceOf } from '../../unit/providers/contract/delivery.ts';
+import { CASES, type Case } from './cases.ts';
+import { definitionOf, presetOf, REDELIVERY_MS, type Recording, type StoredState } from './recording.ts';
+import { senderOf } from './sign-case.ts';
+
+const [release, checkout] = process.argv.slice(2);
+if (release === undefined || checkout === undefined) throw new Error('Usage: record.ts RELEASE CHECKOUT');
+
+// The release's test receiver asks Vitest for the address of DynamoDB Local, which a recording does not use.
+registerHooks({
+  resolve: (specifier, context, next) =>
+    next(specifier === 'vitest' ? 'data:text/javascript,export const inject = () => {}' : specifier, context),
+});
+const load = (path: string) => import(pathToFileURL(resolve(checkout, path)).href);
+const api: typeof current = await load('lambda/oncehook.ts');
+const { createReceiver, EVENTS }: typeof Support = await load('test/support/receiver.ts');
+
+const stateOf = async ({ stage, queues }: Support.Receiver): Promise<StoredState> => ({
+  rows: await stage.items('inbox'),
+  messages: queues.messages(EVENTS).map(({ body }) => body),
+});
+
+async function record(name: string, one: Case): Promise<Recording> {
+  const { preset, options, hasIdFunction, type } = one;
+  const spec = { preset, options, hasIdFunction, publicUrl: sourceOf(presetOf(current, one)).publicUrl };
+  const { secret, publish, sign } = senderOf(presetOf(current, one));
+  const request = await sign(type, one);
+  let document: Recording['document'];
+  let runs = 0;
+
+  async function receive(handler: current.Handler): Promise<Support.Receiver> {
+    const sources = api.defineSources({ s: { ...definitionOf(presetOf(api, spec), spec), on: { [type]: handler } } });
+    const receiver = await createReceiver(sources, { s: [secret] }, 1_000_000, async (wanted) => {
+      document = publish?.(wanted) ?? { kind: 'absent' };
+      return document;
+    });
+    const response = await receiver.send('s', request);
+    if (receiver.queued().length === 0) throw new Error(`${name} was not queued: ${response.body}`);
+    return receiver;
+  }
+
+  const failing = await receive(async (_event, work) => {
+    await work.step('call', async () => 1);
+    throw new Error('the first attempt fails');
+  });
+  await failing.workAll();
+
+  const receiver = await receive(async () => {
+    runs += 1;
+  });
+  const queued = await stateOf(receiver);
+  await receiver.workAll();
+  const [applied, effects] = [await stateOf(receiver), runs];
+  receiver.clock.advance(REDELIVERY_MS);
+  await receiver.send('s', request);
+  await receiver.workAll();
+
+  const similar = one.similar && (await sign(type, one.similar));
+  return {
+    name,
+    ...spec,
+    secret,
+    document,
+    request,
+    similar,
+    effects,
+    deduplicated: runs === effects,
+    queued,
+    failed: await stateOf(failing),
+    applied,
+  };
+}
+
+const lines: string[] = [];
+for (const [name, one] of Object.entries(CASES)) {
+  if (one.preset in api) lines.push(`${JSON.stringify(await record(name, one))}\n`);
+}
+const folder = resolve(import.meta.dirname, '../fixtures', release);
+mkdirSync(folder, { recursive: true });
+writeFileSync(resolve(folder, 'deliveries.jsonl'), lines.join(''));
+console.log(`Recorded ${lines.length} deliveries of ${release}.`);

@@ -1,0 +1,53 @@
+import type { DocumentAnswer } from '../../../lambda/core/document.ts';
+import type * as Oncehook from '../../../lambda/oncehook.ts';
+import type { Delivery } from '../../support/api-event.ts';
+
+/** How a source is declared, in a form that every release understands. */
+export interface SourceSpec {
+  /** The name of the preset's export. */
+  readonly preset: string;
+  readonly options?: object | undefined;
+  readonly publicUrl?: string | undefined;
+  /** Whether the source has an `id` function that depends on the whole event. */
+  readonly hasIdFunction?: boolean | undefined;
+}
+
+/** What a release left in the inbox and the events queue. */
+export interface StoredState {
+  readonly rows: readonly Record<string, unknown>[];
+  readonly messages: readonly string[];
+}
+
+/** One line of `fixtures/RELEASE/deliveries.jsonl`. */
+export interface Recording extends SourceSpec {
+  readonly name: string;
+  readonly secret: string;
+  /** The certificate or key that verified the request. */
+  readonly document?: DocumentAnswer | undefined;
+  readonly request: Delivery;
+  /** A second request that had the same ID under some release's rule. */
+  readonly similar?: Delivery | undefined;
+  /** How often the release ran the handler for the request, and whether a redelivery left it at that. */
+  readonly effects: number;
+  readonly deduplicated: boolean;
+  readonly queued: StoredState;
+  /** After a first attempt that completed a step and then threw. */
+  readonly failed: StoredState;
+  readonly applied: StoredState;
+}
+
+/** Later than the first delivery, and within every preset's timestamp tolerance. */
+export const REDELIVERY_MS = 2000;
+
+export const presetOf = (api: typeof Oncehook, { preset, options }: SourceSpec): Oncehook.AnyPreset =>
+  Reflect.get(api, preset)(options);
+
+/** The definition of the source `s`, without its handlers. */
+export const definitionOf = (provider: Oncehook.AnyPreset, { publicUrl, hasIdFunction }: SourceSpec) => ({
+  provider,
+  process: 'queued' as const,
+  ...(publicUrl !== undefined && { publicUrl }),
+  ...(hasIdFunction === true && {
+    id: ({ id, type, body }: Oncehook.IdentifiableEvent) => JSON.stringify([id, type, body]),
+  }),
+});
