@@ -39,6 +39,24 @@ const status: BuildSample = ({ id, type, now }) =>
     ],
   });
 
+const messenger: BuildSample = ({ id, now }) => ({
+  object: 'page',
+  entry: [
+    {
+      id: '100000000000001',
+      time: now,
+      messaging: [
+        {
+          sender: { id: '300000000000003' },
+          recipient: { id: '100000000000001' },
+          timestamp: now,
+          message: { mid: id, text: 'Is it high water?' },
+        },
+      ],
+    },
+  ],
+});
+
 export const samples: ProviderSamples = {
   types: {
     messages: text,
@@ -46,6 +64,7 @@ export const samples: ProviderSamples = {
     'messages.sent': status,
     'messages.delivered': status,
     'messages.read': status,
+    'messaging.message': messenger,
   },
   newId: (uuid) => `wamid.${uuid.replaceAll('-', '').slice(0, 24)}`,
 };

@@ -15,6 +15,11 @@ const follow: BuildSample = ({ type, iso }) => ({
 });
 
 export const samples: ProviderSamples = {
-  types: { 'channel.follow': follow },
+  types: {
+    'channel.follow': follow,
+    revocation: ({ iso }) => ({
+      subscription: { ...subscription('channel.follow', iso), status: 'authorization_revoked' },
+    }),
+  },
   generic: ({ type, iso }) => ({ subscription: subscription(type, iso), event: {} }),
 };
