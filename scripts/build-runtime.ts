@@ -28,6 +28,7 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       entryPoints: {
         ...Object.fromEntries(FUNCTIONS.map((name) => [name, `lambda/entry/${name}.ts`])),
         oncehook: 'lambda/oncehook.ts',
+        postgres: 'lambda/postgres.ts',
         describe: 'lambda/entry/describe.ts',
       },
       outdir: resolve(outdir),
