@@ -102,7 +102,7 @@ it('an event is applied once to the tables of somebody’s app, with the secrets
     { customer: { S: 'jo' }, placedAt: { N: '1' }, mail: { N: '32' }, crm: { S: 'crm-key' }, note: { S: 'first' } },
   ]);
   expect(notices.filter(({ kind }) => kind === 'warning').map(({ text }) => text)).toEqual([
-    'left out of the app: Shop/Mailer, Shop/Vpc',
+    'not emulated: Shop/Mailer, Shop/Vpc',
     expect.stringMatching(/^the environment variable MAILER refers to Mailer/),
   ]);
 });
@@ -110,7 +110,7 @@ it('an event is applied once to the tables of somebody’s app, with the secrets
 it('a changed handler takes the next event', async () => {
   const renewed = new Promise<void>((done) => {
     onNotice = ({ text }) => {
-      if (text === 'receive has new code') done();
+      if (text === 'receive reloaded') done();
     };
   });
 

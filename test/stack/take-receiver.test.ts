@@ -165,7 +165,7 @@ it('of two receivers one has to be named', async () => {
   new AReceiver(shop, 'Others', { api, orders });
 
   await expect(take(app)).rejects.toThrow(
-    'the app has 2 receivers: say which with --receiver Shop/Webhooks or --receiver Shop/Others',
+    'the app has 2 receivers: choose one with --receiver Shop/Webhooks or --receiver Shop/Others',
   );
   expect((await take(app, 'Shop/Others')).leftOut).toContain('Shop/Webhooks');
   await expect(take(app, 'Shop/None')).rejects.toThrow('no receiver Shop/None, but Shop/Webhooks and Shop/Others');
