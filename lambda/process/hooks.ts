@@ -60,10 +60,12 @@ export async function reportOutcomes(
     }
   });
   const limitMs = Math.max(0, Math.min(TIME_LIMIT, between(deps.clock.now(), invocation.endsAt) - TIME_TO_RESPOND));
-  const timeout = Promise.withResolvers<'timeout'>();
+  let timer: ReturnType<typeof setTimeout> | undefined;
   // Not `clock.sleep`, which cannot be cancelled and would fire in a later invocation.
-  const timer = setTimeout(timeout.resolve, limitMs, 'timeout');
-  const first = await Promise.race([Promise.all(calls), timeout.promise]);
+  const timeout = new Promise<'timeout'>((resolve) => {
+    timer = setTimeout(resolve, limitMs, 'timeout');
+  });
+  const first = await Promise.race([Promise.all(calls), timeout]);
   clearTimeout(timer);
   if (first === 'timeout') deps.telemetry.warn('the onOutcome hook timed out', { limitMs });
 }
