@@ -1,5 +1,5 @@
 /**
- * For tests of your handlers and of your consumer: one attempt, without AWS.
+ * Runs a handler or consumer once in a unit test, without AWS.
  */
 import type { TableReader } from './adapters/dynamodb/table-reader.ts';
 import type { Consumer } from './authoring/once-consumer.ts';
@@ -27,7 +27,7 @@ import { createSteps } from './process/steps.ts';
 import { createUnitOfWork } from './process/unit-of-work.ts';
 import { invalidWork, isSameKey } from './process/writes.ts';
 
-/** The event to try; only the body is needed. */
+/** A test event. Only `body` is required. */
 export interface Sample<Body> {
   readonly body: Body;
   /** @default the hash of the body, as for a provider without ids */
@@ -54,7 +54,7 @@ export interface AttemptOptions {
   readonly signal?: AbortSignal;
 }
 
-/** A message that the handler asked for. */
+/** A message that the handler emitted. */
 export interface EmittedMessage {
   readonly topic: string;
   /** As a consumer reads it; whole numbers beyond 2^53 are `bigint`. */
@@ -62,26 +62,26 @@ export interface EmittedMessage {
   readonly group: string | undefined;
 }
 
-/** What one attempt came to. Only with `committed` would anything of it be written. */
+/** The result of one attempt. Its writes and messages would take effect only if `outcome` is `committed`. */
 export interface Attempt {
-  /** How it would end: committed, tried again, tried again later, or given up. */
+  /** `failed` and `retry-later` would be retried; `permanent` would be parked. */
   readonly outcome: 'committed' | 'failed' | 'retry-later' | 'permanent';
-  /** What was thrown, unless committed. */
+  /** The thrown error, if any. */
   readonly error: unknown;
   readonly writes: readonly TransactWriteItem[];
   readonly messages: readonly EmittedMessage[];
   /** Steps that ran in this attempt, with their results; those in `finishedSteps` did not run. */
   readonly steps: Readonly<Record<string, unknown>>;
   readonly result: HandlerResult | undefined;
-  /** The event's place, where its rule has an order. */
+  /** The event's resource and sequence, if its rule has `order`. */
   readonly order: EventOrder | undefined;
-  /** What {@link Work.alsoOnce} named the change. */
+  /** The name passed to `work.alsoOnce`. */
   readonly alsoOnce: string | undefined;
 }
 
 /**
- * Runs one handler, or one rule with its schema and order, as the receiver would, and returns what
- * it asked for. Limits and mistakes show up as they would in production.
+ * Runs a handler or rule once and returns its writes, messages and steps. It checks values and limits but does not
+ * evaluate DynamoDB expressions; use `testReceiver` for that.
  *
  * @example
  * const attempted = await attempt(creditInvoice, { body: invoice });
@@ -135,7 +135,7 @@ export async function attempt<Body>(
   };
 }
 
-/** The outbox message to try; only the payload is needed. */
+/** A test message. Only `payload` is required. */
 export interface MessageSample<Payload> {
   readonly payload: Payload;
   /** @default 'test#sample#1' */

@@ -1,10 +1,7 @@
-/**
- * What a handler throws to say more than "it failed". Any other error is an
- * ordinary failure: the event is released and tried again.
- */
+/** Errors that control retries. Any other error from a handler is a failed attempt and is retried. */
 
 /**
- * Ends automatic attempts at once: this event can never succeed as it is.
+ * Parks the event immediately, without further retries.
  *
  * @example throw new Permanent('the invoice has no customer');
  */
@@ -13,17 +10,17 @@ export class Permanent extends Error {
 }
 
 /**
- * Asks for a later attempt, for example because a prerequisite has not arrived yet. Asked for again and again, short
- * waits grow to a minute; after a day the event is parked.
+ * Retries the event after a delay without counting toward `maxAttempts`. Repeated short delays grow to one minute.
+ * The event is parked after 24 hours.
  *
- * @example throw new RetryLater(60, 'the order is not known yet');
+ * @example throw new RetryLater(60, 'the order does not exist yet');
  */
 export class RetryLater extends Error {
   override readonly name = 'RetryLater';
-  /** Whole seconds until the event should be tried again. */
+  /** The delay in seconds. */
   readonly seconds: number;
 
-  /** @throws RangeError unless `seconds` is a whole number from 1 to 86,400. */
+  /** @throws RangeError unless `seconds` is an integer from 1 to 86,400. */
   constructor(seconds: number, reason: string) {
     super(reason);
     if (!Number.isInteger(seconds) || seconds < 1 || seconds > 86_400) {
@@ -33,15 +30,12 @@ export class RetryLater extends Error {
   }
 }
 
-/**
- * A condition that the handler put on one of its writes did not hold, so nothing of
- * the event was written. It counts as the handler's own failure.
- */
+/** A condition on one of the handler's writes failed, so nothing was committed. */
 export class ConditionFailed extends Error {
   override readonly name = 'ConditionFailed';
   readonly table: string;
   readonly key: Readonly<Record<string, unknown>>;
-  /** The item as it was, when it existed and the write asked for it. */
+  /** The item at the time of the commit, if it existed. */
   readonly item: Readonly<Record<string, unknown>> | undefined;
 
   constructor(

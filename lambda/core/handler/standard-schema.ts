@@ -1,6 +1,5 @@
 /**
- * What a validator has to offer: the interface of Standard Schema, which zod, valibot, ArkType and others implement. Its
- * authors invite libraries to copy it, so that nobody has to install it.
+ * A validator that implements Standard Schema, such as zod, valibot or ArkType.
  *
  * @see https://standardschema.dev
  */
@@ -13,7 +12,7 @@ export interface StandardSchema<Input = unknown, Output = Input> {
   };
 }
 
-/** Either the value, or what is wrong with it. */
+/** The validated value, or the validation issues. */
 export type StandardResult<Output> =
   | { readonly value: Output; readonly issues?: undefined }
   | { readonly issues: readonly StandardIssue[] };
