@@ -2,7 +2,7 @@ import Stripe from 'stripe';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 
-const created = Math.floor(Date.now() / 1000);
+const STARTED_AT = Math.floor(Date.now() / 1000);
 
 /** Sends a signed Stripe event and returns its body. */
 export async function deliver(
@@ -11,7 +11,9 @@ export async function deliver(
   type: string,
   customer: string,
   fields: object = {},
+  ageDays = 0,
 ): Promise<string> {
+  const created = STARTED_AT - ageDays * 86_400;
   const object = { customer, amount_paid: 4900, currency: 'eur', ...fields };
   const payload = stringifyJson({ id, object: 'event', type, created, data: { object } });
   const signature = Stripe.webhooks.generateTestHeaderString({ payload, secret: aws.secrets['stripe']?.[0] ?? '' });

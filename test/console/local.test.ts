@@ -88,11 +88,22 @@ describe('with an applied, a failed and an ignored event of one customer', () =>
     await expectIds(page).toBe('evt_created');
   });
 
+  it('applies filters to an ID match, and clears the search when the box is emptied', async () => {
+    const page = await open('events?q=evt_paid&type=invoice.*');
+    await expectIds(page).toBe('evt_paid');
+
+    await page.getByLabel('Status').selectOption('ignored');
+    await expectMain(page).toContain('No matching events');
+    await page.getByRole('searchbox').clear();
+
+    await expectIds(page).toBe('evt_created');
+  });
+
   it('shows a failed attempt with its cause and source line', async () => {
     const page = await open('event?source=stripe&eventId=evt_dispute');
 
     await expectMain(page).toMatch(
-      /Attempt 1 .* support ticket Caused by Error: the help desk .*webhooks\.ts:\d+.*"cus_7"/,
+      /Attempt 1 .* support ticket at \S*webhooks\.ts:\d+:\d+ Caused by Error: the help desk .*"cus_7"/,
     );
     await audit(page, 'event');
   });
@@ -174,6 +185,21 @@ it('groups parked events by error, and redrives a group once after a confirmatio
   await audit(page, 'tables');
 });
 
+it('redrives an event older than the dedup window only after an explicit decision', async () => {
+  await deliver(aws, 'evt_old', 'invoice.paid', 'cus_old', {}, 400);
+  const page = await open('event?source=stripe&eventId=evt_old');
+
+  await click(page, 'Redrive');
+  await click(page, 'Redrive 1 event');
+  await expectText(page.getByRole('dialog')).toContain('Redrove 0 of 1 event');
+  await click(page, 'Close');
+  await click(page, 'Redrive');
+  await page.getByLabel('Include events older than the dedup window').check();
+  await click(page, 'Redrive 1 event');
+
+  await expectText(page.locator('h1')).toBe('invoice.paid processed');
+});
+
 it('discards an event and records who did it and why', async () => {
   await deliver(aws, 'evt_unwanted', 'charge.refunded', 'cus_gone');
   const page = await open('event?source=stripe&eventId=evt_unwanted');
@@ -212,7 +238,7 @@ it('sends a sample event twice, and explains a type without a sample', async () 
 
   await page.getByLabel('Type').fill('no.such.type');
   await click(page, 'Send event');
-  await expectText(page.getByRole('alert')).toContain('sample');
+  await expectText(page.getByRole('alert')).toContain('Payload field');
 });
 
 it('remembers the chosen theme', async () => {

@@ -39,7 +39,7 @@ export function startConsoleServer(aws: LocalAws, dynamodb: DynamoDBClient): Pro
   });
 }
 
-const OURS = ['outbox', 'inbox', 'sequences', 'history'];
+const OURS = ['outbox', 'inbox', 'sequences', 'event-history'];
 
 /** The user's tables first, then ours. */
 const inOrder = (tables: Readonly<Record<string, string>>): readonly (readonly [string, string])[] =>

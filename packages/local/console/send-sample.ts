@@ -44,6 +44,13 @@ const runNode = (args: readonly string[], stateFile: string): Promise<{ output: 
   new Promise((done) => {
     const env = { ...process.env, ONCEHOOK_STATE_FILE: stateFile };
     execFile(process.execPath, args, { env, timeout: TIMEOUT_MS }, (_error, stdout, stderr) =>
-      done({ output: stdout.split('\n'), notes: stderr.replaceAll(/^(?:oncehook|note): /gm, '').match(/.+/g) ?? [] }),
+      done({ output: stdout.split('\n'), notes: forTheForm(stderr).match(/.+/g) ?? [] }),
     );
   });
+
+/** Rewrites the command's messages to name the form's fields instead of flags. */
+const forTheForm = (messages: string): string =>
+  messages
+    .replaceAll(/^(?:oncehook|note): /gim, '')
+    .replaceAll('with --file BODY', 'in the Payload field')
+    .replaceAll(/^--id /gm, 'The Event ID field ');

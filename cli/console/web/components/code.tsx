@@ -17,18 +17,19 @@ export function Code({ text: raw, label }: { readonly text: string; readonly lab
 
   const content = useMemo(() => {
     const [start, end] = [offsets[page], offsets[page + 1]];
-    if (match === undefined || match.at < 0) return isJson ? highlight(text.slice(start, end)) : text.slice(start, end);
+    const part = (from?: number, to?: number) => (isJson ? highlight(text.slice(from, to)) : text.slice(from, to));
+    if (match === undefined || match.at < 0) return part(start, end);
     return (
       <>
-        {text.slice(start, match.at)}
+        {part(start, match.at)}
         <mark>{match.term}</mark>
-        {text.slice(match.at + match.term.length, end)}
+        {part(match.at + match.term.length, end)}
       </>
     );
   }, [text, isJson, offsets, page, match]);
   useLayoutEffect(() => {
     pre.current?.parentElement?.scrollTo(0, 0);
-    pre.current?.querySelector('mark')?.scrollIntoView({ block: 'nearest' });
+    pre.current?.querySelector('mark')?.scrollIntoView({ block: 'center' });
   }, [content]);
 
   function findNext(event: Event): void {
@@ -45,7 +46,7 @@ export function Code({ text: raw, label }: { readonly text: string; readonly lab
       {offsets.length > 1 && (
         <div class="card-head spread">
           <form class="row" onSubmit={findNext}>
-            <input ref={input} aria-label={`Find in ${label}`} placeholder={`Find in ${label}`} />
+            <input ref={input} size={16} aria-label={`Find in ${label}`} placeholder={`Find in ${label}`} />
             <button type="submit">Find next</button>
             <span role="status">{match?.at === -1 && 'No match'}</span>
           </form>

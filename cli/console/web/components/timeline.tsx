@@ -46,10 +46,13 @@ export function Timeline({ event }: { readonly event: EventDetails }): VNode {
 
 const ErrorDetails = ({ name, message, location, causes = [], stack = [] }: Failure): VNode => (
   <>
-    <pre class="error-text">
-      {visible([{ name, message }, ...causes].map((error) => `${error.name}: ${error.message}`).join('\nCaused by '))}
-    </pre>
+    <pre class="error-text">{visible(`${name}: ${message}`)}</pre>
     {location !== undefined && <code>at {visible(location)}</code>}
+    {causes.length > 0 && (
+      <pre class="error-text">
+        {visible(causes.map((cause) => `Caused by ${cause.name}: ${cause.message}`).join('\n'))}
+      </pre>
+    )}
     {stack.length > 1 && (
       <details>
         <summary class="muted">Stack trace</summary>
