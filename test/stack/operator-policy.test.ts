@@ -13,6 +13,8 @@ describe('what an operator may do', () => {
   it('is this, and nothing else: neither a table of yours nor what would delete anything but a dead letter', () => {
     expect(operatorGrants()).toEqual([
       'cloudformation:DescribeStacks arn:AWS::Partition:cloudformation:AWS::Region:AWS::AccountId:stack/AWS::StackName/*',
+      'cloudformation:GetTemplateSummary arn:AWS::Partition:cloudformation:AWS::Region:AWS::AccountId:stack/AWS::StackName/*',
+      'cloudwatch:DescribeAlarms *',
       'cloudwatch:GetMetricData *',
       'dynamodb:BatchGetItem StorageInbox618003E1.Arn',
       'dynamodb:DescribeContinuousBackups StorageInbox618003E1.Arn',
@@ -29,6 +31,7 @@ describe('what an operator may do', () => {
       'dynamodb:Scan StorageOutbox68CB6060.Arn',
       'dynamodb:UpdateItem StorageInbox618003E1.Arn',
       'dynamodb:UpdateItem StorageOutbox68CB6060.Arn',
+      'lambda:GetAccountSettings *',
       'lambda:GetFunctionConfiguration RetriesWorkFunction8897AE50.Arn',
       'lambda:ListEventSourceMappings *',
       's3:GetObject RetriesQueuesBodiesBucket83F77531.Arn/*',

@@ -108,7 +108,7 @@ describe('the domain', () => {
   });
 
   it.each(['domainName', 'domainCertificateArn'])('is refused without %s', (missing) => {
-    expect(() => withDomain({ [missing]: undefined })).toThrow('belong together: set both, or neither');
+    expect(() => withDomain({ [missing]: undefined })).toThrow('set both a name and a certificate, or neither');
   });
 
   it('may have a part of 63 characters and be of 253, and no more', () => {
