@@ -19,13 +19,13 @@ const decode = (text: string): string =>
 
 /** A form as an object of strings; a repeated field is an array. @throws URIError as {@link formFields} does. */
 export function formObject(text: string): Readonly<Record<string, string | readonly string[]>> {
-  return Object.fromEntries(
-    [...Map.groupBy(formFields(text), ([name]) => name)].map(([name, fields]) => {
-      const values = fields.map(([, value]) => value);
-      const [only = ''] = values;
-      return [name, values.length === 1 ? only : values];
-    }),
-  );
+  const form = new Map<string, [string, ...string[]]>();
+  for (const [name, value] of formFields(text)) {
+    const values = form.get(name);
+    if (values === undefined) form.set(name, [value]);
+    else values.push(value);
+  }
+  return Object.fromEntries([...form].map(([name, values]) => [name, values.length === 1 ? values[0] : values]));
 }
 
 /** Whether a text begins as a JSON object or array does. No form does that: its brackets are encoded. */
