@@ -36,6 +36,7 @@ export function lemonSqueezy(options: NoOptions = {}): ProviderPreset & KnownTyp
       ['data', 'attributes', 'customer_id'],
       ['data', 'id'],
       ['data', 'attributes', 'order_id'],
+      ['data', 'attributes', 'order_number'],
       ['data', 'attributes', 'subscription_id'],
     ],
     retryHorizonHours: 24,

@@ -165,3 +165,12 @@ it.each([
 
   expect([response.statusCode, business.types(), named.types()]).toEqual([200, [], [type]]);
 });
+
+it('applies a GitHub event that arrives during a brief SQS fault', async () => {
+  const { deliver, types, receiver } = await receiverOf(github());
+  receiver.queues.refuses = () => receiver.clock.now() < T0 + 2000;
+
+  const response = await deliver({}, { 'x-github-event': 'push' });
+
+  expect([response.statusCode, types()]).toEqual([200, ['push']]);
+});
