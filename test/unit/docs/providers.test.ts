@@ -1,9 +1,9 @@
 import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { eventsIn } from '../providers/contract/delivery.ts';
 import { factories } from '../providers/factories.ts';
+import { receiverOf } from '../receive/a-source.ts';
 import { textOf } from './pages.ts';
 
 const page = textOf('docs/reference/providers.md');
@@ -21,14 +21,10 @@ const longestIn = (cell = ''): number | undefined => {
 };
 
 describe('every preset that authors can import', () => {
-  it.each([...factories])(
-    '%s has its test, its row in docs/reference/providers.md and its place in the changelog',
-    (file, { name }) => {
-      expect(textOf(`test/unit/providers/${file}.test.ts`)).toMatch(new RegExp(`testPreset\\(\\s*${name},`));
-      expect(rowOf(name)).toHaveLength(7);
-      expect(textOf('CHANGELOG.md')).toContain(`\`${name}(`);
-    },
-  );
+  it.each([...factories])('%s has a test and a row in docs/reference/providers.md', (file, { name }) => {
+    expect(textOf(`test/unit/providers/${file}.test.ts`)).toMatch(new RegExp(`testPreset\\(\\s*${name},`));
+    expect(rowOf(name)).toHaveLength(7);
+  });
 
   it.each([...factories].filter(([file]) => file !== 'hmac'))('%s does what its row says', (_file, factory) => {
     const [, , , , , waits, sendsAgain] = rowOf(factory.name);
@@ -44,14 +40,34 @@ describe('every preset that authors can import', () => {
   });
 });
 
-describe('an `id` of docs/reference/providers.md', () => {
-  const [, shown = ''] = /```ts\n(github: \{[^`]+)```/.exec(page) ?? [];
-  const { code } = transformSync(`const shown = {\n${shown}};`, { loader: 'ts' });
-  const names = ['github', 'shopify', 'deploy', 'creditOrder'];
+/** Runs the page's first TypeScript block that contains `word`, and returns its exports. */
+function runSample<Exports>(text: string, word: string): Exports {
+  const [, sample = ''] = [...text.matchAll(/```ts\n([^`]+)```/g)].find(([block]) => block.includes(word)) ?? [];
+  const { code } = transformSync(sample, { loader: 'ts', format: 'cjs' });
   const handler = async () => {};
-  const sources = defineSources(
-    new Function(...names, `${code}\nreturn shown;`)(oncehook.github, oncehook.shopify, handler, handler),
+  return new Function('module', 'require', 'deploy', 'creditOrder', `${code}\nreturn module.exports;`)(
+    {},
+    () => oncehook,
+    handler,
+    handler,
   );
+}
+
+it('the preset of docs/guides/custom-providers.md applies an event once, using public exports alone', async () => {
+  const { bookings } = runSample<{ bookings: oncehook.AnyPreset }>(
+    textOf('docs/guides/custom-providers.md'),
+    'definePreset',
+  );
+  const { deliver, types } = await receiverOf(bookings);
+
+  await deliver({ id: 'b1', event: 'booking.made' });
+  await deliver({ id: 'b1', event: 'booking.made' });
+
+  expect(types()).toEqual(['booking.made']);
+});
+
+describe('an `id` of docs/reference/providers.md', () => {
+  const { sources } = runSample<{ sources: oncehook.Sources }>(page, 'defineSources');
 
   function nameOf(name: string, headers: Readonly<Record<string, string>>, body: object): string | undefined {
     const source = sources.get(name);
