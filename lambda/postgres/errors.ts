@@ -83,3 +83,14 @@ export function toUnavailable(error: unknown): Error {
     `Cannot reach PostgreSQL (${safe}). Check the server, the connection settings and the network.`,
   );
 }
+
+/** SQLSTATE classes for connection, resource, operator, system and internal errors, and the idle timeout. */
+const SERVER_FAULT = /^(08|53|57P|58|XX|25P03)/;
+
+/** Translates a failed `COMMIT`. It is the handler's failure if a deferred constraint or a trigger rejected it. */
+export function toCommitError(error: unknown): Error {
+  const server = serverErrorOf(error);
+  return server === undefined || SERVER_FAULT.test(server.code)
+    ? toUnavailable(error)
+    : Object.assign(namedError('CommitRejected', `${server.message} (SQLSTATE ${server.code})`), { cause: error });
+}

@@ -10,7 +10,16 @@ import type { Chance, Clock } from '../core/ports.ts';
 import { between, type EpochMs, milliseconds } from '../core/time.ts';
 import type { Connection } from './connection.ts';
 import type { SqlQuery } from './database.ts';
-import { isAborted, isConflict, isLockTimeout, isNamed, namedError, sqlStateOf, toUnavailable } from './errors.ts';
+import {
+  isAborted,
+  isConflict,
+  isLockTimeout,
+  isNamed,
+  namedError,
+  sqlStateOf,
+  toCommitError,
+  toUnavailable,
+} from './errors.ts';
 import { createSqlStore, type SqlStore } from './store.ts';
 
 /** The error name for contention: the event is retried shortly, without using an attempt. */
@@ -129,20 +138,14 @@ async function runWithTimeout<T>(
     if (progress.phase === 'begin' || progress.isAbandoned || isReadOnly) connection.discard(opened);
     if (seen.failure !== undefined) throw seen.failure.error;
     if (seen.result?.end === 'rollback') return seen.result.value;
-    if (progress.isAbandoned || (seen.result !== undefined && isRejectedCommit(error))) throw error;
-    throw toUnavailable(error);
+    if (progress.isAbandoned || isConflict(error) || isLockTimeout(error)) throw error;
+    throw seen.result === undefined ? toUnavailable(error) : toCommitError(error);
   } finally {
     clearTimeout(timer);
   }
   if (seen.result === undefined) throw toUnavailable(new Error('the adapter did not run the transaction'));
   return seen.result.value;
 }
-
-/** SQLSTATE classes for connection, resource, operator, system and internal errors, and the idle timeout. */
-const SERVER_FAULT = /^(08|53|57P|58|XX|25P03)/;
-
-/** A deferred constraint, a trigger or a serialization check rejected the `COMMIT`. */
-const isRejectedCommit = (error: unknown): boolean => sqlStateOf(error) !== '' && !SERVER_FAULT.test(sqlStateOf(error));
 
 /** Translates the error of one of Oncehook's own statements. */
 function rethrowOwn(error: unknown): never {
