@@ -1,0 +1,89 @@
+/** Builds `oncehook/postgres` without one guard at a time, and requires the conformance case for that guard to fail. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { compileFunction } from 'node:vm';
+import { build } from 'esbuild';
+import { expect, it } from 'vitest';
+import { CASES, useServers } from './support/conformance.ts';
+import { withFixture } from './support/fixture.ts';
+import { DRIZZLE, type Entry, PG } from './support/libraries.ts';
+
+type Guard = readonly [file: string, code: string, replacement: string, test: keyof typeof CASES];
+
+// biome-ignore format: one guard per line
+const GUARDS: readonly Guard[] = [
+  ['attempt', 'claim.isNew ?', 'true ?', 'sends the stored messages and result after a crash, without running the handler'],
+  ['attempt', 'earlier === undefined &&', '', 'finishes an applied event whose attempts are used up'],
+  ['attempt', 'claim.generation', '1', 'replays an applied event after inbox clear'],
+  ['attempt', 'claim.generation', '1', 'treats an ID that returns after the dedup window as a new event'],
+  ['store', 'e.generation < excluded.generation', 'true', 'stops a frozen attempt after its successor applied the event'],
+  ['store', "'<='", "'<'", 'follows the tie option, and replays the event that holds the sequence'],
+  ['store', 's.holder = excluded.holder', 'false', 'follows the tie option, and replays the event that holds the sequence'],
+  ['store', 'found === SCHEMA_VERSION', 'true', 'waits while the schema is newer than the code'],
+  ['guards', 'found.generation > record.generation', 'false', 'stops at a record of a higher generation'],
+  ['guards', "advanced === 'stale'", 'false', 'does not let an old event reactivate a canceled subscription'],
+  ['guards', "advanced === 'created'", 'false', 'keeps the sequences and names of a DynamoDB handler'],
+  ['guards', '() => nameRow', '() => undefined', 'keeps the sequences and names of a DynamoDB handler'],
+  ['guards', 'order, alsoOnce)', 'order, undefined)', 'orders twins from two sources by one sequence'],
+  ['guards', '!isCleared && !isExpired', 'false', 'rolls back a twin that calls alsoOnce after its writes'],
+  ['guards', 'nameRow.appliedAs === holder', 'true', 'gives a cleared name to exactly one more twin'],
+  ['guards', '!isExpired', 'true', 'frees a name after the dedup window'],
+  ['guards', 'name, isOld)', 'name, false)', 'parks an old event whose twin may have been forgotten'],
+  ['apply', 'encodeOutput(output))', 'encodeOutput(output)).catch(() => true)', 'fails the attempt when the handler catches a SQL error'],
+  ['apply', '!isComplete', 'false', 'parks an event whose handler runs ROLLBACK'],
+  ['output', 'bytes > MAX_MESSAGES_BYTES', 'false', 'rolls back when the messages would not fit into DynamoDB'],
+  ['run-handler', 'isStale: mustStop', '', 'starts no step for a stale event or an applied twin'],
+  ['run-handler', 'seen.checkError = error;', '', 'does not commit when prepare catches a failed check before a step'],
+  ['finish', 'isLast ||', '', 'looks for the record before parking'],
+  ['finish', 'change.alsoOnce !== undefined', 'false', 'treats a twin that throws as a duplicate'],
+  ['finish', "failure.kind !== 'failed'", 'false', 'parks as possibly applied when it cannot look for the record'],
+  ['finish', 'if (isLast)', 'if (false)', 'delays parking after the last attempt until it can look for the record'],
+  ['finish', 'isInfrastructureError(failure.error)', 'false', 'waits while the database is unreachable'],
+  ['transaction', "if (result.end === 'commit')", 'if (false)', 'does not commit after its lease'],
+  ['transaction', '!isConflict(error)', 'true', 'reruns after a serialization failure'],
+  ['transaction', '!isAborted(lost)', 'false', "uses no attempt when the connection is lost during the handler's query"],
+  ['transaction', 'connection.discard(opened)', '{}', 'waits for the right password, and reads it again'],
+  ['connection', 'lock_timeout', 'application_name', 'uses no attempt when another transaction holds a lock'],
+  ['connection', 'statement_timeout', 'application_name', 'counts a slow query as a failed attempt, and cancels it'],
+  ['connection', 'idle_in_transaction_session_timeout', 'application_name', 'is not blocked by a frozen transaction'],
+  ['prune', 'isFinished(row)', 'true', 'prunes expired records in batches, except those of unfinished events'],
+  ['adapters/pg', 'isOpen = false;', '', 'rejects a query after the transaction has ended'],
+  ['adapters/drizzle', 'session !== db._.session', 'false', 'rejects a query after the transaction has ended'],
+];
+
+const ROOT = resolve(import.meta.dirname, '../../lambda/postgres');
+
+async function buildEntry(file: string, code: string, replacement: string): Promise<Entry> {
+  const target = `${ROOT}/${file}.ts`;
+  const parts = readFileSync(target, 'utf8').split(code);
+  expect(parts, `${code} occurs once in ${file}`).toHaveLength(2);
+  const altered = { contents: parts.join(replacement), loader: 'ts' } as const;
+  const { outputFiles } = await build({
+    entryPoints: [`${ROOT}.ts`],
+    bundle: true,
+    write: false,
+    platform: 'node',
+    logLevel: 'error',
+    plugins: [
+      {
+        name: 'remove-guard',
+        setup: ({ onLoad }) => onLoad({ filter: /postgres/ }, ({ path }) => (path === target ? altered : undefined)),
+      },
+    ],
+  });
+  const load = compileFunction(`${outputFiles[0]?.text}; return module.exports`, ['module', 'require']);
+  return load({}, createRequire(import.meta.url));
+}
+
+const servers = useServers();
+
+it.each(GUARDS)('%s.ts: replacing `%s` with `%s` fails "%s"', async (file, code, replacement, title) => {
+  const library = file === 'adapters/drizzle' ? DRIZZLE : PG;
+  const run = (entry: Entry) => withFixture({ servers: servers(), port: servers().port, entry, library }, CASES[title]);
+
+  // The unaltered build passes, which also shows that it shares no state with the runtime's modules.
+  await run(await buildEntry(file, code, code));
+
+  await expect(run(await buildEntry(file, code, replacement))).rejects.toMatchObject({ name: 'AssertionError' });
+});

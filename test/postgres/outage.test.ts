@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest';
+import { defineSources, standardWebhooks } from '../../lambda/oncehook.ts';
+import * as entry from '../../lambda/postgres.ts';
+import { useServers } from './support/conformance.ts';
+import { resetDatabase, runSql } from './support/fixture.ts';
+import { PG } from './support/libraries.ts';
+import { createPipeline } from './support/pipeline.ts';
+import { urlOf } from './support/servers.ts';
+
+const servers = useServers();
+const STEP_MS = 15_000;
+
+/** Stops the database with `count` messages waiting for the consumer, then delivers `count` more events. */
+async function startOutage(count: number) {
+  await resetDatabase(servers());
+  const db = entry.postgres(() => PG.open(entry, { connectionString: urlOf(servers().port), max: 1 }));
+  const credit = db.handler(async (_event, work) => {
+    await PG.credit(work.tx, 'events', 1);
+    work.emit('receipt', null);
+  });
+  const pipeline = await createPipeline(
+    defineSources({ shop: { provider: standardWebhooks(), on: { credit } } }),
+    db.consumer(async (_message, work) => void (await PG.credit(work.tx, 'messages', 1))),
+  );
+  for (let n = 0; n < 2 * count; n += 1) {
+    if (n === count) await servers().crash();
+    expect(await pipeline.deliver('shop', `evt_${n}`, { type: 'credit' })).toBe(true);
+  }
+  return {
+    ...pipeline,
+    totals: async () => (await runSql(servers(), 'select balance from accounts')).map(({ balance }) => balance),
+    async runFor(minutes: number): Promise<void> {
+      for (let ms = 0; ms < minutes * 60_000; ms += STEP_MS) {
+        pipeline.advance(STEP_MS);
+        for (const job of await pipeline.poll()) await job();
+      }
+    },
+  };
+}
+
+it('parks no event or message during a two-hour outage', async () => {
+  const outage = await startOutage(10);
+
+  await outage.runFor(120);
+  await servers().start();
+  await outage.runFor(6);
+
+  expect(outage.parked()).toEqual([]);
+  expect(await outage.totals()).toEqual([20, 20]);
+  expect((await outage.stage.items('inbox')).map(({ attempts }) => attempts)).toEqual(Array(40).fill(1));
+});
+
+it('parks as possibly applied after a day, and a redrive applies once', async () => {
+  const outage = await startOutage(1);
+
+  await outage.runFor(24 * 60 - 10);
+  const early = outage.parked();
+  await outage.runFor(20);
+  await servers().start();
+
+  expect(early).toEqual([]);
+  expect(outage.parked().map((letter) => JSON.stringify(letter).includes('possibly-applied'))).toEqual([true, true]);
+  outage.redrive();
+  await outage.runFor(1);
+  expect(await outage.totals()).toEqual([2, 2]);
+});
+
+it('waits on a standby server until it is promoted', async () => {
+  const outage = await startOutage(1);
+  await servers().start('standby');
+
+  await outage.runFor(1);
+  expect(JSON.stringify(await outage.stage.items('inbox'))).toContain('The database is read-only');
+  await runSql(servers(), 'select pg_promote()');
+  await outage.runFor(2);
+
+  expect(await outage.totals()).toEqual([2, 2]);
+});

@@ -1,0 +1,41 @@
+import { afterAll, beforeAll, describe, it } from 'vitest';
+import * as entry from '../../../lambda/postgres.ts';
+import { COMMIT_CASES } from '../cases/commit.ts';
+import { FAILURE_CASES } from '../cases/failures.ts';
+import { ORDER_CASES } from '../cases/order-and-twins.ts';
+import { RECOVERY_CASES } from '../cases/recovery.ts';
+import { runSql, withFixture } from './fixture.ts';
+import type { Library } from './libraries.ts';
+import { PASSWORD, type Servers, startServers } from './servers.ts';
+
+export const CASES = { ...COMMIT_CASES, ...ORDER_CASES, ...RECOVERY_CASES, ...FAILURE_CASES };
+
+/** Starts the servers for the tests of one file. */
+export function useServers(): () => Servers {
+  let servers: Servers;
+  beforeAll(async () => {
+    servers = await startServers();
+    await runSql(
+      servers,
+      `create user limited password '${PASSWORD}'; create user reader superuser password '${PASSWORD}';
+       alter user reader set default_transaction_read_only = on`,
+    );
+  });
+  afterAll(() => servers?.close());
+  return () => servers;
+}
+
+/** Runs every case with one library, directly and through PgBouncer. */
+export function describeConformance(library: Library): void {
+  const servers = useServers();
+  describe.each([
+    ['direct', 'port'],
+    ['through PgBouncer', 'poolerPort'],
+  ] as const)(`${library.name}, %s`, (_route, port) => {
+    it.each(Object.entries(CASES))(
+      '%s',
+      (_title, test) => withFixture({ servers: servers(), port: servers()[port], entry, library }, test),
+      60_000,
+    );
+  });
+}

@@ -1,0 +1,71 @@
+import { sql } from 'drizzle-orm';
+import { drizzle, type NodePgDatabase } from 'drizzle-orm/node-postgres';
+import { integer, pgTable, text } from 'drizzle-orm/pg-core';
+import {
+  CamelCasePlugin,
+  CompiledQuery,
+  Kysely,
+  ParseJSONResultsPlugin,
+  PostgresDialect,
+  type Transaction,
+} from 'kysely';
+import { Pool, type PoolClient } from 'pg';
+import type * as entry from '../../../lambda/postgres.ts';
+
+/** `oncehook/postgres`, or a build of it with a guard removed. */
+export type Entry = typeof entry;
+
+/** A database library as a user would call it. */
+export interface Library<Tx = unknown> {
+  readonly name: string;
+  open(entry: Entry, config: { readonly connectionString: string; readonly max: number }): entry.Database<Tx>;
+  /** Adds to a balance through the library's own typed API. */
+  credit(tx: Tx, id: string, amount: number): PromiseLike<unknown>;
+  raw(tx: Tx, statement: string): PromiseLike<unknown>;
+}
+
+export const PG: Library<PoolClient> = {
+  name: 'pg',
+  open: ({ fromPg }, config) => fromPg(new Pool(config)),
+  credit: (tx, id, amount) =>
+    tx.query('insert into accounts as a values ($1, $2) on conflict (id) do update set balance = a.balance + $2', [
+      id,
+      amount,
+    ]),
+  raw: (tx, statement) => tx.query(statement),
+};
+
+const accounts = pgTable('accounts', { id: text().primaryKey(), balance: integer().notNull() });
+
+export const DRIZZLE: Library<Parameters<Parameters<NodePgDatabase['transaction']>[0]>[0]> = {
+  name: 'Drizzle',
+  open: ({ fromDrizzle }, config) => fromDrizzle(drizzle(new Pool(config))),
+  credit: (tx, id, balance) =>
+    tx
+      .insert(accounts)
+      .values({ id, balance })
+      .onConflictDoUpdate({ target: accounts.id, set: { balance: sql`${accounts.balance} + ${balance}` } }),
+  raw: (tx, statement) => tx.execute(statement),
+};
+
+interface Tables {
+  accounts: { id: string; balance: number };
+}
+
+export const KYSELY: Library<Transaction<Tables>> = {
+  name: 'Kysely',
+  open({ fromKysely }, config) {
+    const pool = new Pool(config);
+    const plugins = [new CamelCasePlugin(), new ParseJSONResultsPlugin()];
+    return fromKysely(new Kysely<Tables>({ dialect: new PostgresDialect({ pool }), plugins }), pool);
+  },
+  credit: (tx, id, balance) =>
+    tx
+      .insertInto('accounts')
+      .values({ id, balance })
+      .onConflict((conflict) =>
+        conflict.column('id').doUpdateSet((row) => ({ balance: row('accounts.balance', '+', balance) })),
+      )
+      .execute(),
+  raw: (tx, statement) => tx.executeQuery(CompiledQuery.raw(statement)),
+};

@@ -1,0 +1,121 @@
+import { randomUUID } from 'node:crypto';
+import { requireSignable } from '../../../cli/send/signable-source.ts';
+import type { Clock } from '../../../lambda/core/ports.ts';
+import { plus, toEpochSeconds } from '../../../lambda/core/time.ts';
+import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
+import { createSweepFunction } from '../../../lambda/entry/outbox-functions.ts';
+import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
+import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
+import type { Consumer, Sources } from '../../../lambda/oncehook.ts';
+import { createSqs, messagesIn, receive, remove, toRecord } from '../../model-check/sqs.ts';
+import { change, EMPTY, type World } from '../../model-check/state.ts';
+import { toApiEvent } from '../../support/api-event.ts';
+import { CONFIG } from '../../support/config.ts';
+import { createMemoryStage } from '../../support/dynamodb-stage.ts';
+import { createManualClock } from '../../support/manual-clock.ts';
+import { createMemoryBodies } from '../../support/memory-bodies.ts';
+
+/** Lets a test stop invocations. */
+export interface Interference {
+  /** Runs one invocation. Resolves with `undefined` as soon as it is killed or frozen. */
+  invoke<T>(run: () => Promise<T>): Promise<T | undefined>;
+  /** Wraps each DynamoDB and SQS request. */
+  request(command: string, send: () => Promise<unknown>): Promise<unknown>;
+}
+
+const NONE: Interference = { invoke: (run) => run(), request: (_command, send) => send() };
+const SECRET = `whsec_${Buffer.alloc(24).toString('base64')}`;
+
+/** Short, because a frozen transaction really holds its locks for most of it; long enough for pruning to start. */
+const INVOCATION_MS = 3000;
+
+const QUEUES = [
+  { url: CONFIG.eventsQueueUrl, dlq: CONFIG.eventsDlqUrl, maxReceives: 20, create: createWorkFunction },
+  { url: CONFIG.outboxQueueUrl, dlq: CONFIG.outboxDlqUrl, maxReceives: 500, create: createConsumeFunction },
+];
+
+/** The receive, work, sweep and consume functions on in-memory DynamoDB and SQS, with a manual clock. */
+export async function createPipeline(sources: Sources, consumer: Consumer, { invoke, request }: Interference = NONE) {
+  const stage = await createMemoryStage();
+  const clock = createManualClock();
+  const world: World = { state: EMPTY };
+  const sqs = createSqs(world);
+  change(world, { now: clock.now() });
+  const secrets = JSON.stringify(Object.fromEntries([...sources.keys()].map((name) => [name, [SECRET]])));
+  const client = (send: (command: { input: object }) => Promise<unknown>) => ({
+    send: ((command: { input: object }) => request(command.constructor.name, () => send(command))) as never,
+  });
+  const parts = () => {
+    // An invocation's waits pass at once, without moving the clock of the others.
+    let sleptMs = 0;
+    const ownClock: Clock = {
+      now: () => plus(clock.now(), sleptMs),
+      async sleep(ms) {
+        sleptMs += ms;
+      },
+    };
+    return {
+      sources,
+      consumer,
+      clock: ownClock,
+      chance: { token: randomUUID, random: () => 0.99 },
+      telemetry: new Proxy({}, { get: () => () => {} }) as never,
+      dynamodb: client((command) => stage.client.send(command as never)),
+      sqs: client(async (command) => sqs(command.constructor.name.replace('Command', ''), command.input)),
+      secretsManager: client(async () => ({ SecretString: secrets })),
+      bodies: createMemoryBodies().bodies,
+      exchange: () => Promise.reject(new Error('no provider is called')),
+    };
+  };
+  const invocation = (ms = INVOCATION_MS) => ({ endsAt: plus(clock.now(), ms), signal: new AbortController().signal });
+  return {
+    stage,
+    advance(ms: number): void {
+      clock.advance(ms);
+      change(world, { now: clock.now() });
+    },
+    /** Sends a Standard Webhooks delivery. Returns whether it was acknowledged. */
+    async deliver(name: string, id: string, payload: object): Promise<boolean> {
+      const source = sources.get(name);
+      if (source === undefined) throw new Error(`unknown source ${name}`);
+      const body = Buffer.from(JSON.stringify(payload));
+      const { headers } = requireSignable(source).signer.sign(SECRET, {
+        id,
+        timestamp: toEpochSeconds(clock.now()),
+        body,
+        url: undefined,
+      });
+      const response = await invoke(() =>
+        createReceiveFunction(CONFIG, parts())(toApiEvent(name, { body, headers }), invocation()),
+      );
+      return response !== undefined && response.statusCode < 300;
+    },
+    /** Dispatches the outbox, and returns one invocation to run for each visible message. */
+    async poll(): Promise<(() => Promise<void>)[]> {
+      await createSweepFunction({ ...CONFIG, sweepAfterSeconds: 0 }, parts())({}, invocation(60_000));
+      return QUEUES.flatMap(({ url, create, ...policy }) =>
+        receive(world, url, Number.POSITIVE_INFINITY, 30_000, policy).map((message) => async () => {
+          const response = await invoke(() =>
+            create(CONFIG, parts())({ Records: [toRecord(url)(message)] }, invocation()),
+          );
+          if (response?.batchItemFailures.length === 0) remove(world, url, [message.id]);
+        }),
+      );
+    },
+    pending: async (): Promise<number> =>
+      QUEUES.flatMap(({ url }) => messagesIn(world, url)).length + (await stage.rawItems('outbox')).length,
+    parked: () => QUEUES.flatMap(({ dlq }) => messagesIn(world, dlq)),
+    /** Moves dead letters back unchanged, as the SQS console does. */
+    redrive(): void {
+      for (const { url, dlq } of QUEUES) {
+        for (const { id, body, attributes } of messagesIn(world, dlq)) {
+          const MessageAttributes = Object.fromEntries(
+            Object.entries(attributes).map(([name, StringValue]) => [name, { StringValue }]),
+          );
+          sqs('SendMessage', { QueueUrl: url, MessageBody: body, MessageAttributes });
+          remove(world, dlq, [id]);
+        }
+      }
+    },
+  };
+}
