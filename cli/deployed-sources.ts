@@ -47,11 +47,11 @@ export async function requireIdentifyingSource(
   context: Application,
   name: string,
 ): Promise<Source> {
-  const sources = await deployedSources(deployment);
-  const deployed = sources === undefined ? undefined : knownSource(sources, name);
+  const deployed = (await deployedSources(deployment))?.get(name);
   if (deployed !== undefined && deployed.id === undefined && !presetUsesCode(deployed)) return deployed;
   const loaded = await context.loadSources().catch((error: unknown) => {
     if (!isExpectedError(error)) throw error;
+    requireSourceName(deployment, name);
     const why = deployed === undefined ? NO_DEFINITIONS : `Source "${name}" computes event IDs in your code.`;
     throw new UserError(`${why} ${oneLine(error)}`);
   });
