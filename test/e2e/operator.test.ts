@@ -179,7 +179,7 @@ describe('a parked event', () => {
     expect(redriven.stderr).toMatch(/^1 redriven$/m);
     expect(JSON.parse(row.stdout)).toMatchObject({ status: 'processed', lastError: null });
     expect(inDlq).toMatchObject({ code: 0, stdout: '' });
-    expect(inDlq.stderr).toMatch(/^nothing can be seen in it$/m);
+    expect(inDlq.stderr).toMatch(/^No messages are visible in the DLQ/m);
     expect(await entriesOf(ID)).toBe(1);
     expect(await measured(alarm('EventsDlq'))).toEqual([0]);
   });
@@ -241,8 +241,14 @@ async function emitTheRest(): Promise<void> {
   unsent.end();
 }
 
-/** Those of a stack with `deliverTo`, which has no consumer as this one has, and of one that asks providers by itself. */
-const ELSEWHERE: readonly string[] = [METRICS.delivered, METRICS.deliveryFailed, METRICS.missing];
+/** Metrics of features that this stack does not use: `deliverTo`, scheduled reconciliation and PostgreSQL. */
+const ELSEWHERE: readonly string[] = [
+  METRICS.delivered,
+  METRICS.deliveryFailed,
+  METRICS.missing,
+  METRICS.reconcileProblems,
+  METRICS.databaseUnavailable,
+];
 
 describe('the metrics', () => {
   const emitted = () => linesFrom().flatMap(emittedIn);
@@ -322,7 +328,8 @@ describe('the verbs', () => {
       ({ action, resource }) =>
         ![...neededBy.keys()].some((each) => each.action === action && each.resource === resource),
     );
-    expect(unneeded).toEqual([]);
+    // Only the console reads alarms.
+    expect(unneeded.map(({ action }) => action)).toEqual(['cloudwatch:DescribeAlarms']);
   });
 
   it('say what is missing without any one of its grants, and leave everything as it was', async () => {
@@ -340,7 +347,9 @@ describe('the verbs', () => {
       const { code, said } = await operate(who, onStack(...args), stdin);
 
       const withheld = `${grant.action} on ${grant.resource} for ${args.join(' ')}`;
-      expect(said, withheld).toContain(`access denied: these credentials may not call ${grant.action} on `);
+      // Without the template's metadata, commands fall back to the application's definitions.
+      if (grant.action !== 'cloudformation:GetTemplateSummary')
+        expect(said, withheld).toContain(`Access denied: ${grant.action} on `);
       // What could only be looked at is named, and the rest is done; everything else is refused.
       expect(code, withheld).toBe(IS_NAMED_ONLY.has(grant.action) ? 0 : 1);
       expect(
@@ -364,13 +373,15 @@ describe('the verbs', () => {
     );
 
     expect(code).toBe(1);
-    expect(said).toContain('shop#msg_both#1 was put back to work and is still in the DLQ: access denied');
+    expect(said).toContain('shop#msg_both#1 was redriven but is still in the DLQ: Access denied');
     await mayNot.stop();
   });
 });
 
 /** Of what the doctor looks at, a warning; a write that was done, and is not looked at again; messages left hidden. */
 const IS_NAMED_ONLY = new Set([
+  'cloudformation:GetTemplateSummary',
+  'lambda:GetAccountSettings',
   'dynamodb:DescribeContinuousBackups',
   'lambda:GetFunctionConfiguration',
   'secretsmanager:DescribeSecret',
@@ -410,7 +421,7 @@ describe('an operator is refused', () => {
 
     const said = await refused(() => asProcess(operator, clear));
 
-    expect(said).toMatch(/^oncehook: an attempt of it may still run, until .*Nothing was changed$/m);
+    expect(said).toMatch(/^oncehook: An attempt may be running until .*Nothing was changed/m);
     ledger.release();
     expect((await running).outcome).toBe('processed');
   });
@@ -433,7 +444,7 @@ describe('an operator is refused', () => {
     use.end();
 
     expect(code).toBe(1);
-    expect(said).toMatch(/^oncehook: the event has changed since it was shown, so nothing was done/m);
+    expect(said).toMatch(/^oncehook: The event changed after it was shown/m);
     expect(await rowOf('msg_changed')).toMatchObject({ status: 'processed' });
     expect(await rowOf('msg_changed')).not.toHaveProperty('history');
     expect(await entriesOf('msg_changed')).toBe(1);
@@ -465,7 +476,7 @@ describe('an operator is refused', () => {
   ])('a source that nobody declared: %j', async (args) => {
     const said = await refused(() => operate(operator, onStack(...args), aSecret(3)));
 
-    expect(said).toMatch(/no such source: there are counted, shop$/m);
+    expect(said).toMatch(/Available sources: counted, shop\.$/m);
   });
 
   it('a stack that is not there, and one that the policy is not for', async () => {
@@ -474,10 +485,8 @@ describe('an operator is refused', () => {
     const asAnybody = await refused(() => asProcess(aws, elsewhere));
     const asOperator = await refused(() => asProcess(operator, elsewhere));
 
-    expect(asAnybody).toMatch(/^oncehook: there is no stack Oncehook-prod in this account and Region/m);
-    expect(asOperator).toMatch(
-      /^oncehook: access denied: these credentials may not call cloudformation:DescribeStacks on stack Oncehook-prod$/m,
-    );
+    expect(asAnybody).toMatch(/^oncehook: Stack "Oncehook-prod" was not found in this account and Region/m);
+    expect(asOperator).toMatch(/^oncehook: Access denied: cloudformation:DescribeStacks on stack Oncehook-prod$/m);
   });
 
   it.each([
@@ -490,15 +499,15 @@ describe('an operator is refused', () => {
 
     const said = await refused(() => operate(operator, onStack(...args)));
 
-    expect(said).toMatch(/Nobody is here to ask: add --yes\. Nothing was done$/m);
+    expect(said).toMatch(/Add --yes .* Nothing was changed\.$/m);
   });
 
   it.each([
-    [['inbox', 'show', 'shop', 'msg_nobody'], /the inbox has no such event of shop/],
-    [['dlq', 'show', 'msg_nobody'], /no such message can be seen in the DLQ: msg_nobody/],
-    [['dlq', 'redrive', '--id', 'msg_nobody'], /no such message can be seen in the DLQ: msg_nobody/],
-    [['outbox', 'redrive', '--id', 'shop#msg_nobody#1'], /no such message is owed/],
-    [['dlq', 'list', '--queue', 'deliveries'], /it has no deliveries queue/],
+    [['inbox', 'show', 'shop', 'msg_nobody'], /Event not found in the inbox of shop/],
+    [['dlq', 'show', 'msg_nobody'], /Message not found in the DLQ: msg_nobody/],
+    [['dlq', 'redrive', '--id', 'msg_nobody'], /Message not found in the DLQ: msg_nobody/],
+    [['outbox', 'redrive', '--id', 'shop#msg_nobody#1'], /Message not found/],
+    [['dlq', 'list', '--queue', 'deliveries'], /has no deliveries queue/],
   ])('what is not there: %j', async (args, message) => {
     const said = await refused(() => operate(operator, onStack(...args)));
 

@@ -63,7 +63,11 @@ it('an event that never arrived is missed until it was sent again', async () => 
   await deliver('evt_2');
   await aws.fireSchedule('reconcile');
 
-  expect([withoutKey.kind, stored.code, stored.stderr]).toEqual(['failed', 0, expect.stringContaining('local AWS')]);
+  expect([withoutKey.kind, stored.code, stored.stderr]).toEqual([
+    'failed',
+    0,
+    expect.stringContaining('local emulator'),
+  ]);
   const said = linesOf().flatMap(({ fields }) => (fields?.['message'] === 'reconciled' ? [fields] : []));
   expect(said).toMatchObject([
     { source: 'stripe', sent: 2, applied: 1, missingEvents: 'evt_2', Missing: 1 },

@@ -7,6 +7,7 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { createSecretsManagerStore } from '../../cli/aws/secrets-manager.ts';
 import { addSecret, dropSecret } from '../../cli/secret/change-secrets.ts';
+import { standardWebhooks } from '../../lambda/providers/standard-webhooks.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { generateSecret } from '../../packages/local/secrets/generate-secret.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
@@ -109,7 +110,7 @@ const post = (url: string, agent: Agent, headers: Readonly<Record<string, string
 
 const currentSecret = (): string => aws.secrets['shop']?.[0] ?? '';
 const anotherSecret = (): string =>
-  generateSecret({ name: 'shop', provider: 'standard-webhooks', secret: SHOP.format, types: [] });
+  generateSecret({ name: 'shop', provider: 'standard-webhooks', secret: standardWebhooks().scheme.secret, types: [] });
 
 const tally = (values: readonly string[]): Readonly<Record<string, number>> =>
   Object.fromEntries([...Map.groupBy(values, String)].map(([value, those]) => [value, those.length]));

@@ -33,6 +33,13 @@ describe('golden help', () => {
     'stats',
     'doctor',
     'reconcile',
+    'console',
+    'events list',
+    'events show',
+    'events export',
+    'events backfill',
+    'events replay',
+    'events erase',
     'postgres schema',
   ])('of %s', async (verb) => {
     const operator = anOperator();

@@ -43,12 +43,9 @@ const run = (...args: readonly string[]) =>
 
 describe('--stack', () => {
   it.each([
-    ['Gone', /^oncehook: there is no stack Gone in this account and Region: is --region right\?$/m],
-    [
-      'Denied',
-      /^oncehook: access denied: these credentials may not call cloudformation:DescribeStacks on stack Denied$/m,
-    ],
-    ['Other', /^oncehook: stack Other has no output InboxTableName: it is none of Oncehook's, or needs a deploy$/m],
+    ['Gone', /^oncehook: Stack "Gone" was not found in this account and Region/m],
+    ['Denied', /^oncehook: Access denied: cloudformation:DescribeStacks on stack Denied\. Attach/m],
+    ['Other', /^oncehook: Stack "Other" has no output "InboxTableName"/m],
   ])('%s is refused in one line', async (stack, line) => {
     const { code, stdout, stderr } = await run('inbox', 'list', '--stack', stack);
 

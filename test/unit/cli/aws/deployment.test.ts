@@ -112,20 +112,18 @@ describe('the parts of a deployment', () => {
 
     expect(resourcesOfStack('Orders', outputs, 'Bank')).toMatchObject({ inboxTable: 'BankInboxTableName' });
     expect(() => resourcesOfStack('Orders', outputs)).toThrow(
-      'stack Orders has 2 receivers: say --stack Orders/Shop or --stack Orders/Bank',
+      'Stack "Orders" has 2 receivers. Use --stack Orders/Shop or --stack Orders/Bank',
     );
     expect(() => resourcesOfStack('Orders', outputs, 'Pub')).toThrow(
-      'stack Orders has no receiver Pub: say --stack Orders/Shop or --stack Orders/Bank',
+      'Stack "Orders" has no receiver "Pub". Use --stack Orders/Shop or --stack Orders/Bank',
     );
   });
 
   it('are refused when one is not named', () => {
     const { EventsDlqUrl: _, ...outputs } = stackOutputs();
 
-    expect(() => resourcesOfStack('Other', outputs)).toThrow(
-      "stack Other has no output EventsDlqUrl: it is none of Oncehook's, or needs a deploy",
-    );
-    expect(() => resourcesOfLocal(state({ queues: {} }))).toThrow(/does not say all that is needed/);
+    expect(() => resourcesOfStack('Other', outputs)).toThrow('Stack "Other" has no output "EventsDlqUrl"');
+    expect(() => resourcesOfLocal(state({ queues: {} }))).toThrow(/is incomplete/);
   });
 });
 
@@ -139,9 +137,7 @@ describe('a client', () => {
   });
 
   it('of a service that local AWS does not have is refused', () => {
-    expect(() => clientConfig({ kind: 'local', state: state() }, 'cloudwatch')).toThrow(
-      'the local AWS that runs has no CloudWatch',
-    );
+    expect(() => clientConfig({ kind: 'local', state: state() }, 'cloudwatch')).toThrow('has no CloudWatch endpoint');
   });
 
   it('of a stack leaves endpoint and credentials to the environment', () => {
@@ -156,25 +152,31 @@ describe("AWS's errors", () => {
     explainError({ service: 'sqs', action: 'SendMessage', resource: 'queue events', isLocal }, error).message;
 
   it.each([
-    [sdkError('AccessDenied'), 'access denied: these credentials may not call sqs:SendMessage on queue events'],
+    [
+      sdkError('AccessDenied'),
+      'Access denied: sqs:SendMessage on queue events. Attach the policy in the stack output OperatorPolicyArn.',
+    ],
     [
       sdkError('AccessDeniedException'),
-      'access denied: these credentials may not call sqs:SendMessage on queue events',
+      'Access denied: sqs:SendMessage on queue events. Attach the policy in the stack output OperatorPolicyArn.',
     ],
-    [sdkError('QueueDoesNotExist'), 'there is no queue events in this account and Region'],
+    [
+      sdkError('QueueDoesNotExist'),
+      'Cannot find queue events in this account and Region. Check --region and AWS_PROFILE.',
+    ],
     [
       sdkError('ExpiredTokenException'),
       'AWS credentials are missing, invalid or expired. Sign in again (aws sso login), or set AWS_PROFILE.',
     ],
     [sdkError('TimeoutError'), 'SQS timed out. Check your connection and try again.'],
     [new Error('Region is missing'), 'No AWS Region is configured. Pass --region, or set AWS_REGION.'],
-    [sdkError('ServiceUnavailable'), 'SQS could not do SendMessage: ServiceUnavailable'],
+    [sdkError('ServiceUnavailable'), 'SQS SendMessage failed: ServiceUnavailable'],
   ])('become one line: %s', (error, line) => {
     expect(said(error)).toBe(line);
   });
 
   it('of a local AWS that is gone say what to do', () => {
-    expect(said(sdkError('Error', { code: 'ECONNREFUSED' }), true)).toMatch(/start it again with npx oncehook start/);
+    expect(said(sdkError('Error', { code: 'ECONNREFUSED' }), true)).toMatch(/Restart it: npx oncehook start/);
   });
 
   it('repeat nothing that was sent', () => {
@@ -346,7 +348,7 @@ describe('a stored body', () => {
 
     expect(await failing('NoSuchKey').get({ bucket: 'b', key: 'k' })).toBeUndefined();
     await expect(failing('AccessDenied').get({ bucket: 'b', key: 'k' })).rejects.toThrow(
-      'access denied: these credentials may not call s3:GetObject on bucket b',
+      'Access denied: s3:GetObject on bucket b',
     );
   });
 });

@@ -85,17 +85,17 @@ describe('the signing secret in Secrets Manager', () => {
   it('that does not exist is no secret without a value', async () => {
     const absent = createSecretsManagerStore(client, 'other', false);
 
-    await expect(absent.read()).rejects.toThrow(/^there is no secret other in this account and Region$/);
+    await expect(absent.read()).rejects.toThrow(/^Cannot find secret other in this account and Region/);
   });
 
   it('says which action these credentials may not call', async () => {
     const unreadable = failing(GetSecretValueCommand, 'AccessDeniedException');
     const unwritable = failing(PutSecretValueCommand, 'AccessDeniedException');
 
-    await expect(unreadable.read()).rejects.toThrow(
-      'access denied: these credentials may not call secretsmanager:GetSecretValue on signing',
+    await expect(unreadable.read()).rejects.toThrow('Access denied: secretsmanager:GetSecretValue on signing');
+    await expect(unwritable.write('x', { kind: 'none' })).rejects.toThrow(
+      /Access denied: secretsmanager:PutSecretValue/,
     );
-    await expect(unwritable.write('x', { kind: 'none' })).rejects.toThrow(/may not call secretsmanager:PutSecretValue/);
     expect(kept.find('signing')?.versions).toEqual([]);
   });
 
@@ -108,7 +108,7 @@ describe('the signing secret in Secrets Manager', () => {
 
   it('repeats nothing that AWS says', async () => {
     await expect(failing(GetSecretValueCommand, 'InternalServiceError').read()).rejects.toThrow(
-      /^Secrets Manager could not do GetSecretValue: InternalServiceError$/,
+      /^Secrets Manager GetSecretValue failed: InternalServiceError$/,
     );
   });
 });

@@ -96,7 +96,7 @@ describe('a doctor', () => {
 
     expect(await lookWith()).toEqual(refused('not set'));
     expect(await lookWith('rk_live_a_key')).toEqual(refused('not a list of strings'));
-    expect(await lookWith(['rk_live_a_key'])).toEqual(['ok    API key of stripe: there is one']);
+    expect(await lookWith(['rk_live_a_key'])).toEqual(['ok    API key of stripe: set']);
   });
 
   it('never sends a signed probe to a catch-all handler', async () => {
@@ -159,10 +159,7 @@ describe('a doctor', () => {
       post: async () => ({ kind: 'unreachable', reason: 'api.example.test is away' }),
     });
 
-    expect([stranger.code, stranger.of('probe of an unknown source')?.detail]).toEqual([
-      1,
-      'answered 200; 404 is wanted',
-    ]);
+    expect([stranger.code, stranger.of('probe of an unknown source')?.detail]).toEqual([1, 'got 200, expected 404']);
     expect([nobody.code, nobody.of('probe of an unknown source')?.detail]).toEqual([1, 'api.example.test is away']);
   });
 
@@ -174,7 +171,7 @@ describe('a doctor', () => {
     expect(code).toBe(1);
     expect(of('probe of stripe, signed')).toMatchObject({
       verdict: 'fail',
-      detail: 'answered 401 unauthenticated; 200 ignored or 400 malformed is wanted',
+      detail: 'got 401 unauthenticated, expected 200 ignored or 400 malformed',
     });
   });
 });
@@ -198,16 +195,16 @@ describe('a probe', () => {
       loadSources: async () => others,
       post: async ({ url }) => {
         sent.push(url);
-        return answered(404, 'unknown-source');
+        return url.endsWith('/taken') ? answered(401, 'unauthenticated') : answered(404, 'unknown-source');
       },
     });
 
     const code = await operator.run('doctor');
 
     expect(code).toBe(0);
-    expect(sent).toEqual(['https://api.example.test/webhooks/oncehook-doctor-probe']);
+    expect(sent.map((url) => url.split('/').at(-1))).toEqual(['oncehook-doctor-probe', 'taken']);
     expect(operator.printed.slice(-2)).toEqual([
-      expect.stringMatching(/^warn {2}probe of taken: skipped: no probe can be built for this provider$/),
+      expect.stringMatching(/^warn {2}probe of taken, signed: skipped: /),
       expect.stringMatching(/^warn {2}probe of unsignable: skipped: /),
     ]);
   });
@@ -225,7 +222,7 @@ describe('a probe with a true signature', () => {
 
     expect(operator.printed.slice(-2)).toEqual([
       'ok    probe of stripe with a wrong signature: 401 unauthenticated',
-      'warn  probe of stripe, signed: skipped: the source keeps what has no handler, and would keep it',
+      'warn  probe of stripe, signed: skipped: the source would handle or park the probe',
     ]);
     expect([receiver.queued(), receiver.parked()]).toEqual([[], []]);
   });
@@ -278,12 +275,17 @@ describe('a doctor looks at secrets and', () => {
   };
 
   it.each([
-    ['fails a source without one', [], 'fail', /there is none/],
-    ['fails an entry that is no list', 'whsec_x', 'fail', /is not a list of texts/],
-    ['fails a source with none that is usable', [''], 'fail', /number 1 is empty/],
-    ['warns of one beside another', ['whsec_0123456789abcdef', ''], 'warn', /number 2 is empty/],
-    ['warns of a line break behind one', ['whsec_0123456789abcdef\n'], 'warn', /number 1 has white space at an end/],
-    ['passes two', ['whsec_0123456789abcdef', 'whsec_fedcba9876543210'], 'ok', /2, decodable/],
+    ['fails a source without one', [], 'fail', /not set/],
+    ['fails an entry that is no list', 'whsec_x', 'fail', /not a list of strings/],
+    ['fails a source with none that is usable', [''], 'fail', /secret 1 is empty/],
+    ['warns of one beside another', ['whsec_0123456789abcdef', ''], 'warn', /secret 2 is empty/],
+    [
+      'warns of a line break behind one',
+      ['whsec_0123456789abcdef\n'],
+      'warn',
+      /secret 1 has leading or trailing whitespace/,
+    ],
+    ['passes two', ['whsec_0123456789abcdef', 'whsec_fedcba9876543210'], 'ok', /2 secrets/],
   ])('%s', async (_what, stripe, verdict, detail) => {
     expect(await findingOf(stripe)).toMatchObject({ verdict, detail: expect.stringMatching(detail) });
   });
@@ -326,7 +328,10 @@ describe('a doctor looks at mappings and', () => {
   it.each(['Disabled', 'Disabling', 'Deleting'])('fails one that is %s', async (state) => {
     const { of } = await mapped({ 'outbox stream': [{ ...ENABLED, State: state }] });
 
-    expect(of('mapping of the outbox stream')).toMatchObject({ verdict: 'fail', detail: `is ${state}: enable it` });
+    expect(of('mapping of the outbox stream')).toMatchObject({
+      verdict: 'fail',
+      detail: `is ${state}. Enable it in Lambda.`,
+    });
   });
 
   it('warns of one whose last result was a problem', async () => {
@@ -349,7 +354,7 @@ describe('a doctor looks at tables and', () => {
 
   it.each([
     ['off', 'DISABLED', undefined, /is DISABLED/],
-    ['on another attribute', 'ENABLED', 'ttl', /is on ttl, and must be on expiresAt/],
+    ['on another attribute', 'ENABLED', 'ttl', /uses ttl\. Change it to expiresAt/],
   ])('fails a TTL that is %s', async (_what, status, attribute, detail) => {
     scene.inspection.timeToLive = async () => ({ status, attribute });
 
@@ -395,8 +400,12 @@ describe('a doctor looks at the rest and', () => {
 
     expect([code, of('DLQ of the events queue'), of('DLQ of the outbox queue')]).toEqual([
       0,
-      { check: 'DLQ of the events queue', verdict: 'warn', detail: 'about 1 in it: oncehook dlq list' },
-      { check: 'DLQ of the outbox queue', verdict: 'warn', detail: 'about 1 in it: oncehook dlq list --queue outbox' },
+      { check: 'DLQ of the events queue', verdict: 'warn', detail: 'about 1 message. Run: oncehook dlq list' },
+      {
+        check: 'DLQ of the outbox queue',
+        verdict: 'warn',
+        detail: 'about 1 message. Run: oncehook dlq list --queue outbox',
+      },
     ]);
     expect(scene.queues.eventsDlq.visible()).toHaveLength(1);
   });
@@ -411,7 +420,7 @@ describe('a doctor looks at the rest and', () => {
     expect(of('mapping of the deliveries queue')).toMatchObject({ verdict: 'fail' });
     expect(of('DLQ of the deliveries queue')).toMatchObject({
       verdict: 'warn',
-      detail: 'about 1 in it: oncehook dlq list --queue deliveries',
+      detail: 'about 1 message. Run: oncehook dlq list --queue deliveries',
     });
     scene = await anOperatorOfADeployment();
     const without = await doctor(['--no-probes'], {});
@@ -437,7 +446,7 @@ describe('a doctor looks at the rest and', () => {
       return JSON.stringify((await doctor(['--no-probes'], {})).findings);
     };
 
-    expect(await detail(horizon)).not.toContain('stripe sends an event again');
-    expect(await detail(horizon - 1)).toContain('stripe sends an event again');
+    expect(await detail(horizon)).not.toContain('stripe retries for');
+    expect(await detail(horizon - 1)).toContain('stripe retries for');
   });
 });

@@ -4,7 +4,8 @@ import { days } from '../../../../lambda/core/time.ts';
 import { defineSources, shopify } from '../../../../lambda/oncehook.ts';
 import { anEvent } from '../../../support/events.ts';
 import { T0 } from '../../../support/manual-clock.ts';
-import { credit, freezeInHandler } from '../../../support/protocol.ts';
+import { createProtocol, credit, freezeInHandler } from '../../../support/protocol.ts';
+import { sources } from '../../../support/three-sources.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { failing, parking, rowsOf } from './an-inbox.ts';
 
@@ -35,7 +36,7 @@ describe('showing an event', () => {
   });
 
   it("prints a failure's location and cause chain", async () => {
-    await scene.protocol.process(anEvent(), async () => {
+    await createProtocol(scene.stage, { mapStack: (stack) => stack }).process(anEvent(), async () => {
       throw new Error('charge failed', { cause: new TypeError('fetch failed', { cause: new Error('reset') }) });
     });
     const operator = scene.operate();
@@ -87,10 +88,14 @@ describe('showing an event', () => {
 
 describe('an event whose id has several parts', () => {
   const source = 'shopify';
-  const loadSources = async () =>
+  const deployed = async () =>
     defineSources({ shopify: { provider: shopify(), on: { 'orders/paid': async () => {} } } });
+  beforeEach(() => {
+    scene.deployment.sourceNames = [source, 'bazaar'];
+    scene.deployment.sources = async () => new Map([...sources, ...(await deployed())]);
+  });
   const show = async (eventId: string, ...more: readonly string[]) => {
-    const operator = scene.operate({ loadSources });
+    const operator = scene.operate();
     const code = await operator.run('inbox', 'show', source, eventId, ...more);
     return { code, ...operator };
   };
@@ -134,13 +139,13 @@ describe('an event whose id has several parts', () => {
     const { code, noted } = await show('ev-1');
 
     expect(code).toBe(1);
-    expect(noted.at(-1)).toMatch(/^oncehook: several events begin so: .*'ev-1\|orders\/updated'.*\. Say which$/);
+    expect(noted.at(-1)).toMatch(/^oncehook: Several events match: .*'ev-1\|orders\/updated'.*\. Pass the full ID\.$/);
   });
 
   it('is cleared by the first one too', async () => {
     await scene.protocol.process(anEvent({ source, eventId: 'ev-1|orders/paid' }), parking);
 
-    const operator = scene.operate({ loadSources });
+    const operator = scene.operate();
     const code = await operator.run('inbox', 'clear', source, 'ev-1', '--reason', 'fixed', '--yes');
 
     expect([code, (await row())?.['status']]).toEqual([0, 'cleared']);
@@ -235,7 +240,7 @@ describe('listing events', () => {
     const operator = scene.operate();
 
     expect(await operator.run('inbox', 'list', '--status', 'processed')).toBe(1);
-    expect(operator.noted.at(-1)).toContain('add --all');
+    expect(operator.noted.at(-1)).toContain('Add --all');
   });
 
   it('with --all says what the scan costs, and asks, before it reads anything', async () => {

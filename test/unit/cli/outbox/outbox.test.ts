@@ -64,7 +64,7 @@ describe('redriving stuck messages', () => {
 
     const { code, printed } = await run('redrive', '--all');
 
-    expect([code, printed]).toEqual([0, ['stripe#evt_1#1  due again']]);
+    expect([code, printed]).toEqual([0, ['stripe#evt_1#1  rescheduled']]);
     const after = await rows();
     expect(after.get('stripe#evt_1#1')).toMatchObject({ state: 'retry', attempts: 0, dueAtMs: T0, createdAtMs: T0 });
     expect(after.get('stripe#evt_2#1')).toMatchObject({ state: 'retry', attempts: 3 });
@@ -108,7 +108,7 @@ describe('redriving stuck messages', () => {
 
     const { code, noted } = await run('redrive', '--all');
 
-    expect([code, noted.at(-1)]).toEqual([2, '0 due again, 1 skipped']);
+    expect([code, noted.at(-1)]).toEqual([2, '0 rescheduled, 1 skipped']);
     expect((await rows()).get('stripe#evt_1#1')).toMatchObject({ state: 'stuck', attempts: 7 });
   });
 
@@ -129,14 +129,14 @@ describe('redriving stuck messages', () => {
 
     const code = await operator.run('outbox', 'redrive', '--all');
 
-    expect([code, operator.noted.at(-1)]).toEqual([2, '1 due again, interrupted; run the command again to continue']);
+    expect([code, operator.noted.at(-1)]).toEqual([2, '1 rescheduled, interrupted; run the command again to continue']);
   });
 
   it.each([
-    ['one that is not owed', ['--id', 'stripe#evt_9#1'], /no such message is owed/],
-    ['one that is not stuck', ['--id', 'stripe#evt_1#1'], /it is not stuck: its state is new/],
-    ['none', [], /say which/],
-    ['two kinds at once', ['--id', 'stripe#evt_1#1', '--all'], /say which/],
+    ['one that is not owed', ['--id', 'stripe#evt_9#1'], /Message not found/],
+    ['one that is not stuck', ['--id', 'stripe#evt_1#1'], /not stuck \(state: new\)/],
+    ['none', [], /Pass either/],
+    ['two kinds at once', ['--id', 'stripe#evt_1#1', '--all'], /Pass either/],
   ])('is refused for %s', async (_what, args, message) => {
     await owe({ id: 'stripe#evt_1#1' });
     const before = await rows();

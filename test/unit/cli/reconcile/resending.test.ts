@@ -35,7 +35,7 @@ describe('having events sent again', () => {
 
   it.each([
     ['says no', { typed: 'n' }, 'Cancelled. Nothing was changed.'],
-    ['is not there', {}, 'Nobody is here to ask: add --yes'],
+    ['is not there', {}, 'Add --yes'],
   ])('is not done when a person %s', async (_what, person, said) => {
     scene.remember({});
 

@@ -65,7 +65,7 @@ describe('oncehook secret, as a process', () => {
 
     expect(runs.map(({ code }) => code)).toEqual([1, 1, 1, 1, 1, 1]);
     expect(runs.map(shown).join('')).not.toContain(FIRST);
-    expect(runs[0]?.stderr).toMatch(/^oncehook: a secret is never an argument: it would be visible/);
+    expect(runs[0]?.stderr).toMatch(/^oncehook: Do not pass a secret as an argument/);
     expect(stored()).toBeNull();
   });
 

@@ -7,7 +7,7 @@ import { anOperator } from '../an-operator.ts';
 
 const GITHUB_OLD = 'old secret of github, long enough';
 const GITHUB_NEW = 'new secret of github, long enough';
-const NO_PLAIN_LINE = 'the secret has a line break or another control character in it: give one plain line';
+const NO_PLAIN_LINE = 'The secret contains a line break or another control character. Provide a single line.';
 const BOTH = JSON.stringify({ github: [GITHUB_NEW, GITHUB_OLD], other: 'odd' });
 
 const STATE = decodeLocalState(
@@ -57,14 +57,14 @@ describe('a new secret', () => {
   it('is asked for, and not shown, when a person is there', async () => {
     const { value, asked } = await secret(['set', 'github'], aSecretStore(), { typed: GITHUB_NEW });
 
-    expect(asked).toEqual(['secret of github (not shown): ']);
+    expect(asked).toEqual(['Secret for github (not shown): ']);
     expect(value).toEqual({ github: [GITHUB_NEW] });
   });
 
   it.each([
     ['a line feed', `${GITHUB_NEW}\n`, GITHUB_NEW],
     ['a carriage return and a line feed', `${GITHUB_NEW}\r\n`, GITHUB_NEW],
-    ['a blank, which is part of it', `${GITHUB_NEW} \n`, `${GITHUB_NEW} `],
+    ['an empty line', `${GITHUB_NEW}\n\n`, GITHUB_NEW],
   ])('may end with %s', async (_what, stdin, expected) => {
     const { value } = await secret(['set', 'github'], aSecretStore(), { stdin });
 
@@ -72,23 +72,23 @@ describe('a new secret', () => {
   });
 
   it.each([
-    ['is empty', 'github', '', 'the secret is empty, so nothing was changed'],
-    ['is one line break', 'github', '\n', 'the secret is empty, so nothing was changed'],
-    ['is blank', 'github', '   \n', 'the secret is empty, so nothing was changed'],
-    ['has two lines', 'github', `${GITHUB_NEW}\n\n`, NO_PLAIN_LINE],
+    ['is empty', 'github', '', 'The secret is empty. Nothing was changed.'],
+    ['is one line break', 'github', '\n', 'The secret is empty. Nothing was changed.'],
+    ['is blank', 'github', '   \n', 'The secret is empty. Nothing was changed.'],
+    ['has two lines', 'github', `${GITHUB_NEW}\nmore`, NO_PLAIN_LINE],
     ['has a Backspace of a terminal that knows none', 'github', `${GITHUB_NEW}\u007f`, NO_PLAIN_LINE],
-    ['has 13 bytes', 'github', 'x'.repeat(13), 'the secret is shorter than 14 bytes, so nothing was changed'],
+    ['has 13 bytes', 'github', 'x'.repeat(13), 'The secret is shorter than 14 bytes. Nothing was changed.'],
     [
       'has 23 bytes',
       'bazaar',
       Buffer.alloc(23).toString('base64'),
-      'the secret is shorter than 24 bytes, so nothing was changed',
+      'The secret is shorter than 24 bytes. Nothing was changed.',
     ],
     [
       'is not base64',
       'bazaar',
       `whsec_${'-'.repeat(32)}`,
-      'the secret is not base64 with its padding after whsec_, so nothing was changed',
+      'The secret is not padded base64 after whsec_. Nothing was changed.',
     ],
   ])('that %s is refused', async (_what, source, stdin, message) => {
     for (const verb of ['set', 'add']) {
@@ -118,14 +118,14 @@ describe('a new secret', () => {
     const { code, store, noted } = await secret(['add', 'github'], aSecretStore(BOTH), { stdin: 'a third one, long' });
 
     expect({ code, value: store.value }).toEqual({ code: 1, value: BOTH });
-    expect(noted[0]).toMatch(/^oncehook: github has 2 secrets already: remove the previous one/);
+    expect(noted[0]).toMatch(/^oncehook: github already has 2 secrets\. Remove the previous one/);
   });
 
   it('for a source that is not declared is refused', async () => {
     const { code, store, noted } = await secret(['set', 'gitlab'], aSecretStore(BOTH), { stdin: GITHUB_NEW });
 
     expect({ code, value: store.value }).toEqual({ code: 1, value: BOTH });
-    expect(noted).toEqual(['oncehook: no such source: there are stripe, github, bazaar']);
+    expect(noted).toEqual(['oncehook: Unknown source. Available sources: stripe, github, bazaar.']);
   });
 });
 
@@ -144,18 +144,18 @@ describe('dropping', () => {
     const { value, noted } = await secret(['drop', 'github', '--index', '1'], store);
 
     expect(value).toEqual({ other: 'odd' });
-    expect(noted).toEqual(['note: every delivery of github is answered 503 until it has a secret']);
+    expect(noted).toEqual(['note: Until you set a secret, every delivery to github gets 503.']);
   });
 
   it.each([
-    ['github', 'every delivery of github is answered 503'],
+    ['github', 'every delivery to github gets 503'],
     ['deliver:billing', 'every message for deliver:billing waits'],
-    ['reconcile:stripe', 'no run of reconcile:stripe can tell what is missing'],
+    ['reconcile:stripe', 'scheduled reconciliation fails'],
   ])('refuses the only one of %s unless it is named, and says what it is for', async (name, harm) => {
     const { noted } = await secret(['drop', name], aSecretStore(JSON.stringify({ [name]: [GITHUB_OLD] })));
 
     expect(noted).toEqual([
-      `oncehook: ${name} has only one secret, and without it ${harm}: add --index 1 if that is meant`,
+      `oncehook: ${name} has only one secret. Without it, ${harm}. To drop it anyway, add --index 1.`,
     ]);
   });
 
@@ -168,15 +168,15 @@ describe('dropping', () => {
   it.each([
     ['the only one unnamed', '{"github":["a"]}', [], /has only one secret/],
     ['one of none', '{}', [], /has no secret to drop/],
-    ['past the end', BOTH, ['--index', '3'], /there is no --index 3/],
-    ['before the first', BOTH, ['--index', '0'], /--index counts from 1/],
-    ['from what is no list', '{"github":"a"}', [], /is not a list of texts/],
+    ['past the end', BOTH, ['--index', '3'], /--index 3 is out of range/],
+    ['before the first', BOTH, ['--index', '0'], /--index must be an integer/],
+    ['from what is no list', '{"github":"a"}', [], /not a list of strings/],
   ])('is refused for %s', async (_what, text, args, message) => {
     const { code, store, noted } = await secret(['drop', 'github', ...args], aSecretStore(text));
 
     expect({ code, value: store.value, writes: store.writes }).toEqual({ code: 1, value: text, writes: 0 });
     // Options are read before the store is opened, so the note of the place may be missing.
-    expect(noted.at(-1) ?? '--index counts from 1').toMatch(message);
+    expect(noted.at(-1) ?? '--index must be an integer').toMatch(message);
   });
 });
 
@@ -205,7 +205,7 @@ describe('showing', () => {
   it('says which one no delivery can be verified with', async () => {
     const { printed } = await secret(['show', 'bazaar'], aSecretStore('{"bazaar":["whsec_???"]}'));
 
-    expect(printed[1]).toMatch(/, is not base64 with its padding after whsec_$/);
+    expect(printed[1]).toMatch(/, is not padded base64 after whsec_$/);
   });
 
   it('says that there is none', async () => {
@@ -218,7 +218,7 @@ describe('showing', () => {
     const { code, noted } = await secret(['show', 'gitlab'], aSecretStore(BOTH));
 
     expect(code).toBe(1);
-    expect(noted).toEqual(['oncehook: no such source: there are stripe, github, bazaar']);
+    expect(noted).toEqual(['oncehook: Unknown source. Available sources: stripe, github, bazaar.']);
   });
 });
 
@@ -240,7 +240,7 @@ describe('what is stored', () => {
       const code = await operator.run('secret', ...args);
 
       expect({ code, value: store.value, writes: store.writes }).toEqual({ code: 1, value: text, writes: 0 });
-      expect(operator.noted.at(-1)).toMatch(/^oncehook: the stored value is not a JSON object of lists/);
+      expect(operator.noted.at(-1)).toMatch(/^oncehook: The stored secret is not a JSON object/);
     }
   });
 
@@ -291,7 +291,7 @@ describe('two operators at once', () => {
     const { code, noted } = await secret(['add', 'github'], store, { stdin: GITHUB_NEW });
 
     expect(code).toBe(1);
-    expect(noted).toEqual([expect.stringMatching(/^oncehook: somebody else changed the secrets at the same moment/)]);
+    expect(noted).toEqual([expect.stringMatching(/^oncehook: The secrets were changed concurrently/)]);
   });
 
   it('are told when that could not be found out', async () => {
@@ -380,7 +380,7 @@ describe('the secret of a target of the deliverer', () => {
 
     const { noted } = await secret(['drop', 'deliver:billing', '--index', '1'], store);
 
-    expect(noted).toEqual(['note: every message for deliver:billing waits until it has a secret']);
+    expect(noted).toEqual(['note: Until you set a secret, every message for deliver:billing waits.']);
   });
 });
 
@@ -393,7 +393,12 @@ describe('the API key with which a provider is asked what it sent', () => {
       stdin: KEY,
       readLocalState: () => STATE,
       openDeployment: async () =>
-        ({ secrets: async () => signing, apiKeys: async () => apiKeys }) as unknown as Deployment,
+        ({
+          sourceNames: ['stripe'],
+          sources: async () => undefined,
+          secrets: async () => signing,
+          apiKeys: async () => apiKeys,
+        }) as unknown as Deployment,
     });
     const code = await operator.run('secret', 'set', `reconcile:${source}`);
     return { code, signing, apiKeys, said: [...operator.printed, ...operator.noted].join('\n') };
@@ -411,6 +416,6 @@ describe('the API key with which a provider is asked what it sent', () => {
     const { code, apiKeys, said } = await setKey('shop');
 
     expect([code, apiKeys.writes]).toEqual([1, 0]);
-    expect(said).toContain('no such source');
+    expect(said).toContain('Unknown source');
   });
 });

@@ -64,7 +64,7 @@ describe('the copies of one send', () => {
 
     expect(code).toBe(1);
     expect(operator.sent).toHaveLength(2);
-    expect(operator.printed.at(-1)).toBe('1 answer: 1 processed');
+    expect(operator.printed.at(-1)).toBe('1 response: 1 processed');
     expect(operator.noted).toEqual(['oncehook: it hung up. Start the local emulator: npx oncehook start']);
   });
 
@@ -88,7 +88,7 @@ describe('the exit code', () => {
     const code = await operator.run(...SEND, '--times', '2');
 
     expect(code).toBe(2);
-    expect(operator.printed.at(-1)).toBe('2 answers: 1 processed, 1 failed');
+    expect(operator.printed.at(-1)).toBe('2 responses: 1 processed, 1 failed');
   });
 
   it('is 2 when a tampered copy is let pass', async () => {
@@ -140,7 +140,7 @@ describe('sending again', () => {
 
     expect(code).toBe(0);
     expect(operator.clock.waits).toEqual([7000]);
-    expect(operator.printed.at(-1)).toBe('2 answers: 1 duplicate, 1 in-progress');
+    expect(operator.printed.at(-1)).toBe('2 responses: 1 duplicate, 1 in-progress');
   });
 
   it('backs off by itself up to 30 s, and ends after so many', async () => {
@@ -175,7 +175,7 @@ describe('what is printed of an answer', () => {
     await operator.run(...SEND);
 
     expect(operator.printed.join('\n')).not.toContain('\u001b');
-    expect(operator.printed.at(-1)).toBe('1 answer: 1 HTTP 200');
+    expect(operator.printed.at(-1)).toBe('1 response: 1 HTTP 200');
   });
 
   it('counts the events of a batch', async () => {

@@ -79,7 +79,7 @@ describe('a body of your own', () => {
     await operator.run(...SEND, '--file', fileWith(bytes));
 
     expect(Uint8Array.from(operator.sent[0]?.body ?? [])).toEqual(bytes);
-    expect(operator.printed[0]).toMatch(/^an event without an id to /);
+    expect(operator.printed[0]).toMatch(/^an event without an ID to /);
   });
 
   it('takes --id into a header, and says where it cannot', async () => {
@@ -99,7 +99,7 @@ describe('a body of your own', () => {
 
     expect(operator.noted).toEqual([
       'note: The payload has type charge.refunded, not invoice.paid',
-      'note: no handler for charge.refunded; there are: invoice.paid',
+      'note: No handler for charge.refunded. Handled types: invoice.paid',
     ]);
   });
 
@@ -115,7 +115,7 @@ describe('a body of your own', () => {
     await operator.run('send', 'github', type, '--file', fileWith(body));
 
     expect(operator.sent[0]?.headers['x-github-event']).toBe(header);
-    expect(operator.noted.filter((note) => !note.includes('no handler'))).toEqual(notes);
+    expect(operator.noted.filter((note) => !note.includes('No handler'))).toEqual(notes);
   });
 
   it('of GitHub may be a form', async () => {
@@ -132,7 +132,7 @@ describe('a body of your own', () => {
     const code = await operator.run(...SEND, '--file', join(folder, 'absent'));
 
     expect(code).toBe(1);
-    expect(operator.noted).toEqual([`oncehook: ${join(folder, 'absent')} cannot be read: ENOENT`]);
+    expect(operator.noted).toEqual([`oncehook: Cannot read ${join(folder, 'absent')}: ENOENT`]);
   });
 });
 
@@ -144,7 +144,7 @@ describe('a sample', () => {
 
     expect(code).toBe(1);
     expect(operator.noted).toEqual([
-      'oncehook: no sample of star.created for github: there are samples of push, ping, issues.opened; send your own body with --file BODY',
+      'oncehook: No sample of star.created for github. There are samples of push, ping, issues.opened. Send your own payload with --file BODY.',
     ]);
   });
 
@@ -192,7 +192,7 @@ describe('a sample', () => {
     await operator.run('send', 'till', 'sale', '--url', 'http://shop.example/', '--secret-stdin', '--id', 'x');
 
     expect(JSON.parse(Buffer.from(sent[0]?.body ?? []).toString())).toEqual({ sample: 'x', type: 'sale' });
-    expect(operator.noted).toEqual(['note: --id names nothing: an event of till is named by the hash of its body']);
+    expect(operator.noted).toEqual(['note: --id is ignored: till identifies events by their body hash.']);
   });
 });
 
@@ -205,7 +205,7 @@ describe('where to send', () => {
 
     const headers = sent[0]?.headers ?? {};
     const signed = { headers, body: sent[0]?.body ?? new Uint8Array() };
-    expect(operator.asked).toEqual(['secret of github (not shown): ']);
+    expect(operator.asked).toEqual(['Secret for github (not shown): ']);
     expect(verifySignature(github().scheme, signed, ['a secret that was typed'], epochMs(T0)).kind).toBe('verified');
   });
 
@@ -219,9 +219,13 @@ describe('where to send', () => {
   });
 
   it.each([
-    ['not known to a script', ['--url', 'https://hooks.example/'], /add --secret-stdin and pipe it in$/],
-    ['needed where the body comes from', ['--file', '-', '--secret-stdin'], /cannot be both the body and the secret/],
-    ['empty', ['--secret-stdin'], /^oncehook: the secret is empty, so nothing was sent$/],
+    ['not known to a script', ['--url', 'https://hooks.example/'], /Add --secret-stdin and pipe it in/],
+    [
+      'needed where the body comes from',
+      ['--file', '-', '--secret-stdin'],
+      /cannot supply both the body and the secret/,
+    ],
+    ['empty', ['--secret-stdin'], /^oncehook: The secret is empty\. Nothing was sent\.$/],
   ])('refuses a secret that is %s', async (_why, args, message) => {
     const operator = atLocalAws();
 
@@ -252,7 +256,9 @@ describe('where to send', () => {
     const code = await operator.run(...SEND);
 
     expect(code).toBe(1);
-    expect(operator.noted).toEqual(['oncehook: local AWS has no secret for stripe: it runs with other sources']);
+    expect(operator.noted).toEqual([
+      'oncehook: The local emulator has no secret for stripe. Restart it with this source, or pass --secret-stdin.',
+    ]);
   });
 
   it.each(['', 'null', '{"apiUrl":"http://127.0.0.1:1"}'])('refuses the state file %j', async (text) => {

@@ -67,7 +67,7 @@ describe('a body that has the time or the signature inside', () => {
   });
 
   it('is refused where it has no place for them', () => {
-    expect(prepared(linear(), '[]')).toThrow('the body must be a JSON object');
+    expect(prepared(linear(), '[]')).toThrow('The body must be a JSON object');
     expect(prepared(mailgun(), '{}')).toThrow('Cannot sign the body: this scheme signs the field signature.token');
   });
 });

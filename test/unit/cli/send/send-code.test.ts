@@ -101,7 +101,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
       const { code, printed } = await send(...event.split(' '), '--tamper');
 
       expect(code).toBe(0);
-      expect(printed.at(-1)).toBe('1 answer: 1 unauthenticated');
+      expect(printed.at(-1)).toBe('1 response: 1 unauthenticated');
     },
   );
 
@@ -109,7 +109,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
     const { code, noted } = await send(...event.split(' '), '--tamper');
 
     expect(code).toBe(1);
-    expect(noted[0]).toMatch(/^oncehook: --tamper shows nothing: /);
+    expect(noted[0]).toMatch(/^oncehook: --tamper has no effect: /);
     expect(sent).toEqual([]);
   });
 
@@ -184,9 +184,9 @@ describe('a body of your own', () => {
   });
 
   it.each([
-    ['adyen', 'REFUND', '{"notificationItems":[]}', /each item of notificationItems has its own proof/],
-    ['adyen', 'REFUND', 'no JSON', /each item of notificationItems has its own proof/],
-    ['graph', 'updated', '{"value":[7]}', /each item of value has its own proof/],
+    ['adyen', 'REFUND', '{"notificationItems":[]}', /array of objects in "notificationItems"/],
+    ['adyen', 'REFUND', 'no JSON', /array of objects in "notificationItems"/],
+    ['graph', 'updated', '{"value":[7]}', /array of objects in "value"/],
     ['sslcommerz', 'VALID', 'tran_id=T-1', /a form with tran_id and status/],
     ['sslcommerz', 'VALID', 'tran_id=T-1&status=VALID&status=FAILED', /no field twice/],
     ['sslcommerz', 'VALID', '{"tran_id":"T-1","status":"VALID"}', /must be a form/],

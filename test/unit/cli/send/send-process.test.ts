@@ -40,7 +40,7 @@ describe('oncehook send, as a process', () => {
     const lines = run.stdout.trimEnd().split('\n');
     const eventId = /^event (evt_[0-9a-f]{24}) to /.exec(lines[0] ?? '')?.[1] ?? 'none';
     expect(run).toMatchObject({ code: 0, stderr: '' });
-    expect(lines.at(-1)).toBe('10 answers: 1 processed, 9 duplicate');
+    expect(lines.at(-1)).toBe('10 responses: 1 processed, 9 duplicate');
     expect(lines.filter((line) => line.includes(`  ${eventId}  `))).toHaveLength(10);
   });
 
@@ -63,7 +63,7 @@ describe('oncehook send, as a process', () => {
       const run = await send(source, type, '--tamper', '--times', '2');
 
       expect(run.code).toBe(0);
-      expect(run.stdout).toContain('2 answers: 2 unauthenticated');
+      expect(run.stdout).toContain('2 responses: 2 unauthenticated');
     },
   );
 
@@ -129,7 +129,7 @@ describe('oncehook send, as a process', () => {
       env: { ONCEHOOK_STATE_FILE: state.file, ONCEHOOK_ENTRY: file },
     });
 
-    expect(run).toMatchObject({ code: 1, stderr: 'oncehook: no such source: there is only till\n' });
+    expect(run).toMatchObject({ code: 1, stderr: 'oncehook: Unknown source. Available sources: till.\n' });
   });
 
   it('says what is wrong with a sources module, without a stack trace', async () => {

@@ -27,9 +27,9 @@ it.each([
   ['shop', 'paypal'],
   ['topic', 'aws-sns'],
 ])('%s is refused, because %s signs with a private key that only it has', (name, provider) => {
-  expect(() => of(name)).toThrow(`nobody else can sign for ${provider}: it has a private key`);
+  expect(() => of(name)).toThrow(`${provider} signs with its private key`);
 });
 
 it('a scheme that is code and has no signer is refused by the name of its provider', () => {
-  expect(() => of('own')).toThrow(/tide-gauge proves itself in a way of its own/);
+  expect(() => of('own')).toThrow(/tide-gauge uses a custom verifier/);
 });

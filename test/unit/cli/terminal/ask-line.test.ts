@@ -55,6 +55,6 @@ describe('a line that is not shown', () => {
     const { line, input } = type('secr');
     input.end();
 
-    await expect(line).rejects.toThrow('broken off');
+    await expect(line).rejects.toThrow('Cancelled');
   });
 });

@@ -54,7 +54,7 @@ it('has to be said where two receivers have two', () => {
   });
 
   expect(() => findEntry(project)).toThrow(
-    /^the app has 2 receivers: say whose sources are meant by --entry \S*\w\.ts or --entry \S*\w\.ts$/,
+    /^The app has 2 receivers\. Select one with --entry \S*\w\.ts or --entry \S*\w\.ts$/,
   );
 });
 
@@ -65,15 +65,13 @@ it('is not looked for in half a manifest, and that is said in a line', () => {
   expect(() => findEntry(project)).toThrow(
     expect.objectContaining({
       name: 'Refusal',
-      message: expect.stringMatching(/^\S*manifest\.json cannot be read: .*$/),
+      message: expect.stringMatching(/^Cannot read \S*manifest\.json: .*$/),
     }),
   );
 });
 
 it('is missed by its name, with what to do', () => {
-  expect(() => findEntry(aProject({}))).toThrow(
-    /lambda\/webhooks\.ts, .* --entry FILE, or begin a project with npx oncehook init FOLDER$/,
-  );
+  expect(() => findEntry(aProject({}))).toThrow(/lambda\/webhooks\.ts\. .* --entry FILE/);
 });
 
 it('belongs to the project around the working directory', () => {

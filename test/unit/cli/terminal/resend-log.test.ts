@@ -72,6 +72,8 @@ describe('what was sent again', () => {
   it('is refused in one line where it cannot be kept', () => {
     writeFileSync(join(folder, 'file'), '');
 
-    expect(() => openResendLog(join(folder, 'file', 'sent-again'), createManualClock())).toThrow(/cannot be used/);
+    expect(() => openResendLog(join(folder, 'file', 'sent-again'), createManualClock())).toThrow(
+      /Cannot use the resend log/,
+    );
   });
 });
