@@ -20,7 +20,7 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   NotAcknowledged: 'deliveries that got a 5xx response',
   BodyMismatch: 'duplicates whose body differed from the original',
   Takeovers: 'attempts that took over an expired lease',
-  CommitConflicts: 'commits retried after a transaction conflict',
+  CommitConflicts: 'commits retried after a transaction conflict or throttling',
   HandlerMs: 'slowest handler run',
   CommitMs: 'slowest commit',
   Consumed: 'outbox messages consumed',
@@ -33,6 +33,7 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   OutboxOldestMs: 'age of the oldest unsent outbox message',
   Missing: 'events that reconcile found missing, at the peak',
   ReconcileProblems: 'other problems that reconcile found, at the peak',
+  DatabaseUnavailable: 'attempts postponed because PostgreSQL was unavailable',
 };
 
 export const statsAsJson = ({ source, from, to, stats, duplicateRate }: Stats) => ({
