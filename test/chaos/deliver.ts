@@ -14,6 +14,7 @@ export interface Tally {
   retries: number;
   /** Copies that ended with a 2xx. */
   acknowledged: number;
+  readonly acknowledgedEvents: Set<PlannedEvent>;
   /** Copies given up: never a 2xx for as long as the provider's patience. */
   givenUp: number;
   /** Answers by outcome; `no answer` where the connection broke. */
@@ -43,6 +44,7 @@ export const createTally = (): Tally => ({
   deliveries: 0,
   retries: 0,
   acknowledged: 0,
+  acknowledgedEvents: new Set(),
   givenUp: 0,
   outcomes: new Map(),
 });
@@ -105,7 +107,10 @@ async function sendOnce(event: PlannedEvent, tally: Tally, options: Sending): Pr
     });
     await response.arrayBuffer();
     count(tally, response.headers.get('x-oncehook-outcome') ?? `gateway ${response.status}`);
-    if (response.ok) tally.acknowledged += 1;
+    if (response.ok) {
+      tally.acknowledged += 1;
+      tally.acknowledgedEvents.add(event);
+    }
     return response.ok;
   } catch {
     count(tally, 'no answer');

@@ -12,6 +12,8 @@ export interface Backlog {
   readonly owed: number;
   /** Messages of the outbox queue, hidden ones too. */
   readonly outbox: number;
+  /** Messages of the history queue. */
+  readonly history: number;
 }
 
 const LOOK_EVERY_MS = 250;
@@ -42,7 +44,7 @@ export async function drain(
   return false;
 }
 
-const isEmpty = ({ events, owed, outbox }: Backlog): boolean => events + owed + outbox === 0;
+const isEmpty = ({ events, owed, outbox, history }: Backlog): boolean => events + owed + outbox + history === 0;
 
 /** In the direction in which everything goes, so that nothing slips past. */
 async function lookAt({ queues, tables }: LocalAws, { dynamodb, sqs }: Clients): Promise<Backlog> {
@@ -56,5 +58,6 @@ async function lookAt({ queues, tables }: LocalAws, { dynamodb, sqs }: Clients):
   const { Count: owed = 0 } = await dynamodb.send(
     new ScanCommand({ TableName: tables['outbox'], ConsistentRead: true, Select: 'COUNT' }),
   );
-  return { events, owed, outbox: await count(queues['outbox']) };
+  const history = queues['history'] === undefined ? 0 : await count(queues['history']);
+  return { events, owed, history, outbox: await count(queues['outbox']) };
 }

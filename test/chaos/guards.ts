@@ -6,7 +6,17 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
 
-export const GUARDS = ['fence', 'condition', 'lease', 'ack', 'dispatch', 'sweep', 'park', 'redrive'] as const;
+export const GUARDS = [
+  'fence',
+  'condition',
+  'lease',
+  'ack',
+  'dispatch',
+  'sweep',
+  'park',
+  'redrive',
+  'history',
+] as const;
 export type Guard = (typeof GUARDS)[number];
 
 interface Place {
@@ -55,7 +65,7 @@ export const PLACES: Readonly<Record<Guard, Place>> = {
   // An event that is given up would be in no queue.
   park: {
     file: 'lambda/process/release.ts',
-    code: 'await context.park(reason, error);',
+    code: 'await context.park(reason, { name: error.name, message: error.message });',
     instead: 'void context;',
   },
   // An event that is redriven while it is being parked would be taken for an old copy.
@@ -63,6 +73,12 @@ export const PLACES: Readonly<Record<Guard, Place>> = {
     file: 'lambda/work/work.ts',
     code: 'const isRedrive = parked !== undefined;',
     instead: 'const isRedrive = false;',
+  },
+  // A history write that failed would never be retried.
+  history: {
+    file: 'lambda/history/durable-writes.ts',
+    code: 'queue(changes).catch(() => queue(changes))',
+    instead: 'Promise.resolve()',
   },
 };
 

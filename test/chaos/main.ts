@@ -53,8 +53,8 @@ interface Options {
 }
 
 const { seed, events, break: without, reconcile: reconciles } = readOptions();
-/** Without this one guard everything is worked off as ever: one event is deleted that should have been worked on. */
-const isPatient = without === undefined || without === 'redrive';
+/** Without these two guards the queues still drain normally. */
+const isPatient = without === undefined || without === 'redrive' || without === 'history';
 const stopping = new AbortController();
 process.on('SIGINT', () => stopping.abort());
 process.on('SIGTERM', () => stopping.abort());
@@ -83,7 +83,7 @@ try {
         const onTheWay =
           backlog === undefined
             ? ''
-            : `, ${backlog.events} events and ${backlog.owed + backlog.outbox} messages on their way`;
+            : `, ${backlog.events} events and ${backlog.owed + backlog.outbox} messages pending`;
         return {
           done: tally.acknowledged + tally.givenUp,
           of: plan.deliveries.length,
@@ -114,16 +114,18 @@ function readOptions(): Options {
   };
   return new Command('npm run demo --')
     .description(
-      'Proves that each event is applied exactly once and each message consumed exactly once, by trying hard to make it otherwise.',
+      'Injects duplicates, crashes and outages, then checks that each event was applied once and each message consumed once.',
     )
     .option(
       '--seed <text>',
-      'replay the plan of a run; the last line of each names its seed',
+      'repeat the plan of an earlier run, whose last line has its seed',
       randomBytes(4).toString('hex'),
     )
-    .option('--events <n>', `how many events, at least ${LEAST_EVENTS}`, wholeNumber, LEAST_EVENTS)
-    .addOption(new Option('--break <guard>', 'take one guard out of the code, to see the run notice').choices(GUARDS))
-    .option('--no-reconcile', 'leave what Stripe dropped, to see the run notice')
+    .option('--events <n>', `number of events, at least ${LEAST_EVENTS}`, wholeNumber, LEAST_EVENTS)
+    .addOption(
+      new Option('--break <guard>', 'remove one guard from the code; the run should then fail').choices(GUARDS),
+    )
+    .option('--no-reconcile', 'do not recover the events that Stripe dropped; the run should then fail')
     .addHelpText(
       'after',
       `

@@ -13,6 +13,7 @@ import { createTally, deliver, type Tally } from './deliver.ts';
 import { type Backlog, drain } from './drain.ts';
 import { type ChaosFaults, createChaosFaults } from './faults.ts';
 import { type Guard, withoutGuards } from './guards.ts';
+import { auditHistory, createHistoryOutages } from './history.ts';
 import { redriveAll } from './operator.ts';
 import { type Outage, startSweeping, stopStream } from './outage.ts';
 import { createOutboxFaults } from './outbox-faults.ts';
@@ -88,6 +89,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
   });
   const aws = await startDemoAws({
     scale: options.scale,
+    history: true,
     maxAttempts: options.maxAttempts,
     ...(options.workSeconds === undefined ? {} : { workSeconds: options.workSeconds }),
     ...(options.dynamodbEndpoint === undefined ? {} : { dynamodbEndpoint: options.dynamodbEndpoint }),
@@ -105,6 +107,8 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
   try {
     aws.gateway.faults.use(sent.source);
     aws.gateway.faults.use(blackouts.source);
+    const historyTable = aws.tables['event-history'] ?? '';
+    const historyOutages = aws.gateway.faults.use(createHistoryOutages(historyTable));
     aws.gateway.faults.use(chaos.source);
     aws.gateway.faults.use(outbox.source);
     const { injected: mappingFaults } = aws.mappings.faults.use(outbox.troubles);
@@ -124,6 +128,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     const sending = send(plan.deliveries);
     const hasSwept = (): boolean => sent.by.has('sweep');
     await Promise.all([sending, options.outage && stopStream(aws, options.outage, hasSwept, signal)]);
+    historyOutages.end();
     const untilDrained = (): Promise<boolean> =>
       drain(aws, clients, {
         limitMs: options.drainMs,
@@ -164,6 +169,8 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
       consumerDuplicates: consumerDuplicates(),
       reconciled,
       audit: audit(plan.events, books),
+      history: await auditHistory(clients, historyTable, tally.acknowledgedEvents, books),
+      historyFaults: historyOutages.injected.throttle + historyOutages.injected.cut,
       shortcomings: shortcomingsOf(options, chaos, sent, consumerDuplicates(), isDrained, blackouts.begun()),
     };
   } finally {

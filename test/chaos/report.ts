@@ -3,6 +3,7 @@ import type { MappingFaultCounts } from '../../packages/local/mappings/mapping-f
 import type { Audit } from './audit.ts';
 import { CRASH_ROWS, type CrashRow } from './crash-rows.ts';
 import type { Tally } from './deliver.ts';
+import type { HistoryAudit } from './history.ts';
 
 /** The last line of a run, for machines. */
 export interface Summary {
@@ -23,6 +24,7 @@ export interface Summary {
   readonly consumerDuplicates: number;
   readonly doubleConsumed: number;
   readonly lostMessages: number;
+  readonly missingFromHistory: number;
   readonly violations: number;
   readonly seed: string;
 }
@@ -51,6 +53,9 @@ export interface Run {
   /** What `oncehook reconcile` said before it had anything sent again, and after. */
   readonly reconciled: readonly string[];
   readonly audit: Audit;
+  readonly history: HistoryAudit;
+  /** Requests that failed during the outages of the history table. */
+  readonly historyFaults: number;
   /** What the run itself promised and did not do. */
   readonly shortcomings: readonly string[];
 }
@@ -58,7 +63,16 @@ export interface Run {
 /** Violations shown in full; a broken guard has hundreds. */
 const SHOWN_VIOLATIONS = 12;
 
-export function summarise({ seed, events, tally, crashes, consumerDuplicates, audit, shortcomings }: Run): Summary {
+export function summarise({
+  seed,
+  events,
+  tally,
+  crashes,
+  consumerDuplicates,
+  audit,
+  history,
+  shortcomings,
+}: Run): Summary {
   const answers = (outcome: string): number => tally.outcomes.get(outcome) ?? 0;
   return {
     deliveries: tally.deliveries,
@@ -78,7 +92,8 @@ export function summarise({ seed, events, tally, crashes, consumerDuplicates, au
     consumerDuplicates,
     doubleConsumed: audit.doubleConsumed,
     lostMessages: audit.lostMessages,
-    violations: audit.violations.length + shortcomings.length,
+    missingFromHistory: history.acknowledged - history.stored,
+    violations: audit.violations.length + history.violations.length + shortcomings.length,
     seed,
   };
 }
@@ -91,21 +106,21 @@ export function printRun(run: Run, say: (line: string) => void): void {
     for (const [name, count] of rows) say(`  ${name.padEnd(48)} ${String(count).padStart(6)}`);
   };
   table(
-    'Answers',
+    'Responses',
     [...tally.outcomes].toSorted(([, one], [, other]) => other - one),
   );
   table(
-    'Processes killed, by the line of the crash table',
+    'Processes killed, by crash point',
     CRASH_ROWS.map((row) => [row, run.crashes.get(row) ?? 0] as const),
   );
   table('Processes killed, by function', [...run.killed].toSorted());
   table('Other faults', [
     ...Object.entries(run.injected).filter(([kind]) => !kind.startsWith('kill')),
     ['commits held back past their lease', run.zombies],
-    ['events refused by the events queue', run.refusals],
-    ['times without DynamoDB while an event was parked', run.blackouts],
+    ['sends rejected by the events queue', run.refusals],
+    ['DynamoDB outages while an event was being parked', run.blackouts],
     ['reads of a stream or queue that failed', run.mappingFaults['read-fails']],
-    ['batches given to a function twice', run.mappingFaults['batch-repeats']],
+    ['batches delivered twice', run.mappingFaults['batch-repeats']],
     ['finished messages that were not deleted', run.mappingFaults['delete-fails']],
   ]);
   table('Events', [
@@ -114,8 +129,8 @@ export function printRun(run: Run, say: (line: string) => void): void {
     ['redriven while they were being parked', run.redriven],
     ['parked, in the dead-letter queue', audit.parked],
     ['lost', audit.lostEvents],
-    ['copies acknowledged', tally.acknowledged],
-    ['copies given up', tally.givenUp],
+    ['deliveries acknowledged', tally.acknowledged],
+    ['deliveries never acknowledged', tally.givenUp],
     ['double credits', audit.doubleCredits],
     ['lost credits', audit.lostCredits],
   ]);
@@ -127,9 +142,14 @@ export function printRun(run: Run, say: (line: string) => void): void {
     ['consumed twice', audit.doubleConsumed],
     ['lost', audit.lostMessages],
   ]);
-  if (run.reconciled.length > 0) say('\nReconciled with what Stripe sent, before and after');
+  table('Event history', [
+    ['requests failed in ten-second outages', run.historyFaults],
+    ['acknowledged events', run.history.acknowledged],
+    ['stored with their payload', run.history.stored],
+  ]);
+  if (run.reconciled.length > 0) say('\nReconciliation with Stripe, before and after resending');
   for (const line of run.reconciled) say(`  ${line}`);
-  const problems = [...run.shortcomings, ...audit.violations];
+  const problems = [...run.shortcomings, ...audit.violations, ...run.history.violations];
   say('');
   for (const problem of problems.slice(0, SHOWN_VIOLATIONS)) say(`  ! ${problem}`);
   if (problems.length > SHOWN_VIOLATIONS) say(`  ! and ${problems.length - SHOWN_VIOLATIONS} more`);

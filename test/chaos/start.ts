@@ -22,6 +22,8 @@ export type DemoAwsOptions = Pick<
   /** How long one event of the queue may take. @default 3 */
   readonly workSeconds?: number;
   readonly plugins?: readonly Plugin[];
+  /** @default false */
+  readonly history?: boolean;
 };
 
 /** Local AWS on free ports with the sources and the consumer of the proof run; the sweep runs when it is told to. */
@@ -31,6 +33,7 @@ export const startDemoAws = ({
   receiveSeconds = SHORTEST_TIMEOUT_SECONDS,
   workSeconds = SHORTEST_TIMEOUT_SECONDS,
   plugins,
+  history = false,
   ...options
 }: DemoAwsOptions) =>
   startLocalAws({
@@ -49,6 +52,7 @@ export const startDemoAws = ({
             retryAfterSeconds: '1',
             maxAttempts: String(maxAttempts),
             sweepAfterSeconds: '5',
+            history: String(history),
           },
           plugins,
         }),

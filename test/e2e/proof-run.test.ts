@@ -40,6 +40,8 @@ describe('a proof run', () => {
       expect.stringMatching(/^stripe, last 24 h: .*, 2 missing$/),
       expect.stringMatching(/^stripe, last 24 h: \d+ sent, \d+ applied,( \d parked,)? 0 missing$/),
     ]);
+    expect(run.history).toEqual({ acknowledged: 24, stored: 24, violations: [] });
+    expect(run.historyFaults).toBeGreaterThan(0);
     expect(run.zombies).toBe(3);
     expect(run.sentBy.get('sweep')).toBeGreaterThan(0);
     expect([...run.killed.keys()]).toEqual(expect.arrayContaining(['receive', 'consume']));
