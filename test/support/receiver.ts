@@ -3,12 +3,14 @@ import { toOutgoing } from '../../cli/dlq/redrive.ts';
 import { requireSignable } from '../../cli/send/signable-source.ts';
 import type { Exchange } from '../../lambda/adapters/provider-keys/https-request.ts';
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
+import { HISTORY } from '../../lambda/contract.ts';
 import type { EventOutcome, Rejection } from '../../lambda/core/outcome.ts';
 import type { EndedEvent } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { MessageFate } from '../../lambda/core/queue/queue-message.ts';
 import { epochMs, plus } from '../../lambda/core/time.ts';
+import type { HistoryParts } from '../../lambda/entry/history.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import type { HttpAnswer } from '../../lambda/receive/respond.ts';
@@ -35,9 +37,12 @@ export interface Receiver {
   readonly queued: () => readonly Envelope[];
   readonly parked: () => readonly Envelope[];
   /** Gives the worker the next visible message. */
-  work(): Promise<MessageFate | 'nothing'>;
+  work(queue?: string): Promise<MessageFate | 'nothing'>;
   /** Gives the worker every visible message. */
-  workAll(): Promise<void>;
+  workAll(queue?: string): Promise<void>;
+  /** Runs the scheduled history cleanup. */
+  cleanUp(): Promise<unknown>;
+  readonly warnings: readonly string[];
   /** Outcomes with the events they belong to, but for those that were only queued. */
   endings(): readonly { readonly eventId: string; readonly kind: EventOutcome['kind'] }[];
   /** Puts what is in the dead-letter queue back to work: as it is, as the SQS console does, or by the command line. */
@@ -68,8 +73,10 @@ export async function createReceiver(
   secrets: Readonly<Record<string, readonly string[]>>,
   maxBodyBytes = 1000,
   exchange: Exchange = async () => ({ kind: 'unavailable', reason: 'this test has no provider to ask' }),
+  given: Pick<HistoryParts, 'history'> & { readonly stage?: DynamoStage } = {},
 ): Promise<Receiver> {
-  const stage = await createMemoryStage();
+  const stage = given.stage ?? (await createMemoryStage());
+  const warnings: string[] = [];
   const clock = createManualClock();
   const outcomes: EventOutcome[] = [];
   const ended: EndedEvent[] = [];
@@ -83,7 +90,7 @@ export async function createReceiver(
     },
     deliveryRejected: (_request: unknown, rejection: Rejection) => void rejections.push(rejection),
     attemptMeasured: () => {},
-    warn: () => {},
+    warn: (message: string) => void warnings.push(message),
   };
   const secretsManager = {
     async send() {
@@ -104,7 +111,8 @@ export async function createReceiver(
     dynamodb: stage.client,
     sqs: queues.client,
     secretsManager: secretsManager as never,
-    bodies: objects.bodies,
+    bodies: given.history?.objects ?? objects.bodies,
+    history: given.history,
     exchange,
   };
   const receive = createReceiveFunction(config, parts);
@@ -116,16 +124,18 @@ export async function createReceiver(
     stored: objects.stored,
     queued: () => queues.messages(EVENTS).map(({ body }) => decodeEnvelope(body)),
     parked: () => queues.messages(DEAD_LETTERS).map(({ body }) => decodeEnvelope(body)),
-    async work() {
-      const message = queues.receive(EVENTS, 720_000);
+    warnings,
+    cleanUp: () => work(HISTORY.cleanupEvent, living(120_000)),
+    async work(queue = EVENTS) {
+      const message = queues.receive(queue, 720_000);
       if (message === undefined) return 'nothing';
       const { batchItemFailures: kept } = await work({ Records: [message] }, living(120_000));
       if (kept.length > 0) return 'keep';
-      queues.delete(EVENTS, message.messageId);
+      queues.delete(queue, message.messageId);
       return 'done';
     },
-    async workAll() {
-      while ((await receiver.work()) !== 'nothing');
+    async workAll(queue) {
+      while ((await receiver.work(queue)) !== 'nothing');
     },
     endings: () =>
       outcomes.flatMap(({ kind }, n) => (kind === 'queued' ? [] : [{ eventId: ended[n]?.eventId ?? '', kind }])),

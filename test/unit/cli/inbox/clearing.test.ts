@@ -94,10 +94,10 @@ describe('clearing an event', () => {
     const said = operator.noted.join('\n');
     expect(said).toContain('The event was APPLIED at 2026-12-01T00:00:00.000Z. Its writes will be made again.');
     expect(said).toContain('Outbox message IDs stay the same');
-    expect(said).toContain('finished steps are gone');
+    expect(said).toContain('Every step runs again');
     expect(operator.printed).toEqual([
-      'cleared bazaar evt_1, which was processed',
-      expect.stringContaining('to send it again under the same webhook-id'),
+      'Cleared bazaar evt_1 (was processed).',
+      expect.stringContaining('to resend it with the same'),
     ]);
   });
 
@@ -235,7 +235,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
   it('for an event that the inbox does not know', async () => {
     expect(await refused(clear('--yes'))).toEqual({
       code: 1,
-      said: expect.stringContaining('the inbox has no such event of bazaar'),
+      said: expect.stringContaining('not found in the inbox of bazaar'),
     });
   });
 
@@ -254,7 +254,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     const { code, said } = await refused(clear(), operator);
 
     expect([code, said]).toEqual([1, 'oncehook: Cancelled. Nothing was changed.']);
-    expect(operator.asked).toEqual(['clear bazaar evt_1? [y/N] ']);
+    expect(operator.asked).toEqual(['Clear bazaar evt_1? [y/N] ']);
   });
 
   it('when nobody is there to ask', async () => {
@@ -265,7 +265,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
 
   it.each([
     ['is blank', ' ', /--reason must not be blank/],
-    ['has 301 characters', 'x'.repeat(301), /has 301 characters; at most 300 are kept/],
+    ['has 301 characters', 'x'.repeat(301), /has 301 characters; the limit is 300/],
   ])('when the reason %s', async (_what, reason, message) => {
     await scene.protocol.process(anEvent(), credit());
 
@@ -291,6 +291,8 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     const { code, said } = await refused(clear('--yes'));
 
     expect(code).toBe(1);
-    expect(said).toBe('oncehook: access denied: these credentials may not call dynamodb:UpdateItem on table inbox');
+    expect(said).toBe(
+      'oncehook: Access denied: dynamodb:UpdateItem on table inbox. Attach the policy in the stack output OperatorPolicyArn.',
+    );
   });
 });

@@ -1,0 +1,52 @@
+import { AwsSolutionsChecks } from 'cdk-nag';
+import { describe, expect, it } from 'vitest';
+import { HISTORY_TABLE } from '../support/history-table.ts';
+import { aStack, RECONCILING } from './a-stack.ts';
+import { lambda, resourcesOf } from './template.ts';
+
+describe('event history', () => {
+  const { app, stack, template } = aStack({ ...RECONCILING, context: { history: { days: 45 } } });
+  const named = (prefix: string) => Object.entries(resourcesOf(template)).find(([id]) => id.startsWith(prefix))?.[1];
+
+  it('adds no resource, permission or variable when it is off', () => {
+    expect(JSON.stringify(resourcesOf(aStack().template))).not.toMatch(/History|HISTORY/);
+  });
+
+  it('has the table that the tests use, with a TTL', () => {
+    expect(named('HistoryTable')?.Properties).toMatchObject({
+      KeySchema: HISTORY_TABLE.KeySchema,
+      GlobalSecondaryIndexes: HISTORY_TABLE.GlobalSecondaryIndexes,
+      TimeToLiveSpecification: { AttributeName: 'expiresAt', Enabled: true },
+    });
+  });
+
+  it('has no lifecycle rule that could delete the body of a parked event', () => {
+    expect(named('HistoryBucket')?.Type).toBe('AWS::S3::Bucket');
+    expect(named('HistoryBucket')?.Properties).not.toHaveProperty('LifecycleConfiguration');
+  });
+
+  it.each(['Receive', 'RetriesWork'])('passes the retention to %s', (name) => {
+    expect(JSON.stringify(lambda(template, name).Properties.Environment)).toContain('days\\":45');
+  });
+
+  it('keeps payloads out of the operator policy', () => {
+    const statements: readonly { readonly Action: unknown }[] =
+      named('OperatorPolicy')?.Properties.PolicyDocument.Statement;
+    const onItems = statements.filter(
+      (each) => JSON.stringify(each).includes('History') && each.Action !== 'dynamodb:Query',
+    );
+
+    expect(onItems).toMatchObject([
+      { Condition: { StringEqualsIfExists: { 'dynamodb:Select': 'SPECIFIC_ATTRIBUTES' } } },
+    ]);
+    expect(JSON.stringify(onItems)).toContain('dynamodb:Attributes');
+    expect(JSON.stringify(onItems)).not.toMatch(/payload|envelope/);
+  });
+
+  it('passes the AwsSolutions checks', () => {
+    expect(new AwsSolutionsChecks(app, { verbose: true }).validateScope(stack)).toEqual({
+      success: true,
+      violations: [],
+    });
+  });
+});
