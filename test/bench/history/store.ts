@@ -1,0 +1,23 @@
+import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
+import { createStore } from '../../../packages/local/dynamodb/embedded/store.ts';
+import { TABLES } from '../../support/config.ts';
+import { HISTORY_TABLE } from '../../support/history-table.ts';
+
+/** The embedded DynamoDB with a history table and an inbox. */
+export function createHistoryStore(): ReturnType<typeof createStore> {
+  const store = createStore({});
+  store.run('CreateTable', HISTORY_TABLE);
+  store.run('CreateTable', {
+    TableName: TABLES.inbox,
+    BillingMode: 'PAY_PER_REQUEST',
+    KeySchema: [{ AttributeName: 'id', KeyType: 'HASH' }],
+    AttributeDefinitions: [{ AttributeName: 'id', AttributeType: 'S' }],
+  });
+  return store;
+}
+
+/** A client that passes each command to `run`. */
+export const clientOf = (run: (action: string, input: object) => unknown): Pick<DynamoDBClient, 'send'> => ({
+  send: async (command: { readonly input: object }) =>
+    run(command.constructor.name.replace(/Command$/, ''), command.input),
+});
