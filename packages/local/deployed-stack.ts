@@ -14,6 +14,8 @@ import type { Template } from './template/template.ts';
 export interface DeployedStack {
   readonly name: string;
   readonly id: string;
+  /** The template's `Metadata` section. */
+  readonly metadata: unknown;
   readonly createdAtMs: number;
   /** Of the latest deploy but for the first. */
   readonly updatedAtMs: number | undefined;
@@ -42,6 +44,7 @@ export function readDeployedStack(
   const functions = readFunctionSpecs(template, createResolver(template, place, placeholderValue), place);
   return {
     name: template.stackName,
+    metadata: template.metadata,
     id: stackIdOf(template.stackName, place),
     createdAtMs: before?.createdAtMs ?? now,
     updatedAtMs: before === undefined ? undefined : now,

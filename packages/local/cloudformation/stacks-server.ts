@@ -1,5 +1,5 @@
 import type { DeployedStack } from '../deployed-stack.ts';
-import type { Answer, ServiceError } from '../gateway/gateway-service.ts';
+import type { Answer } from '../gateway/gateway-service.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { CLOUDFORMATION_XML, describeCloudFormationError } from '../gateway/services/cloudformation.ts';
 import { type Xml, xmlAnswer } from '../gateway/xml-answer.ts';
@@ -14,7 +14,7 @@ export interface StacksServerDeps {
 }
 
 /**
- * Answers CloudFormation's `DescribeStacks` and `ListStacks`.
+ * Answers CloudFormation's `DescribeStacks`, `GetTemplateSummary` and `ListStacks`.
  *
  * @see https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_DescribeStacks.html
  */
@@ -25,9 +25,15 @@ export const startStacksServer = ({ accessKeyId, stack, outputs }: StacksServerD
     answer({ body }) {
       const input = new URLSearchParams(body.toString('utf8'));
       const action = input.get('Action') ?? '';
+      const asked = input.get('StackName');
+      if (asked !== null && asked !== stack().name && asked !== stack().id) {
+        return { code: 'ValidationError', message: `Stack with id ${asked} does not exist` };
+      }
       switch (action) {
+        case 'GetTemplateSummary':
+          return xmlAnswer(CLOUDFORMATION_XML, action, { Metadata: JSON.stringify(stack().metadata) });
         case 'DescribeStacks':
-          return describeStacks(stack(), outputs(), input.get('StackName') ?? undefined);
+          return describeStacks(stack(), outputs());
         case 'ListStacks':
           return listStacks(stack(), input);
         default:
@@ -39,14 +45,7 @@ export const startStacksServer = ({ accessKeyId, stack, outputs }: StacksServerD
     },
   });
 
-function describeStacks(
-  stack: DeployedStack,
-  outputs: readonly Output[],
-  asked: string | undefined,
-): Answer | ServiceError {
-  if (asked !== undefined && asked !== stack.name && asked !== stack.id) {
-    return { code: 'ValidationError', message: `Stack with id ${asked} does not exist` };
-  }
+function describeStacks(stack: DeployedStack, outputs: readonly Output[]): Answer {
   const listed = outputs.map(({ id, value }) => ({ OutputKey: id, OutputValue: value }));
   return xmlAnswer(CLOUDFORMATION_XML, 'DescribeStacks', { Stacks: [{ ...summaryOf(stack), Outputs: listed }] });
 }

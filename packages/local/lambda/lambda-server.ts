@@ -69,6 +69,9 @@ export function startLambdaServer({ accessKeyId, stack, isPaused }: LambdaServer
             code: 'UnknownOperationException',
             message: `the local emulator does not support ${request.method} ${request.path} of Lambda`,
           };
+        case 'GetAccountSettings':
+          // The default quota of an AWS account.
+          return lambdaAnswer({ AccountLimit: { ConcurrentExecutions: 1000, UnreservedConcurrentExecutions: 1000 } });
         case 'ListEventSourceMappings':
           return listMappings(known.parameters);
         case 'GetEventSourceMapping':

@@ -14,6 +14,7 @@ export interface Template {
   /** Where it is made for, if that is known: names of things there are then written out. */
   readonly place?: { readonly region: string; readonly accountId: string } | undefined;
   readonly resources: ReadonlyMap<string, Resource>;
+  readonly metadata?: unknown;
   /** The values of the outputs by their ids, unresolved. */
   readonly outputs: ReadonlyMap<string, unknown>;
   /** Those that other stacks may import, by the name under which they do. */
@@ -46,6 +47,7 @@ export function parseTemplate(
   }));
   return {
     ...place,
+    metadata: body['Metadata'],
     resources: new Map(resources),
     outputs: new Map(outputs.map(({ id, value }) => [id, value])),
     exports: new Map(

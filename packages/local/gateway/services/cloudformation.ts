@@ -22,7 +22,7 @@ export function cloudFormationService({ region, accountId }: Place, target: stri
     read({ body }) {
       const input = Object.fromEntries(new URLSearchParams(body.toString('utf8')));
       const { Action: action = '', StackName: subject } = input;
-      if (action !== 'DescribeStacks' && action !== 'ListStacks') return undefined;
+      if (!['DescribeStacks', 'GetTemplateSummary', 'ListStacks'].includes(action)) return undefined;
       const resource = action === 'ListStacks' || subject === undefined ? '*' : stackArn(subject);
       const needs = [{ action: `cloudformation:${action}`, resource }];
       return { service: 'cloudformation', action, needs, input, subject: subject ?? '', items: 0 };

@@ -23,6 +23,7 @@ const STATUS: Readonly<Record<string, number>> = {
 
 /** A request to Lambda that is known here. */
 export type LambdaRequest =
+  | { readonly action: 'GetAccountSettings' }
   | { readonly action: 'ListEventSourceMappings'; readonly parameters: URLSearchParams }
   | { readonly action: 'GetEventSourceMapping'; readonly uuid: string }
   | { readonly action: 'GetFunctionConfiguration'; readonly functionName: string };
@@ -30,6 +31,7 @@ export type LambdaRequest =
 export function readLambdaRequest({ method, path }: ServiceRequest): LambdaRequest | undefined {
   const { pathname, searchParams: parameters } = new URL(path, 'http://lambda');
   const [version, kind, id, what, ...more] = pathname.split('/').slice(1).map(decodeURIComponent);
+  if (method === 'GET' && kind === 'account-settings') return { action: 'GetAccountSettings' };
   if (method !== 'GET' || version !== '2015-03-31' || more.length > 0) return undefined;
   if (kind === 'event-source-mappings' && what === undefined) {
     return id === undefined || id === ''
@@ -59,6 +61,8 @@ export function lambdaService({ region, accountId }: Place, target: string): Gat
 
   function needOf(request: LambdaRequest): { readonly resource: string; readonly subject: string } {
     switch (request.action) {
+      case 'GetAccountSettings':
+        return { resource: '*', subject: '' };
       case 'ListEventSourceMappings':
         return { resource: '*', subject: request.parameters.get('FunctionName') ?? '' };
       case 'GetEventSourceMapping':
