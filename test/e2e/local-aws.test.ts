@@ -32,7 +32,7 @@ describe('the project’s own stack on the local emulator', () => {
   beforeAll(async () => {
     stateFile = join(folder, 'local.json');
     // A copy that finds its event running waits for as long as that attempt may take.
-    const context = { workTimeoutSeconds: '10' };
+    const context = { workTimeoutSeconds: '10', history: 'false' };
     aws = await startTestAws({ stateFile, console: true, context });
     clients = createClients(aws);
   });
@@ -46,6 +46,8 @@ describe('the project’s own stack on the local emulator', () => {
     const state = JSON.parse(readFileSync(stateFile, 'utf8'));
 
     expect(state).toEqual({
+      v: 1,
+      sourceSnapshots: [expect.any(String), expect.any(String), expect.any(String)],
       apiUrl: aws.apiUrl,
       consoleUrl: aws.consoleUrl,
       webhooksUrl: `${aws.apiUrl}/webhooks`,
@@ -174,7 +176,11 @@ describe('the project’s own stack on the local emulator', () => {
     expect(await page.text()).toContain('<title>Oncehook');
     expect(page.headers.get('content-security-policy')).toContain("default-src 'none'; script-src 'self'");
     const state = JSON.parse(text);
-    expect(state.sources).toContainEqual({ name: 'stripe', url: `${aws.apiUrl}/webhooks/stripe` });
+    expect(state.sources).toContainEqual({
+      name: 'stripe',
+      types: ['invoice.paid'],
+      url: `${aws.apiUrl}/webhooks/stripe`,
+    });
     expect(state.deliveries).toContainEqual(
       expect.objectContaining({ outcome: 'processed', source: 'stripe', eventId: 'evt_<b>' }),
     );
