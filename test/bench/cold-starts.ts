@@ -1,7 +1,7 @@
 import type { AwsStub } from './aws-stub.ts';
 import { slip } from './events.ts';
 import type { Programs } from './programs.ts';
-import { repeat } from './repeat.ts';
+import { FINE, repeat } from './repeat.ts';
 import { startSide } from './side.ts';
 import { eventsFor, inTurn, type SideName, toBare } from './sides.ts';
 
@@ -29,5 +29,6 @@ export async function measureColdStarts(programs: Programs, aws: AwsStub, limitM
       return times as Record<Figure, number>;
     },
     toBare(KINDS),
+    FINE,
   );
 }

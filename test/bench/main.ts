@@ -2,6 +2,7 @@
  * What Oncehook costs beside what one would use instead, as one table: `npm run bench`. Each side is a whole function in a process
  * of its own, in turns with the others. `-- --seconds N` is the most that one of the three measurements may take.
  */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { availableParallelism, cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import { SECRET } from './events.ts';
 import { LENGTHS, measureLongLists } from './long-lists.ts';
 import { measureOneAccount } from './one-account.ts';
 import { buildPrograms } from './programs.ts';
+import { measureReadThenWrite } from './read-then-write.ts';
 import { type Estimate, isNear } from './repeat.ts';
 import { SIDES, type SideName } from './sides.ts';
 import { measureSingleEvents } from './single-events.ts';
@@ -19,6 +21,7 @@ import { measureSingleEvents } from './single-events.ts';
 const { values } = parseArgs({ options: { seconds: { type: 'string', default: '300' } } });
 const limitMs = Number(values.seconds) * 1000;
 const AT_ONCE = 500;
+const READERS = 30;
 
 const folder = await mkdtemp(join(tmpdir(), 'oncehook-bench-'));
 const aws = await startAwsStub(JSON.stringify({ bazaar: [SECRET], lists: [SECRET] }));
@@ -45,25 +48,25 @@ console.log(`| --- |${' --- |'.repeat(SIDES.length + 1)}`);
 
 const single = await measureSingleEvents(programs, aws, limitMs);
 for (const [kind, budget] of [
-  ['new', '≤ 1.4'],
-  ['duplicate', '≤ 1.3'],
+  ['new', '≤ 1.25'],
+  ['duplicate', '≤ Powertools'],
 ] as const) {
-  const ofBare = `1, which is ${single.values[`bare ${kind}`].toFixed(1)} ms`;
-  row(`${kind} event: processor time`, budget, (name) =>
+  const ofBare = `1 (${single.values[`bare ${kind}`].toFixed(1)} ms)`;
+  row(`${kind} event: CPU time`, budget, (name) =>
     name === 'bare' ? ofBare : ratio(single.ratios[`${name} ${kind}`]),
   );
   const asked = (name: SideName) => single.asked[`${name} ${kind}`];
   row('requests to DynamoDB', kind === 'new' ? '2' : '1', (name) => `${asked(name).requests}`);
   row('write units', kind === 'new' ? '7' : '1', (name) => `${asked(name).writeUnits}`);
-  row('bytes in the log', '', (name) => `${asked(name).logBytes}`);
+  row('log bytes', '', (name) => `${asked(name).logBytes}`);
 }
 
 const cold = await measureColdStarts(programs, aws, limitMs);
 for (const [kind, what, budget] of [
-  ['start', 'cold start: loading and first answer', '≤ 0.85'],
-  ['first', 'of it the first answer', '≤ 0.5'],
+  ['start', 'cold start: load and first response', '≤ 0.85'],
+  ['first', 'first response alone', '≤ 0.5'],
 ] as const) {
-  const ofBare = `1, which is ${cold.values[`bare ${kind}`].toFixed(0)} ms`;
+  const ofBare = `1 (${cold.values[`bare ${kind}`].toFixed(0)} ms)`;
   row(what, budget, (name) => (name === 'bare' ? ofBare : ratio(cold.ratios[`${name} ${kind}`])));
 }
 
@@ -71,16 +74,27 @@ const lists = await measureLongLists(programs, aws, limitMs);
 for (const part of ['receive', 'work'] as const) {
   for (const length of LENGTHS) {
     const cpu = `${lists.values[`${part} ${length}`].toFixed(2)} ms`;
-    row(`\`${part}\`, an event of a delivery of ${length.toLocaleString('en')}`, '', onlyOurs(cpu));
+    row(`\`${part}\`, per event in a batch of ${length.toLocaleString('en')}`, '', onlyOurs(cpu));
   }
-  row(`\`${part}\`, of 5,000 ÷ of 100`, '≤ 1.2', onlyOurs(ratio(lists.ratios[part])));
+  row(`\`${part}\`, batch of 5,000 ÷ batch of 100`, '≤ 1.2', onlyOurs(ratio(lists.ratios[part])));
 }
 
 const { applied, commits, seconds } = await measureOneAccount(AT_ONCE);
-row(`${AT_ONCE} events for one account at once: applied before the answer`, '', onlyOurs(`${applied}`));
-row('commits sent for them', '', onlyOurs(`${commits}`));
-row('until the last answer', '< 10 s', onlyOurs(`${seconds.toFixed(1)} s`));
+row(`${AT_ONCE} concurrent writes to one item: applied inline`, '', onlyOurs(`${applied}`));
+row('commits sent', '', onlyOurs(`${commits}`));
+row('time to the last response', '< 10 s', onlyOurs(`${seconds.toFixed(1)} s`));
 
-console.log('\nIn brackets: where the ratio lies with a certainty of 95 %. ± marks one that is not known within 10 %.');
+const { guarded, conditional } = await measureReadThenWrite(READERS);
+const times = `${guarded.seconds.toFixed(1)} s ÷ ${conditional.seconds.toFixed(1)} s`;
+row(
+  `${READERS} concurrent read-then-write events: \`work.get\` ÷ hand-written condition`,
+  '≤ 0.1',
+  onlyOurs(`${(guarded.seconds / conditional.seconds).toFixed(2)} (${times})`),
+);
+row('failed attempts', '0', onlyOurs(`${guarded.failedAttempts} (hand-written: ${conditional.failedAttempts})`));
+
+console.log(
+  '\nParentheses give the 95% confidence interval of the median. ± marks an interval wider than 10% of it on either side.',
+);
 aws.close();
 await rm(folder, { recursive: true });

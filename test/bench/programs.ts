@@ -24,6 +24,7 @@ export async function buildPrograms(folder: string, aws: AwsStub, secret: string
   const env = {
     AWS_ENDPOINT_URL: aws.url,
     AWS_REGION: 'us-east-1',
+    AWS_EC2_METADATA_DISABLED: 'true',
     AWS_ACCESS_KEY_ID: 'bench',
     AWS_SECRET_ACCESS_KEY: 'bench',
     AWS_LAMBDA_FUNCTION_NAME: 'bench',

@@ -8,8 +8,11 @@ export interface Estimate {
 /** An interval is narrow enough when its ends are this near to the middle. */
 const NEAR = 0.1;
 
+/** For ratios that lie within a few percent of their budget. */
+export const FINE = 0.02;
+
 /**
- * Repeats a round until every ratio is known within 10 %, or the time is over. What a round measures is measured in turns, so
+ * Repeats a round until every ratio is known within `precision`, or the time is over. What a round measures is measured in turns, so
  * that what else the machine does falls on all alike, and each ratio is taken within a round.
  *
  * @param round gets its number, to begin with the other end in every second one.
@@ -19,6 +22,7 @@ export async function repeat<Name extends string, Ratio extends string>(
   limitMs: number,
   round: (n: number) => Promise<Readonly<Record<Name, number>>>,
   pairs: Readonly<Record<Ratio, readonly [NoInfer<Name>, NoInfer<Name>]>>,
+  precision = NEAR,
 ): Promise<{ readonly values: Readonly<Record<Name, number>>; readonly ratios: Readonly<Record<Ratio, Estimate>> }> {
   const endsAt = performance.now() + limitMs;
   const rounds: Readonly<Record<Name, number>>[] = [];
@@ -28,7 +32,7 @@ export async function repeat<Name extends string, Ratio extends string>(
     );
   do {
     rounds.push(await round(rounds.length));
-  } while (performance.now() < endsAt && !Object.values<Estimate>(ratios()).every(isNear));
+  } while (performance.now() < endsAt && !Object.values<Estimate>(ratios()).every((ratio) => isNear(ratio, precision)));
   const [first = {} as Readonly<Record<Name, number>>] = rounds;
   return {
     values: mapValues(first, (_, name) => estimate(rounds.map((values) => values[name])).middle),
@@ -36,8 +40,8 @@ export async function repeat<Name extends string, Ratio extends string>(
   };
 }
 
-export const isNear = ({ low, middle, high }: Estimate): boolean =>
-  low >= middle * (1 - NEAR) && high <= middle * (1 + NEAR);
+export const isNear = ({ low, middle, high }: Estimate, precision = NEAR): boolean =>
+  low >= middle * (1 - precision) && high <= middle * (1 + precision);
 
 /** With fewer values, not even the least and the most of them are such an interval. */
 const LEAST_VALUES = 6;

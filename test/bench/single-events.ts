@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { AwsStub, Sent } from './aws-stub.ts';
 import { slip } from './events.ts';
 import type { Programs } from './programs.ts';
-import { repeat } from './repeat.ts';
+import { FINE, repeat } from './repeat.ts';
 import { type Side, startSide } from './side.ts';
 import { eventsFor, inTurn, SIDES, type SideName, toBare } from './sides.ts';
 
@@ -45,6 +45,7 @@ export async function measureSingleEvents(programs: Programs, aws: AwsStub, limi
       return times as Record<Figure, number>;
     },
     toBare(KINDS),
+    FINE,
   );
   for (const name of SIDES) await sides[name].end();
   return { ...cpu, asked: asked as Record<Figure, Asked> };
