@@ -3,8 +3,13 @@
  * escapes it. So JSON text means the same as before. Tabs stay.
  */
 export const escapeControls = (text: string): string =>
-  text.replaceAll(/(?!\t)[\p{C}\p{Zl}\p{Zp}]/gu, (character) =>
-    Array.from({ length: character.length }, (_, n) => escaped(character.charCodeAt(n))).join(''),
-  );
+  !/[^ -~]/.test(text)
+    ? text
+    : text.replaceAll(new RegExp(CONTROLS, 'gu'), (character) =>
+        Array.from({ length: character.length }, (_, n) => escaped(character.charCodeAt(n))).join(''),
+      );
+
+/** Not a literal: V8 would load the Unicode property tables at every cold start, and most log lines are ASCII. */
+const CONTROLS = '(?!\\t)[\\p{C}\\p{Zl}\\p{Zp}]';
 
 const escaped = (unit: number): string => `\\u${unit.toString(16).padStart(4, '0')}`;

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 /**
  * Longest event id kept as it is, in UTF-8 bytes. Long enough for every known provider, short
@@ -49,4 +49,4 @@ export const numberOfMessage = (id: string): number => Number(id.slice(id.lastIn
 /** `<source>#<resource id>`. */
 export const sequenceKey = (source: string, resource: string): string => `${source}#${resource}`;
 
-export const sha256Hex = (data: string | Uint8Array): string => createHash('sha256').update(data).digest('hex');
+export const sha256Hex = (data: string | Uint8Array): string => hash('sha256', data);
