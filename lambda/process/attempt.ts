@@ -51,7 +51,7 @@ export async function attempt(
 ): Promise<EventOutcome> {
   let { claim } = claimed;
   if (between(deps.clock.now(), invocation.endsAt) < MIN_TIME_TO_CLAIM) {
-    await withdraw(deps, claim, invocation, new Error('the claim was answered too late to begin'));
+    await withdraw(deps, claim, invocation, new Error('too little time was left after the claim'));
     return { kind: 'too-little-time' };
   }
   if (claim.attempts > deps.maxAttempts) return await park(deps, claim, context, invocation, ...usedUp(claim));

@@ -122,9 +122,9 @@ export async function commit(
         // Reruns can use up the time for resending, and contention on a guarded item is never the event's fault.
         if (answer.reason === 'conflict' && unit.guards.length > 0)
           return { kind: 'cancelled', ownCondition: undefined, isDefinite };
-        return await fail({ kind: 'failed', error: commitError(`the commit stayed busy: ${answer.reason}`) });
+        return await fail({ kind: 'failed', error: commitError(`the commit ran out of retries: ${answer.reason}`) });
       case 'unknown':
-        return await fail({ kind: 'unanswered', error: commitError(`the commit was not answered: ${answer.message}`) });
+        return await fail({ kind: 'unanswered', error: commitError(`the commit got no response: ${answer.message}`) });
       default:
         return assertNever(answer);
     }

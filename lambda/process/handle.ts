@@ -81,7 +81,7 @@ async function validated<Body>(rule: EventRule<Body>, body: unknown): Promise<Bo
   if (outcome.issues === undefined) return outcome.value;
   const [issue] = outcome.issues;
   const error = new Permanent(
-    `the body does not fit the schema at ${pathOf(issue?.path)}: ${outcome.issues.length} problem(s)`,
+    `the body does not match the schema at ${pathOf(issue?.path)}: ${outcome.issues.length} problem(s)`,
   );
   // For `onOutcome`; never logged.
   throw Object.assign(error, { issues: outcome.issues });

@@ -155,7 +155,7 @@ export function usedUp(claim: Claim): readonly [ParkReason, FailureSummary] {
         'crashes',
         {
           name: 'Crashed',
-          message: `${crashed} of ${made} attempts ended without an error: they ended their process, or DynamoDB never answered their claim`,
+          message: `${crashed} of ${made} attempts ended without an error: the function crashed or timed out, or its claim request got no response`,
         },
       ]
     : ['max-attempts', claim.lastError ?? { name: 'AttemptsUsedUp', message: `all ${made} attempts failed` }];

@@ -77,7 +77,7 @@ export function createUnitOfWork(
   let isOpen = true;
 
   const checkOpen = (doing: string): void => {
-    if (!isOpen) throw invalidWork(`${doing}: the handler has returned already; await everything it begins`);
+    if (!isOpen) throw invalidWork(`${doing}: the handler has already returned; await everything it starts`);
   };
   const checkFits = (doing: string, more: Addition): void => {
     checkOpen(doing);
@@ -121,10 +121,10 @@ export function createUnitOfWork(
     },
     alsoOnce(name) {
       if (typeof name !== 'string' || name.trim() === '')
-        throw invalidWork('work.alsoOnce: a name is a text, not blank');
+        throw invalidWork('work.alsoOnce: the name must be a non-blank string');
       const named = changeNamed(name);
       if (alsoOnce?.key === named.key) return;
-      if (alsoOnce !== undefined) throw invalidWork('work.alsoOnce: the change has another name already');
+      if (alsoOnce !== undefined) throw invalidWork('work.alsoOnce: it was already called with a different name');
       checkFits('work.alsoOnce', { alsoOnce: named });
       alsoOnce = named;
     },
@@ -147,9 +147,10 @@ export function createUnitOfWork(
 }
 
 function toMessage(id: string, topic: string, payload: unknown, group: string | undefined): OutboxMessage {
-  if (!isLabel(topic)) throw invalidWork(`work.emit: a topic is a text of 1 to ${MAX_LABEL_CHARACTERS} characters`);
+  if (!isLabel(topic))
+    throw invalidWork(`work.emit: the topic must be a string of 1 to ${MAX_LABEL_CHARACTERS} characters`);
   if (group !== undefined && !isLabel(group)) {
-    throw invalidWork(`work.emit: a group is a text of 1 to ${MAX_LABEL_CHARACTERS} characters`);
+    throw invalidWork(`work.emit: the group must be a string of 1 to ${MAX_LABEL_CHARACTERS} characters`);
   }
   const message = { id, topic, payload: encodePayload(payload, `work.emit ${topic}: payload`), group };
   const bytes = largestRowBytes(message);

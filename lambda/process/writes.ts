@@ -37,7 +37,7 @@ export function createWrites(
       }
       if (items.some((other) => isSameItem(write, other, keysOf))) {
         throw invalidWork(
-          `work.write: a second write to one item of table ${table} (key ${keyNames(write, keysOf)}); a transaction takes one write an item`,
+          `work.write: a second write to one item of table ${table} (key ${keyNames(write, keysOf)}); combine them into one`,
         );
       }
       check?.(write);

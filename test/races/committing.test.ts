@@ -104,7 +104,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
 
     const outcome = await process(anEvent(), credit());
 
-    expect(outcome).toMatchObject({ kind: 'failed', error: { message: 'the commit stayed busy: conflict' } });
+    expect(outcome).toMatchObject({ kind: 'failed', error: { message: 'the commit ran out of retries: conflict' } });
     expect(clock.now()).toBeLessThan(end);
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'failed', attempts: 1, failures: 1 });
   });
@@ -164,7 +164,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     stage.intercept(undefined);
 
     expect(await process(anEvent(), credit())).toMatchObject({ kind: 'parked', reason: 'max-attempts' });
-    expect(parked).toMatchObject([{ error: { message: expect.stringContaining('the commit was not answered') } }]);
+    expect(parked).toMatchObject([{ error: { message: expect.stringContaining('the commit got no response') } }]);
     expect(await stage.items('accounts')).toEqual([]);
   });
 

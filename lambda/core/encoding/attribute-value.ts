@@ -76,7 +76,7 @@ function encodeNumber(value: number | bigint, path: string): string {
   }
   const magnitude = Math.abs(value);
   if (magnitude !== 0 && (magnitude < SMALLEST || magnitude >= TOO_LARGE))
-    return refuse(path, 'is outside of what a number can be');
+    return refuse(path, 'is outside the range of a DynamoDB number');
   return String(value);
 }
 
@@ -114,7 +114,7 @@ function encodeSet(set: ReadonlySet<unknown>, path: string): AttributeValue {
   if (set.size > 0 && texts.length === set.size) return { SS: texts };
   if (set.size > 0 && numbers.length === set.size) return { NS: numbers };
   if (set.size > 0 && bytes.length === set.size) return { BS: bytes };
-  return refuse(path, 'is a Set that is empty or not of one kind of text, number or bytes');
+  return refuse(path, 'is a Set that is empty or not all strings, all numbers or all bytes');
 }
 
 /** The document client's exact number, known by its shape: classes have other names in a minified bundle. */

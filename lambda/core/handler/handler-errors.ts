@@ -43,9 +43,7 @@ export class ConditionFailed extends Error {
     key: Readonly<Record<string, unknown>>,
     item: Readonly<Record<string, unknown>> | undefined,
   ) {
-    super(
-      `a condition on table ${table} did not hold for the item with the key attributes ${Object.keys(key).join(', ')}`,
-    );
+    super(`a condition on table ${table} failed for the item with attributes ${Object.keys(key).join(', ')}`);
     this.table = table;
     this.key = key;
     this.item = item;

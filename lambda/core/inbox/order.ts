@@ -30,7 +30,7 @@ export const MAX_RESOURCE_BYTES = 1024;
 export function readOrder<Body>(rule: OrderRule<Body>, event: WebhookEvent<Body>): EventOrder {
   const resource: unknown = rule.resource(event);
   if (typeof resource !== 'string' || resource.trim() === '' || Buffer.byteLength(resource) > MAX_RESOURCE_BYTES) {
-    throw new Permanent(`the order's resource must be a text of 1 to ${MAX_RESOURCE_BYTES} bytes`);
+    throw new Permanent(`the order's resource must be a string of 1 to ${MAX_RESOURCE_BYTES} bytes`);
   }
   // Stored as UTF-8, which has one replacement character for all lone surrogates: two resources would be one.
   if (!resource.isWellFormed()) throw new Permanent("the order's resource must be well-formed Unicode");

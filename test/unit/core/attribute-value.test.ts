@@ -72,7 +72,7 @@ describe('a value in DynamoDB’s form', () => {
     [Number.NaN, 'v is NaN'],
     [Number.POSITIVE_INFINITY, 'v is Infinity'],
     [2 ** 53, 'v is an integer beyond 2^53'],
-    [1e-131, 'v is outside of what a number can be'],
+    [1e-131, 'v is outside the range of a DynamoDB number'],
     [10n ** 38n + 1n, 'v has 39 digits; at most 38 are kept'],
     ['\ud800', 'v is not well-formed Unicode'],
     [{ a: ['\udc00'] }, 'v.a[0] is not well-formed Unicode'],
@@ -81,7 +81,7 @@ describe('a value in DynamoDB’s form', () => {
     [Object.create(Object.create(null)), 'v is an object of a class'],
     [new Array(2).fill(1, 0, 1), 'v[1] is undefined'],
     [new Set(), 'v is a Set that is empty'],
-    [new Set([1, 'a']), 'v is a Set that is empty or not of one kind'],
+    [new Set([1, 'a']), 'v is a Set that is empty or not all strings'],
     [JSON.parse('{"__proto__":1}'), 'v.__proto__ is not a name'],
     [nested(32), `${'v'}${'.a'.repeat(31)} is nested deeper than 31 levels`],
   ])('of %s does not exist, and the path is named', (value, message) => {

@@ -109,7 +109,7 @@ describe('a schema', () => {
     expect(outcome).toMatchObject({
       kind: 'parked',
       reason: 'permanent',
-      error: { message: 'the body does not fit the schema at data.amount: 1 problem(s)' },
+      error: { message: 'the body does not match the schema at data.amount: 1 problem(s)' },
     });
   });
 });

@@ -229,7 +229,7 @@ describe('an attempt that ends its process', () => {
     await protocol.process(anEvent(), credit());
 
     expect(protocol.parked).toMatchObject([
-      { reason: 'crashes', error: { message: expect.stringMatching(/3 of 3 .* never answered/) } },
+      { reason: 'crashes', error: { message: expect.stringMatching(/3 of 3 .* got no response/) } },
     ]);
   });
 

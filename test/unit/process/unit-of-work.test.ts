@@ -21,7 +21,7 @@ describe('what comes after the handler has returned', () => {
       work.emit('in time', {});
     });
 
-    await expect(async () => kept && (await use(kept))).rejects.toThrow(`${name}: the handler has returned already`);
+    await expect(async () => kept && (await use(kept))).rejects.toThrow(`${name}: the handler has already returned`);
     expect(outcome.kind).toBe('processed');
     expect(await stage.items('outbox')).toHaveLength(1);
   });
@@ -50,9 +50,9 @@ describe('work.emit', () => {
 
   it.each<[string, (work: Work) => void, RegExp]>([
     ['undefined', (work) => work.emit('t', undefined as never), /payload is not JSON-serializable/],
-    ['a blank topic', (work) => work.emit(' ', {}), /a topic is a text/],
-    ['a topic of 257 characters', (work) => work.emit('t'.repeat(257), {}), /a topic is a text of 1 to 256/],
-    ['a blank group', (work) => work.emit('t', {}, { group: '' }), /a group is a text/],
+    ['a blank topic', (work) => work.emit(' ', {}), /the topic must be a string/],
+    ['a topic of 257 characters', (work) => work.emit('t'.repeat(257), {}), /the topic must be a string of 1 to 256/],
+    ['a blank group', (work) => work.emit('t', {}, { group: '' }), /the group must be a string/],
   ])('refuses %s with the path', async (_case, use, message) => {
     const result = await outcomeOf(use);
 

@@ -135,9 +135,9 @@ describe('work.write', () => {
   });
 
   it.each([
-    ['a blank name', [' '], /a name is a text, not blank/],
-    ['a name that is not there', [undefined], /a name is a text, not blank/],
-    ['two names for one change', ['a', 'b'], /has another name already/],
+    ['a blank name', [' '], /the name must be a non-blank string/],
+    ['a name that is not there', [undefined], /the name must be a non-blank string/],
+    ['two names for one change', ['a', 'b'], /a different name/],
   ])('refuses %s', async (_case, names, expected) => {
     const { outcome, message } = await outcomeOf((work) => {
       for (const name of names) work.alsoOnce(name as string);
