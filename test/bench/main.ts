@@ -12,6 +12,7 @@ import { measureColdStarts } from './cold-starts.ts';
 import { SECRET } from './events.ts';
 import { LENGTHS, measureLongLists } from './long-lists.ts';
 import { measureOneAccount } from './one-account.ts';
+import { measurePostgres } from './postgres.ts';
 import { buildPrograms } from './programs.ts';
 import { measureReadThenWrite } from './read-then-write.ts';
 import { type Estimate, isNear } from './repeat.ts';
@@ -93,8 +94,13 @@ row(
 );
 row('failed attempts', '0', onlyOurs(`${guarded.failedAttempts} (hand-written: ${conditional.failedAttempts})`));
 
+for (const [what, budget, value] of await measurePostgres(limitMs)) row(what, budget, onlyOurs(value));
+
 console.log(
   '\nParentheses give the 95% confidence interval of the median. ± marks an interval wider than 10% of it on either side.',
 );
 aws.close();
 await rm(folder, { recursive: true });
+
+// Prints its own table.
+await import('./history/main.ts');
