@@ -59,9 +59,14 @@ const TEST_EVENT = 'com.twilio.eventstreams.test-event';
 
 const has = (body: unknown, name: string): boolean => valueAt(body, [name]) !== undefined;
 
+/** CloudEvents attributes are lower case. A form keeps a capitalised first field however its boundaries are moved. */
 function isStreamEvent(body: unknown): boolean {
   const type = textAt({ json: ['type'] }, {}, body);
-  return type?.startsWith('com.twilio.') === true && type !== TEST_EVENT;
+  return (
+    type?.startsWith('com.twilio.') === true &&
+    type !== TEST_EVENT &&
+    Object.keys(Object(body)).every((name) => /^[a-z]/.test(name))
+  );
 }
 
 /** For an incoming message that lacks the usual `SmsStatus=received`. */

@@ -104,6 +104,12 @@ describe('Twilio', () => {
     expect(types).toEqual(['callback', 'onMessageAdded', 'received']);
   });
 
+  it('takes no Event Streams ID from a form with moved field boundaries', async () => {
+    const moved = { Body: 'hi', id: '1', type: 'com.twilio.a' };
+
+    expect(await typesAfter([{ Body: 'hiid1typecom.twilio.a' }], [moved])).toEqual(['received']);
+  });
+
   it('splits Event Streams batches', async () => {
     const type = 'com.twilio.messaging.message.delivered';
     const batch = (...ids: readonly string[]) => {
