@@ -98,11 +98,13 @@ async function runWithTimeout<T>(
     if (progress.isAbandoned || clock.now() >= deadline) throw handlerTimeout();
   };
   const opened = connection.open();
-  const timeout = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
-    progress.isAbandoned = true;
-    timeout.reject(progress.phase === 'handler' ? handlerTimeout() : toUnavailable(new Error('timed out')));
-  }, timeoutMs);
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<never>((_resolve, reject) => {
+    timer = setTimeout(() => {
+      progress.isAbandoned = true;
+      reject(progress.phase === 'handler' ? handlerTimeout() : toUnavailable(new Error('timed out')));
+    }, timeoutMs);
+  });
 
   // Kept here because a library replaces the callback's error when its ROLLBACK fails too.
   const seen: { result?: Awaited<ReturnType<Body<T>>>; failure?: { readonly error: unknown } } = {};
@@ -130,7 +132,7 @@ async function runWithTimeout<T>(
 
   try {
     const options = { setup: connection.setup(timeoutMs), timeoutMs };
-    await Promise.race([opened.then((database) => database.transaction(run, options)), timeout.promise]);
+    await Promise.race([opened.then((database) => database.transaction(run, options)), timeout]);
   } catch (error) {
     // After a failover, the pool's connections still lead to the old primary, which is now read-only.
     const isReadOnly =
