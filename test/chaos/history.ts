@@ -44,7 +44,7 @@ export async function auditHistory(
   for (const { source, id, account } of acknowledged) {
     const key = inboxKey(source, id);
     const [record, payload] = await Promise.all([table.read(key), table.readPayload(key)]);
-    if (payload?.gzipped === undefined || !gunzipSync(payload.gzipped).includes(account)) {
+    if (payload?.gzipped === undefined || !gunzipSync(payload.gzipped).includes(`"${account.replace('repo:', '')}"`)) {
       violations.push(`history ${key}: acknowledged, but its payload is not stored`);
       continue;
     }
