@@ -486,7 +486,9 @@ describe('an operator is refused', () => {
     const asOperator = await refused(() => asProcess(operator, elsewhere));
 
     expect(asAnybody).toMatch(/^oncehook: Stack "Oncehook-prod" was not found in this account and Region/m);
-    expect(asOperator).toMatch(/^oncehook: Access denied: cloudformation:DescribeStacks on stack Oncehook-prod$/m);
+    expect(asOperator).toMatch(
+      /^oncehook: Access denied: cloudformation:DescribeStacks on stack Oncehook-prod\. Attach/m,
+    );
   });
 
   it.each([
