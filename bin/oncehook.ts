@@ -26,7 +26,7 @@ const interruption = createInterruption(() =>
   terminal.note('Stopping after the current operation. Press Ctrl-C again to exit now.'),
 );
 
-// A reader that has seen enough, such as `head`, is no error. What is under way is ended first.
+// A closed pipe, as with `head`, is not an error. The current operation finishes first.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') process.exit(1);
   if (!interruption.interrupt()) process.exit(0);

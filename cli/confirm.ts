@@ -2,10 +2,10 @@ import { UserError } from '../lambda/core/user-error.ts';
 import type { Terminal } from './context.ts';
 
 /**
- * Asks a person before something is done that cannot be taken back.
+ * Asks for confirmation before an irreversible action.
  *
- * @param isSure They said so already, with `--yes`.
- * @throws UserError when they say no, or when nobody is there to ask.
+ * @param isSure Whether `--yes` was given.
+ * @throws UserError when the user declines or there is no terminal.
  */
 export async function confirm(terminal: Terminal, question: string, isSure: boolean): Promise<void> {
   if (isSure) return;
@@ -16,7 +16,7 @@ export async function confirm(terminal: Terminal, question: string, isSure: bool
   throw new UserError('Cancelled. Nothing was changed.');
 }
 
-/** What is kept of a decision. */
+/** The audit record of an operator action. */
 export interface WhoAndWhy {
   readonly by: string;
   readonly reason: string;

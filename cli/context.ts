@@ -7,7 +7,7 @@ import type { SigningSecretStore } from './aws/secrets-manager.ts';
 import type { TemplateName } from './init/templates.ts';
 import type { LocalState } from './local-state.ts';
 
-/** What the commands run in; each part is opened only by the command that needs it. */
+/** The I/O available to commands. */
 export interface Context {
   /** Of this program. */
   readonly version: string;
@@ -18,7 +18,7 @@ export interface Context {
   readonly get: Get;
   /** Whether there is a CDK app in the working directory, or around it. */
   readonly hasApp: boolean;
-  /** Writes a new project. @throws UserError naming what is in the way. */
+  /** Creates a project. @throws UserError naming any conflicting file. */
   createProject(folder: string, template?: TemplateName): void;
   /** Becomes the program that runs the receiver of the app here. @throws UserError when it is not installed. */
   startLocalAws(options: readonly string[]): Promise<void>;
@@ -27,7 +27,7 @@ export interface Context {
    * @throws UserError
    */
   loadSources(entry?: string): Promise<Sources>;
-  /** `undefined` when no local AWS runs. @throws UserError */
+  /** `undefined` when the emulator is not running. @throws UserError */
   readLocalState(): LocalState | undefined;
   /** @throws UserError */
   readFile(path: string): Promise<Uint8Array>;
@@ -47,18 +47,18 @@ export interface Context {
   untilInterrupted<T>(work: (interruption: AbortSignal) => Promise<T>): Promise<T>;
 }
 
-/** What a run of the CLI tells the shell. */
+/** The exit code of a command. */
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 export const EXIT = {
   done: 0,
-  /** Bad input, or something that is needed does not answer; what was printed says which. */
+  /** Invalid input, or a required service is unavailable. */
   refused: 1,
   /** It was done, and what came back is not what was wanted. */
   unexpected: 2,
 } as const;
 
-/** The place where a person, or a script, reads and types. */
+/** Standard input, output and error. */
 export interface Terminal {
   /** One line of the result, to standard output. */
   print(line: string): void;
@@ -66,13 +66,13 @@ export interface Terminal {
   note(line: string): void;
   /** Bytes of the result as they are, to standard output. */
   write(bytes: Uint8Array): Promise<void>;
-  /** Whether a person types at standard input. */
+  /** Whether standard input is a terminal. */
   readonly isInteractive: boolean;
   /** Whether standard output is a terminal rather than a pipe or a file. */
   readonly isOutputTerminal?: boolean;
   /** All of standard input. */
   readInput(): Promise<Uint8Array>;
-  /** One line typed by a person. @throws UserError when it is broken off. */
+  /** Prompts for one line. @throws UserError when cancelled. */
   ask(question: string): Promise<string>;
   /** The same, not shown while it is typed. */
   askHidden(question: string): Promise<string>;

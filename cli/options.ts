@@ -4,7 +4,7 @@ import type { Deployment } from './aws/deployment.ts';
 import { choosePlace, describePlace } from './aws/place.ts';
 import type { Context } from './context.ts';
 
-/** Options that every verb on a deployment has. */
+/** Options of every command that targets a deployment. */
 export interface PlaceOptions {
   readonly stack?: string;
   readonly region?: string;
@@ -53,7 +53,7 @@ export const wholeNumber =
     throw new InvalidArgumentError(`Expected an integer from ${least} to ${most}.`);
   };
 
-/** How far back a verb looks: a day, unless somebody says otherwise. */
+/** The `--last` option, one day by default. */
 export const lastOption = (longest: DurationMs): Option =>
   new Option('--last <period>', 'period to cover, such as 30m, 24h or 7d').default(days(1), '24h').argParser((text) => {
     const [, count = '', unit = ''] = /^(\d{1,6})([mhd])$/.exec(text) ?? [];

@@ -5,7 +5,7 @@ const MAX_SHOWN_CHARACTERS = 400;
 export const printable = (text: string): string =>
   text.slice(0, MAX_SHOWN_CHARACTERS).replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?');
 
-/** Text as one word for a shell, in quotes only where it needs them: what is shown is copied into the next command. */
+/** Quotes text for a shell where necessary, since printed IDs get pasted into commands. */
 export const shellWord = (text: string): string =>
   /^[\w@%+:,./-][\w@%+:,./#=-]*$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 

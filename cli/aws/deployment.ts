@@ -5,14 +5,14 @@ import { type Account, clientConfig, type Place } from './place.ts';
 import type { Resources } from './resources.ts';
 import type { SigningSecretStore } from './secrets-manager.ts';
 
-/** The queues that a verb may work on. */
+/** The queues that commands use. */
 export type QueueName = 'events' | 'eventsDlq' | 'outbox' | 'outboxDlq' | 'deliveries' | 'deliveriesDlq';
 
 export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
 
 /**
- * A deployment in AWS or in local AWS, as the verbs reach it. Each part is opened when it is asked for: a verb needs two of
- * them, the credentials may allow no more, and the SDK is large.
+ * Opens a stack or the local emulator. Clients are created on demand, because the SDK is slow to load and a command
+ * needs few of them.
  *
  * @throws UserError when there is no such stack, or it is none of Oncehook's.
  */
@@ -34,7 +34,7 @@ export async function openDeployment(place: Place) {
   });
 
   return {
-    /** What comes before a source's name in its URL, and the slash between them. */
+    /** The base of the webhook URLs, without a trailing slash. */
     webhooksUrl: resources.webhooksUrl,
     isLocal,
     metricNamespace: resources.metricNamespace,

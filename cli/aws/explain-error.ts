@@ -1,18 +1,18 @@
 /**
- * AWS's errors, in one line for a person. By name, because two copies of the SDK make `instanceof` false. The SDK's own
- * messages are left out, but for the action that is denied: they may repeat what was sent.
+ * Translates AWS errors into one-line messages. Errors are matched by name, because duplicate SDK copies break
+ * `instanceof`. SDK messages are omitted, except for the denied action, since they may quote the request.
  */
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { type ServiceName, titleOf } from './place.ts';
 
-/** What was asked for. */
+/** The request that failed. */
 export interface Asked {
   readonly service: ServiceName;
   /** As IAM calls it, without the service. */
   readonly action: string;
-  /** What it was asked of. */
+  /** The resource, as named in the message. */
   readonly resource: string;
   readonly isLocal: boolean;
 }

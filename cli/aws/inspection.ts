@@ -19,7 +19,7 @@ import type { Resources } from './resources.ts';
 /** The tables of Oncehook's own. */
 export type OwnTable = 'inbox' | 'outbox' | 'sequences';
 
-/** What a mapping reads. */
+/** The event source of a mapping. */
 export type MappingOrigin = 'events queue' | 'outbox stream' | 'outbox queue' | 'deliveries queue';
 
 export type Inspection = ReturnType<typeof createInspection>;

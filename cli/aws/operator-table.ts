@@ -9,7 +9,7 @@ export interface DynamoTable {
   readonly isLocal: boolean;
 }
 
-/** What an operator asks of any table. Every method throws a UserError when it cannot be reached. */
+/** Reads common to all tables. Every method throws a UserError on failure. */
 export function createOperatorTable({ client, table, isLocal }: DynamoTable) {
   const ask = <T>(action: string, call: () => Promise<T>): Promise<T> =>
     explaining({ service: 'dynamodb', action, resource: `table ${table}`, isLocal }, call);

@@ -1,7 +1,7 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalState } from '../local-state.ts';
 
-/** Which deployment a verb works on. */
+/** The deployment that a command targets. */
 export type Place =
   | { readonly kind: 'local'; readonly state: LocalState }
   | {
@@ -17,7 +17,7 @@ export type Account = Place | { readonly kind: 'region'; readonly region: string
 
 /**
  * @param stack `<stack>`, its ARN, or `<stack>/<receiver>`.
- * @throws UserError when neither a stack nor a running local AWS can be meant.
+ * @throws UserError when neither a stack nor a running emulator is available.
  */
 export function choosePlace(
   stack: string | undefined,
@@ -60,7 +60,7 @@ export const titleOf = (service: ServiceName): string => TITLES[service];
  * How a client reaches its service. In AWS it looks where every AWS tool looks: environment, profile, role, and
  * `AWS_ENDPOINT_URL_…` too.
  *
- * @throws UserError when the local AWS that runs has no such service.
+ * @throws UserError when the emulator has no such service.
  */
 export function clientConfig(place: Account, service: ServiceName) {
   const timeouts = {

@@ -3,8 +3,7 @@ import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import type { LocalState } from '../local-state.ts';
 
 /**
- * What a deployment's parts are called: by the stack's output of this id, a contract with `lib/operator/outputs.ts`, and by the state
- * file of local AWS at this path.
+ * For each resource: its stack output ID (see `lib/operator/outputs.ts`), then its path in the emulator's state file.
  */
 export const PARTS = {
   inboxTable: ['InboxTableName', 'tables', 'inbox'],
@@ -13,7 +12,7 @@ export const PARTS = {
   // Name or ARN of the secret with the signing secrets.
   signingSecretId: ['SigningSecretName', 'signingSecretId'],
   metricNamespace: ['MetricNamespace', 'metricNamespace'],
-  // What comes before a source's name in its URL, and the slash between them. A stack has an output for each source.
+  // The base of the webhook URLs, without a trailing slash. A stack has one output per source.
   webhooksUrl: ['WebhookUrl', 'webhooksUrl'],
   eventsUrl: ['EventsQueueUrl', 'queues', 'events'],
   eventsDlqUrl: ['EventsDlqUrl', 'queues', 'eventsDlq'],

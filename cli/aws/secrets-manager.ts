@@ -18,9 +18,9 @@ export type StoredValue =
 
 export type WriteEnding =
   | { readonly kind: 'stored' }
-  /** It was stored, and somebody else wrote between the read and now: one of the two changes may be lost. */
+  /** Stored, but a concurrent write may have lost one of the two changes. */
   | { readonly kind: 'raced' }
-  /** It was stored; whether somebody else wrote meanwhile could not be asked. */
+  /** Stored, but the check for concurrent writes failed. */
   | { readonly kind: 'unchecked'; readonly reason: string };
 
 export type SigningSecretStore = ReturnType<typeof createSecretsManagerStore>;
@@ -64,8 +64,8 @@ export function createSecretsManagerStore(
   }
 
   /**
-   * Replaces the value. There is no compare-and-swap, so the last writer wins; the ending tells when that overwrote another
-   * than `seen`.
+   * Replaces the value. There is no compare-and-swap, so the result reports whether a version other than `seen` was
+   * overwritten.
    *
    * @throws UserError when nothing was stored.
    */

@@ -1,10 +1,10 @@
 import { oneLine } from '../../lambda/core/user-error.ts';
 import { isExpectedError } from '../expected-error.ts';
 
-/** What one look at a deployment found. */
+/** The result of one check. */
 export interface Finding {
   readonly check: string;
-  /** `warn`: it works, and somebody should look. `fail`: events are refused, lost or applied twice, or nobody can say. */
+  /** `warn`: works but needs attention. `fail`: events may be rejected, lost or applied twice. */
   readonly verdict: 'ok' | 'warn' | 'fail';
   readonly detail: string;
 }
@@ -13,7 +13,7 @@ export const ok = (check: string, detail: string): Finding => ({ check, verdict:
 export const warn = (check: string, detail: string): Finding => ({ check, verdict: 'warn', detail });
 export const fail = (check: string, detail: string): Finding => ({ check, verdict: 'fail', detail });
 
-/** Looks, and when that is refused says so and lets the other checks go on. */
+/** Runs a check, turning an expected error into a finding so that the other checks still run. */
 export async function look(
   check: string,
   find: (check: string) => Promise<readonly Finding[]>,

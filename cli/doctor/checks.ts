@@ -50,7 +50,7 @@ export async function checkApiKeys(
   });
 }
 
-/** What waits in a queue or a stream needs a function that takes it. */
+/** Each queue and stream needs an enabled event source mapping. */
 export const checkMappings = async (inspection: Pick<Inspection, 'mappings'>): Promise<readonly Finding[]> =>
   Object.entries(await inspection.mappings()).flatMap(([origin, mappings]) => {
     const check = `mapping of the ${origin}`;
@@ -68,7 +68,7 @@ export const checkMappings = async (inspection: Pick<Inspection, 'mappings'>): P
 
 const TABLES: readonly OwnTable[] = ['inbox', 'outbox', 'sequences'];
 
-/** What the protocol demands of its tables, and what a restore does. */
+/** Checks TTL, replicas and backups. */
 export async function checkTables(inspection: Inspection): Promise<readonly Finding[]> {
   const findings = await Promise.all([
     look('TTL of the inbox', async (check) => {
@@ -93,7 +93,7 @@ export async function checkTables(inspection: Inspection): Promise<readonly Find
             ? ok(check, 'point-in-time recovery is on')
             : warn(check, 'point-in-time recovery is off, so deleted data cannot be restored'),
         ],
-        // Not every DynamoDB that answers has backups: a local one does not.
+        // DynamoDB Local has no backup API.
         warn,
       ),
     ),
@@ -101,7 +101,7 @@ export async function checkTables(inspection: Inspection): Promise<readonly Find
   return findings.flat();
 }
 
-/** A message in a DLQ waits for a person, and not for ever. */
+/** Dead-lettered messages need an operator before SQS deletes them. */
 export async function checkDeadLetters(
   deployment: Pick<Deployment, 'hasDeliveries' | 'queue'>,
 ): Promise<readonly Finding[]> {
@@ -163,9 +163,9 @@ export async function deployedWindow(
 }
 
 /**
- * The same for a verb that can do without it, and then says what follows.
+ * Like {@link deployedWindow}, but prints a note with the consequence instead of failing.
  *
- * @returns `undefined` where nobody shows it.
+ * @returns `undefined` when the window is unknown.
  */
 export async function visibleWindow(
   deployment: Pick<Deployment, 'inspection'>,

@@ -23,8 +23,7 @@ export interface ProbeOptions {
 }
 
 /**
- * Looks at a deployment and says what it finds, a check after another. Nothing is changed, but by the handler of an
- * event that was asked for.
+ * Runs the checks in order. Changes nothing unless a handler probe was requested.
  */
 export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIterable<readonly Finding[]> {
   const { deployment, clock, sources = new Map<string, Source>() } = deps;

@@ -28,7 +28,7 @@ export interface ProbeDeps {
   readonly post: Post;
   readonly clock: Clock;
   readonly chance: Pick<Chance, 'token'>;
-  /** What comes before a source's name in its URL, and the slash between them. */
+  /** The base of the webhook URLs, without a trailing slash. */
   readonly webhooksUrl: string;
 }
 
@@ -44,7 +44,7 @@ export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Prom
   return [answered.status === 404 ? ok(check, '404') : fail(check, `got ${answered.status}, expected 404`)];
 }
 
-/** With a wrong and with a true signature. @throws UserError when no answer comes. */
+/** Sends an invalid and a valid signature. @throws UserError when there is no response. */
 export async function probeSource(deps: ProbeDeps, source: Source, secret: string): Promise<readonly Finding[]> {
   const check = `probe of ${source.name}`;
   let signable: SignableSource;

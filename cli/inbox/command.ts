@@ -15,7 +15,7 @@ import { findEvent, isOwnSource } from './find-event.ts';
 import { listInbox } from './list.ts';
 import { LIST_HEADER, listedAsJson, listedAsText, rowAsJson, rowAsText } from './report.ts';
 
-/** More lines than anybody reads. */
+/** Effectively unlimited. */
 const MAX_LINES = 1_000_000;
 
 export function addInboxCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
@@ -81,7 +81,7 @@ Examples:
   npx oncehook inbox show stripe evt_1PqZ --stack Webhooks
   npx oncehook inbox clear stripe evt_1PqZ --reason 'wrong amount, fixed in 4f1c2d'`;
 
-/** Of the verbs that take an event's id. */
+/** Help for the commands that take an event ID. */
 const FIRST_PART = `
 For a composite event ID, the first part is enough. Unless the event is failed or parked, that
 lookup needs a table scan, which you are asked to confirm.`;

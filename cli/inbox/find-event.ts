@@ -71,7 +71,7 @@ async function findOne(inbox: OperatorInbox, prefix: string, all: boolean): Prom
   }
   const [key] = keys;
   if (key === undefined) return undefined;
-  // What was listed may be a moment old.
+  // Listings are eventually consistent.
   if (keys.length === 1) return inbox.read(key);
   const ids = keys.map((each) => shellWord(each.slice(each.indexOf('#') + 1)));
   const shown = ids.slice(0, MOST_NAMED).map(printable).join(', ');

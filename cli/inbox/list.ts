@@ -4,11 +4,11 @@ import type { InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
 
-/** What to list. */
+/** Filters for a listing. */
 export interface ListWish {
   /** Absent for every status that the way of reading can list. */
   readonly status: InboxStatus | undefined;
-  /** What the keys begin with: `<source>#`, or all of it that is known. */
+  /** A key prefix, such as `<source>#`. */
   readonly prefix: string;
   /** Text in the event's id, in what its handler returned or in its last error; absent for any. */
   readonly contains: string | undefined;
@@ -19,8 +19,7 @@ export interface ListWish {
 const ATTENTION: readonly AttentionStatus[] = ['failed', 'parked'];
 
 /**
- * Rows of the inbox, a page at a time. Without `all`, those that wait for somebody, by their sparse index: a page
- * for each of its shards at least.
+ * Pages of inbox rows. Without `all`, only failed and parked ones, from the sparse index.
  *
  * @throws UserError for a status that only a scan can find.
  */

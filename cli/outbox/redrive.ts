@@ -15,7 +15,7 @@ export interface RedrivenRow {
   readonly ending: 'due' | 'changed' | 'unreadable';
 }
 
-/** One row by its outbox id. @throws UserError when it is not owed, or not stuck; nothing was changed. */
+/** Reschedules one message. @throws UserError when it is absent or not stuck. */
 export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<RedrivenRow> {
   const row = await outbox.read(id);
   if (row === undefined)

@@ -4,7 +4,7 @@ import { FATES } from '../../lambda/reconcile/fate.ts';
 import type { Reconciled, Unapplied } from '../../lambda/reconcile/reconcile.ts';
 import { printable, shellWord } from '../printable.ts';
 
-/** What was compared. */
+/** The scope of a report. */
 export interface Subject {
   readonly source: string;
   readonly period: Period;

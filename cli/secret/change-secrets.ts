@@ -5,7 +5,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import { decodeSecretLists, encodeSecretLists, type SourceSecrets, secretsOf, withSecrets } from './secret-lists.ts';
 
-/** What a change has left the source with. */
+/** A source's secrets after a change. */
 export interface SecretChange {
   readonly secrets: readonly string[];
   /** Something the operator should look at. */
@@ -74,8 +74,7 @@ export async function setSecret(
 }
 
 /**
- * The current and the one before it. Providers that rotate sign with both for a while; a third would be one
- * that somebody forgot to drop, and every secret that is accepted can be stolen.
+ * The current and the previous secret. A third would be a forgotten one that still verifies signatures.
  */
 const MAX_SECRETS = 2;
 

@@ -15,7 +15,7 @@ export interface MaskedSecret {
   readonly endsWith: string | undefined;
   /** First 8 hex digits of the SHA-256 of its text. */
   readonly sha256: string;
-  /** What is wrong with it; a secret with a problem verifies nothing or is easily guessed. */
+  /** Why the secret is unusable or probably wrong. */
   readonly problem: string | undefined;
 }
 

@@ -8,8 +8,7 @@ import type { StoredValue } from '../aws/secrets-manager.ts';
 export type SecretLists = Readonly<Record<string, unknown>>;
 
 /**
- * What one source has: the current first. `broken` when the entry is no list of texts, which
- * receivers answer with 503.
+ * A source's secrets, current first. `broken` is not a list of strings, and makes the receiver respond 503.
  */
 export type SourceSecrets = readonly string[] | 'broken';
 

@@ -5,9 +5,9 @@ import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { printable } from '../printable.ts';
 import { jsonBody } from './json-body.ts';
 
-/** What came back for one copy. */
+/** The response to one delivery. */
 export interface Answer {
-  /** Which copy, counting from 1. */
+  /** The number of the delivery, from 1. */
   readonly n: number;
   readonly status: number;
   /** Absent when it is not Oncehook that answered. */
@@ -19,7 +19,7 @@ export interface Answer {
   readonly retryAfter: DurationMs | undefined;
 }
 
-/** Reads an answer from whoever it came; nothing in it reaches a terminal as it is. */
+/** Parses an untrusted response into fields that are safe to print. */
 export function readAnswer(
   n: number,
   answered: Extract<HttpAnswer, { kind: 'answered' }>,

@@ -10,10 +10,9 @@ export interface Target {
 }
 
 /**
- * Chooses the receiver: `url`, or the source's webhook of local AWS. Local secrets sign for local
- * AWS alone, however its URL was given.
+ * Selects `url` or the emulator's webhook. The emulator's secrets are used only for its own origin.
  *
- * @param url As typed; absent for local AWS.
+ * @param url As typed; absent for the emulator.
  * @param asksSecret Whether another secret than the known one is wanted.
  * @throws UserError when there is nothing to send to, or the URL is none that can be sent to.
  */

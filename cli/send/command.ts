@@ -15,7 +15,7 @@ import { beginReport } from './report-answers.ts';
 import { send } from './send.ts';
 import { requireSignable, type SignableSource } from './signable-source.ts';
 
-/** More copies of one event prove nothing more. */
+/** More duplicates than any test needs. */
 const MAX_TIMES = 100_000;
 
 /** As many connections as a shell may usually have open, and more than any function here serves at once. */

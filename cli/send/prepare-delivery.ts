@@ -15,18 +15,18 @@ import { predictEvents } from './predict-events.ts';
 import { samplesOf } from './samples-of.ts';
 import type { SignableSource } from './signable-source.ts';
 
-/** A delivery without its signature: every copy has this body and these headers. */
+/** An unsigned delivery. Duplicates share its body and headers. */
 export interface PreparedDelivery {
   /** Goes into the signature where the scheme signs an id. */
   readonly id: string;
-  /** The id the receiver will see, where one can be told before its answer. */
+  /** The event ID, if it can be predicted. */
   readonly eventId: string | undefined;
   /** The types the receiver will see, most specific first. */
   readonly types: readonly string[];
   readonly body: Uint8Array;
   /** Lower-case names; nothing that authenticates. */
   readonly headers: Readonly<Record<string, string>>;
-  /** What was asked for and could not be done. */
+  /** Warnings about options or input that had no effect. */
   readonly notes: readonly string[];
 }
 
@@ -141,7 +141,7 @@ function typeNotes(type: string, types: readonly string[]): readonly string[] {
   ];
 }
 
-/** What a header cannot hold, a receiver must refuse, or nobody would send. */
+/** Rejects a type or ID that cannot be put in a header or signed. */
 function refuseUnsendable(type: string, provider: AnyPreset, id: string): void {
   if (type.trim() === '' || !isHeaderText(type.replaceAll(' ', '')))
     throw new UserError('The event type must be printable ASCII.');

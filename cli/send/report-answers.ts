@@ -10,7 +10,7 @@ export interface Sending {
 /** As long as the longest outcome, `store-unavailable`. */
 const OUTCOME_WIDTH = 17;
 
-/** Prints what happens to the copies, a line each, and then the sum: columns for people, or JSON objects. */
+/** Prints a line per response and then a summary, as a table or as JSON. */
 export function beginReport({ url, times, delivery }: Sending, asJson: boolean, print: (line: string) => void) {
   const { eventId } = delivery;
   const counts = new Map<string, number>();

@@ -1,5 +1,5 @@
 /**
- * Send: copies of one event, each signed anew, as its provider would send them.
+ * Sends one event repeatedly, signing each delivery as its provider would.
  */
 
 import type { Post } from '../../lambda/core/http.ts';
@@ -17,29 +17,28 @@ export interface SendPlan {
   readonly times: number;
   /** How many are under way at once, at most. */
   readonly concurrency: number;
-  /** How often a copy is sent again when its answer is not the wanted one. */
+  /** Retries per delivery after an unexpected status. */
   readonly retry: number;
-  /** Changes the last byte after signing; the wanted answer is then 401. */
+  /** Changes the last byte after signing, and expects 401. */
   readonly tamper: boolean;
 }
 
 export interface SendDeps {
   readonly post: Post;
   readonly clock: Clock;
-  /** Called for each answer, in the order they come. */
+  /** Called for each response, in order of arrival. */
   readonly onAnswer: (answer: Answer) => void;
 }
 
 export interface SendEnding {
-  /** Copies whose last answer was not the wanted one. */
+  /** Deliveries whose final status was unexpected. */
   readonly unwanted: number;
   /** Why sending stopped before the end. */
   readonly unreachable: string | undefined;
 }
 
 /**
- * Sends until every copy has its answer, or until one gets none: no further copy is begun then,
- * and those under way are waited for.
+ * Sends all deliveries. After a connection failure it starts no more and waits for those in flight.
  *
  * @throws UserError for a body that has no place for the proof.
  * @throws UserError for a secret that cannot be decoded.
@@ -97,7 +96,7 @@ export async function send(plan: SendPlan, { post, clock, onAnswer }: SendDeps):
 const isWanted = ({ status }: Answer, tamper: boolean): boolean =>
   tamper ? status === 401 : status >= 200 && status < 300;
 
-/** Longest pause of our own; a person waits for it. */
+/** In seconds. Short, because the user is waiting. */
 const LONGEST_BACKOFF = 30;
 
 const backoff = (again: number): DurationMs => seconds(Math.min(2 ** again, LONGEST_BACKOFF));

@@ -16,7 +16,7 @@ export interface SignedDelivery {
 
 /** Signs with a source's secret, as the provider of the source does. */
 export interface Signer {
-  /** For a person: what in a body is written anew when it is signed. `undefined` where all its bytes stay as they are. */
+  /** A note on what signing changes in the body, or `undefined` if nothing. */
   readonly rewrites: string | undefined;
   /** Whether a change of the body breaks the proof. A secret that is sent as it is proves nothing about the rest. */
   readonly provesBody: boolean;
@@ -27,7 +27,7 @@ export interface Signer {
   sign(secret: string, delivery: UnsignedDelivery): SignedDelivery;
 }
 
-/** Signs as a scheme that is data says. */
+/** A signer for a declarative scheme. */
 export const createSchemeSigner = (scheme: Scheme): Signer => ({
   rewrites: wantsStamp(scheme) ? 'The timestamp and signature in the body are replaced.' : undefined,
   provesBody: scheme.kind !== 'token',

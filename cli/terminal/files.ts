@@ -25,7 +25,7 @@ export async function loadSources(file: string): Promise<Sources> {
 }
 
 /**
- * What the running local AWS says of itself.
+ * Reads the emulator's state file.
  *
  * @returns `undefined` when there is no such file: nothing runs.
  * @throws UserError when it cannot be read.

@@ -5,7 +5,7 @@ export interface Interruption {
    * work has the same signal.
    */
   untilInterrupted<T>(work: (interruption: AbortSignal) => Promise<T>): Promise<T>;
-  /** Interrupts what is under way. @returns `false` when nothing is. */
+  /** Aborts the current operation. @returns `false` if there is none. */
   interrupt(): boolean;
 }
 

@@ -6,7 +6,7 @@ import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import type { ResendLog } from '../context.ts';
 import { makeFolderOf } from './make-folder-of.ts';
 
-/** Longer than an event needs that was sent again: after it, one that did not come is asked for anew. */
+/** A resent event that has not arrived after this long may be requested again. */
 const REMEMBERED = hours(1);
 
 /**

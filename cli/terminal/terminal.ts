@@ -22,7 +22,7 @@ export const createProcessTerminal = (): Terminal => ({
 });
 
 /**
- * One line typed by a person. Of a hidden one the terminal shows nothing, whether it is typed or pasted.
+ * Prompts for one line, without echo if hidden.
  *
  * @throws UserError for Ctrl-C, Ctrl-D and an input that ends.
  */

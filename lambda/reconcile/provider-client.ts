@@ -11,7 +11,7 @@ import type { ApiPage, ProviderApi, ResendRequest } from '../providers/engine/pr
 import { nameAt } from '../providers/engine/read-answer.ts';
 
 export interface ProviderClient {
-  /** @throws UserError when no whole answer came, or the key may not ask. */
+  /** @throws UserError when the request fails or is denied. */
   get(path: string): Promise<ApiPage>;
   /** @throws UserError when the key may not ask for it, or the API does not know the request. */
   resend(request: ResendRequest): Promise<ResendEnding>;
@@ -171,7 +171,7 @@ function readJson(text: string): unknown {
 }
 
 /**
- * How long to wait before the same request: as `retry-after` says, or until GitHub's limit begins anew.
+ * The wait before retrying a rate-limited request: `retry-after`, or until GitHub's limit resets.
  *
  * @returns `undefined` where nothing asks to wait.
  * @see https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api

@@ -25,7 +25,7 @@ export interface ReconcileSourceDeps extends ProviderTransport, Pick<ReconcileDe
   readonly window: DedupWindow;
   /** About how many messages the events DLQ has. */
   readonly depthOfDlq: () => Promise<number>;
-  /** What comes before a source's name in its URL, and the slash between them. */
+  /** The base of the webhook URLs, without a trailing slash. */
   readonly webhooksUrl: string;
   readonly telemetry: Pick<ReconcileTelemetry, 'compared'>;
 }
