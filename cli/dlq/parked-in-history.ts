@@ -39,7 +39,7 @@ export function withHistory(
 ): HeldMessages {
   const { history } = services;
   if (history === undefined) return held;
-  const batches = allBatches(held, { ...services, history }, access);
+  const batches = allBatches(held, { ...services, history }, interruption, access);
   return {
     async next() {
       const batch = interruption.aborted ? undefined : await batches.next();
@@ -52,6 +52,7 @@ export function withHistory(
 async function* allBatches(
   held: HeldMessages,
   services: HistoryServices,
+  interruption: AbortSignal,
   access: 'read' | 'write',
 ): AsyncGenerator<readonly QueueMessage[], undefined> {
   const seen = new Set<string>();
@@ -60,6 +61,7 @@ async function* allBatches(
     yield batch;
   }
   for await (const { events } of searchHistory(services, { timeline: 'unfinished', oldestFirst: true })) {
+    if (interruption.aborted) return;
     for (const { record, inbox } of events) {
       const now = services.clock.now();
       if (seen.has(record.key) || !isDeadLettered(record, now)) continue;

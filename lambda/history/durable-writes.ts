@@ -30,6 +30,10 @@ export const WRITES_AT_ONCE = 25;
 const WRITE_TIMEOUT = milliseconds(700);
 const QUEUE_TIMEOUT = milliseconds(1000);
 
+/** A large delivery takes an upload to S3 or many messages even when nothing is failing. */
+const LARGE_QUEUE_TIMEOUT = seconds(3);
+const LARGE_BODY_BYTES = 64 * 1024;
+
 /** After a failure the table is bypassed, so that the next events do not each wait for the timeout. */
 const BYPASS_PERIOD = seconds(5);
 
@@ -38,7 +42,8 @@ export function createDurableWrite({ write, queue, withTimeout, clock, telemetry
   return async (changes) => {
     const [first] = changes;
     if (first === undefined) return [];
-    const { source, eventId } = first.envelope;
+    const { source, eventId, body } = first.envelope;
+    const isLarge = body.kind === 'inline' && body.bytes.length > LARGE_BODY_BYTES;
     const warn = (message: string, error: unknown): void =>
       telemetry.warn(message, { source, eventId, count: changes.length, errorName: summarise(error).name });
 
@@ -52,7 +57,7 @@ export function createDurableWrite({ write, queue, withTimeout, clock, telemetry
     }
     try {
       const queued = queue(changes).catch(() => queue(changes));
-      await withTimeout(queued, QUEUE_TIMEOUT);
+      await withTimeout(queued, isLarge ? LARGE_QUEUE_TIMEOUT : QUEUE_TIMEOUT);
     } catch (error) {
       bypassUntil = 0;
       warn('history write could not be queued and may be lost', error);
