@@ -30,14 +30,6 @@ export function buildFunctions(
   });
 }
 
-/** Whether CommonJS code requires a package that was resolved to an ES module. */
-export const requiresEsModule = ({ metafile: { inputs } }: Built): boolean =>
-  Object.values(inputs).some(({ imports }) =>
-    imports.some(
-      ({ kind, path }) => kind === 'require-call' && path.includes('node_modules/') && inputs[path]?.format === 'esm',
-    ),
-  );
-
 /** Connects the runtime and the entry, so that a function has one copy of Oncehook whichever the app would resolve. */
 const linkRuntime = ({ entry, runtime }: BundleJob): Plugin => ({
   name: 'link-runtime',

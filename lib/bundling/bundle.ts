@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { bundlingProblems } from './check-options.ts';
@@ -21,7 +22,8 @@ export function bundleFunctions(options: BundleOptions): BundledFunctions {
 
   const job: BundleJob = {
     entry,
-    runtime: resolve(runtime),
+    // esbuild reports real paths.
+    runtime: realpathSync(runtime),
     outdir: resolve(outdir),
     bundling,
     environment,

@@ -4,11 +4,11 @@ import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { buildFunctions, requiresEsModule } from './build-functions.ts';
+import { buildFunctions } from './build-functions.ts';
 import { FUNCTIONS, type FunctionName } from './functions.ts';
 import { installModules, pinModules } from './install-modules.ts';
 import type { BundledFunctions, BundleJob } from './job.ts';
-import { loadEntry } from './load-entry.ts';
+import { probeEntry } from './probe-entry.ts';
 import { type Esbuild, findEntry } from './run-esbuild.ts';
 import { writeFunction } from './write-function.ts';
 
@@ -16,21 +16,7 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
   const entry = findEntry(job.entry);
   const pinned = pinModules(job.bundling.nodeModules ?? [], dirname(entry));
 
-  // Packages' ES builds can be tree-shaken, which halves an AWS SDK client. But CommonJS code that requires one gets
-  // a namespace where it expects `module.exports`, so such an application is resolved in Node's order.
-  const buildProbe = (mainFields: string[]) =>
-    buildFunctions(esbuild, { ...job, target: 'host' }, ['describe'], {
-      mainFields,
-      sourcemap: 'external',
-      target: `node${process.versions.node}`,
-    });
-  let mainFields = ['module', 'main'];
-  let probe = await buildProbe(mainFields);
-  if (requiresEsModule(probe)) {
-    mainFields = ['main', 'module'];
-    probe = await buildProbe(mainFields);
-  }
-  const declarations = loadEntry(job, probe);
+  const { declarations, mainFields } = await probeEntry(esbuild, job);
 
   const withUserCode: FunctionName[] = ['receive', 'work'];
   if (declarations.consumer) withUserCode.push('consume');

@@ -219,21 +219,12 @@ it('an app without esbuild is told how to get it', () => {
 
 describe('a source that cannot be reconciled is refused by the synth', () => {
   it.each([
-    [
-      'provider: gitlab(), reconcileEvery: hours(6)',
-      'gitlab cannot be asked what it sent: only GitHub, PayPal, Stripe can',
-    ],
-    ['provider: github(), reconcileEvery: hours(6)', 'GitHub has a list for each webhook: say which'],
-    ["provider: github(), reconcileEndpoint: 'octo/shop'", 'GitHub has a list for each webhook: say which'],
-    [
-      "provider: github(), reconcileEndpoint: 'app/hook', id: ({ id }) => id",
-      'the list of GitHub has no bodies to name them by',
-    ],
-    [
-      "provider: github(), reconcileEndpoint: 'app/hook', reconcileEvery: hours(6)",
-      'GitHub shows app/hook only to a token that lives some minutes',
-    ],
-    ["provider: stripe(), reconcileApiUrl: 'http://stripe.example'", 'the URL of the API begins with https://'],
+    ['provider: gitlab(), reconcileEvery: hours(6)', 'does not support gitlab'],
+    ['provider: github(), reconcileEvery: hours(6)', 'GitHub needs the ID of the webhook'],
+    ["provider: github(), reconcileEndpoint: 'octo/shop'", 'GitHub needs the ID of the webhook'],
+    ["provider: github(), reconcileEndpoint: 'app/hook', id: ({ id }) => id", 'GitHub does not list the payloads'],
+    ["provider: github(), reconcileEndpoint: 'app/hook', reconcileEvery: hours(6)", 'requires a short-lived token'],
+    ["provider: stripe(), reconcileApiUrl: 'http://stripe.example'", 'must start with https://'],
   ])('with %s', (options, said) => {
     expect(() => bundleEntry(reconciling(options))).toThrow(
       new RegExp(`source "shop" cannot be reconciled: .*${said}`),

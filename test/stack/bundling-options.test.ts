@@ -93,6 +93,15 @@ describe('a deployed function', () => {
     expect(outputOf(folder)).toBe('pro <p> called cjs esm <svg> <svg>');
   });
 
+  it("uses a package's main build if its module build is for browsers", () => {
+    const files = {
+      ...aPackage('web', "console.log('node');", { module: 'esm.js' }),
+      'node_modules/web/esm.js': 'export default window.name;',
+    };
+
+    expect(outputOf(bundle("import 'web';", files))).toBe('node');
+  });
+
   it('may import from a layer that is known only by its ARN', () => {
     const code = "import { Client } from '/opt/nodejs/sdk'; class Mine extends Client {} new Mine().connect();";
 
