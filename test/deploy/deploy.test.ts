@@ -3,7 +3,9 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { audit, click, expectText, launchBrowser, openPage, search } from '../console/browser.ts';
+import { runConsole } from '../console/console-process.ts';
 import { deployedApp } from './deployed-app.ts';
 import { openPlace, type Place } from './place.ts';
 
@@ -27,11 +29,11 @@ describe('the app of this repository', () => {
   });
   afterAll(() => app.remove());
 
-  it('applies an event once, one copy after another', async () => {
+  it('applies an event once when it is delivered twice', async () => {
     expect(await app.send('stripe', 'invoice.paid', '--times 2')).toEqual(['processed', 'duplicate']);
   });
 
-  it('applies an event once, ten copies at once', async () => {
+  it('applies an event once among ten concurrent deliveries', async () => {
     const outcomes = await app.send('stripe', 'invoice.paid', '--times 10 --concurrency 10');
 
     expect(outcomes.filter((outcome) => outcome === 'processed')).toHaveLength(1);
@@ -40,11 +42,11 @@ describe('the app of this repository', () => {
     );
   });
 
-  it('takes nothing whose signature is wrong', async () => {
+  it('rejects a wrong signature', async () => {
     expect(await app.send('stripe', 'invoice.paid', '--tamper')).toEqual(['unauthenticated']);
   });
 
-  it('applies what it queued', async () => {
+  it('applies a queued event', async () => {
     const eventId = randomUUID();
 
     expect(await app.send('github', 'push', `--id ${eventId}`)).toEqual(['queued']);
@@ -86,22 +88,59 @@ describe('a project made by init', () => {
     expect(await app.send('stripe', 'invoice.paid', '--times 2')).toEqual(['processed', 'duplicate']);
   });
 
-  it('keeps what a handler gives up, and applies it when the mended one is deployed', async () => {
-    const mended = readFileSync(handler, 'utf8');
+  it('parks events, and redrives them from the CLI and the console after a fix', async () => {
+    const fixed = readFileSync(handler, 'utf8');
     writeFileSync(
       handler,
       `import { Permanent } from 'oncehook';
 export const creditInvoice = async () => {
-  throw new Permanent('not yet mended');
+  throw new Permanent('not yet fixed');
 };`,
     );
     await app.deploy();
     expect(await app.send('stripe', 'invoice.paid', '--id evt_parked')).toEqual(['parked']);
+    expect(await app.send('stripe', 'invoice.paid', '--id evt_console')).toEqual(['parked']);
     expect(await app.succeed('npx oncehook dlq list --stack Webhooks')).toContain('evt_parked');
 
-    writeFileSync(handler, mended);
+    writeFileSync(handler, fixed);
     await app.deploy();
     await app.succeed('npx oncehook dlq redrive --id evt_parked --yes --stack Webhooks');
     await app.becomes('stripe', 'evt_parked', 'processed');
+
+    const page = await openConsole('--allow-writes');
+    await search(page, 'cus_sample_lighthouse');
+    await click(page, 'evt_console');
+    await expectText(page.getByRole('main')).toMatch(
+      /parked .* not yet fixed .*credit-invoice\.ts:3.*Lighthouse Bakery/,
+    );
+    await audit(page, 'deployed-event');
+    await click(page, 'Parked');
+    await expectText(page.locator('.primary-cell')).toBe('evt_console');
+    await click(page, 'Redrive');
+    await click(page, 'Redrive 1 event');
+    await expectText(page.getByRole('dialog')).toContain('Redrove 1 of 1 event');
+    await app.becomes('stripe', 'evt_console', 'processed');
   });
+
+  it('shows CloudWatch metrics and firing alarms in the console', async () => {
+    await app.putMetric('Rejected', 'stripe', 37);
+    await app.putMetric('Parked', 'stripe', 1);
+
+    const page = await openConsole();
+
+    await expectText(page.locator('.legend')).toContain('Rejected 37');
+    await expectText(page.getByRole('main')).toMatch(/alarms? firing.* Parked /);
+    await audit(page, 'deployed-overview');
+  });
+
+  async function openConsole(...flags: readonly string[]) {
+    const { url } = await runConsole(
+      ['--stack', 'Webhooks', ...flags],
+      place.environment,
+      join(project, 'node_modules/oncehook'),
+    );
+    const browser = await launchBrowser();
+    onTestFinished(() => browser.close());
+    return openPage(browser, url);
+  }
 });

@@ -37,6 +37,10 @@ export function deployedApp(place: Place, folder: string, stack: string, signing
       );
       outputs = JSON.parse(readFileSync(file, 'utf8'))[stack];
     },
+    putMetric(name: string, source: string, value: number): Promise<string> {
+      const [, namespace] = Object.entries(outputs).find(([id]) => id.endsWith('MetricNamespace')) ?? [];
+      return succeed(`node ${join(import.meta.dirname, 'put-metric.ts')} ${namespace} ${name} ${source} ${value}`);
+    },
     setSecret: (source: string) => succeed(`npx oncehook secret set ${source} --stack ${stack}`, signingSecret),
     /** @returns the outcomes of signed copies of one event. */
     async send(source: string, type: string, options = ''): Promise<readonly string[]> {

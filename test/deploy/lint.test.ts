@@ -18,6 +18,7 @@ const STAGES = {
   prod: { context: { stage: 'prod' } },
   fifo: { context: { stage: 'prod', outboxFifo: true } },
   forever: { context: { dedupWindowDays: 'forever' } },
+  history: { context: { stage: 'prod', history: true } },
   delivering: DELIVERING,
   reconciling: RECONCILING,
   everything: EVERYTHING,
