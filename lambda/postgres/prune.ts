@@ -41,9 +41,11 @@ export function createPrune(): Prune {
         // The row locks keep a replay from committing between the inbox read and the delete. The new expiry keeps the
         // records that stay from filling every batch.
         const keys = await store.deferExpired(toEpochSeconds(now), toEpochSeconds(plus(now, days(1))), PRUNE_BATCH);
-        const rows = await Promise.all(keys.map((key) => deps.inbox.read(key)));
+        const reads = await Promise.allSettled(keys.map((key) => deps.inbox.read(key)));
         // While the inbox row is unfinished, the record is the only proof that the event was applied.
-        const canDelete = rows.map((row) => row === undefined || isFinished(row));
+        const canDelete = reads.map(
+          (read) => read.status === 'fulfilled' && (read.value === undefined || isFinished(read.value)),
+        );
         await store.deleteRecords(keys.filter((_, n) => canDelete[n]));
         return { end: 'commit', value: undefined };
       });

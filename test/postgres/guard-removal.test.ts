@@ -47,7 +47,7 @@ const GUARDS: readonly Guard[] = [
   ['connection', 'lock_timeout', 'application_name', 'uses no attempt when another transaction holds a lock'],
   ['connection', 'statement_timeout', 'application_name', 'counts a slow query as a failed attempt, and cancels it'],
   ['connection', 'idle_in_transaction_session_timeout', 'application_name', 'is not blocked by a frozen transaction'],
-  ['prune', 'isFinished(row)', 'true', 'prunes expired records in batches, except those of unfinished events'],
+  ['prune', 'isFinished(read.value)', 'true', 'prunes expired records in batches, except those of unfinished events'],
   ['adapters/pg', 'isOpen = false;', '', 'rejects a query after the transaction has ended'],
   ['adapters/drizzle', 'session !== db._.session', 'false', 'rejects a query after the transaction has ended'],
 ];

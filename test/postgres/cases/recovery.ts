@@ -171,4 +171,16 @@ export const RECOVERY_CASES = {
     expect(await f.send(handle)).toMatchObject({ kind: 'processed' });
     expect(await f.balance()).toBe(30);
   },
+
+  async 'keeps a record whose inbox row is unreadable, and prunes the others'(f) {
+    await f.sql("insert into oncehook.oncehook_events values ('unreadable', 1, 'epoch'), ('gone', 1, 'epoch')");
+    await f.stage.put('inbox', { id: 'unreadable', v: 99 });
+
+    await f.send(f.db.handler(f.credit));
+
+    expect(await f.sql('select key from oncehook.oncehook_events order by 1')).toEqual([
+      { key: KEY },
+      { key: 'unreadable' },
+    ]);
+  },
 } satisfies Cases;
