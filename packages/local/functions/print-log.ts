@@ -39,7 +39,10 @@ export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefine
 
 function errorDetails({ errorStack, errorCauses }: Readonly<Record<string, unknown>>): readonly string[] {
   const lines = (value: unknown): readonly string[] => (typeof value === 'string' ? value.split('\n') : []);
-  return [...lines(errorStack), ...lines(errorCauses).map((cause) => `caused by ${cause}`)].map(escapeControls);
+  const frames = lines(errorStack).filter((frame) => !/node_modules\/oncehook\/|node:internal/.test(frame));
+  return [...frames.map((frame) => `at ${frame}`), ...lines(errorCauses).map((cause) => `caused by ${cause}`)].map(
+    escapeControls,
+  );
 }
 
 function formatOutcome(functionKey: string, line: OutcomeLine, paint: Paint): string {

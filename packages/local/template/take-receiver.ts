@@ -149,6 +149,8 @@ function leftOutOf(
   const paths = templates.flatMap((template) =>
     [...template.resources.values()]
       .filter((resource) => resource.type !== 'AWS::CDK::Metadata' && !isNestedStack(resource))
+      // The construct resolves imports from layers when it bundles.
+      .filter(({ type }) => type !== 'AWS::Lambda::LayerVersion')
       .map((resource) => ({ parts: pathOf(resource).split('/'), isTaken: isTaken(template, resource) })),
   );
   const above = ({ parts }: { readonly parts: readonly string[] }) =>

@@ -84,7 +84,11 @@ describe('what is printed of a function’s log', () => {
   });
 
   it('has the stack and causes of a failure on their own lines', () => {
-    const error = { errorName: 'Error', errorStack: 'at pay (lambda/pay.ts:3:9)', errorCauses: 'A: one\nB: two' };
+    const error = {
+      errorName: 'Error',
+      errorStack: 'pay (lambda/pay.ts:3:9)\nnode_modules/oncehook/work.mjs:1:1',
+      errorCauses: 'A: one\nB: two',
+    };
 
     expect(printed(JSON.stringify({ message: 'event outcome', outcome: 'failed', ...error }))?.split('\n')).toEqual([
       'receive  failed       Error',
