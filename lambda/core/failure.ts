@@ -69,8 +69,12 @@ export function decodeFailure(stored: object): FailureSummary {
 // DynamoDB cannot store a lone surrogate, and the release must not fail because of the message it records.
 const bounded = (text: string): string => cutText(text, MAX_ERROR_CHARACTERS).toWellFormed();
 
+/** Under Jest, Node's own errors come from another realm. */
+const isError = (value: unknown): value is Error =>
+  value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+
 function nameAndMessage(error: unknown): FailureSummary {
-  if (!(error instanceof Error)) return { name: typeof error, message: 'something that is not an Error was thrown' };
+  if (!isError(error)) return { name: typeof error, message: 'something that is not an Error was thrown' };
   const { name, message }: { readonly name: unknown; readonly message: unknown } = error;
   return {
     name: bounded(typeof name === 'string' ? name : typeof error),
@@ -92,16 +96,16 @@ function withoutSqlParameters(error: Error): string {
 /** Only errors are followed: any other `cause` may be a response or a payload. */
 function causesOf(error: unknown): readonly Error[] {
   const causes: Error[] = [];
-  for (let link = error; link instanceof Error && causes.length < MAX_CAUSES; ) {
+  for (let link = error; isError(link) && causes.length < MAX_CAUSES; ) {
     // Node reports a refused connection as an AggregateError with an empty message.
-    link = link.cause ?? (link instanceof AggregateError ? link.errors[0] : undefined);
-    if (link instanceof Error) causes.push(link);
+    link = link.cause ?? ('errors' in link && Array.isArray(link.errors) ? link.errors[0] : undefined);
+    if (isError(link)) causes.push(link);
   }
   return causes;
 }
 
 function framesOf(error: unknown, mapStack: MapStack): readonly string[] {
-  if (!(error instanceof Error) || typeof error.stack !== 'string') return [];
+  if (!isError(error) || typeof error.stack !== 'string') return [];
   // The stack starts with the unredacted message, whose lines could pass for frames.
   const trace = error.stack.replace(`: ${String(error.message)}`, '');
   return mapStack(trace).match(/(?<=^ {4}at ).+/gm) ?? [];

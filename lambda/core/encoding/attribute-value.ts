@@ -90,7 +90,8 @@ function encodeObject(value: object, path: string, depth: number): AttributeValu
     return { L: Array.from(value, (member: unknown, index) => encodeValue(member, `${path}[${index}]`, depth + 1)) };
   }
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) {
+  // Not compared with `Object.prototype`, which differs between realms such as Jest's sandbox.
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     return refuse(path, `is ${nameOfClass(prototype)}; store a string, a number or a plain object`);
   }
   return { M: encodeMembers(value, path, depth + 1) };
