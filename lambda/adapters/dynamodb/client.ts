@@ -1,7 +1,6 @@
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { once } from '../../core/once.ts';
 import { clientLimits } from '../client-limits.ts';
-import { collectWithin, OneShotSha256 } from '../client-tuning.ts';
 
 /** DynamoDB answers in single-digit milliseconds. */
 const REQUEST_TIMEOUT_MS = 1000;
@@ -10,8 +9,6 @@ export function createDynamoClient(): DynamoDBClient {
   const client = new DynamoDBClient({
     ...clientLimits(REQUEST_TIMEOUT_MS),
     cacheMiddleware: true,
-    sha256: OneShotSha256,
-    streamCollector: collectWithin(REQUEST_TIMEOUT_MS),
   });
   // The SDK would rebuild its user agent from a dozen settings for every request.
   client.middlewareStack.remove('getUserAgentMiddleware');
