@@ -59,7 +59,8 @@ export function installModules(dependencies: Dependencies, cpu: Cpu, folder: str
 
     const { status, stderr } = spawnSync(
       `npm install --prefix=. --os=linux --cpu=${cpu} --libc=glibc --include=optional --ignore-scripts --no-bin-links --prefer-offline --no-audit --no-fund --no-update-notifier --loglevel=error`,
-      { cwd: staging, shell: true, encoding: 'utf8' },
+      // `npm run` exports allow-scripts from .npmrc, and npm rejects it as a variable.
+      { cwd: staging, env: { ...process.env, npm_config_allow_scripts: undefined }, shell: true, encoding: 'utf8' },
     );
     if (status !== 0)
       throw new UserError(`bundling.nodeModules: npm install failed for linux-${cpu}.\n${stderr.trim()}`);
