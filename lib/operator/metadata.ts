@@ -1,4 +1,4 @@
-import { Stack } from 'aws-cdk-lib';
+import { Stack, Token } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 import { snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
 import type { ReceiverProps } from '../config/receiver-props.ts';
@@ -8,7 +8,8 @@ import type { Parts } from '../parts.ts';
  * Describes the receiver to tools: the template's metadata has the sources, for the CLI, and the cloud assembly's manifest has
  * the resources, for the local emulator.
  */
-export function addMetadata(scope: Construct, parts: Parts, { entry, inputs = [], secrets = {} }: ReceiverProps): void {
+export function addMetadata(scope: Construct, parts: Parts, props: ReceiverProps): void {
+  const { entry, inputs = [], secrets = {}, bundling = {} } = props;
   const { settings, sources, path, storage, secret, deliveries, reconciliation, history } = parts;
   const { queues: eventsQueues } = parts.retries;
   const { queues: outboxQueues } = parts.outbox;
@@ -22,6 +23,13 @@ export function addMetadata(scope: Construct, parts: Parts, { entry, inputs = []
     path,
     entry,
     inputs,
+    // For commands that import the entry.
+    loadWith: {
+      environment: Object.fromEntries(
+        Object.entries(settings.environment).filter(([, value]) => !Token.isUnresolved(value)),
+      ),
+      bundling,
+    },
     secrets: Object.fromEntries(Object.entries(secrets).map(([key, { secretArn }]) => [key, secretArn])),
     tables: {
       ...Object.fromEntries(storage.userTables.map(({ key, table }) => [key, table.tableName])),
