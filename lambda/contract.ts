@@ -133,7 +133,7 @@ export const TOTALS_ONLY: ReadonlySet<MetricName> = new Set([
 export const LOG_FIELDS = {
   /** `event outcome` on every outcome line. */
   message: 'message',
-  /** The result, such as `processed`, `duplicate` or `rejected`. */
+  /** The result, such as `processed`, `duplicate` or `unauthenticated`. */
   outcome: 'outcome',
   /** The source name. */
   source: 'source',
@@ -151,6 +151,16 @@ export const LOG_FIELDS = {
   count: 'count',
   /** Which signing secret matched; 0 is the current one. */
   secretIndex: 'secretIndex',
+  /** The name of a failed attempt's error. */
+  errorName: 'errorName',
+  /** Its message, truncated. */
+  errorMessage: 'errorMessage',
+  /** The file, line and column in your code. */
+  errorLocation: 'errorLocation',
+  /** Its `cause` chain, one per line. */
+  errorCauses: 'errorCauses',
+  /** Its source-mapped stack frames. */
+  errorStack: 'errorStack',
 } as const;
 
 /** The `message` of an outcome line. */

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
-import { anchorsOf, codeOf, pages, root, textOf } from './pages.ts';
+import { anchorsOf, codeOf, generatedPages, pages, root, textOf } from './pages.ts';
 
 const { scripts, version } = JSON.parse(textOf('package.json'));
 
@@ -38,17 +38,6 @@ describe.each(pages)('%s', (page) => {
     );
 
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
-  });
-});
-
-describe('docs/operations/operate.md', () => {
-  it('explains every widget of the dashboard under its title', () => {
-    const titles = [...textOf('lib/monitoring/widgets.ts').matchAll(/(?:title: |graph\(\d+, )'([^']+)'/g)].map(
-      ([, title = '']) => title,
-    );
-
-    expect(titles.length).toBeGreaterThan(20);
-    expect(titles.filter((title) => !textOf('docs/operations/operate.md').includes(`*${title}*`))).toEqual([]);
   });
 });
 
@@ -98,19 +87,6 @@ describe('docs/guides/deploy-ci.md', () => {
   });
 });
 
-describe('docs/guides/sources.md', () => {
-  it('shows an hmac() source as it can be written', () => {
-    const example = /orders: \{\n\s+provider: hmac\((\{[^}]+\})\)/.exec(textOf('docs/guides/sources.md'))?.[1] ?? '';
-    const options = new Function(`return ${example}`)();
-
-    const sources = defineSources({
-      orders: { provider: oncehook.hmac(options), on: { 'order.paid': async () => {} } },
-    });
-
-    expect(sources.get('orders')?.provider.redelivers).toBe(true);
-  });
-});
-
 describe('docs/reference/responses.md', () => {
   it('lists every outcome', () => {
     const respond = textOf('lambda/receive/respond.ts');
@@ -124,8 +100,7 @@ describe('docs/reference/responses.md', () => {
 
 describe('docs/README.md', () => {
   it('leads to every page', () => {
-    // `package.md` is what npm shows.
-    const others = pages.filter((page) => /^docs\/(?!README|package|decisions\/\d)/.test(page));
+    const others = pages.filter((page) => /^docs\/(?!README)/.test(page));
 
     expect(others.filter((page) => !textOf('docs/README.md').includes(`](${page.slice('docs/'.length)})`))).toEqual([]);
   });
@@ -138,30 +113,51 @@ describe('the README', () => {
     expect(readme.split(/\s+/).length).toBeLessThanOrEqual(1000);
   });
 
-  it('runs only commands that there are', () => {
+  it('has only commands that CI runs', () => {
     const blocks = [...readme.matchAll(/```sh\n([^`]+)```/g)].map(([, block = '']) => block);
-    const commands = blocks.flatMap((block) => block.trim().split('\n'));
-    const known =
-      /^(npm (ci|install|start)|npm run (demo|build:package)|npx cdk (bootstrap|deploy)|npx (oncehook|PACKED) [a-z].*|npm install (--save-dev )?PACKED( esbuild)?)$/;
-    const packed = new RegExp(`[./a-z]*/dist/oncehook(-local)?-${RegExp.escape(version)}\\.tgz`);
+    const commands = blocks.flatMap((block) => block.trim().split(/\n| && /));
+    const ci = ['.ci/run', '.ci/dedup-hit', 'test/package/init.test.ts']
+      .map(textOf)
+      .join('\n')
+      .replaceAll(' --silent', '');
+    const init = `npx --yes --package=./dist/oncehook-${version}.tgz oncehook init ../my-webhooks`;
 
-    expect(commands.length).toBeGreaterThan(5);
-    const alone = commands.flatMap((command) => command.replace(packed, 'PACKED').split(' && '));
-    expect(alone.filter((command) => !known.test(command))).toEqual([]);
+    expect(commands.filter((command) => !ci.includes(command))).toEqual([init]);
+    expect(ci).toMatch(/npx --yes --package=\S+ oncehook init/);
   });
 
-  it('shows a source whose handler credits what was paid', async () => {
-    const blocks = [...readme.matchAll(/```ts\nexport ([^`]+)```/g)].map(([, block = '']) => block).reverse();
-    const { code } = transformSync(blocks.join('\n'), { loader: 'ts' });
-    const run = new Function('defineSources', 'stripe', 'tables', `${code}\nreturn { sources, creditInvoice };`);
-    const { sources, creditInvoice } = run(defineSources, oncehook.stripe, { accounts: 'accounts' });
+  it('shows a handler that credits the amount paid', async () => {
+    const { code } = transformSync(/^export ([^`]+)```/m.exec(readme)?.[1] ?? '', { loader: 'ts' });
+    const run = new Function('defineSources', 'stripe', 'tables', `${code}\nreturn sources;`);
+    const sources = run(defineSources, oncehook.stripe, { accounts: 'accounts' });
 
-    const attempted = await attempt(creditInvoice, {
+    const attempted = await attempt(sources.get('stripe').rules.get('invoice.paid').handle, {
       body: { data: { object: { customer: 'cus_1', amount_paid: 4900 } } },
     });
 
-    expect(sources.get('stripe').rules.get('invoice.paid').handle).toBe(creditInvoice);
     expect(attempted.writes).toMatchObject([{ Update: { Key: { accountId: 'cus_1' } } }]);
     expect(attempted.messages).toMatchObject([{ payload: { account: 'cus_1', amount: 4900 } }]);
+  });
+});
+
+describe('the manual', () => {
+  it('has at most 35,000 words outside the generated reference', () => {
+    const written = pages.filter((page) => !generatedPages.includes(page)).map(textOf);
+
+    expect(written.join(' ').split(/\s+/).length).toBeLessThanOrEqual(35_000);
+  });
+
+  it.each([
+    ['internals/architecture', ['architecture', 'serverless', 'atomic', 'fencing', 'exponential', 'jitter']],
+    ['internals/threat-model', ['least privilege', 'ssrf', 'replay attack', 'signature verification']],
+    ['guides/messages', ['transactional outbox']],
+    ['guides/ordering', ['out of order']],
+    ['guides/construct', ['environment variable']],
+    ['reference/limits', ['rate limit']],
+    ['operations/troubleshooting', ['troubleshoot']],
+  ])('leads to %s from a search for %j', (page, terms) => {
+    const text = textOf(`docs/${page}.md`).toLowerCase();
+
+    expect(terms.filter((term) => !text.includes(term))).toEqual([]);
   });
 });

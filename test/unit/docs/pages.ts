@@ -24,8 +24,18 @@ export const anchorOf = (heading: string): string =>
     .trim()
     .replaceAll(' ', '-');
 
-export const anchorsOf = (page: string): readonly string[] =>
-  [...textOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
+/** The anchors of a page's headings, numbered when repeated, and its explicit ones. */
+export function anchorsOf(page: string): readonly string[] {
+  const text = textOf(page);
+  const seen = new Map<string, number>();
+  const headings = [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => {
+    const anchor = anchorOf(heading);
+    const count = seen.get(anchor) ?? 0;
+    seen.set(anchor, count + 1);
+    return count === 0 ? anchor : `${anchor}-${count}`;
+  });
+  return [...headings, ...[...text.matchAll(/<a id="([^"]+)"/g)].map(([, id = '']) => id)];
+}
 
 /** Code of a page: its blocks of commands, line by line, and what stands between backticks. */
 export function codeOf(page: string): readonly string[] {
