@@ -3,6 +3,7 @@ import { summaryOf } from '../events/event-summary.ts';
 import { type EventQuery, listEvents } from '../events/list-events.ts';
 import { matches } from '../events/search-history.ts';
 import { findEvent } from '../events/show-event.ts';
+import { requireSourceName } from '../known-source.ts';
 import type { EventPage } from './api.ts';
 
 const PAGE_SIZE = 50;
@@ -10,13 +11,14 @@ const PAGE_SIZE = 50;
 /** Lists one page of events. `q` is an exact event ID or tag; ID matches lead the first page. */
 export async function searchEvents(
   services: EventServices,
-  sources: readonly string[],
   { q, ...filter }: EventQuery & { readonly q?: string },
 ): Promise<EventPage> {
+  requireSourceName(services.deployment, filter.source);
   if (q === undefined) return listEvents(services, { ...filter, limit: PAGE_SIZE });
+  const sources = filter.source === undefined ? services.deployment.sourceNames : [filter.source];
   const [tagged, ...found] = await Promise.all([
     services.history === undefined ? undefined : listEvents(services, { ...filter, tag: q, limit: PAGE_SIZE }),
-    ...(filter.source === undefined ? sources : [filter.source]).map((source) => findEvent(services, source, q)),
+    ...sources.map((source) => findEvent(services, source, q)),
   ]);
   const byId = found.flatMap((event) => (event !== undefined && matches(event, filter) ? [summaryOf(event)] : []));
   const byTag = tagged?.events.filter(({ key }) => !byId.some((event) => event.key === key)) ?? [];

@@ -92,3 +92,9 @@ it('uses the running emulator without --stack', async () => {
 it('fails at startup when there is nothing to connect to', async () => {
   await expect(runConsole([], { ONCEHOOK_STATE_FILE: join(folder, 'absent.json') })).rejects.toThrow('--stack');
 });
+
+it('reports a misspelt source filter instead of an empty list', async () => {
+  const response = await fetch(`${aws.consoleUrl}api/events?source=strpe`);
+
+  expect(await response.text()).toContain('Available sources: stripe, github');
+});

@@ -119,7 +119,7 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
 
   app.get('/events', async (c) => {
     const search = parse(SEARCH, c.req.query());
-    return c.json(await searchEvents(await services(), (await connect()).deployment.sourceNames, search));
+    return c.json(await searchEvents(await services(), search));
   });
   app.get('/event', async (c) => {
     const { source, eventId } = parse(EVENT, c.req.query());
