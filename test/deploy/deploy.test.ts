@@ -73,9 +73,10 @@ describe('a project made by init', () => {
     app = deployedApp(place, project, 'Webhooks', signingSecret);
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const tarball = join(root, `dist/oncehook-${version}.tgz`);
-    // With what reaches the registry, and not the emulator.
-    execFileSync('npx', ['--yes', `--package=${tarball}`, 'oncehook', 'init', 'webhooks'], { cwd: folder });
-    execFileSync('npm', ['install', '--prefer-offline'], { cwd: project });
+    // npm exports the checkout's script approval to this process, then rejects it in a nested install.
+    const env = { ...process.env, npm_config_allow_scripts: undefined };
+    execFileSync('npx', ['--yes', `--package=${tarball}`, 'oncehook', 'init', 'webhooks'], { cwd: folder, env });
+    execFileSync('npm', ['install', '--prefer-offline'], { cwd: project, env });
     await app.deploy();
     await app.setSecret('stripe');
   });
