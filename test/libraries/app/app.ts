@@ -1,0 +1,30 @@
+import { App, Stack } from 'aws-cdk-lib';
+import { Architecture } from 'aws-cdk-lib/aws-lambda';
+import { Oncehook } from 'oncehook/cdk';
+
+const { API_URL = '', DATABASE_URL = '', DEPLOY_FOR, WITHOUT } = process.env;
+const bundling = {
+  nodeModules: ['sharp'],
+  // The drivers that knex supports besides pg.
+  externalModules: [
+    'better-sqlite3',
+    'mariadb',
+    'mysql',
+    'mysql2',
+    'oracledb',
+    'pg-query-stream',
+    'sqlite3',
+    'tedious',
+  ],
+};
+
+// With DEPLOY_FOR, even the local emulator gets the assets of a deployment.
+const app = new App({ postCliContext: DEPLOY_FOR === undefined ? {} : { 'aws:cdk:bundling-stacks': ['**'] } });
+new Oncehook(new Stack(app, 'Libraries'), 'Webhooks', {
+  entry: 'webhooks.ts',
+  environment: { API_URL, DATABASE_URL, STRIPE_KEY: 'sk_test_placeholder' },
+  architecture: DEPLOY_FOR === 'x64' ? Architecture.X86_64 : Architecture.ARM_64,
+  bundling: Object.fromEntries(Object.entries(bundling).filter(([option]) => option !== WITHOUT)),
+  receiveTimeoutSeconds: 29,
+  receiveMemoryMb: 1024,
+});
