@@ -46,8 +46,10 @@ void run(process.argv.slice(2), {
   createProject: (folder, template) => createProject(folder, root, version, template),
   startLocalAws: (options) => startLocalAws(project, options, root),
   // ONCEHOOK_SOURCES is the deprecated name of ONCEHOOK_ENTRY.
-  loadSources: async (entry) =>
-    loadSources(entry ?? process.env['ONCEHOOK_SOURCES'] ?? readState()?.entry ?? findEntry(project)),
+  async loadSources(entry = process.env['ONCEHOOK_SOURCES']) {
+    const state = readState();
+    return loadSources(entry ?? state?.entry ?? findEntry(project), state?.loadWith);
+  },
   readLocalState: readState,
   readFile: readBody,
   writeNewFile,

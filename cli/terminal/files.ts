@@ -5,23 +5,45 @@ import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { compileEntry } from '../../lib/bundling/compile-entry.ts';
 import { decodeLocalState, type LocalState } from '../local-state.ts';
 
+/** The construct's props that affect importing the entry. */
+interface LoadOptions {
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly bundling?: Parameters<typeof compileEntry>[2];
+}
+
 /**
- * Imports the user's sources, by the app's own esbuild: they may be written in all that a deploy takes.
+ * Compiles and imports the application's sources.
  *
  * @param file A relative path counts from the working directory.
  * @throws UserError with the module's own reason when it cannot be used.
  */
-export async function loadSources(file: string): Promise<Sources> {
-  const code = await compileEntry(file, import.meta.resolve('oncehook'));
+export async function loadSources(file: string, { environment = {}, bundling }: LoadOptions = {}): Promise<Sources> {
+  const code = await compileEntry(file, import.meta.resolve('oncehook'), bundling);
   const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
   let module: { readonly sources?: unknown };
   try {
-    module = await import(url);
+    module = await importWith(environment, url);
   } catch (error) {
-    throw new UserError(`Cannot load ${file}: ${oneLine(error).replace(url, file)}`);
+    throw new UserError(
+      `Cannot load ${file}: ${oneLine(error).replace(url, file)} (if it reads environment variables at import, set them for this command)`,
+    );
   }
   if (isSources(module.sources)) return module.sources;
   throw new UserError(`${file} must export \`sources\`, created with defineSources().`);
+}
+
+/** Restores the variables afterwards, so that an `AWS_*` value meant for the functions cannot redirect the CLI. */
+async function importWith(environment: Readonly<Record<string, string>>, url: string): Promise<object> {
+  const before = { ...process.env };
+  Object.assign(process.env, environment);
+  try {
+    return await import(url);
+  } finally {
+    for (const name of Object.keys(environment)) {
+      if (before[name] === undefined) delete process.env[name];
+      else process.env[name] = before[name];
+    }
+  }
 }
 
 /**

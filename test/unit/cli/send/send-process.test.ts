@@ -138,7 +138,11 @@ describe('oncehook send, as a process', () => {
 
     const run = await runCli(['send', 'stripe', 'invoice.paid'], { env: { ONCEHOOK_ENTRY: file } });
 
-    expect(run).toEqual({ code: 1, stdout: '', stderr: `oncehook: Cannot load ${file}: half written\n` });
+    expect(run).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: `oncehook: Cannot load ${file}: half written (if it reads environment variables at import, set them for this command)\n`,
+    });
   });
 
   it('names a sources module that cannot import, and does not print it', async () => {
