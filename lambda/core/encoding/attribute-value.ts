@@ -91,7 +91,7 @@ function encodeObject(value: object, path: string, depth: number): AttributeValu
   }
   const prototype: unknown = Object.getPrototypeOf(value);
   // Not compared with `Object.prototype`, which differs between realms such as Jest's sandbox.
-  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) {
+  if (prototype !== null && !Object.hasOwn(Object(prototype), 'isPrototypeOf')) {
     return refuse(path, `is ${nameOfClass(prototype)}; store a string, a number or a plain object`);
   }
   return { M: encodeMembers(value, path, depth + 1) };
