@@ -32,13 +32,16 @@ interface Change {
   readonly hasTwin: boolean;
 }
 
-/** 600 credits and 200 plan changes. A quarter of each also arrives through a second source. */
+/**
+ * 600 credits and 200 plan changes, 200 of which also arrive through a second source. All or none of a plan's changes
+ * have twins, because only events that call `alsoOnce` are ordered across sources.
+ */
 const CHANGES = Array.from(
   { length: 800 },
   (_, n): Change =>
     n % 4 === 0
-      ? { type: 'plan', account: `p${Math.floor(n / 32)}`, n: n + 1, hasTwin: n % 128 < 32 && n < 776 }
-      : { type: 'credit', account: `c${n % 101}`, n: n + 1, hasTwin: n % 16 < 4 },
+      ? { type: 'plan', account: `p${Math.floor(n / 32)}`, n: n + 1, hasTwin: n % 160 < 32 }
+      : { type: 'credit', account: `c${n % 101}`, n: n + 1, hasTwin: n % 16 < 4 || n % 80 === 5 },
 );
 const EVENTS = CHANGES.flatMap((change) =>
   (change.hasTwin ? ['a', 'b'] : ['a']).map((source) => ({ source, id: `evt_${change.n}`, change })),

@@ -133,6 +133,21 @@ export const ORDER_CASES = {
     expect(await planOf(f)).toBe('canceled');
   },
 
+  async 'orders an event without a name only within its source, as a DynamoDB handler does'(f) {
+    for (const store of ['dynamodb', 'sql']) {
+      const apply = async ({ source }: { source: string }, work: { alsoOnce(name: string): void }) => {
+        if (source === 'thin') work.alsoOnce(store);
+      };
+      const rule = {
+        order: { ...order, resource: () => store },
+        handle: store === 'sql' ? f.db.handler(apply) : apply,
+      };
+      await f.send(rule, { id: store, source: 'snapshot', sequence: 2 });
+
+      expect(await f.send(rule, { id: store, source: 'thin', sequence: 1 })).toMatchObject({ kind: 'processed' });
+    }
+  },
+
   async 'gives a cleared name to exactly one more twin'(f) {
     await f.send(twin(f));
     await f.clear('also:#payment');
