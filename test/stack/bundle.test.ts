@@ -192,7 +192,7 @@ describe('what a module declares', () => {
     [
       'that throws',
       `${SOURCES}\nthrow new TypeError('no such thing');`,
-      new RegExp(`webhooks\\.ts cannot be loaded: TypeError: no such thing \\(.*webhooks\\.ts:4:7\\)$`, 'm'),
+      /webhooks\.ts cannot be loaded: TypeError: no such thing \(.*webhooks\.ts:4:7\)$/m,
     ],
     ['that ends the process', `${SOURCES}process.exit(3);`, /webhooks\.ts cannot be loaded: the process exited with 3/],
     [
