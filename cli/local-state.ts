@@ -1,5 +1,6 @@
 import { UserError } from '../lambda/core/user-error.ts';
 import { valueAt } from '../lambda/providers/engine/read-location.ts';
+import type { BundlingOptions } from '../lib/bundling/options.ts';
 
 /** The state file of a running local emulator. `cli/aws/resources.ts` reads more of it. */
 export interface LocalState {
@@ -9,6 +10,8 @@ export interface LocalState {
   readonly webhooksUrl: string;
   /** The module of the sources; a running one may not say it. */
   readonly entry?: string;
+  /** The environment and bundling options with which the CLI imports the entry module. */
+  readonly loadWith?: { readonly environment?: Readonly<Record<string, string>>; readonly bundling?: BundlingOptions };
   /** The encoded sources. Earlier versions of the emulator do not write them. */
   readonly sourceSnapshots?: readonly string[];
   readonly region: string;

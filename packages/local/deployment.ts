@@ -60,6 +60,7 @@ export interface Deployment {
   webhooksPath(): string;
   /** The user's module, where the app says it. */
   entry(): string | undefined;
+  loadWith(): unknown;
   tables(): Readonly<Record<string, string>>;
   /** URLs for people and tests, past the gateway. */
   queues(): Readonly<Record<string, string>>;
@@ -88,7 +89,11 @@ export function createDeployment({
   onWarning,
 }: DeploymentDeps): Deployment {
   let deployed: DeployedStack | undefined;
-  let described: Pick<Receiver, 'sources' | 'path' | 'entry'> = { sources: [], path: '', entry: undefined };
+  let described: Pick<Receiver, 'sources' | 'path' | 'entry' | 'loadWith'> = {
+    sources: [],
+    path: '',
+    entry: undefined,
+  };
   let names: StackNames = {
     tables: {},
     queues: {},
@@ -146,6 +151,7 @@ export function createDeployment({
     sources: () => described.sources,
     webhooksPath: () => described.path,
     entry: () => described.entry,
+    loadWith: () => described.loadWith,
     tables: () => names.tables,
     queues: () => Object.fromEntries(Object.entries(names.queues).map(([key, name]) => [key, sqs.urlOf(name)])),
     buckets: () => names.buckets,

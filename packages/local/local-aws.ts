@@ -30,6 +30,8 @@ export interface LocalAws {
   readonly sources: readonly SourceDescription[];
   /** The module that declares them, where the app says it. */
   readonly entry: string | undefined;
+  /** The environment and bundling options with which the CLI imports the entry module. */
+  readonly loadWith?: unknown;
   /** Where deliveries of a source go. */
   webhookUrl(source: string): string;
   /** Names of the tables by `inbox`, `outbox`, `sequences` and the keys of the user's tables. */

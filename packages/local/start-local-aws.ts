@@ -177,6 +177,9 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     get entry() {
       return deployment.entry();
     },
+    get loadWith() {
+      return deployment.loadWith();
+    },
     webhookUrl: (source) => `${aws.webhooksUrl}/${source}`,
     get tables() {
       return deployment.tables();

@@ -14,6 +14,7 @@ export type LocalState = Pick<
   | 'webhooksUrl'
   | 'consoleUrl'
   | 'entry'
+  | 'loadWith'
   | 'region'
   | 'credentials'
   | 'endpoints'
@@ -44,6 +45,7 @@ export const stateOf = (aws: LocalAws): LocalState => ({
   webhooksUrl: aws.webhooksUrl,
   consoleUrl: aws.consoleUrl,
   entry: aws.entry,
+  loadWith: aws.loadWith,
   region: aws.region,
   credentials: aws.credentials,
   endpoints: aws.endpoints,

@@ -47,6 +47,7 @@ describe('the project’s own stack on the local emulator', () => {
 
     expect(state).toEqual({
       v: 1,
+      loadWith: expect.objectContaining({ environment: {} }),
       sourceSnapshots: [expect.any(String), expect.any(String), expect.any(String)],
       apiUrl: aws.apiUrl,
       consoleUrl: aws.consoleUrl,

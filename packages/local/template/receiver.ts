@@ -36,6 +36,8 @@ export interface Receiver {
   readonly metricNamespace: unknown;
   /** The user's module, where the construct makes the functions. */
   readonly entry: string | undefined;
+  /** The environment and bundling options with which the CLI imports the entry module. */
+  readonly loadWith?: unknown;
   /** Files that its functions are made of, where the construct makes them. */
   readonly inputs: readonly string[];
 }
@@ -92,6 +94,7 @@ function decodeReceiver(value: unknown, path: string): Receiver {
     apiKeys: data['apiKeys'],
     metricNamespace: data['metricNamespace'],
     entry: data['entry'] === undefined ? undefined : String(data['entry']),
+    loadWith: data['loadWith'],
     inputs: listOf(data['inputs']).map(String),
   };
 }
