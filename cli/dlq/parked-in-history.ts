@@ -9,7 +9,7 @@ import {
 import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
-import { days, type EpochMs } from '../../lambda/core/time.ts';
+import { days, type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import type { WhoAndWhy } from '../confirm.ts';
 import type { EventServices, HistoryServices } from '../events/event-services.ts';
 import { splitKey } from '../events/event-summary.ts';
@@ -111,7 +111,7 @@ export async function recordDiscard(
     const row = (await inbox.read(record.rowKey ?? record.key))?.row;
     if (row !== undefined && isFinished(row)) return withExpiry({ ...record, state: 'finished' }, now);
     // The discard covers deliveries received up to its time, even if this machine's clock is slow.
-    const at = deadLetter.envelope.receivedAt > now ? deadLetter.envelope.receivedAt : now;
+    const at = epochMs(Math.max(deadLetter.envelope.receivedAt, now));
     return withExpiry({ ...record, state: 'discarded', discarded: { at, ...decision } }, now);
   });
 }
