@@ -123,7 +123,8 @@ function identifyAgain(
   isUpgrade = false,
 ): Opened {
   const { headers, contentEncoding, receivedAt } = envelope;
-  const encoding = contentEncoding === undefined ? {} : { 'content-encoding': contentEncoding };
+  const encoding: Readonly<Record<string, string>> =
+    contentEncoding === undefined ? {} : { 'content-encoding': contentEncoding };
   const request = { headers: { ...headers, ...encoding }, body: rawBody, receivedAt };
   const signedHash = hashesUrl(source) ? /^body_([0-9a-f]{64})/.exec(envelope.eventId)?.[1] : undefined;
   const identified = identify(source, request, plainBytes, { signedHash, isUpgrade });
