@@ -44,7 +44,7 @@ import type { EventContext } from './event-context.ts';
 import { claimOrJoin, secondsLeft } from './join.ts';
 import { park } from './release.ts';
 
-export type { Attempt, ProcessDeps };
+export type { ProcessDeps };
 
 export type ProcessEvent = (
   event: InboundEvent,
