@@ -36,7 +36,14 @@ export async function replayEvent(
 ): Promise<void> {
   const queue = await deployment.queue('events');
   const body = await history.toMessage({ ...stored, force: true });
+  let { record } = event;
   if (event.inbox === undefined) {
+    if (record?.rowKey !== undefined) {
+      // The new row has the current ID. The record changes first, so that a second run finds the row after a crash.
+      const moved = { ...record, rowKey: undefined, rowKeyAt: clock.now() };
+      if (!(await history.save(moved))) throw changedMeanwhile();
+      record = { ...moved, revision: moved.revision + 1 };
+    }
     const rawBody = stored.body.bytes;
     const entry = { at: toIso(clock.now()), ...decision, was: 'cleared', processedAt: undefined } as const;
     const created = await inbox.createCleared(
@@ -48,5 +55,5 @@ export async function replayEvent(
     await clearEvent(inbox, clock, event.inbox, decision);
   }
   await queue.send({ body, attributes: {}, fifo: undefined, tenant: stored.source });
-  if (event.record !== undefined) await markQueued(history, event.record, clock.now());
+  if (record !== undefined) await markQueued(history, record, clock.now());
 }

@@ -72,8 +72,10 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       if (source === undefined || source.history === false) return processEvent(event, context, invocation);
 
       let mayBeRetained = Promise.resolve(isWorker);
+      let rowKey: string | undefined;
       const onClaimed = async (claim: Claim): Promise<void> => {
-        const rowKey = claim.event.key === event.key ? undefined : claim.event.key;
+        // After a claim under an earlier ID, a second claim only closes the row under the current one.
+        if (claim.event.key !== event.key) rowKey = claim.event.key;
         const change = changeOf(source, event, isWorker ? 'queued' : 'accepted');
         // An earlier attempt's write may still be queued, so the record alone does not settle it.
         const isRetry = claim.attempts > 1 || claim.lastError !== undefined;
@@ -103,7 +105,8 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
         const change = changeOf(source, event, kind, outcome);
         // The receiver has already sent the message, and a worker may have finished it.
         const at = isWorker ? change.at : event.receivedAt;
-        return [{ ...change, at, backfillUntil: endOfWindow(event, deps.window) }];
+        const ignoredHash = kind === 'ignored' ? event.bodyHash : undefined;
+        return [{ ...change, at, ignoredHash, backfillUntil: endOfWindow(event, deps.window) }];
       });
       await write(changes);
     },

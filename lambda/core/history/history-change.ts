@@ -21,6 +21,8 @@ export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | '
   readonly failure?: FailedAttempt | undefined;
   /** Set when an attempt started: the SHA-256 of the body that the handler received. */
   readonly claimedHash?: string | undefined;
+  /** Set for an ignored event: the SHA-256 of its body, which identifies it under an earlier ID. */
+  readonly ignoredHash?: string | undefined;
 }
 
 /** Two rounds of the default `maxAttempts`. Every write is billed for the size of the whole record. */
@@ -28,9 +30,8 @@ const MAX_FAILURES = 10;
 
 /** @returns `record` itself if the change adds nothing. */
 export function applyChange(record: HistoryRecord, change: HistoryChange): HistoryRecord {
-  const { tags, failure, rowKey } = change;
-  let next = applyState(record, change);
-  if (rowKey !== undefined && next.rowKey !== rowKey) next = { ...next, rowKey };
+  const { tags, failure } = change;
+  let next = applyRowKey(applyState(record, change), change);
   if (record.erased !== undefined) return next;
 
   if (next.tags.length === 0 && tags.length > 0) next = { ...next, tags };
@@ -39,6 +40,12 @@ export function applyChange(record: HistoryRecord, change: HistoryChange): Histo
     next = { ...next, failures: [...failures, failure].toSorted((a, b) => a.at - b.at).slice(-MAX_FAILURES) };
   }
   return next;
+}
+
+/** The latest claim names the inbox row. One under the current ID removes `rowKey`. */
+function applyRowKey(record: HistoryRecord, { claimedHash, rowKey, at }: HistoryChange): HistoryRecord {
+  if (claimedHash === undefined || rowKey === record.rowKey || at < (record.rowKeyAt ?? 0)) return record;
+  return { ...record, rowKey, rowKeyAt: at };
 }
 
 function applyState(record: HistoryRecord, { state, at, parkReason, envelope }: HistoryChange): HistoryRecord {

@@ -48,6 +48,8 @@ export interface HistoryRecord {
   readonly bodyId?: string | undefined;
   /** The inbox key, if the event continued under an earlier ID rule. */
   readonly rowKey?: string | undefined;
+  /** When `rowKey` was last set or removed. Earlier claims that arrive late do not override it. */
+  readonly rowKeyAt?: EpochMs | undefined;
   /** For an ignored event: the end of the dedup window in force at its receipt. Absent if that was `forever`. */
   readonly backfillUntil?: EpochMs | undefined;
   readonly parkReason?: ParkReason | undefined;
