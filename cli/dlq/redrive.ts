@@ -130,9 +130,14 @@ async function sendEvent(
   return { kind: 'redriven', forced };
 }
 
-/** Beyond the dedup window, only an inbox row (a parked event has one) proves whether the event was applied. */
+/**
+ * Beyond the dedup window, only an inbox row (a parked event has one) proves whether the event was applied. A batch's
+ * row proves nothing about its entries.
+ */
 const isForgotten = async ({ inbox, clock, window }: RedriveDeps, envelope: Envelope, key: string): Promise<boolean> =>
-  window !== undefined && mayBeForgotten(envelope, clock.now(), window) && (await inbox.read(key)) === undefined;
+  window !== undefined &&
+  mayBeForgotten(envelope, clock.now(), window) &&
+  (envelope.itemIndex === 'all' || (await inbox.read(key)) === undefined);
 
 /** At most ten messages at a time, and none after an interruption. */
 async function* wanted(

@@ -1,5 +1,6 @@
-import { type DynamoDBClient, GetItemCommand } from '@aws-sdk/client-dynamodb';
+import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { SQSClient } from '@aws-sdk/client-sqs';
+import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { createHistoryBodies } from '../adapters/history/history-bodies.ts';
 import { createHistoryQueue, decodeHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createHistoryTable } from '../adapters/history/history-table.ts';
@@ -7,18 +8,21 @@ import type { ObjectStore } from '../adapters/s3/body-store.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { withTimeout } from '../adapters/with-timeout.ts';
 import { retryWait } from '../core/backoff.ts';
+import type { InboundEvent } from '../core/event.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import { summarise } from '../core/outcome.ts';
-import type { Chance, Invocation } from '../core/ports.ts';
+import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { seconds } from '../core/time.ts';
 import type { Environment, HistoryConfig } from '../environment.ts';
 import { cleanUpBodies } from '../history/clean-up-bodies.ts';
+import { omitDiscarded } from '../history/discarded-entries.ts';
 import { createDurableWrite, WRITES_AT_ONCE } from '../history/durable-writes.ts';
 import { createRecorder, type Recorder, type RecorderDeps } from '../history/recorder.ts';
 import { createWriteChange } from '../history/write-change.ts';
 
-export interface HistoryParts extends Pick<RecorderDeps, 'sources' | 'clock' | 'telemetry'> {
+export interface HistoryParts extends Pick<RecorderDeps, 'sources' | 'telemetry'> {
+  readonly clock: Clock;
   readonly chance: Chance;
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
   readonly sqs: Pick<SQSClient, 'send'>;
@@ -31,6 +35,7 @@ export interface HistoryParts extends Pick<RecorderDeps, 'sources' | 'clock' | '
 export interface History extends Recorder {
   /** Performs the writes in a message of the history queue. */
   writeQueued(message: QueueMessage): Promise<MessageFate>;
+  omitDiscarded(entries: readonly InboundEvent[]): Promise<readonly InboundEvent[]>;
   cleanUp(invocation: Invocation): Promise<void>;
 }
 
@@ -47,10 +52,8 @@ export function createHistory(
   const { objects, queueUrl, bucket, days } = history;
   const table = createHistoryTable(dynamodb, history.table);
   const historyBodies = createHistoryBodies(dynamodb, history.table, objects);
-  const hasInboxRow = async (key: string): Promise<boolean> =>
-    (await dynamodb.send(new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: key } } }))).Item !==
-    undefined;
-  const writeChange = createWriteChange({ table, historyBodies, bodies: objects, hasInboxRow, clock, bucket, days });
+  const inbox = createInboxStore(dynamodb, { inbox: config.inboxTable, outbox: undefined, sequences: undefined });
+  const writeChange = createWriteChange({ table, historyBodies, bodies: objects, inbox, clock, chance, bucket, days });
   const write = createDurableWrite({
     write: writeChange,
     queue: createHistoryQueue(sqs, queueUrl, objects),
@@ -77,6 +80,7 @@ export function createHistory(
         return 'keep';
       }
     },
+    omitDiscarded: (entries) => omitDiscarded({ table, inbox, clock }, entries),
     cleanUp: (invocation) => cleanUpBodies({ table, historyBodies, clock }, invocation),
   };
 }

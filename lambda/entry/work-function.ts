@@ -6,6 +6,7 @@ import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import type { Sources } from '../authoring/define-sources.ts';
 import { HISTORY } from '../contract.ts';
+import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { BodyStore, Telemetry } from '../core/ports.ts';
 import type { Environment } from '../environment.ts';
 import { createOpenEnvelope } from '../work/open-envelope.ts';
@@ -35,12 +36,14 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     telemetry,
     clock,
     chance,
+    window: dedupWindow(config.dedupWindowDays),
     retryAfterSeconds: config.retryAfterSeconds,
     events: createEventsQueue(retries.sqs, config.eventsQueueUrl),
     deadLetters: createDeadLetters(retries.sqs, config.eventsDlqUrl),
     open: createOpenEnvelope(parts.bodies),
     visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
     processEvent: history?.wrap(apply) ?? apply,
+    omitDiscarded: history?.omitDiscarded,
     ...(history !== undefined && { onEndings: history.onEndings, onUnclaimed: history.onUnclaimed }),
   });
   return retries.during(async (event: unknown, invocation) => {

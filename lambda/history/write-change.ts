@@ -7,17 +7,16 @@ import { OncehookError } from '../core/errors.ts';
 import { applyChange, type HistoryChange } from '../core/history/history-change.ts';
 import { type HistoryDays, type HistoryRecord, hasExpired, newRecord } from '../core/history/history-record.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
-import type { BodyStore, Clock } from '../core/ports.ts';
+import type { BodyStore } from '../core/ports.ts';
 import { asReceived, type Envelope, isStored } from '../core/queue/envelope.ts';
 import { days, plus } from '../core/time.ts';
+import { type IgnoredRecordDeps, ignoredRecord } from './ignored-record.ts';
 
-export interface WriteChangeDeps {
+export interface WriteChangeDeps extends IgnoredRecordDeps {
   readonly table: Pick<HistoryTable, 'read' | 'save'>;
   readonly historyBodies: Pick<HistoryBodies, 'put'>;
   /** Bodies that queue messages point to. */
   readonly bodies: Pick<BodyStore, 'get'>;
-  readonly hasInboxRow: (key: string) => Promise<boolean>;
-  readonly clock: Pick<Clock, 'now'>;
   readonly bucket: string;
   readonly days: HistoryDays;
 }
@@ -77,13 +76,12 @@ const canSkipRead = ({ state, claimedHash, envelope: { body, itemIndex } }: Hist
   body.bytes.length <= MAX_ITEM_BODY_BYTES;
 
 async function firstRecord(deps: WriteChangeDeps, key: string, change: HistoryChange): Promise<HistoryRecord> {
-  const { state, envelope, backfillUntil } = change;
+  const { state, envelope } = change;
   const cut = (type: string): string => cutText(type, MAX_TYPE_CHARACTERS);
   const [type, ...baseTypes] = envelope.types;
   const record = newRecord(key, { ...envelope, types: [cut(type), ...baseTypes.map(cut)] }, deps.days);
   if (state === 'expired') return { ...record, state };
-  // With a row, this is a retry of an event whose handler has since been removed. The row could expire before a backfill.
-  return state === 'ignored' && !(await deps.hasInboxRow(key)) ? { ...record, state, backfillUntil } : record;
+  return state === 'ignored' ? await ignoredRecord(deps, record, change) : record;
 }
 
 /** A retry with a corrected body replaces the first one, unless that is stored separately and would be orphaned. */

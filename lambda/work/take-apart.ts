@@ -1,5 +1,7 @@
 import type { EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Source } from '../authoring/define-sources.ts';
+import type { InboundEvent } from '../core/event.ts';
+import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import type { Clock, Telemetry } from '../core/ports.ts';
 import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { epochMs, milliseconds } from '../core/time.ts';
@@ -8,27 +10,44 @@ import { isWanted } from '../process/rule-for.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
 import type { OnEndings } from '../receive/receive-events.ts';
 
-interface TakeApartDeps {
+export interface TakeApartDeps {
   readonly events: Pick<EventsQueue, 'sendAll'>;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
   readonly onEndings?: OnEndings | undefined;
+  readonly window: DedupWindow;
+  /** Absent when history is off. @throws OncehookError if history is unreadable. */
+  readonly omitDiscarded?: ((entries: readonly InboundEvent[]) => Promise<readonly InboundEvent[]>) | undefined;
 }
+
+const EXPIRED_BATCH = {
+  reason: 'expired',
+  lastError: { name: 'ExpiredBatch', message: 'the batch was redriven after the dedup window' },
+} as const;
+
+/** Whether the entry comes from a batch redriven so late that its applied entries may have no inbox rows left. */
+export const isFromExpiredBatch = ({ parked }: Envelope): boolean =>
+  parked?.reason === EXPIRED_BATCH.reason && parked.lastError?.name === EXPIRED_BATCH.lastError.name;
 
 /**
  * Puts the events of a delivery that was queued as a whole into the queue, each by itself. It is whole because it was too
  * long to be taken apart while its sender waited, or because some of its entries cannot be used; a redrive of those
  * brings all of it. Events that were queued or applied before are duplicates.
  *
+ * A redrive omits discarded entries. Entries never inherit `force`: an operator decides about each one separately.
+ *
  * @returns whether the queue has all of them. If not, or after a crash, the message of the delivery comes again.
  */
 export async function takeApart(
-  { events, clock, telemetry, onEndings }: TakeApartDeps,
+  { events, clock, telemetry, onEndings, window, omitDiscarded }: TakeApartDeps,
   source: Source,
-  { body, force, types: queuedAs }: Envelope,
+  { body, parked, receivedAt, types: queuedAs }: Envelope,
   { items, whole }: IdentifiedDelivery,
 ): Promise<boolean> {
-  const usable = items.flatMap((item) => (item.kind === 'event' ? [item.event] : []));
+  const entries = items.flatMap((item) => (item.kind === 'event' ? [item.event] : []));
+  const isRedrive = parked !== undefined;
+  const usable = isRedrive && omitDiscarded !== undefined ? await omitDiscarded(entries) : entries;
+  const mark = isRedrive && mayBeForgotten({ receivedAt }, clock.now(), window) ? EXPIRED_BATCH : undefined;
   // An earlier release accepted the whole batch for one handler. Entries without one now are parked, not ignored.
   const wasOneEvent = queuedAs[0] !== whole.types[0];
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
@@ -39,7 +58,7 @@ export async function takeApart(
     ...wanted.map((event) => ({ event, outcome: { kind: 'queued', because: 'by-choice', attempt: 0 } as const })),
     ...ignoredEndings,
   ]);
-  const accepted = await events.sendAll(wanted.map((event) => ({ ...toEnvelope(event), body, force })));
+  const accepted = await events.sendAll(wanted.map((event) => ({ ...toEnvelope(event), body, parked: mark })));
   if (accepted.includes(false)) return false;
   for (const { eventId, types } of ignored) {
     const named = { source: source.name, eventId, type: types[0], secretIndex: undefined };

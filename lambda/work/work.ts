@@ -33,9 +33,11 @@ import type { ProcessEvent } from '../process/process-event.ts';
 import { ruleFor } from '../process/rule-for.ts';
 import { redeliveredCopy } from '../process/whole-delivery.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
-import { takeApart } from './take-apart.ts';
+import { isFromExpiredBatch, type TakeApartDeps, takeApart } from './take-apart.ts';
 
-export interface WorkDeps extends Partial<Pick<Recorder, 'onEndings' | 'onUnclaimed'>> {
+export interface WorkDeps
+  extends Partial<Pick<Recorder, 'onEndings' | 'onUnclaimed'>>,
+    Pick<TakeApartDeps, 'window' | 'omitDiscarded'> {
   readonly sources: Sources;
   readonly processEvent: ProcessEvent;
   readonly events: EventsQueue;
@@ -129,7 +131,7 @@ async function workOn(
 ): Promise<EventOutcome | undefined> {
   const source = deps.sources.get(envelope.source);
   const hasHandler = source !== undefined && ruleFor(source, envelope) !== undefined;
-  if (!hasHandler && message.attributes[BACKFILL_ATTRIBUTE] !== undefined) return { kind: 'ignored' };
+  if (!hasHandler && isUnstartedBackfill(message)) return { kind: 'ignored' };
   if (source === undefined) return await parkUnread(deps, envelope, 'unknown-source');
   // It was queued for a handler that was rolled back or renamed, or its source keeps what has none.
   if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
@@ -154,6 +156,10 @@ async function workOn(
   }
 }
 
+/** An earlier receive may have ended the `ignored` state, after which no backfill would queue the event again. */
+const isUnstartedBackfill = ({ attributes, receives }: QueueMessage): boolean =>
+  attributes[BACKFILL_ATTRIBUTE] !== undefined && receives <= 1;
+
 const NOT_QUEUED: EventOutcome = { kind: 'store-down', reason: 'QUEUE_UNAVAILABLE' };
 
 /** Parks what has no row, because nobody could begin to work on it. */
@@ -166,7 +172,7 @@ async function parkUnread(deps: WorkDeps, envelope: Envelope, reason: ParkReason
 const contextOf = (deps: WorkDeps, source: Source, envelope: Envelope, message: QueueMessage): EventContext => ({
   rule: ruleFor(source, envelope),
   deadline: undefined,
-  olderThanWindow: envelope.force ? 'process' : olderThanWindow(source),
+  olderThanWindow: envelope.force ? 'process' : olderThanWindow(source, envelope),
   force: envelope.force,
   copy: copyOf(envelope, message),
   postponedSince: envelope.postponedSince,
@@ -182,8 +188,8 @@ function copyOf({ parked, itemIndex, receivedAt }: Envelope, { sentAt }: QueueMe
 }
 
 /** Whatever is dropped at the door, this was acknowledged: that it grew old in our queue is no reason to lose it. */
-const olderThanWindow = (source: Source): EventContext['olderThanWindow'] =>
-  source.olderThanWindow === 'drop' ? 'park' : source.olderThanWindow;
+const olderThanWindow = (source: Source, envelope: Envelope): EventContext['olderThanWindow'] =>
+  source.olderThanWindow === 'drop' || isFromExpiredBatch(envelope) ? 'park' : source.olderThanWindow;
 
 /** In the form in which a redrive puts it back: as it first was. */
 const park = (

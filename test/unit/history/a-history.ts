@@ -104,6 +104,9 @@ export async function aHistory(options: Options = {}) {
       const on = Object.fromEntries(types.map((type) => [type, count]));
       for (const [name, source] of sourcesWith(on, options)) sources.set(name, source);
     },
+    deployFailing(type: string): void {
+      for (const [name, source] of sourcesWith({ [type]: failing }, options)) sources.set(name, source);
+    },
     effects: async () => (await stage.items('accounts'))[0]?.['effects'] ?? 0,
     setOutage: (isDown: boolean): void =>
       stage.intercept((call) => (isDown && isHistoryCall(call) ? { before: new Error('unavailable') } : undefined)),
@@ -131,10 +134,12 @@ const count: Handler<unknown> = async (_event, work) => {
   work.write({ Update: { TableName: TABLES.accounts, Key: { accountId: 'all' }, ...add } });
 };
 
+const failing = () => Promise.reject(new Error('the ledger is closed'));
+
 function sourcesWith(more: Readonly<Record<string, Handler<unknown>>>, options: Options) {
   const on = {
     paid: count,
-    failing: () => Promise.reject(new Error('the ledger is closed')),
+    failing,
     broken: () => Promise.reject(new Permanent('no such plan')),
     ...more,
   };
@@ -148,6 +153,7 @@ function sourcesWith(more: Readonly<Record<string, Handler<unknown>>>, options: 
     lenient: { ...shop, olderThanWindow: 'process' },
     private: { provider: hmac(SHOP), on, history: false },
     batch: { ...shop, provider: hmac({ ...SHOP, batch: '$' }) },
+    'lenient-batch': { ...shop, provider: hmac({ ...SHOP, batch: '$' }), olderThanWindow: 'process' },
     stripe: { provider: stripe(), on: { 'invoice.paid': count, 'invoice.voided': on.failing } },
   });
 }

@@ -69,6 +69,20 @@ describe('events backfill', () => {
     expect([h.parked(), await h.json('events list')]).toMatchObject([[], [{ status: 'ignored' }]]);
   });
 
+  it('parks an event whose handler is rolled back after a failed attempt', async () => {
+    const h = await aHistory();
+    await h.deliver('e1', 'new');
+    h.deployFailing('new');
+    await h.run('events backfill --yes');
+    expect(await h.work()).toBe('keep');
+
+    h.deploy();
+    h.clock.advance(hours(1));
+    await h.workAll();
+
+    expect(await h.json('dlq list')).toMatchObject([{ eventId: 'e1', reason: 'no-handler' }]);
+  });
+
   it.each([false, true])('skips an applied event whose retry was ignored (first record lost: %s)', async (isLost) => {
     const h = await aHistory();
     h.deploy('new');

@@ -1,0 +1,41 @@
+/**
+ * Decides whether an ignored delivery can be backfilled. If the inbox has the event under any of its IDs, this is a retry
+ * whose handler has since been removed, and that row could expire before a backfill.
+ */
+import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
+import type { HistoryChange } from '../core/history/history-change.ts';
+import type { HistoryRecord } from '../core/history/history-record.ts';
+import { AGE_MARGIN } from '../core/inbox/dedup-window.ts';
+import type { Chance, Clock } from '../core/ports.ts';
+import { fromEnvelope } from '../core/queue/envelope.ts';
+import { epochMs } from '../core/time.ts';
+import { checkEarlierIds } from '../process/earlier-ids.ts';
+
+export interface IgnoredRecordDeps {
+  readonly inbox: Pick<InboxStore, 'read'>;
+  readonly clock: Clock;
+  readonly chance: Chance;
+}
+
+/** Completes the first record of an event that had no handler. */
+export async function ignoredRecord(
+  deps: IgnoredRecordDeps,
+  record: HistoryRecord,
+  { envelope, backfillUntil, ignoredHash = '' }: HistoryChange,
+): Promise<HistoryRecord> {
+  if ((await deps.inbox.read(record.key)) !== undefined) return record;
+
+  // The check needs only the IDs and the hash. It gets no time for retries, because a failed history write is queued.
+  const event = fromEnvelope(envelope, { rawBody: new Uint8Array(), bodyHash: ignoredHash }, undefined);
+  const noRetries = { endsAt: deps.clock.now(), signal: new AbortController().signal };
+  const verdict = await checkEarlierIds(deps, event, false, noRetries);
+  const ignored: HistoryRecord = { ...record, state: 'ignored', backfillUntil };
+  if (verdict.kind === 'process') return ignored;
+  if (verdict.kind !== 'ambiguous') return { ...record, rowKey: verdict.row.key };
+
+  // The worker parks an ambiguous event, but only while the earlier row exists.
+  const { expiresAt } = verdict.row;
+  if (expiresAt === undefined) return ignored;
+  const lastSafe = expiresAt * 1000 - AGE_MARGIN;
+  return { ...ignored, backfillUntil: epochMs(Math.min(backfillUntil ?? lastSafe, lastSafe)) };
+}

@@ -1,0 +1,113 @@
+import { PutItemCommand } from '@aws-sdk/client-dynamodb';
+import { describe, expect, it } from 'vitest';
+import { createInboxStore } from '../../../lambda/adapters/dynamodb/inbox-store.ts';
+import { systemChance } from '../../../lambda/adapters/system.ts';
+import { applyChange } from '../../../lambda/core/history/history-change.ts';
+import { newRecord } from '../../../lambda/core/history/history-record.ts';
+import { bodyEventId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
+import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
+import { days, epochMs, hours, plus } from '../../../lambda/core/time.ts';
+import { ignoredRecord } from '../../../lambda/history/ignored-record.ts';
+import { TABLES } from '../../support/config.ts';
+import { anEvent } from '../../support/events.ts';
+import { aHistory, HISTORY_QUEUE } from './a-history.ts';
+
+/** The first release used `null` as this event's ID. Its current ID is the hash of its body. */
+const body = JSON.stringify({ id: 'null', type: 'new', customer: 'cus_7' });
+const ID = bodyEventId(sha256Hex(body), undefined);
+
+/** Creates a row under the earlier ID, in the state that the handler of `type` leaves. */
+async function withEarlierRow(type: 'paid' | 'broken', rowBody = body) {
+  const h = await aHistory();
+  await h.deliver('template', type, {}, 'private');
+  const [template] = await h.items(TABLES.inbox);
+  const identity = { id: { S: 'shop#null' }, source: { S: 'shop' }, eventId: { S: 'null' } };
+  const Item = { ...template, ...identity, bodyHash: { S: sha256Hex(rowBody) } };
+  await h.stage.client.send(new PutItemCommand({ TableName: TABLES.inbox, Item }));
+  return h;
+}
+
+it.each([
+  ['skips an event applied under its earlier ID', body, false, 0],
+  ['skips such an event when its history write was queued', body, true, 0],
+  ['queues an event whose earlier ID belonged to another event', 'other', false, 1],
+])('backfill %s', async (_title, rowBody, isDown, queued) => {
+  const h = await withEarlierRow('paid', rowBody);
+  await h.passDays(13);
+  h.setOutage(isDown);
+  await h.sendSigned('shop', { body });
+  h.setOutage(false);
+  await h.workAll(HISTORY_QUEUE);
+  await h.passDays(2);
+  h.deploy('new');
+
+  await h.run('events backfill --yes');
+
+  expect(h.queued()).toHaveLength(queued);
+});
+
+it('backfill of an ambiguous event ends before its earlier row expires', async () => {
+  const h = await withEarlierRow('paid', 'other');
+  const rowExpiresAt = h.clock.now() + days(14);
+  await h.passDays(13);
+  const at = h.clock.now();
+  const earlierIds = [{ eventId: 'null', idRule: 1, onOtherBody: 'ambiguous' } as const];
+  const event = anEvent({ source: 'shop', receivedAt: at, idRule: 3, earlierIds });
+  const inbox = createInboxStore(h.stage.client, TABLES);
+
+  const record = await ignoredRecord({ inbox, clock: h.clock, chance: systemChance }, newRecord(event.key, event, 30), {
+    envelope: toEnvelope(event),
+    state: 'ignored',
+    at,
+    tags: [],
+    ignoredHash: event.bodyHash,
+    backfillUntil: plus(at, days(14)),
+  });
+
+  expect(record).toMatchObject({ state: 'ignored', backfillUntil: rowExpiresAt - hours(1) });
+});
+
+describe('an event whose row under an earlier ID has expired', () => {
+  const REPLAY = `events replay shop ${ID} --reason fixed --yes`;
+  const SHOW = `events show shop ${ID}`;
+
+  async function afterExpiry() {
+    const h = await withEarlierRow('broken');
+    h.deploy('new');
+    await h.sendSigned('shop', { body });
+    expect(await h.services.history?.read(`shop#${ID}`)).toMatchObject({ rowKey: 'shop#null' });
+    await h.passDays(20);
+    return h;
+  }
+
+  it('can be replayed repeatedly', async () => {
+    const h = await afterExpiry();
+
+    expect([(await h.run(REPLAY)).code, await h.json(SHOW)]).toMatchObject([0, [{ status: 'queued' }]]);
+    expect((await h.run(REPLAY)).code).toBe(0);
+    await h.workAll();
+    expect(await h.json(SHOW)).toMatchObject([{ status: 'processed', actions: [{ reason: 'fixed' }] }]);
+    await h.run(REPLAY);
+    await h.workAll();
+
+    expect(await h.effects()).toBe(3);
+  });
+
+  it('shows its new row after the provider resends it', async () => {
+    const h = await afterExpiry();
+    h.deployFailing('new');
+
+    await h.sendSigned('shop', { body });
+
+    expect(await h.json(SHOW)).toMatchObject([{ status: 'failed', attempts: 1 }]);
+  });
+
+  it('keeps its new row when the earlier claim is recorded again', () => {
+    const event = anEvent();
+    const claim = { envelope: toEnvelope(event), state: 'accepted', tags: [], claimedHash: event.bodyHash } as const;
+    const earlier = { ...claim, at: epochMs(1), rowKey: 'shop#null' };
+    const changes = [earlier, { ...claim, at: epochMs(2) }, earlier];
+
+    expect(changes.reduce(applyChange, newRecord(event.key, event, 30)).rowKey).toBeUndefined();
+  });
+});
