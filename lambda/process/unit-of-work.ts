@@ -75,6 +75,8 @@ export function createUnitOfWork(
   const messages: OutboxMessage[] = [];
   let alsoOnce: ChangeName | undefined;
   let isOpen = true;
+  let hasRead = false;
+  let runningNamedSteps = 0;
 
   const checkOpen = (doing: string): void => {
     if (!isOpen) throw invalidWork(`${doing}: the handler has already returned; await everything it starts`);
@@ -101,6 +103,8 @@ export function createUnitOfWork(
       return invocation.signal;
     },
     get(input) {
+      if (runningNamedSteps > 0) throw readBeforeNamedStep('work.get');
+      hasRead = true;
       const read = readsFor('work.get').get(input, (guard) => checkFits('work.get', { guards: [guard] }));
       // A read that outlives the handler is rejected, and must not end the process if nobody awaits it.
       read.catch(() => {});
@@ -117,7 +121,14 @@ export function createUnitOfWork(
     },
     async step<T>(name: string, run: (key: string) => Promise<T>, stepOptions: StepOptions<T> = {}) {
       checkOpen('work.step');
-      return steps.run(name, run, stepOptions, alsoOnce ?? claim.event);
+      if (alsoOnce === undefined) return steps.run(name, run, stepOptions, claim.event);
+      if (hasRead) throw readBeforeNamedStep(`step ${name}`);
+      runningNamedSteps += 1;
+      try {
+        return await steps.run(name, run, stepOptions, alsoOnce);
+      } finally {
+        runningNamedSteps -= 1;
+      }
     },
     alsoOnce(name) {
       if (typeof name !== 'string' || name.trim() === '')
@@ -145,6 +156,12 @@ export function createUnitOfWork(
     },
   };
 }
+
+/** Twins share idempotency keys but not step records, so one cannot know which value the other's step acted on. */
+const readBeforeNamedStep = (doing: string): Error =>
+  invalidWork(
+    `${doing}: after work.alsoOnce, steps must finish before any work.get, because a twin could read a different value. Reorder the calls, or move the step to a consumer`,
+  );
 
 function toMessage(id: string, topic: string, payload: unknown, group: string | undefined): OutboxMessage {
   if (!isLabel(topic))

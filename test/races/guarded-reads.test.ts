@@ -168,9 +168,9 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
   it('is a duplicate when its twin changed the value read before a step', async () => {
     const { process } = await make({ balance: 100 });
     const payOut: Handler<never> = async (event, work) => {
-      work.alsoOnce('payout');
       await balanceOf(work);
       await work.step('pay', async () => {});
+      work.alsoOnce('payout');
       if (event.id === 'evt_1' && work.attempt === 1) throw new Error('retry');
       setBalance(work, 0);
     };
@@ -178,6 +178,27 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     await process(anEvent({ eventId: 'twin' }), payOut);
 
     expect((await process(anEvent(), payOut)).kind).toBe('duplicate');
+  });
+
+  it.each([
+    ['name get step', 'parked', 0],
+    ['get name step', 'parked', 0],
+    ['name get-in-step', 'parked', 0],
+    ['name step get', 'processed', 1],
+  ])('keeps reads out of the steps that twins share: %s is %s', async (calls, kind, expected) => {
+    const { process } = await make({ balance: 100 });
+    let payouts = 0;
+
+    const outcome = await process(anEvent(), async (_event, work) => {
+      for (const call of calls.split(' ')) {
+        if (call === 'name') work.alsoOnce('payout');
+        if (call === 'get') await balanceOf(work);
+        if (call === 'step') await work.step('pay', async () => ++payouts);
+        if (call === 'get-in-step') await work.step('pay', () => balanceOf(work).then(() => ++payouts));
+      }
+    });
+
+    expect([outcome.kind, payouts]).toEqual([kind, expected]);
   });
 
   const names = (count: number): string[] => Array.from({ length: count }, (_, n) => `n${n}`);

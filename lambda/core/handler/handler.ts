@@ -120,7 +120,7 @@ export interface Work {
    * applied and the others are duplicates. The name is kept for the dedup window.
    *
    * Call it before any step with an effect. Later steps do not start if a twin was applied, and concurrent twins get the
-   * same idempotency keys.
+   * same idempotency keys. Those steps must finish before any {@link Work.get}.
    *
    * @param name Identifies the change across all sources.
    * @throws OncehookError `INVALID_WORK` for a blank name or a second, different name.
