@@ -191,6 +191,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     steps: row.steps,
     generation: generationOf(row),
     isNew: origin === 'new',
+    store: row.store,
     wasCleared: row.wasCleared,
   },
 });

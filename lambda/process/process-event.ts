@@ -33,7 +33,7 @@ import { isOncehookError } from '../core/errors.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { withOriginal } from '../core/failure.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
-import { SQL_ATTEMPT } from '../core/handler/sql-handler.ts';
+import { isSqlHandler, POSSIBLY_APPLIED, SQL_ATTEMPT } from '../core/handler/sql-handler.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { type EventOutcome, summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
@@ -114,6 +114,13 @@ function apply({ deps, rule, context, invocation }: Job, claimed: Claimed): Prom
   // An ambiguous event stays ambiguous after the earlier row expires or `legacyIds` is switched off.
   if (claim.lastError?.name === AMBIGUOUS_ID && context.force !== true && claim.wasCleared !== true) {
     return park(deps, claim, context, invocation, 'ambiguous-id', claim.lastError);
+  }
+  if (claim.store !== undefined && !isSqlHandler(rule.handle)) {
+    return park(deps, claim, context, invocation, 'possibly-applied', {
+      name: POSSIBLY_APPLIED,
+      message:
+        'a SQL handler may have applied this event, and the current handler cannot check. Restore the SQL handler and redrive, or, if oncehook_events has no row for the event, run inbox clear and redrive',
+    });
   }
   const run: Attempt = Reflect.get(rule.handle, SQL_ATTEMPT) ?? attempt;
   return run(deps, rule, claimed, context, invocation);

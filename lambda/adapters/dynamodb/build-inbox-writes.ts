@@ -8,6 +8,7 @@ import { type AttributeValue, encodeItem } from '../../core/encoding/attribute-v
 import type { AttemptCounts, Claim, WantedClaim } from '../../core/inbox/claim.ts';
 import { isNewRedrive } from '../../core/inbox/claim-decision.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import { isPossiblyApplied } from '../../core/inbox/generation.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import { type EpochMs, type EpochSeconds, toIso } from '../../core/time.ts';
@@ -67,12 +68,14 @@ export function buildTakeOver(
   if (expires) sets.push('expiresAt = :expiresAt');
   const isSql = wanted.generation !== undefined;
   if (isSql) sets.push('#store = :store');
+  // A DynamoDB handler adopts a SQL handler's event only if it was not applied, or an operator cleared it.
+  const adopts = !isSql && seen.store !== undefined && (seen.status === 'cleared' || !isPossiblyApplied(seen));
   return {
     TableName: table,
     Key: encodeItem({ id: seen.key }),
-    UpdateExpression: `SET ${sets.join(', ')}${isSql ? ' REMOVE expiresAt' : ''}`,
+    UpdateExpression: `SET ${sets.join(', ')}${isSql ? ' REMOVE expiresAt' : ''}${adopts ? ' REMOVE #store' : ''}`,
     ConditionExpression: 'claimToken = :old AND #status = :seen',
-    ExpressionAttributeNames: { '#status': 'status', ...(isSql ? { '#store': 'store' } : {}) },
+    ExpressionAttributeNames: { '#status': 'status', ...(isSql || adopts ? { '#store': 'store' } : {}) },
     ExpressionAttributeValues: encodeItem({
       ':claimed': 'claimed',
       ':mine': wanted.token,

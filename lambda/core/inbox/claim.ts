@@ -22,6 +22,8 @@ export interface Claim {
   readonly generation: number;
   /** Whether this claim created the row, so that no earlier attempt exists. */
   readonly isNew: boolean;
+  /** Set if the event may have been committed outside DynamoDB. */
+  readonly store?: string | undefined;
   /** Set if an operator has ever cleared the row. */
   readonly wasCleared?: true | undefined;
   /** Unused earlier IDs of the event, under which the commit writes markers. */
