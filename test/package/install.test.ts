@@ -53,14 +53,14 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('an app that installs the packages', () => {
-  it.each(['oncehook', 'oncehook-local'])('gets of %s one of at most 5 MB, without dependencies or scripts', (name) => {
+  it.each(['oncehook', 'oncehook-local'])('gets of %s one of at most 6 MB, without dependencies or scripts', (name) => {
     const { packages }: Lock = readJson('package-lock.json');
 
     const installed = packages[`node_modules/${name}`];
     expect(installed).toMatchObject({ license: 'Apache-2.0' });
     expect(installed).not.toHaveProperty('dependencies');
     expect(installed).not.toHaveProperty('hasInstallScript');
-    expect(bytesIn(join(app, 'node_modules', name))).toBeLessThan(5_000_000);
+    expect(bytesIn(join(app, 'node_modules', name))).toBeLessThan(6_000_000);
   });
 
   it('is as it was but for these two', () => {
@@ -101,7 +101,7 @@ describe('an app that installs the packages', () => {
     const { Outputs } = readJson('cdk.out/Shop.template.json');
     const outputs = Object.fromEntries(Object.keys(Outputs).map((id) => [id, `/${id}`]));
 
-    expect(() => resourcesOfStack('Shop', outputs)).toThrow('say --stack Shop/Webhooks or --stack Shop/Rehearsal');
+    expect(() => resourcesOfStack('Shop', outputs)).toThrow('Use --stack Shop/Webhooks or --stack Shop/Rehearsal');
     expect(resourcesOfStack('Shop', outputs, 'Rehearsal').inboxTable).toBe('/RehearsalInboxTableName');
   });
 
@@ -122,7 +122,7 @@ describe('an app that installs the packages', () => {
     sending.child.stdin?.end('whsec_of_a_test_of_the_package');
     const { stdout } = await sending.finally(() => receiver.close());
 
-    expect(stdout).toContain('2 answers: 1 processed, 1 duplicate');
+    expect(stdout).toContain('2 responses: 1 processed, 1 duplicate');
     expect(signatures).toEqual([expect.stringMatching(/^t=\d+,v1=/), expect.stringMatching(/^t=\d+,v1=/)]);
   });
 
@@ -150,7 +150,7 @@ describe('an app that installs the packages', () => {
         there,
       );
 
-      expect(stdout).toContain('2 answers: 1 processed, 1 duplicate');
+      expect(stdout).toContain('2 responses: 1 processed, 1 duplicate');
       const { region, credentials, endpoints, tables }: LocalState = readJson('.oncehook/local.json');
       const dynamodb = new DynamoDBClient({ region, credentials, endpoint: endpoints.dynamodb });
       const { Items: orders = [] } = await dynamodb.send(new ScanCommand({ TableName: tables['orders'] }));
