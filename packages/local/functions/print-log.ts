@@ -24,7 +24,9 @@ export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefine
   if (fields === undefined) return `${functionKey}  ${entry.from === 'platform' ? paint('red', text) : text}`;
   const outcome = readOutcomeLine(entry);
   if (outcome !== undefined)
-    return [formatOutcome(functionKey, outcome, paint), ...errorDetails(fields)].join('\n    ');
+    return [formatOutcome(functionKey, outcome, paint), ...secretDetails(fields), ...errorDetails(fields)].join(
+      '\n    ',
+    );
   if (fields['message'] === undefined && fields['_aws'] !== undefined) return undefined;
 
   const level = String(fields['level'] ?? 'INFO');
@@ -36,6 +38,11 @@ export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefine
   if (isPlain && typeof message === 'string') return `${functionKey}  ${escapeControls(message)}`;
   return `${functionKey}  ${metrics === undefined ? text : escapeControls(JSON.stringify({ ...fields, _aws: undefined }))}`;
 }
+
+const secretDetails = ({ secretIndex }: Readonly<Record<string, unknown>>): readonly string[] =>
+  typeof secretIndex === 'number' && secretIndex > 0
+    ? [`signed with a previous secret (secretIndex ${secretIndex})`]
+    : [];
 
 function errorDetails({ errorStack, errorCauses }: Readonly<Record<string, unknown>>): readonly string[] {
   const lines = (value: unknown): readonly string[] => (typeof value === 'string' ? value.split('\n') : []);

@@ -18,6 +18,14 @@ describe('what is printed of a function’s log', () => {
     expect(line).toBe('receive  duplicate    stripe  invoice.paid  evt_1  4 ms');
   });
 
+  it('shows when a delivery was signed with a previous secret', () => {
+    const line = (secretIndex: number) =>
+      printed(JSON.stringify({ message: 'event outcome', outcome: 'processed', secretIndex }));
+
+    expect(line(1)).toContain('signed with a previous secret');
+    expect(line(0)).not.toContain('secret');
+  });
+
   it('has the error of an outcome that has one', () => {
     const line = printed(
       '{"message":"event outcome","outcome":"failed","source":"s","errorName":"TypeError","errorMessage":"x is not"}',
