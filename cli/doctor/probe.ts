@@ -63,7 +63,13 @@ export async function probeSource(deps: ProbeDeps, source: Source, secret: strin
   const refused = judge(`${check} with a wrong signature`, wrong, [[401, 'unauthenticated']]);
   const { events } = predictEvents(source, delivery, deps.clock.now());
   if (source.unhandled === 'park' || source.rules.has('*') || events.some((event) => isWanted(source, event))) {
-    return [refused, warn(`${check}, signed`, 'skipped: the source would handle or park the probe')];
+    return [
+      refused,
+      warn(
+        `${check}, signed`,
+        'skipped: the source would handle or park the probe. Send a test event from the provider instead.',
+      ),
+    ];
   }
   const signed = await sendOnce(deps, signable, secret, delivery, false);
   return [

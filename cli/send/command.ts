@@ -89,7 +89,10 @@ async function runSend(
   const file = await readBody(options, target, context);
   const fixture = readFixture(file);
   const type = givenType ?? fixture?.type;
-  if (type === undefined) throw new UserError(`Missing event type. Run: oncehook send ${source.name} TYPE`);
+  if (type === undefined) {
+    const flag = options.file === undefined ? '' : ' --file BODY';
+    throw new UserError(`Missing event type. Run: oncehook send ${source.name} TYPE${flag}`);
+  }
   const delivery = await prepareDelivery({
     source,
     type,

@@ -40,7 +40,7 @@ const wholeHours = (most: DurationMs) =>
     (given): given is DurationMs => typeof given === 'number' && given % hours(1) === 0 && given > 0 && given <= most,
   );
 
-const someText = textOf('a text', (given) => (given === '' ? undefined : given));
+const someText = textOf('a non-empty string', (given) => (given === '' ? undefined : given));
 
 const isPreset = (given: unknown): given is AnyPreset => typeof given === 'object' && given !== null;
 
@@ -156,10 +156,10 @@ const rulesOf = (
 function conflictsIn({ provider, process, onFailure, publicUrl }: Source): readonly string[] {
   const problems: string[] = [];
   if (process === 'inline' && !provider.redelivers) {
-    problems.push(`process 'inline' would lose events: ${provider.name} never sends an event again by itself`);
+    problems.push(`process 'inline' would lose events: ${provider.name} does not retry deliveries`);
   }
   if (process === 'queued' && onFailure === 'ask-provider') {
-    problems.push("onFailure 'ask-provider' needs process 'inline': a queued event is answered before it can fail");
+    problems.push("onFailure 'ask-provider' needs process 'inline': a queued event is acknowledged before it can fail");
   }
   if (signsUrl(provider) && publicUrl === undefined) {
     const how = 'name it exactly as it was given to the provider';

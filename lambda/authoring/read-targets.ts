@@ -39,7 +39,7 @@ const OPTIONS = {
 /** Reads what is to be a {@link DeliverTo}. */
 export function readTargets(given: Readonly<Record<string, unknown>>): ReadTargets {
   const targets: Target[] = [];
-  const problems = Object.keys(given).length === 0 ? ['there is no target in it; leave it out to deliver nothing'] : [];
+  const problems = Object.keys(given).length === 0 ? ['no targets are defined; add one or omit the setting'] : [];
   for (const [name, options] of Object.entries(given)) {
     const { problems: wrong, values } = readOptions(options, OPTIONS);
     const found = isName(name) ? [...wrong] : ['needs a name of a-z, 0-9 and hyphens, 40 characters at most', ...wrong];

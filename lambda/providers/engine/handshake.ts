@@ -36,7 +36,7 @@ export type Handshake =
       readonly kind: 'prove-secret';
       readonly mark: HandshakeMark;
       readonly field: readonly string[];
-      /** Names in the answer. */
+      /** The response fields for the token (`plain`) and its HMAC (`proof`). */
       readonly plain: string;
       readonly proof: string;
     }

@@ -97,7 +97,7 @@ describe('defineSources', () => {
       'inline work for a provider that never sends again',
       's',
       { provider: github(), on: { push: handler }, process: 'inline' },
-      /process 'inline' would lose events: github never sends an event again/,
+      /process 'inline' would lose events: github does not retry/,
     ],
     [
       'asking a provider that was answered already',

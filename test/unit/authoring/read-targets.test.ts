@@ -66,7 +66,7 @@ describe('a target', () => {
   });
 
   it('is missed where there is none', () => {
-    expect(readTargets({}).problems).toEqual(['there is no target in it; leave it out to deliver nothing']);
+    expect(readTargets({}).problems).toEqual(['no targets are defined; add one or omit the setting']);
   });
 });
 

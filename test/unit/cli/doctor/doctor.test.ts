@@ -222,7 +222,7 @@ describe('a probe with a true signature', () => {
 
     expect(operator.printed.slice(-2)).toEqual([
       'ok    probe of stripe with a wrong signature: 401 unauthenticated',
-      'warn  probe of stripe, signed: skipped: the source would handle or park the probe',
+      'warn  probe of stripe, signed: skipped: the source would handle or park the probe. Send a test event from the provider instead.',
     ]);
     expect([receiver.queued(), receiver.parked()]).toEqual([[], []]);
   });

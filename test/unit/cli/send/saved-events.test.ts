@@ -71,3 +71,7 @@ it('send points out a trailing slash after a 404', async () => {
 
   expect(operator.noted).toEqual([expect.stringContaining('trailing slash')]);
 });
+
+it('the hint for a missing event type keeps --file', async () => {
+  expect((await send(stripeEvent(), 'stripe')).notes).toContain('oncehook send stripe TYPE --file BODY');
+});
