@@ -38,7 +38,7 @@ describe('a stack with targets', () => {
     const build = () => aStack({ consumer: true, context: { deliverTo: BILLING } });
 
     expect(build).toThrow(UserError);
-    expect(build).toThrow(/deliverTo and `consumer` .* leave deliverTo out/);
+    expect(build).toThrow(/deliverTo and `consumer` cannot be combined/);
   });
 
   it('says where its queues are', () => {

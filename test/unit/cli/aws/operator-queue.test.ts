@@ -90,7 +90,7 @@ describe('a queue of an operator', () => {
   it('says in one line that there is no such queue', async () => {
     const queue = createOperatorQueue({ client: sqs.client, url: sqs.server.urlOf('nowhere'), isLocal: false });
 
-    await expect(queue.depth()).rejects.toThrow('there is no queue nowhere in this account and Region');
+    await expect(queue.depth()).rejects.toThrow('Cannot find queue nowhere in this account and Region');
   });
 
   it('says why messages could not be given back, and throws nothing', async () => {
@@ -98,6 +98,6 @@ describe('a queue of an operator', () => {
     const other = await aQueue('elsewhere');
     await sqs.client.send(new SendMessageCommand({ QueueUrl: other.url, MessageBody: 'x' }));
 
-    expect(await queue.releaseClaim(await other.receive(seconds(300)))).toMatch(/there is no queue nowhere/);
+    expect(await queue.releaseClaim(await other.receive(seconds(300)))).toMatch(/Cannot find queue nowhere/);
   });
 });

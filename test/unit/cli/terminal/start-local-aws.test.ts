@@ -31,7 +31,7 @@ describe('a project without oncehook-local', () => {
     writeFileSync(join(project, 'package.json'), '{"dependencies":');
 
     await expect(startLocalAws(project, [], installed())).rejects.toThrow(
-      expect.objectContaining({ name: 'Refusal', message: expect.stringMatching(/package\.json cannot be read: /) }),
+      expect.objectContaining({ name: 'Refusal', message: expect.stringMatching(/Cannot read .*package\.json: /) }),
     );
   });
 });
