@@ -38,7 +38,7 @@ export interface SqsQueue {
   readonly isLocal: boolean;
 }
 
-/** A queue, as an operator reaches it. Every method but `releaseClaim` throws a UserError when it cannot be reached. */
+/** A queue, as an operator reaches it. Every method but `release` throws a UserError when it cannot be reached. */
 export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
   const ask = <T>(action: string, call: () => Promise<T>): Promise<T> =>
     explaining({ service: 'sqs', action, resource: `queue ${nameOfQueue(url)}`, isLocal }, call);
@@ -66,7 +66,7 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
      *
      * @returns why some stay hidden until then; `undefined` when none does.
      */
-    async releaseClaim(messages: readonly QueueMessage[]): Promise<string | undefined> {
+    async release(messages: readonly QueueMessage[]): Promise<string | undefined> {
       let problem: string | undefined;
       for (let n = 0; n < messages.length; n += MAX_BATCH_MESSAGES) {
         const batch = messages.slice(n, n + MAX_BATCH_MESSAGES);

@@ -54,7 +54,7 @@ export async function holdMessages<T>(
     });
   } finally {
     const left = [...held.values()];
-    const reason = left.length === 0 ? undefined : await queue.releaseClaim(left);
+    const reason = left.length === 0 ? undefined : await queue.release(left);
     if (reason !== undefined) onHidden(left.length, reason);
   }
 }

@@ -324,7 +324,7 @@ async function withhold(grant: Access): Promise<void> {
   const refused = () => iam.denied.filter((access) => covers(grant, access));
   expect(refused()).toEqual([]);
 
-  const releaseClaim = iam.withhold(grant);
+  const restore = iam.withhold(grant);
   try {
     const answers = await USES[functionKey]?.();
     const message = `${JSON.stringify(grant)} is withheld, and nothing needs it`;
@@ -336,7 +336,7 @@ async function withhold(grant: Access): Promise<void> {
       );
     }
   } finally {
-    releaseClaim();
+    restore();
     if (isRemembered) await aws.killInstances(functionKey);
   }
 

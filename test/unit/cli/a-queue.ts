@@ -51,7 +51,7 @@ export function aQueue(clock: ManualClock) {
         };
       });
     },
-    async releaseClaim(messages) {
+    async release(messages) {
       for (const { receipt } of messages) {
         const found = stored.find((each) => `${each.messageId}:${each.receives}` === receipt);
         if (found !== undefined) found.visibleAt = clock.now();

@@ -87,9 +87,9 @@ describe('a grant that is withheld', () => {
     const put = { functionKey: 'receive', action: 'dynamodb:PutItem', resource: INBOX };
     ask('dynamodb:PutItem', INBOX);
 
-    const releaseClaim = iam.withhold(put);
+    const restore = iam.withhold(put);
     const meanwhile = [ask('dynamodb:PutItem', INBOX), ask('dynamodb:PutItem', OUTBOX), ask('dynamodb:GetItem', INBOX)];
-    releaseClaim();
+    restore();
 
     expect(meanwhile).toEqual([false, true, true]);
     expect(ask('dynamodb:PutItem', INBOX)).toBe(true);

@@ -29,7 +29,7 @@ describe('a queue of an operator', () => {
     const first = await queue.receive(seconds(300));
     const second = await queue.receive(seconds(300));
     const none = await queue.receive(seconds(300));
-    const problem = await queue.releaseClaim([...first, ...second]);
+    const problem = await queue.release([...first, ...second]);
     const again = [...(await queue.receive(seconds(300))), ...(await queue.receive(seconds(300)))];
 
     expect([first.length, second.length, none.length, problem]).toEqual([10, 2, 0, undefined]);
@@ -98,6 +98,6 @@ describe('a queue of an operator', () => {
     const other = await aQueue('elsewhere');
     await sqs.client.send(new SendMessageCommand({ QueueUrl: other.url, MessageBody: 'x' }));
 
-    expect(await queue.releaseClaim(await other.receive(seconds(300)))).toMatch(/Cannot find queue nowhere/);
+    expect(await queue.release(await other.receive(seconds(300)))).toMatch(/Cannot find queue nowhere/);
   });
 });
