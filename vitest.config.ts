@@ -5,6 +5,11 @@ import { defineConfig } from 'vitest/config';
 /** Takes longest of all that only computes. Projects run by their names, and in the last one all others would wait for it. */
 const SCHEDULES = 'test/model-check/schedules.test.ts';
 
+/** The slowest end-to-end tests. `npm run test:slow` runs them, which keeps `npm test` under five minutes. */
+const SLOW = ['test/e2e/{iam,operator,soak,proof-run,local-aws-process}.test.ts', 'test/compat/data-folder.test.ts'];
+
+const E2E_SETUP = ['test/support/runtime-setup.ts', 'test/support/dynamodb-local-setup.ts'];
+
 export default defineConfig({
   // What handlers import is the same module as here, not a second copy that Node would load.
   resolve: { alias: [{ find: /^oncehook$/, replacement: resolve(import.meta.dirname, 'lambda/oncehook.ts') }] },
@@ -45,7 +50,7 @@ export default defineConfig({
         extends: true,
         test: { name: 'stack', include: ['test/stack/**/*.test.ts'], globalSetup: ['test/support/runtime-setup.ts'] },
       },
-      // These two install from registries, so `npm test` leaves them to `npm run test:deploy` and `test:package`.
+      // The next five need registries, a browser or a database server, so each has its own script.
       {
         test: {
           name: 'deploy',
@@ -75,10 +80,12 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'e2e',
-          include: ['test/e2e/**/*.test.ts', 'test/compat/data-folder.test.ts'],
-          globalSetup: ['test/support/runtime-setup.ts', 'test/support/dynamodb-local-setup.ts'],
+          include: ['test/e2e/**/*.test.ts'],
+          exclude: SLOW,
+          globalSetup: E2E_SETUP,
         },
       },
+      { extends: true, test: { name: 'slow', include: SLOW, globalSetup: E2E_SETUP } },
     ],
   },
 });
