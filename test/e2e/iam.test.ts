@@ -47,7 +47,7 @@ const sourcesModule = (apiUrl: string): string => `
       on: {
         credited: credit,
         moved: {
-          handle: async () => {},
+          handle: (event, work) => work.step('move', async () => {}),
           order: { resource: (event) => event.body.data.shelf, sequence: (event) => event.body.data.sequence },
         },
         broken: async () => { throw new Error('broken'); },
@@ -263,7 +263,7 @@ async function useReconcile(): Promise<void> {
  */
 const isUsedHere = ({ action, resource }: Access): boolean =>
   !resource.endsWith(`/${DOCUMENTS_KEY}`) &&
-  (action === 'dynamodb:UpdateItem' || !resource.endsWith(`/${aws.tables['accounts']}`));
+  (action === 'dynamodb:UpdateItem' || !resource.includes(`/${aws.tables['accounts']}`));
 
 const outcomes = (answers: readonly Answer[]) => answers.map(({ outcome }) => outcome);
 
@@ -329,8 +329,12 @@ async function withhold(grant: Access): Promise<void> {
     const answers = await USES[functionKey]?.();
     const message = `${JSON.stringify(grant)} is withheld, and nothing needs it`;
     await expect.poll(refused, { message, interval: 20 }).not.toEqual([]);
-    // Lambda loses the lines of a function that may not write them, and goes on.
-    if (functionKey === 'receive' && !isOfLogs) {
+    const isSequenceRead = action === 'dynamodb:GetItem' && grant.resource.endsWith(`/${aws.tables['sequences']}`);
+    if (functionKey === 'receive' && isSequenceRead) {
+      // The read fails inside the handler's step, so both ordered events are queued for a retry.
+      expect(answers).toMatchObject([{}, {}, {}, { outcome: 'queued' }, { outcome: 'queued' }, {}]);
+    } else if (functionKey === 'receive' && !isOfLogs) {
+      // Denied logging is exempt: Lambda drops the lines and continues.
       expect(answers, JSON.stringify(grant)).toContainEqual(
         expect.objectContaining({ status: expect.toBeOneOf([500, 503]) }),
       );
