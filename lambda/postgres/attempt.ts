@@ -19,11 +19,15 @@
  * - An event is parked although it was applied. The record is checked first; if it cannot be, the reason says so.
  * - An operator replays an applied event. Its generation is higher, so the old record counts as absent.
  */
+import { withOriginal } from '../core/failure.ts';
+import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
+import type { EventOutcome } from '../core/outcome.ts';
 import { between, plus, seconds } from '../core/time.ts';
 import type { Attempt } from '../process/attempt.ts';
 import { MIN_TIME_TO_CLAIM } from '../process/claim.ts';
 import { park, usedUp, withdraw } from '../process/release.ts';
 import type { Connection } from './connection.ts';
+import { namedError } from './errors.ts';
 import { fail, finish, postpone } from './finish.ts';
 import { inspect, type SqlAttempt, type Verdict } from './guards.ts';
 import { createPrune } from './prune.ts';
@@ -35,9 +39,9 @@ const TIME_TO_FINISH = seconds(1);
 /** Creates the attempt that the handlers of one database run in place of the DynamoDB attempt. */
 export function createSqlAttempt(connection: Connection): Attempt {
   const prune = createPrune();
-  return async (deps, rule, { claim, fromLapsed, recorded }, context, invocation) => {
+  return async (deps, rule, { claim, fromLapsed, recorded, ambiguity }, context, invocation) => {
     const begunAt = deps.clock.now();
-    if (between(begunAt, invocation.endsAt) < MIN_TIME_TO_CLAIM) {
+    if (ambiguity === undefined && between(begunAt, invocation.endsAt) < MIN_TIME_TO_CLAIM) {
       await withdraw(deps, claim, invocation, new Error('too little time was left after the claim'));
       return { kind: 'too-little-time' };
     }
@@ -50,13 +54,19 @@ export function createSqlAttempt(connection: Connection): Attempt {
       deadline: plus(invocation.endsAt, -TIME_TO_FINISH),
     };
 
-    // The next two branches can park the event, which must be in the history by then.
+    // The next branches can park the event, which must be in the history by then.
     if (!claim.isNew) await recorded;
     let earlier: Verdict | undefined;
     try {
       earlier = claim.isNew ? undefined : await inspect(attempt);
     } catch (error) {
-      return postpone(attempt, error);
+      if (ambiguity === undefined) return postpone(attempt, error);
+      // The row's last error records the ambiguity, so the database error must not replace it.
+      await withdraw(deps, claim, invocation, namedError(ambiguity.name, ambiguity.message));
+      return withOriginal<EventOutcome>({ kind: 'store-down', reason: DATABASE_UNAVAILABLE }, error);
+    }
+    if (ambiguity !== undefined && earlier === undefined) {
+      return park(deps, claim, context, invocation, 'ambiguous-id', ambiguity);
     }
     if (earlier === undefined && claim.attempts > deps.maxAttempts) {
       return park(deps, claim, context, invocation, ...usedUp(claim));

@@ -8,7 +8,7 @@
 import { fullJitter } from '../core/backoff.ts';
 import { copyValue } from '../core/encoding/copy-value.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
-import type { EventOutcome } from '../core/outcome.ts';
+import type { EventOutcome, FailureSummary } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { between, milliseconds, seconds } from '../core/time.ts';
 import { type ClaimResult, MIN_TIME_TO_CLAIM } from './claim.ts';
@@ -27,6 +27,8 @@ export interface ProcessDeps extends JoinDeps, RunDeps {}
 export interface Claimed extends Extract<ClaimResult, { readonly kind: 'claimed' }> {
   /** The result of `context.onClaimed`. Await it before committing. */
   readonly recorded: Promise<void> | undefined;
+  /** Set if the event may duplicate one stored under an earlier ID rule. It is then parked without running the handler. */
+  readonly ambiguity?: FailureSummary | undefined;
 }
 
 /** Takes a claimed event to its outcome. A SQL handler supplies its own. */
@@ -50,6 +52,8 @@ export async function attempt(
   invocation: Invocation,
 ): Promise<EventOutcome> {
   let { claim } = claimed;
+  if (claimed.ambiguity !== undefined)
+    return await park(deps, claim, context, invocation, 'ambiguous-id', claimed.ambiguity);
   if (between(deps.clock.now(), invocation.endsAt) < MIN_TIME_TO_CLAIM) {
     await withdraw(deps, claim, invocation, new Error('too little time was left after the claim'));
     return { kind: 'too-little-time' };

@@ -112,10 +112,9 @@ async function withClaim(
 function apply({ deps, rule, context, invocation }: Job, claimed: Claimed): Promise<EventOutcome> {
   const { claim } = claimed;
   // An ambiguous event stays ambiguous after the earlier row expires or `legacyIds` is switched off.
-  if (claim.lastError?.name === AMBIGUOUS_ID && context.force !== true && claim.wasCleared !== true) {
-    return park(deps, claim, context, invocation, 'ambiguous-id', claim.lastError);
-  }
-  if (claim.store !== undefined && !isSqlHandler(rule.handle)) {
+  const wasAmbiguous = claim.lastError?.name === AMBIGUOUS_ID && context.force !== true && claim.wasCleared !== true;
+  const ambiguity = claimed.ambiguity ?? (wasAmbiguous ? claim.lastError : undefined);
+  if (ambiguity === undefined && claim.store !== undefined && !isSqlHandler(rule.handle)) {
     return park(deps, claim, context, invocation, 'possibly-applied', {
       name: POSSIBLY_APPLIED,
       message:
@@ -123,7 +122,7 @@ function apply({ deps, rule, context, invocation }: Job, claimed: Claimed): Prom
     });
   }
   const run: Attempt = Reflect.get(rule.handle, SQL_ATTEMPT) ?? attempt;
-  return run(deps, rule, claimed, context, invocation);
+  return run(deps, rule, { ...claimed, ambiguity }, context, invocation);
 }
 
 async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutcome> {
@@ -137,8 +136,8 @@ async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutco
         apply(job, { ...claimed, claim: { ...claimed.claim, markers: verdict.markers } }),
       );
     case 'ambiguous':
-      return withClaim(job, event, (_job, { claim }) =>
-        park(deps, claim, context, invocation, 'ambiguous-id', ambiguousWith(verdict.row)),
+      return withClaim(job, event, (_job, claimed) =>
+        apply(job, { ...claimed, ambiguity: ambiguousWith(verdict.row) }),
       );
     case 'duplicate':
       return verdict.hasOwnRow ? closeOwnRow(verdict.row.key) : duplicate(deps, event, verdict.row);

@@ -15,6 +15,8 @@ type Guard = readonly [file: string, code: string, replacement: string, test: ke
 const GUARDS: readonly Guard[] = [
   ['attempt', 'claim.isNew ?', 'true ?', 'sends the stored messages and result after a crash, without running the handler'],
   ['attempt', 'earlier === undefined &&', '', 'finishes an applied event whose attempts are used up'],
+  ['attempt', '&& earlier === undefined', '', 'finishes an ambiguous event that a forced redrive applied'],
+  ['attempt', 'if (ambiguity === undefined)', '', 'keeps an event ambiguous across a database outage'],
   ['attempt', 'claim.generation', '1', 'replays an applied event after inbox clear'],
   ['attempt', 'claim.generation', '1', 'treats an ID that returns after the dedup window as a new event'],
   ['store', 'e.generation < excluded.generation', 'true', 'stops a frozen attempt after its successor applied the event'],

@@ -24,6 +24,15 @@ async function freezeInPrepare(f: Fixture): Promise<(clock?: 'slow' | 'correct')
   };
 }
 
+/** Parks an event that may duplicate one stored under an earlier ID rule. Returns the options that send it again. */
+async function parkAmbiguous(f: Fixture) {
+  await f.send(async () => {}, { id: 'old' });
+  const earlierIds = [{ eventId: 'old', idRule: 2, onOtherBody: 'ambiguous', shared: 'collision' }] as const;
+  const ambiguous = { event: { idRule: 3, earlierIds } };
+  expect(await f.send(f.db.handler(f.credit), ambiguous)).toMatchObject({ reason: 'ambiguous-id' });
+  return ambiguous;
+}
+
 export const RECOVERY_CASES = {
   async 'sends the stored messages and result after a crash, without running the handler'(f) {
     const result = { large: 2n ** 70n, bytes: Buffer.of(0, 255), base64: 'text\0' };
@@ -44,6 +53,25 @@ export const RECOVERY_CASES = {
     await f.crashAfterCommit(f.db.handler(f.credit));
 
     expect(await f.send(f.db.handler(f.credit))).toEqual({ kind: 'processed', attempt: 3 });
+  },
+
+  async 'finishes an ambiguous event that a forced redrive applied'(f) {
+    const ambiguous = await parkAmbiguous(f);
+    await f.crashAfterCommit(f.db.handler(f.credit), { ...ambiguous, force: true });
+
+    expect(await f.send(f.db.handler(f.credit), ambiguous)).toMatchObject({ kind: 'processed' });
+    expect([await f.balance(), await f.payloads()]).toEqual([10, ['evt_1']]);
+  },
+
+  async 'keeps an event ambiguous across a database outage'(f) {
+    const ambiguous = await parkAmbiguous(f);
+    f.proxy.mode = 'reset';
+    expect(await f.send(f.instance().handler(f.credit), ambiguous)).toMatchObject({ kind: 'store-down' });
+    f.proxy.mode = 'up';
+
+    // Without its earlier IDs, as after `legacyIds: false`.
+    expect(await f.send(f.db.handler(f.credit))).toMatchObject({ reason: 'ambiguous-id' });
+    expect(await f.balance()).toBe(0);
   },
 
   async 'applies once when the COMMIT response is lost'(f) {

@@ -2,6 +2,7 @@ import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { Client } from 'pg';
 import { buildClear } from '../../../cli/aws/operator-inbox.ts';
 import { decodeRecord } from '../../../lambda/adapters/dynamodb/inbox-record.ts';
+import type { InboundEvent } from '../../../lambda/core/event.ts';
 import type { EventRule, Handler, WebhookEvent } from '../../../lambda/core/handler/handler.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import { type Postgres, type PostgresOptions, type SqlWork, schemaSql } from '../../../lambda/postgres.ts';
@@ -19,7 +20,12 @@ export interface Body {
 }
 
 type Rule = Handler<Body> | Omit<EventRule<Body>, 'schema'>;
-type Send = ProcessOptions & { readonly id?: string; readonly source?: string; readonly sequence?: number };
+type Send = ProcessOptions & {
+  readonly id?: string;
+  readonly source?: string;
+  readonly sequence?: number;
+  readonly event?: Partial<InboundEvent>;
+};
 
 /** The inbox protocol on the embedded DynamoDB, with an empty PostgreSQL database behind one library. */
 export interface Fixture extends Protocol {
@@ -89,9 +95,9 @@ export async function withFixture(
   const login: Fixture['login'] = {};
   const connect = () =>
     library.open(entry, { connectionString: urlOf(proxy.port, login.user, login.password), max: 1 });
-  const send: Fixture['send'] = (rule, { id = 'evt_1', source = 'bazaar', sequence = 1, ...options } = {}) =>
+  const send: Fixture['send'] = (rule, { id = 'evt_1', source = 'bazaar', sequence = 1, event, ...options } = {}) =>
     protocol.process(
-      anEvent({ eventId: id, source, body: { sequence }, receivedAt: protocol.clock.now() }),
+      anEvent({ eventId: id, source, body: { sequence }, receivedAt: protocol.clock.now(), ...event }),
       rule,
       options,
     );
