@@ -15,7 +15,12 @@ export function ruleProblems(entry: unknown): readonly string[] {
 const FUNCTION = anyThat('a function of the event', (given): given is object => typeof given === 'function');
 const ANYTHING: OptionRule<unknown> = { what: 'anything', read: (given) => given };
 
-const ORDER = { resource: FUNCTION, sequence: FUNCTION, tie: oneOf('drop', 'apply') };
+const SCOPE = anyThat(
+  '1 to 64 letters, digits, hyphens and underscores',
+  (given): given is string => typeof given === 'string' && /^[\w-]{1,64}$/.test(given),
+);
+
+const ORDER = { resource: FUNCTION, sequence: FUNCTION, tie: oneOf('drop', 'apply'), scope: optional(SCOPE) };
 
 const RULE = {
   handle: FUNCTION,

@@ -31,7 +31,7 @@ export interface UnitOfWorkOptions {
   readonly reservedTables: readonly string[];
   readonly keysOf: KeysOf;
   /** The event's rule about its order, if it has one. */
-  readonly order: unknown;
+  readonly order: Pick<EventOrder, 'scope'> | undefined;
   /** Absent if the handler does not commit to DynamoDB. */
   readonly reads?: Reads;
 }

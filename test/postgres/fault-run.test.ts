@@ -32,15 +32,12 @@ interface Change {
   readonly hasTwin: boolean;
 }
 
-/**
- * 600 credits and 200 plan changes, 200 of which also arrive through a second source. All or none of a plan's changes
- * have twins, because only events that call `alsoOnce` are ordered across sources.
- */
+/** 600 credits and 200 plan changes. 200 of them, including some changes of each plan, also arrive through a second source. */
 const CHANGES = Array.from(
   { length: 800 },
   (_, n): Change =>
     n % 4 === 0
-      ? { type: 'plan', account: `p${Math.floor(n / 32)}`, n: n + 1, hasTwin: n % 160 < 32 }
+      ? { type: 'plan', account: `p${Math.floor(n / 32)}`, n: n + 1, hasTwin: n % 20 === 0 }
       : { type: 'credit', account: `c${n % 101}`, n: n + 1, hasTwin: n % 16 < 4 || n % 80 === 5 },
 );
 const EVENTS = CHANGES.flatMap((change) =>
@@ -72,6 +69,7 @@ function defineApp(db: Postgres<PoolClient>, faults: Faults) {
   const order = {
     resource: ({ body }: WebhookEvent<Change>) => body.account,
     sequence: ({ body }: WebhookEvent<Change>) => body.n,
+    scope: 'plans',
   };
   const source = { provider: standardWebhooks(), on: { credit: handle, plan: { handle, order } } };
   const consumer = db.consumer(async ({ payload }, work) => {

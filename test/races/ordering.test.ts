@@ -40,6 +40,57 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toMatchObject([{ version: 2 }]);
   });
 
+  const scoped = (scope: string, handle: Handler<never>): EventRule<never> => ({
+    handle,
+    order: { resource: () => 'sub_1', sequence: versionOf, scope },
+  });
+
+  it.each([
+    ['neither event', store, store],
+    ['the older event', store, named(store)],
+    ['the newer event', named(store), store],
+    ['both events', named(store), named(store)],
+  ])('orders the sources of one scope when alsoOnce names %s', async (_case, newer, older) => {
+    const { process, stage } = await make();
+    await process(eventOf('a2'), scoped('billing', newer));
+
+    expect((await process(eventOf('b1'), scoped('billing', older))).kind).toBe('superseded');
+    expect(await stage.items('accounts')).toMatchObject([{ version: 2 }]);
+  });
+
+  it('keeps different scopes independent, even one named like a source', async () => {
+    const { process } = await make();
+    await process(eventOf('a2'), scoped('b', named(store)));
+
+    expect((await process(eventOf('b1'), scoped('a', named(store)))).kind).toBe('processed');
+  });
+
+  it('keeps the sequence of a source that joins a scope', async () => {
+    const { process } = await make();
+    await process(eventOf('a2'), ordered(store));
+
+    expect((await process(eventOf('a1'), scoped('billing', store))).kind).toBe('superseded');
+  });
+
+  it('drops a tie from another source of the scope that has the same event ID', async () => {
+    const { process } = await make();
+    await process(eventOf('a2'), scoped('billing', store));
+
+    expect((await process(anEvent({ source: 'b', eventId: 'a2' }), scoped('billing', store))).kind).toBe('superseded');
+  });
+
+  it.each([
+    [97, 'processed'],
+    [98, 'parked'],
+  ])('counts the scope as a transaction item: %d messages are %s', async (messages, kind) => {
+    const { process } = await make();
+    const emit: Handler<never> = async (_event, work) => {
+      for (let n = 0; n < messages; n += 1) work.emit('changed', n);
+    };
+
+    expect((await process(eventOf('a1'), scoped('billing', emit))).kind).toBe(kind);
+  });
+
   it('honors an unversioned per-source sequence row', async () => {
     const { process, stage } = await make();
     await stage.put('sequences', { resource: 'a#sub_1', lastSequence: 2, eventId: 'a2' });

@@ -143,10 +143,7 @@ export type Handler<Body = unknown> = (event: WebhookEvent<Body>, work: Work) =>
 
 /** Drops out-of-order events: an event is superseded if a newer one was applied to the same resource. */
 export interface OrderRule<Body = unknown> {
-  /**
-   * Returns the ID of the resource, such as a subscription, in at most 1,024 bytes. It is scoped to the source, except
-   * that handlers that call {@link Work.alsoOnce} share it across sources.
-   */
+  /** Returns the ID of the resource, such as a subscription, in at most 1,024 bytes. */
   readonly resource: (event: WebhookEvent<Body>) => string;
   /** Returns the event's version or timestamp, an integer of at most 38 digits. Strings are compared numerically. */
   readonly sequence: (event: WebhookEvent<Body>) => number | bigint | string;
@@ -156,6 +153,13 @@ export interface OrderRule<Body = unknown> {
    * @default 'drop'
    */
   readonly tie?: 'drop' | 'apply';
+  /**
+   * Orders events across sources: rules with the same scope share each resource's sequence. Use 1 to 64 letters, digits,
+   * hyphens and underscores. The rules of one source share their sequences regardless.
+   *
+   * @default Events that call {@link Work.alsoOnce} share one scope. Others are ordered only within their source.
+   */
+  readonly scope?: string;
 }
 
 /** A handler with options. */

@@ -1,3 +1,5 @@
+import type { EventOrder } from './order.ts';
+
 /**
  * Where our own items stand in the transaction of a commit. DynamoDB gives the reasons of a refusal by position alone, so
  * what builds the transaction, what reads its refusal and what counts the room that is left all go by this.
@@ -7,19 +9,22 @@ export interface CommitPlaces {
   readonly order: number | undefined;
   /** Of the row of the change's name, where the handler gave it one. */
   readonly alsoOnce: number | undefined;
-  /** Of the sequence shared between sources, where the event has both an order and a name. */
+  /** Of the sequence shared between sources, where an ordered event has a scope or a name. */
   readonly sharedOrder: number | undefined;
   /** Of the handler's first write: as many items are ours. */
   readonly writes: number;
 }
 
-export function placesOf(commit: { readonly order: unknown; readonly alsoOnce: unknown }): CommitPlaces {
+export function placesOf(commit: {
+  readonly order: Pick<EventOrder, 'scope'> | undefined;
+  readonly alsoOnce: unknown;
+}): CommitPlaces {
   let next = 1;
   const place = (part: unknown): number | undefined => (part === undefined ? undefined : next++);
   return {
     order: place(commit.order),
     alsoOnce: place(commit.alsoOnce),
-    sharedOrder: place(commit.order === undefined ? undefined : commit.alsoOnce),
+    sharedOrder: place(commit.order === undefined ? undefined : (commit.order.scope ?? commit.alsoOnce)),
     writes: next,
   };
 }

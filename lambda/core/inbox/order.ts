@@ -7,6 +7,7 @@ export interface EventOrder {
   /** Digits, with a minus sign where negative. */
   readonly sequence: string;
   readonly tie: 'drop' | 'apply';
+  readonly scope?: string | undefined;
 }
 
 /**
@@ -34,7 +35,7 @@ export function readOrder<Body>(rule: OrderRule<Body>, event: WebhookEvent<Body>
   }
   // Stored as UTF-8, which has one replacement character for all lone surrogates: two resources would be one.
   if (!resource.isWellFormed()) throw new Permanent("the order's resource must be well-formed Unicode");
-  return { resource, sequence: toDigits(rule.sequence(event)), tie: rule.tie ?? 'drop' };
+  return { resource, sequence: toDigits(rule.sequence(event)), tie: rule.tie ?? 'drop', scope: rule.scope };
 }
 
 function toDigits(sequence: unknown): string {

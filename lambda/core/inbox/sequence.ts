@@ -2,8 +2,8 @@
  * The sequences that an ordered event must pass and advance.
  *
  * Each source has its own sequence per resource. Twins can arrive through different sources, and only the winner
- * commits, so neither source's sequence sees every change. An event that calls `alsoOnce` therefore also uses a
- * sequence that, like the names, is shared by all sources.
+ * commits, so neither source's sequence sees every change. An event therefore also uses the sequence of its rule's
+ * scope. Without a scope, one that calls `alsoOnce` uses a sequence that, like the names, is shared by all sources.
  */
 import type { ChangeName } from './change-name.ts';
 import { sequenceKey } from './inbox-key.ts';
@@ -12,7 +12,7 @@ import type { EventOrder } from './order.ts';
 /** One sequence that an event takes part in. */
 export interface SequenceEntry {
   readonly key: string;
-  /** The event ID or change name that is stored with the number, so that a replay does not supersede itself. */
+  /** Identifies the event or change that set the number, so that a replay does not supersede itself. */
   readonly holder: string;
 }
 
@@ -22,16 +22,18 @@ export interface StoredSequence {
   readonly holder: string;
 }
 
-/** The source's sequence, followed by the shared one if the change has a name. */
-export const sequencesOf = (
+/** The source's sequence, followed by the shared one if there is one. */
+export function sequencesOf(
   event: ChangeName,
-  order: EventOrder,
+  { resource, scope }: EventOrder,
   alsoOnce: ChangeName | undefined,
-): readonly SequenceEntry[] =>
-  (alsoOnce === undefined ? [event] : [event, alsoOnce]).map(({ source, eventId }) => ({
-    key: sequenceKey(source, order.resource),
-    holder: eventId,
-  }));
+): readonly SequenceEntry[] {
+  const own = { key: sequenceKey(event.source, resource), holder: event.eventId };
+  // Source names have no colon. The holder includes the source, because event IDs are unique only within one.
+  if (scope !== undefined) return [own, { key: sequenceKey(`scope:${scope}`, resource), holder: event.key }];
+  if (alsoOnce !== undefined) return [own, { key: sequenceKey(alsoOnce.source, resource), holder: alsoOnce.eventId }];
+  return [own];
+}
 
 /** Whether the commit would reject the event. Sequences only grow, so a stale event stays stale. */
 export function isStale(stored: StoredSequence | undefined, order: EventOrder, holder: string): boolean {

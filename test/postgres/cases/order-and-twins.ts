@@ -33,6 +33,19 @@ export const ORDER_CASES = {
     expect([outcome.kind, await planOf(f)]).toEqual(['superseded', 'canceled']);
   },
 
+  async 'orders the sources of one scope, with or without alsoOnce, and no others'(f) {
+    const rule = (scope: string, plan: string, name?: string) => ({
+      order: { ...order, scope },
+      handle: setPlan(f, plan, name),
+    });
+    await f.send(rule('billing', 'trial', 'change-2'), { sequence: 2 });
+    await f.send(rule('billing', 'canceled'), { id: 'newest', sequence: 4 });
+
+    const older = await f.send(rule('billing', 'active', 'change-3'), { source: 'thin', sequence: 3 });
+    expect([older.kind, await planOf(f)]).toEqual(['superseded', 'canceled']);
+    expect(await f.send(rule('shop', 'other', 'shop-1'), { source: 'shop' })).toMatchObject({ kind: 'processed' });
+  },
+
   async 'follows the tie option, and replays the event that holds the sequence'(f) {
     const handle = f.db.handler(f.credit);
     await f.send({ order, handle });

@@ -119,6 +119,17 @@ describe('defineSources', () => {
       ['an order without a sequence', { order: { resource } }, /order: needs sequence: a function/],
       ['a path for a resource', { order: { resource: '$.a', sequence } }, /order: needs resource to be a function/],
       ['a number for a sequence', { order: { resource, sequence: 1 } }, /order: needs sequence to be a function/],
+      ['an empty scope', { order: { resource, sequence, scope: '' } }, /order: needs scope to be 1 to 64/],
+      [
+        'a scope with the key separator',
+        { order: { resource, sequence, scope: 'a#b' } },
+        /order: needs scope to be 1 to 64/,
+      ],
+      [
+        'a scope of 65 characters',
+        { order: { resource, sequence, scope: 'a'.repeat(65) } },
+        /order: needs scope to be 1 to 64/,
+      ],
       [
         'a tie nobody knows',
         { order: { resource, sequence, tie: 'keep' } },
@@ -144,6 +155,7 @@ describe('defineSources', () => {
 
   it.each<[string, object]>([
     ['an order', { order: { resource, sequence } }],
+    ['a scope of 64 characters', { order: { resource, sequence, scope: 'a'.repeat(64) } }],
     ['an order that says what to do with a tie', { order: { resource, sequence, tie: 'apply' } }],
     ['a schema', { schema: { '~standard': { version: 1, vendor: 'x', validate: () => ({ value: {} }) } } }],
     [
