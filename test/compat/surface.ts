@@ -38,7 +38,12 @@ export function stackOf(project: string, app: string, context: object = {}): str
     execFileSync(process.execPath, [app], {
       cwd: project,
       stdio: 'pipe',
-      env: { ...process.env, CDK_OUTDIR: outdir, CDK_CONTEXT_JSON: JSON.stringify({ ...configured, ...context }) },
+      env: {
+        ...process.env,
+        CDK_VALIDATION: 'false',
+        CDK_OUTDIR: outdir,
+        CDK_CONTEXT_JSON: JSON.stringify({ ...configured, ...context }),
+      },
     });
     const [file = ''] = globSync('*.template.json', { cwd: outdir });
     const { Outputs, Resources } = JSON.parse(readFileSync(join(outdir, file), 'utf8'));

@@ -21,7 +21,10 @@ interface Lock {
 }
 const readJson = (file: string) => JSON.parse(readFileSync(join(app, file), 'utf8'));
 
-const there = { cwd: app, env: { ...usersEnvironment, CDK_OUTDIR: join(app, 'cdk.out') } };
+const there = {
+  cwd: app,
+  env: { ...usersEnvironment, NODE_COMPILE_CACHE: join(folder, 'cache'), CDK_OUTDIR: join(app, 'cdk.out') },
+};
 
 /** Runs a command in the app. */
 function run(command: string, ...args: readonly string[]): string {
