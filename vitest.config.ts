@@ -2,11 +2,18 @@ import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
-/** Takes longest of all that only computes. Projects run by their names, and in the last one all others would wait for it. */
-const SCHEDULES = 'test/model-check/schedules.test.ts';
+/** The slowest tests. `npm run test:slow` runs them, which keeps `npm test` under five minutes. */
+const SLOW = [
+  'test/e2e/{existing-app,iam,lambda-manners,local-aws,local-aws-process,operator,own-retry,secrets}.test.ts',
+  'test/compat/data-folder.test.ts',
+  'test/model-check/schedules.test.ts',
+];
 
-/** The slowest end-to-end tests. `npm run test:slow` runs them, which keeps `npm test` under five minutes. */
-const SLOW = ['test/e2e/{iam,operator,soak,proof-run,local-aws-process}.test.ts', 'test/compat/data-folder.test.ts'];
+/**
+ * These run alone. Their functions have three-second timeouts, and on a busy CPU each timeout causes a cold start that
+ * makes other invocations time out.
+ */
+const FAULT_RUNS = ['test/e2e/{proof-run,soak}.test.ts'];
 
 const E2E_SETUP = ['test/support/runtime-setup.ts', 'test/support/dynamodb-local-setup.ts'];
 
@@ -35,14 +42,13 @@ export default defineConfig({
             'test/compat/deliveries/**/*.test.ts',
             'packages/*/test/**/*.test.ts',
           ],
-          exclude: [SCHEDULES],
         },
       },
       {
         extends: true,
         test: {
           name: 'dynamodb',
-          include: ['test/contract/**/*.test.ts', 'test/races/**/*.test.ts', SCHEDULES],
+          include: ['test/contract/**/*.test.ts', 'test/races/**/*.test.ts'],
           globalSetup: ['test/support/dynamodb-local-setup.ts'],
         },
       },
@@ -81,11 +87,22 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.test.ts'],
-          exclude: SLOW,
+          exclude: [...SLOW, ...FAULT_RUNS],
           globalSetup: E2E_SETUP,
         },
       },
       { extends: true, test: { name: 'slow', include: SLOW, globalSetup: E2E_SETUP } },
+      {
+        extends: true,
+        test: {
+          name: 'faults',
+          include: FAULT_RUNS,
+          globalSetup: E2E_SETUP,
+          fileParallelism: false,
+          sequence: { groupOrder: 1 },
+          testTimeout: 420_000,
+        },
+      },
     ],
   },
 });

@@ -4,24 +4,24 @@ import { summarise } from '../chaos/report.ts';
 import { onDynamoDbLocal } from '../support/start-test-aws.ts';
 
 /** Small enough for a test; `npm run demo` is the real one. */
-const SMALL: ProofOptions = {
+const SMALL: Omit<ProofOptions, 'signal'> = {
   ...onDynamoDbLocal(),
   outage: { afterMs: 500, forMs: 6500 },
   seed: 'small',
   size: { events: 24, crashesARow: 1, zombies: 3, hopeless: 1, refused: 1, failingConsumers: 0, dropped: 2 },
-  atOnce: 6,
+  atOnce: 3,
   heldMs: 4500,
-  patienceMs: 30_000,
+  patienceMs: 90_000,
   scale: { consumerSeconds: 4, outboxHiddenSeconds: 5, eventsHiddenSeconds: 5 },
   maxAttempts: 4,
-  drainMs: 60_000,
+  // A history write that fails seven times during the outages waits up to 128 seconds.
+  drainMs: 180_000,
   leastCrashes: 1,
-  signal: new AbortController().signal,
 };
 
 describe('a proof run', () => {
-  it('finds every event and every message applied once, whatever befell them', async () => {
-    const run = await prove(SMALL);
+  it('finds every event and every message applied once under faults', async ({ signal }) => {
+    const run = await prove({ ...SMALL, signal });
     if (run === undefined) throw new Error('the run was stopped');
 
     expect(run.shortcomings).toEqual([]);

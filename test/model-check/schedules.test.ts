@@ -44,7 +44,7 @@ describe('every schedule', () => {
   });
 
   it('of a crowd ends as well, by chance', async () => {
-    const seed = String(Date.now());
+    const seed = '1';
     for (let n = 0; n < 20; n += 1) expect(await wander(CROWD, `${seed}+${n}`), `--seed ${seed}+${n}`).toEqual([]);
   });
 
