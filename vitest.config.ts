@@ -25,6 +25,7 @@ export default defineConfig({
     maxWorkers: Math.min(5, availableParallelism() + 1),
     // No test mocks a module or leaves state in one, so all share them: a third of the time was loading.
     isolate: false,
+    setupFiles: ['test/support/seed-setup.ts'],
     // They end a test that hangs, and are long enough for any machine: what a test waits for comes by itself.
     testTimeout: 120_000,
     hookTimeout: 120_000,
