@@ -21,6 +21,27 @@ async function expectWaitUntil(f: Fixture, message: RegExp, fix: () => unknown):
 }
 
 export const FAILURE_CASES = {
+  async 'keeps invalid SQL parameters out of query builder errors'(f) {
+    // Assembled here, because Prisma quotes the source lines around a failed call.
+    const secret = ['card', '4242'].join('-');
+    const invalid = [
+      [secret, secret],
+      [secret, 424242424242],
+      [`${secret}\0`, 1],
+      [secret, null],
+    ];
+
+    for (const [n, [id, amount]] of invalid.entries()) {
+      const handle = f.db.handler(
+        async (_event, work) => void (await f.library.credit(work.tx, String(id), amount as number)),
+      );
+      expect(await f.send(handle, { id: `evt_${n}` })).toMatchObject({ kind: 'failed' });
+    }
+
+    const errors = (await f.stage.items('inbox')).map(({ lastError }) => JSON.stringify(lastError));
+    expect(errors.filter((error) => error.includes('4242'))).toEqual([]);
+  },
+
   async 'waits for missing tables'(f) {
     await f.sql('drop schema oncehook cascade');
     await expectWaitUntil(f, /missing.*oncehook postgres schema/, () => f.sql(schemaSql()));
