@@ -22,6 +22,7 @@ const GUARDS: readonly Guard[] = [
   ['store', 'e.generation < excluded.generation', 'true', 'stops a frozen attempt after its successor applied the event'],
   ['store', "'<='", "'<'", 'follows the tie option, and replays the event that holds the sequence'],
   ['store', 's.holder = excluded.holder', 'false', 'follows the tie option, and replays the event that holds the sequence'],
+  ['store', 'return rows.map', "await query('commit'); return rows.map", 'locks a record against replays while deciding whether to prune it'],
   ['store', 'found === SCHEMA_VERSION', 'true', 'waits while the schema is newer than the code'],
   ['guards', 'found.generation > record.generation', 'false', 'stops at a record of a higher generation'],
   ['guards', "advanced === 'stale'", 'false', 'does not let an old event reactivate a canceled subscription'],

@@ -176,6 +176,21 @@ export const RECOVERY_CASES = {
     expect(await f.balance()).toBe(10);
   },
 
+  async 'locks a record against replays while deciding whether to prune it'(f) {
+    await f.send(f.db.handler(f.credit));
+    await f.sql('update oncehook.oncehook_events set expires_at = to_timestamp(0)');
+    let unlocked: Promise<unknown> | undefined;
+    f.stage.intercept(({ name }) => {
+      if (name !== 'GetItemCommand') return undefined;
+      unlocked = f.sql('select key from oncehook.oncehook_events for update skip locked');
+      return { wait: unlocked.then(() => {}) };
+    });
+
+    await f.send(f.instance().handler(f.credit), { id: 'next' });
+
+    expect(await unlocked).toEqual([{ key: 'bazaar#next' }]);
+  },
+
   async 'prunes expired records in batches, except those of unfinished events'(f) {
     const handle = f.db.handler(f.credit);
     const keys = async () => (await f.sql('select key from oncehook.oncehook_events order by 1')).map(({ key }) => key);
