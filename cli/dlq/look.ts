@@ -80,7 +80,7 @@ export async function show(id: string, options: ShowOptions, context: Context): 
 
   if (options.body !== true) {
     if (options.json === true) terminal.print(asJsonLine(deadLetterAsJson(deadLetter)));
-    else for (const line of deadLetterAsText(deadLetter)) terminal.print(line);
+    else for (const line of deadLetterAsText(deadLetter, await locationOf(services, deadLetter))) terminal.print(line);
     return EXIT.done;
   }
   const complete = await withPayload(services, deadLetter);
@@ -94,6 +94,12 @@ export async function show(id: string, options: ShowOptions, context: Context): 
     terminal.note(`${bytes.length} bytes written to ${printable(output)}`);
   }
   return EXIT.done;
+}
+
+/** Only the inbox row has the source line of a failure. The DLQ must stay readable while the inbox is unavailable. */
+async function locationOf({ inbox }: EventServices, { kind, identity }: DeadLetter): Promise<string | undefined> {
+  const record = kind === 'event' ? await inbox.read(identity).catch(() => undefined) : undefined;
+  return record?.lastError?.location;
 }
 
 async function withPayload(services: EventServices, deadLetter: DeadLetter): Promise<DeadLetter> {

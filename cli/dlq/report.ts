@@ -68,11 +68,11 @@ export const nameOf = (deadLetter: DeadLetter): string =>
     : shellWord(deadLetter.identity);
 
 /** All but the body, a line each. */
-export function deadLetterAsText(deadLetter: DeadLetter): readonly string[] {
+export function deadLetterAsText(deadLetter: DeadLetter, location?: string): readonly string[] {
   const { kind: _kind, ...fields } = deadLetterAsJson(deadLetter);
   return [
     printable(nameOf(deadLetter)),
-    ...Object.entries(fields).flatMap(([name, value]) =>
+    ...Object.entries({ ...fields, location: location ?? null }).flatMap(([name, value]) =>
       value === null ? [] : [`  ${name.padEnd(15)}  ${printable(textOf(value))}`],
     ),
   ];

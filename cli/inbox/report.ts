@@ -36,7 +36,9 @@ export function rowAsText({ row, processedAt, result, lastError, history }: Inbo
     ['attempts', `${row.attempts} started, ${row.failures} failed`],
     ['last error', lastError === undefined ? undefined : `${lastError.name}: ${lastError.message} (${lastError.at})`],
     ['location', lastError?.location],
-    ...(lastError?.stack ?? []).map((frame, n) => [n === 0 ? 'stack' : '', frame] as const),
+    ...(lastError?.stack ?? [])
+      .filter((frame) => !INTERNAL_FRAME.test(frame))
+      .map((frame, n) => [n === 0 ? 'stack' : '', frame] as const),
     ...(lastError?.causes ?? []).map(({ name, message }) => ['caused by', `${name}: ${message}`] as const),
     ...Object.entries(row.steps).map(([name, step]) => ['step done', `${name} (${step.finishedAt})`] as const),
     ...history.map(({ at, by, reason, was }) => ['cleared', `${at} by ${by}, was ${was}: ${reason}`] as const),
@@ -70,3 +72,6 @@ export const listedAsJson = (listed: ListedRow) =>
 
 const expiry = (at: EpochSeconds | undefined): string | undefined =>
   at === undefined ? undefined : toIso(epochMs(at * 1000));
+
+/** Stack frames of Oncehook and Node.js, which only `--json` shows. */
+const INTERNAL_FRAME = /node_modules\/oncehook\/|\bnode:/;

@@ -7,6 +7,7 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { createProtocol, credit, freezeInHandler } from '../../../support/protocol.ts';
 import { sources } from '../../../support/three-sources.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
+import { parked } from '../dlq/a-dlq.ts';
 import { failing, parking, rowsOf } from './an-inbox.ts';
 
 let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;
@@ -46,6 +47,24 @@ describe('showing an event', () => {
     const shown = operator.printed.join('\n');
     expect(shown).toMatch(/location +\S*looking\.test\.ts:\d+:\d+/);
     expect(shown).toMatch(/caused by +TypeError: fetch failed\n +caused by +Error: reset/);
+  });
+
+  it('omits internal stack frames, and shares the location with dlq show', async () => {
+    const frames = [
+      'charge (lambda/charge.ts:7:3)',
+      'x (node_modules/oncehook/dist/runtime/work.mjs:1:2)',
+      'tick (node:internal/timers:1:2)',
+    ];
+    const mapStack = () => frames.map((frame) => `    at ${frame}`).join('\n');
+    await createProtocol(scene.stage, { mapStack }).process(anEvent(), () => Promise.reject(new Error('failed')));
+    scene.queues.eventsDlq.put(parked('evt_1'));
+    const [inbox, dlq] = [scene.operate(), scene.operate()];
+
+    await inbox.run('inbox', 'show', 'bazaar', 'evt_1');
+    await dlq.run('dlq', 'show', 'evt_1');
+
+    expect(frames.filter((frame) => inbox.printed.join().includes(frame))).toEqual([frames[0]]);
+    expect(dlq.printed.at(-1)).toMatch(/location +lambda\/charge\.ts:7:3$/);
   });
 
   it('finds an event by the long id that its provider shows, and by the one that is listed', async () => {
