@@ -41,6 +41,7 @@ export function createSqlAttempt(connection: Connection): Attempt {
   const prune = createPrune();
   return async (deps, rule, { claim, fromLapsed, recorded, ambiguity }, context, invocation) => {
     const begunAt = deps.clock.now();
+    // This error would replace the one that marks an event as ambiguous.
     if (ambiguity === undefined && between(begunAt, invocation.endsAt) < MIN_TIME_TO_CLAIM) {
       await withdraw(deps, claim, invocation, new Error('too little time was left after the claim'));
       return { kind: 'too-little-time' };

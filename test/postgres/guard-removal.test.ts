@@ -17,6 +17,7 @@ const GUARDS: readonly Guard[] = [
   ['attempt', 'earlier === undefined &&', '', 'finishes an applied event whose attempts are used up'],
   ['attempt', '&& earlier === undefined', '', 'finishes an ambiguous event that a forced redrive applied'],
   ['attempt', 'if (ambiguity === undefined)', '', 'keeps an event ambiguous across a database outage'],
+  ['attempt', 'ambiguity === undefined &&', '', 'keeps an event ambiguous when its claim uses up the invocation'],
   ['attempt', 'claim.generation', '1', 'replays an applied event after inbox clear'],
   ['attempt', 'claim.generation', '1', 'treats an ID that returns after the dedup window as a new event'],
   ['store', 'e.generation < excluded.generation', 'true', 'stops a frozen attempt after its successor applied the event'],

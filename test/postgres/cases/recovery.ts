@@ -74,6 +74,16 @@ export const RECOVERY_CASES = {
     expect(await f.balance()).toBe(0);
   },
 
+  async 'keeps an event ambiguous when its claim uses up the invocation'(f) {
+    const ambiguous = await parkAmbiguous(f);
+    f.stage.intercept(({ name }) => void (name === 'UpdateItemCommand' && f.clock.advance(LEASE_MS)));
+    await f.send(f.db.handler(f.credit), ambiguous);
+    f.stage.intercept(undefined);
+
+    expect(await f.send(f.db.handler(f.credit))).toMatchObject({ reason: 'ambiguous-id' });
+    expect(await f.balance()).toBe(0);
+  },
+
   async 'applies once when the COMMIT response is lost'(f) {
     f.proxy.dropsCommitResponse = () => true;
     expect(await f.send(f.db.handler(f.credit))).toMatchObject({ kind: 'retry-later' });
