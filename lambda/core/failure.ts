@@ -89,9 +89,9 @@ function withoutSqlParameters(error: Error): string {
   // SQLSTATE class 22 is "data exception".
   const isDataException = 'code' in error && /^22\w{3}$/.test(String(error.code));
   // Prisma omits the SQLSTATE from the errors that it translates, so any of them may be one.
-  const mayBeOne = isPrisma && !/Code: `(?!22)/.test(message);
+  const mayBeDataException = isPrisma && !/Code: `(?!22)/.test(message);
   const quotesInput =
-    isDataException || mayBeOne || /invalid input (syntax|value)|is out of range for|Code: `22/.test(message);
+    isDataException || mayBeDataException || /invalid input (syntax|value)|is out of range for|Code: `22/.test(message);
   const query = message.replace(/\nparams: .*/s, '');
   return quotesInput ? query.replace(/".*"/s, '"…"') : query;
 }

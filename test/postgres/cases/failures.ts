@@ -22,8 +22,7 @@ async function expectWaitUntil(f: Fixture, message: RegExp, fix: () => unknown):
 
 export const FAILURE_CASES = {
   async 'keeps invalid SQL parameters out of query builder errors'(f) {
-    // Assembled here, because Prisma quotes the source lines around a failed call.
-    const secret = ['card', '4242'].join('-');
+    const secret = 'card-4242';
     const invalid = [
       [secret, secret],
       [secret, 424242424242],
