@@ -92,7 +92,7 @@ export type EventOutcome =
       readonly attempt: number;
       readonly retryAfterSeconds: number;
       readonly error: FailureSummary;
-      /** Set once a store has delayed the event for long enough to raise an alarm. */
+      /** Set once an outage or contention has delayed the event for long enough to raise an alarm. */
       readonly isStalled?: true;
     }
   | { readonly kind: 'too-little-time' }

@@ -1,5 +1,6 @@
 import { assertNever } from '../core/assert-never.ts';
 import { describeFailure } from '../core/failure.ts';
+import { isRetryLater } from '../core/handler/handler-errors.ts';
 import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { expiryOf } from '../core/inbox/dedup-window.ts';
 import type { SequenceConflict } from '../core/inbox/sequence.ts';
@@ -17,8 +18,26 @@ import type { FinalVerdict } from './verdict.ts';
 export async function settle(attempt: Attempt, verdict: FinalVerdict): Promise<EventOutcome> {
   await attempt.invocation.checkpoint?.(verdict.kind === 'committed' ? 'after-commit' : 'settle', attempt.claim.event);
   // The claim comes first, so that a slow lock row cannot use up the time to keep the event.
-  return endClaim(attempt, verdict).finally(() => releaseLock(attempt));
+  const outcome = await endClaim(attempt, verdict).finally(() => releaseLock(attempt));
+  return outcome.kind === 'retry-later' && isStalled(attempt, verdict, outcome.error.name)
+    ? { ...outcome, isStalled: true }
+    : outcome;
 }
+
+/** Longer than a burst of contention, and early enough for an alarm within half an hour. */
+const STALLED_SECONDS = 600;
+
+/** Each wait sends a new message, so the alarm on the queue's age cannot detect an event that keeps waiting. */
+function isStalled(attempt: Attempt, verdict: FinalVerdict, cause: string): boolean {
+  const isUnplanned =
+    verdict.kind === 'unavailable' || (verdict.kind === 'retry-later' && !isRetryLater(verdict.error));
+  if (!isUnplanned || waitedSeconds(attempt) < STALLED_SECONDS) return false;
+  // The earlier waits may have had another cause, and an unreachable database has its own alarm.
+  return cause === attempt.claim.lastError?.name && cause !== DATABASE_UNAVAILABLE;
+}
+
+const waitedSeconds = ({ deps, context: { postponedSince } }: Attempt): number =>
+  postponedSince === undefined ? 0 : between(postponedSince, deps.clock.now()) / 1000;
 
 async function endClaim(attempt: Attempt, verdict: FinalVerdict): Promise<EventOutcome> {
   const { deps, claim, context, invocation } = attempt;
@@ -77,21 +96,11 @@ async function supersede(
 const MIN_WAIT_SECONDS = 5;
 const MAX_WAIT_SECONDS = 300;
 
-/** Longer than a burst of contention, and early enough for an alarm within half an hour. */
-const STALLED_SECONDS = 600;
-
 async function postpone(attempt: Attempt, error: unknown): Promise<EventOutcome> {
   const { deps, claim, context } = attempt;
-  const now = deps.clock.now();
-  const waitedSeconds = between(context.postponedSince ?? now, now) / 1000;
-  const limit = Math.min(MAX_WAIT_SECONDS, Math.max(MIN_WAIT_SECONDS, waitedSeconds / 2));
+  const limit = Math.min(MAX_WAIT_SECONDS, Math.max(MIN_WAIT_SECONDS, waitedSeconds(attempt) / 2));
   const failure = { kind: 'retry-later', error, seconds: Math.ceil(limit * (1 - deps.chance.random() / 4)) } as const;
-  if (wouldPark(deps, claim, context, failure)) return endClaim(attempt, possiblyApplied(attempt, error));
-  const outcome = await endClaim(attempt, failure);
-  if (outcome.kind !== 'retry-later' || waitedSeconds < STALLED_SECONDS) return outcome;
-  // The earlier waits may have had another cause, and an unreachable database has its own alarm.
-  const { name } = outcome.error;
-  return name === claim.lastError?.name && name !== DATABASE_UNAVAILABLE ? { ...outcome, isStalled: true } : outcome;
+  return endClaim(attempt, wouldPark(deps, claim, context, failure) ? possiblyApplied(attempt, error) : failure);
 }
 
 /** The verdict for an event that must be parked although its store may hold its commit. */

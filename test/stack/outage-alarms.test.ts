@@ -3,7 +3,15 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { createConsumerTelemetry } from '../../lambda/adapters/telemetry/consumer-telemetry.ts';
 import { createTelemetry } from '../../lambda/adapters/telemetry/telemetry.ts';
 import { milliseconds, seconds } from '../../lambda/core/time.ts';
-import { defineSources, forward, type Handler, hmac, hours } from '../../lambda/oncehook.ts';
+import {
+  defineSources,
+  type EventRule,
+  forward,
+  type Handler,
+  hmac,
+  hours,
+  RetryLater,
+} from '../../lambda/oncehook.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/template/physical-names.ts';
 import { parseTemplate } from '../../packages/local/template/template.ts';
 import { sdkError } from '../support/protocol.ts';
@@ -24,7 +32,7 @@ const EVENTS = 50;
 const ALARM_PERIOD = seconds(300);
 const retryFor = hours(20);
 
-async function aHandler(paid: Handler) {
+async function aHandler(paid: Handler | EventRule) {
   const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });
   const receiver = await createReceiver(defineSources({ shop: { provider, retryFor, on: { paid } } }), { shop: ['s'] });
   const event = { source: 'shop', eventId: 'e', type: 'paid', secretIndex: 0 };
@@ -68,26 +76,37 @@ async function aMessageHandler(handle: () => Promise<void>) {
   };
 }
 
+const written = collectWrittenLines();
+function firing(): readonly string[] {
+  const lines = written.map((line) => JSON.parse(line));
+  return alarms
+    .filter(
+      (alarm) =>
+        !alarm.ringsWhenSilent &&
+        isRinging(
+          alarm,
+          valuesIn(lines, alarm.metric).map(({ value }) => value),
+        ),
+    )
+    .map(({ name }) => name);
+}
+
+async function runFor(
+  minutes: number,
+  app: Awaited<ReturnType<typeof aForwardedRoute | typeof aMessageHandler | typeof aHandler>>,
+) {
+  for (let minute = 0; minute < minutes; minute += 1) {
+    app.clock.advance(seconds(60));
+    await app.workAll();
+  }
+  app.log();
+}
+
 describe.each([
   ['handler', 'Failed', aHandler],
   ['forwarded route', 'Failed', aForwardedRoute],
   ['consumer', 'ConsumerFailed', aMessageHandler],
 ])('a %s', (_kind, alarmName, create) => {
-  const written = collectWrittenLines();
-  function firing(): readonly string[] {
-    const lines = written.map((line) => JSON.parse(line));
-    return alarms
-      .filter(
-        (alarm) =>
-          !alarm.ringsWhenSilent &&
-          isRinging(
-            alarm,
-            valuesIn(lines, alarm.metric).map(({ value }) => value),
-          ),
-      )
-      .map(({ name }) => name);
-  }
-
   it(`fires ${alarmName} in the first period of a six-hour outage, and then applies each event once`, async () => {
     let elapsed = 0;
     let applied = 0;
@@ -130,15 +149,66 @@ describe.each([
       );
 
       await app.send('e1');
-      for (let minute = 0; minute < 20; minute += 1) {
-        app.clock.advance(seconds(60));
-        await app.workAll();
-      }
-      app.log();
+      await runFor(20, app);
 
       expect(firing()).toEqual([alarmName]);
     },
   );
+});
+
+async function aBusyRoute() {
+  const route = await startRoute((response) => response.writeHead(503, { 'oncehook-route': 'v1 busy' }).end());
+  onTestFinished(route.close);
+  return aHandler(forward(route.url, { secret: 'app' }));
+}
+
+async function aBusyLock() {
+  const app = await aHandler({ serialize: () => 'cus_1', handle: async () => {} });
+  app.stage.intercept(({ input }) =>
+    JSON.stringify(input).includes('lockToken') ? { before: sdkError('ConditionalCheckFailedException') } : undefined,
+  );
+  return app;
+}
+
+const aBusyItem = (create: typeof aHandler | typeof aMessageHandler) => async () => {
+  const app = await create(async () => {});
+  app.stage.intercept(({ input }) =>
+    JSON.stringify(input).includes('processed') ? { before: sdkError('TransactionConflictException') } : undefined,
+  );
+  return app;
+};
+
+it.each([
+  ['a busy route', 'Failed', aBusyRoute],
+  ['a busy lock', 'Failed', aBusyLock],
+  ['a busy item', 'Failed', aBusyItem(aHandler)],
+  ['a busy item', 'ConsumerFailed', aBusyItem(aMessageHandler)],
+])('waits silently for %s for nine minutes, and fires %s within 25', async (_cause, alarmName, create) => {
+  const app = await create();
+
+  await app.send('e1');
+  await runFor(9, app);
+  expect(firing()).toEqual([]);
+  await runFor(16, app);
+
+  expect([firing(), app.parked()]).toEqual([[alarmName], []]);
+});
+
+it.each([
+  ['handler', aHandler],
+  ['consumer', aMessageHandler],
+])('fires no alarm while a %s throws RetryLater', async (_kind, create) => {
+  let runs = 0;
+  const app = await create(async () => {
+    runs += 1;
+    throw new RetryLater(60, 'the account does not exist yet');
+  });
+
+  await app.send('e1');
+  await runFor(25, app);
+
+  expect(runs).toBeGreaterThan(12);
+  expect(firing()).toEqual([]);
 });
 
 it('does not repeat a forwarded call because its commit is throttled for five seconds', async () => {
