@@ -1,30 +1,55 @@
-import timers from 'node:timers/promises';
+import timers from 'node:timers';
 import type { Clock } from '../../../lambda/core/ports.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 
 // Captured at import, before a test can install fake timers.
-const { setTimeout: realSleep } = timers;
+const { setTimeout, clearTimeout } = timers;
 
 export interface TestClock extends Clock {
   /** Moves forward to `atMs`, and never back. */
   reach(atMs: number): void;
+  /** Runs one invocation, which the others may be waiting for. */
+  track<Result>(invoke: () => Promise<Result>): Promise<Result>;
 }
 
 /**
- * A manual clock. The short waits inside an invocation also take real time, because they wait for a concurrent
- * handler that may be doing real I/O, unless `isSequential` says that there is none.
+ * A manual clock. A short wait inside an invocation takes real time only while another invocation is awake, because
+ * that one may be doing real I/O. If `isSequential`, the others are held, and no wait takes real time.
  */
 export function createTestClock(startMs: number, isSequential: () => boolean): TestClock {
   let nowMs = startMs;
+  let running = 0;
+  const sleepers = new Set<{ readonly untilMs: number; wake(): void }>();
   const reach = (atMs: number): void => {
     nowMs = Math.max(nowMs, Math.ceil(atMs));
+  };
+  const skipIfAllSleep = (): void => {
+    if (sleepers.size >= running) [...sleepers].sort((a, b) => a.untilMs - b.untilMs)[0]?.wake();
   };
   return {
     reach,
     now: () => epochMs(nowMs),
+    async track(invoke) {
+      running += 1;
+      try {
+        return await invoke();
+      } finally {
+        running -= 1;
+        skipIfAllSleep();
+      }
+    },
     async sleep(duration) {
       const untilMs = nowMs + duration;
-      if (!isSequential()) await realSleep(duration);
+      if (!isSequential()) {
+        const { promise, resolve } = Promise.withResolvers<void>();
+        const sleeper = { untilMs, wake: resolve };
+        const timer = setTimeout(resolve, duration);
+        sleepers.add(sleeper);
+        skipIfAllSleep();
+        await promise;
+        clearTimeout(timer);
+        sleepers.delete(sleeper);
+      }
       reach(untilMs);
     },
   };

@@ -73,8 +73,8 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
   async function invoke<Result>(serve: Serve<Result>, event: object, timeoutMs: number): Promise<Result | undefined> {
     const { signal, end } = startInvocation(timeoutMs);
     const { checkpoint, crashed } = createCrashPoint(deps.control.interference);
-    const served = serve(event, { endsAt: plus(clock.now(), timeoutMs), signal, checkpoint });
-    const result = await Promise.race([served, crashed]).finally(end);
+    const invocation = { endsAt: plus(clock.now(), timeoutMs), signal, checkpoint };
+    const result = await clock.track(() => Promise.race([serve(event, invocation), crashed])).finally(end);
     // A deployed function treats a missing table as an outage and keeps retrying. A test should fail at once.
     const [missing] = unknownTables.splice(0);
     if (missing === undefined) return result;
