@@ -45,6 +45,8 @@ const APPLICATIONS = [
   },
 ];
 
+const accountOf = (event: { body: unknown }) => /cus_\d+/.exec(JSON.stringify(event.body))?.[0];
+
 /** More than `db.route` admits at once. */
 const WORKERS = 6;
 
@@ -83,9 +85,10 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, path, provid
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  async function start() {
+  async function start({ serialized = false } = {}) {
     const app = await deploy(servers(), folder, args);
-    const rule = forward(`${app.url}${path}`, { secret: 'app' });
+    const handle = forward(`${app.url}${path}`, { secret: 'app' });
+    const rule = serialized ? { handle, serialize: accountOf } : handle;
     const sources = defineSources({ shop: { provider, on: { '*': rule } } });
     const receiver = await testReceiver({ sources, secrets: { app: SECRET } });
     onTestFinished(receiver.close);
@@ -96,8 +99,8 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, path, provid
   }
 
   /** Sends every payment twice before it is processed, and once afterwards. */
-  async function runWithFaults(): Promise<Deployment> {
-    const { app, receiver, send } = await start();
+  async function runWithFaults(options = {}): Promise<Deployment> {
+    const { app, receiver, send } = await start(options);
     const faults = injectFaults(app);
     for (const payments of [[...PAYMENTS, ...PAYMENTS.toReversed()], PAYMENTS]) {
       await send(payments);
@@ -133,8 +136,8 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, path, provid
       expect(['aws-cdk-lib', '@aws-sdk'].filter((each) => existsSync(join(folder, 'node_modules', each)))).toEqual([]);
     });
 
-    it('ends with exact balances under the same faults', async () => {
-      const app = await runWithFaults();
+    it.each([false, true])('ends with exact balances under the same faults (serialize: %s)', async (serialized) => {
+      const app = await runWithFaults({ serialized });
 
       const expected = [...Map.groupBy(PAYMENTS, ({ account }) => account).values()].map((payments) =>
         payments.reduce((sum, { amount }) => sum + amount, 0),
