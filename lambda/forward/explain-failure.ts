@@ -78,6 +78,7 @@ const MARKS: Readonly<Record<string, string>> = {
   'schema-version': "found another version of Oncehook's tables. Apply the output of `oncehook postgres schema`.",
   'permission-denied': "may not use Oncehook's tables. Grant the application's database role access to them.",
   'no-transactions': 'needs a database driver that supports transactions.',
+  'no-pool': "needs Kysely's pool to handle connection errors. Use fromKysely(db, pool).",
   isolation: 'cannot give a nested transaction a stricter isolation level. Set the `isolation` option of postgres().',
   'body-consumed': 'cannot verify a body that was already read. Run it before the middleware that reads the body.',
   'transaction-control': "does not allow BEGIN or COMMIT on the shared client. Use the client's transaction API.",

@@ -27,7 +27,7 @@ const ROLLBACK = new Error('rollback');
 const handlerTimeout = (): Error =>
   namedError(
     'TransactionTimeout',
-    'The transaction did not finish in time. Move remote calls to `prepare`, or raise the function timeout.',
+    'The transaction did not finish in time. In a handler, move remote calls to `prepare` or raise the function timeout. For db.route, raise timeoutSeconds on forward().',
   );
 
 /**

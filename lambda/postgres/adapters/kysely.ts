@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { unwrap } from '../ambient/registry.ts';
+import { UserError } from '../../core/user-error.ts';
+import { registry, unwrap } from '../ambient/registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../database.ts';
 import { joinScope } from '../scope.ts';
 import type { Track } from '../statements.ts';
@@ -21,12 +22,16 @@ export interface KyselyDatabase<Tx> {
  * Adapts a Kysely instance. `work.tx` is Kysely's `Transaction`, with your table types and plugins.
  *
  * @param pool The dialect's `pg` pool, which Kysely does not expose. Pass it so that Oncehook can replace dead
- * connections and handle its `error` events; an unhandled one ends the process.
+ * connections and handle its `error` events; an unhandled one ends the process. Required for an `ambient` instance.
  * @example fromKysely(new Kysely<Tables>({ dialect: new PostgresDialect({ pool }) }), pool)
  */
 export function fromKysely<Tx extends KyselyTransaction>(db: KyselyDatabase<Tx>, pool?: object): Database<Tx> {
   if (unwrap(db) !== db) return fromKysely(unwrap(db), pool);
   requireClient(db, 'withoutPlugins', 'fromKysely takes a Kysely instance: fromKysely(new Kysely({ dialect }), pool)');
+  // Otherwise the idle timeout that Oncehook sets would end the application's process whenever a route is slow.
+  if (pool === undefined && registry().clients.has(db)) {
+    throw new UserError("An ambient Kysely instance needs its dialect's pool or client: fromKysely(db, pool)");
+  }
   watchPool(pool);
   return {
     async transaction(run, { setup }) {

@@ -46,6 +46,7 @@ const REASONS: readonly (readonly [string, string, RegExp?])[] = [
   ['schema-version', DATABASE_UNAVAILABLE, /SQLSTATE 42703|schema version/],
   ['permission-denied', DATABASE_UNAVAILABLE, /SQLSTATE 42501/],
   ['no-transactions', DATABASE_UNAVAILABLE, /interactive transactions/],
+  ['no-pool', DATABASE_UNAVAILABLE, /fromKysely\(db, pool\)/],
   ['isolation', 'IsolationMismatch'],
   ['transaction-control', 'TransactionControl'],
 ];

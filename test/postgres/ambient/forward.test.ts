@@ -9,12 +9,12 @@ import { days } from '../../../lambda/core/time.ts';
 import { defineSources, forward, stripe } from '../../../lambda/oncehook.ts';
 import { createConnection } from '../../../lambda/postgres/connection.ts';
 import { createRoute } from '../../../lambda/postgres/route/route.ts';
-import { ambient, type Database, fromDrizzle, fromPg } from '../../../lambda/postgres.ts';
+import { ambient, type Database, fromDrizzle, fromKysely, fromPg } from '../../../lambda/postgres.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
 import { useServers } from '../support/conformance.ts';
 import { urlOf } from '../support/servers.ts';
 import { anApplication } from './application.ts';
-import { PG } from './clients.ts';
+import { KYSELY, PG } from './clients.ts';
 import { SECRET } from './forwarded.ts';
 
 const servers = useServers();
@@ -75,6 +75,11 @@ it.each<[string, Mistake, string]>([
   ['a missing table', { schema: 'other' }, 'oncehook postgres schema'],
   ['a missing grant', { connect: () => fromPg(ambient(aPool('limited'))) }, 'Grant'],
   ['a client that is not ambient', { connect: () => fromPg(aPool('app')) }, 'ambient()'],
+  [
+    'Kysely without its pool',
+    { connect: () => fromKysely(ambient(KYSELY.open(aPool('app')))) },
+    'fromKysely(db, pool)',
+  ],
   [
     'a driver without transactions',
     { connect: () => fromDrizzle(ambient(drizzle(async () => ({ rows: [] })))) },

@@ -10,7 +10,7 @@ import { ambient } from '../../../lambda/postgres.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
-import { createGate } from '../support/fixture.ts';
+import { createGate, runSql } from '../support/fixture.ts';
 import type { Entry } from '../support/libraries.ts';
 import { type Servers, urlOf } from '../support/servers.ts';
 import { anApplication, caught } from './application.ts';
@@ -189,6 +189,17 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
 
       expect(summary).toBe(expected);
       expect([await app.ids(), await app.records()]).toEqual([[], []]);
+    });
+
+    it('survives a connection that the server closes while the route waits', async () => {
+      const app = await anApplication(servers(), library);
+      const terminate =
+        "select pg_terminate_backend(pid, 10000) from pg_stat_activity where state = 'idle in transaction'";
+
+      const first = await app.deliver(() => create(app.client, 'a').then(() => runSql(servers(), terminate)));
+      const second = await app.deliver(() => create(app.client, 'b'));
+
+      expect([first, second, await app.ids()]).toEqual(['503 database-unavailable', '200 applied', ['b']]);
     });
 
     it('warns once when the route uses the unwrapped client', async () => {
