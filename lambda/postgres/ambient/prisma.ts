@@ -29,6 +29,7 @@ type Options = { readonly isolationLevel?: string } | undefined;
 interface Prisma {
   readonly $parent?: Prisma;
   $extends(extension: object): Prisma;
+  $disconnect(): Promise<void>;
   $transaction(input: Input, options: Options): Promise<unknown>;
   _executeRequest(operation: Operation): Promise<unknown>;
   /** On a transaction client, passes the handle of its transaction. */
@@ -45,6 +46,7 @@ export const PRISMA: Library<Prisma, Prisma> = {
       throw new UserError('ambient() does not support this version of Prisma. It is tested with Prisma 7.');
     }
     return redirect(prisma, {
+      isInEvent: () => current() !== undefined,
       send: (query, outside) => sendAmbient(current(), query, outside),
       transaction: (client, input, options) =>
         dispatch(
@@ -60,6 +62,7 @@ export const PRISMA: Library<Prisma, Prisma> = {
 interface Target {
   /** Set for a transaction client. Extensions, such as one for read replicas, look for its handle on each operation. */
   readonly tx?: Prisma;
+  isInEvent(): boolean;
   send(query: Query<Prisma, unknown>, outside: () => Promise<unknown>): Promise<unknown>;
   transaction(client: Prisma, input: Input, options: Options): Promise<unknown>;
 }
@@ -67,6 +70,7 @@ interface Target {
 function bind(prisma: Prisma, context: Context<Prisma>): Prisma {
   return redirect(prisma, {
     tx: context.transaction.tx,
+    isInEvent: () => true,
     send: (query) => sendBound(context, query),
     transaction: async (client, input, options) => runNested(client, resolveBound(context), input, options),
   });
@@ -109,6 +113,8 @@ function redirect(prisma: Prisma, target: Target): Prisma {
   Object.defineProperty(copy, '_appliedParent', { get: () => (parent ??= redirect(prisma.$parent ?? prisma, target)) });
   const members = {
     $transaction: (input: Input, options: Options) => target.transaction(prisma, input, options),
+    // Routes often end with this call, which would roll back their own event and every concurrent one.
+    $disconnect: async () => (target.isInEvent() ? undefined : prisma.$disconnect()),
     $extends() {
       throw new UserError('An ambient client cannot be extended. Wrap last: ambient(new PrismaClient(…).$extends(…)).');
     },

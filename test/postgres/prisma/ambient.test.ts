@@ -166,6 +166,31 @@ describe('an ambient Prisma client', () => {
     expect(() => app.client.$extends({})).toThrow('Wrap last');
   });
 
+  it('commits a route that ends with $disconnect', async () => {
+    const { client: prisma, deliver, ids } = await anApplication(servers(), PRISMA);
+
+    const summary = await deliver(async () => {
+      await prisma.$connect();
+      await PRISMA.create(prisma, 'a');
+      await prisma.$disconnect();
+    });
+
+    expect([summary, await ids()]).toEqual(['200 applied', ['a']]);
+  });
+
+  it('retries an event whose client another request disconnects', async () => {
+    const { client: prisma, deliver, ids } = await anApplication(servers(), PRISMA);
+    const gate = createGate();
+    const first = deliver(() => PRISMA.create(prisma, 'a').then(gate.pass));
+    await gate.reached;
+
+    await prisma.$disconnect();
+    gate.open();
+
+    expect(await first).toBe('503 database-unavailable');
+    expect([await deliver(() => PRISMA.create(prisma, 'b')), await ids()]).toEqual(['200 applied', ['b']]);
+  });
+
   it('keeps $on, $connect and $disconnect', async () => {
     const { pool } = await anApplication(servers(), PRISMA);
     const prisma = ambient(new PrismaClient({ adapter: new PrismaPg(pool), log: [{ emit: 'event', level: 'query' }] }));
