@@ -4,7 +4,6 @@ import { Permanent } from '../core/handler/handler-errors.ts';
 import type { Steps } from '../process/steps.ts';
 import { createUnitOfWork, encodeResult, type UnitOfWork } from '../process/unit-of-work.ts';
 import { type Rerun, staleEpoch, type Verdict } from '../process/verdict.ts';
-import { OUTSIDE_QUERY_WARNING } from './adapters/outside-query.ts';
 import { checkChange, checkRecord, type SqlAttempt } from './guards.ts';
 import type { SqlWork } from './handler.ts';
 import { encodeOutput } from './output.ts';
@@ -33,7 +32,7 @@ export async function applyInTransaction(
 ): Promise<Verdict | Rerun | undefined> {
   const { deps, claim, invocation, deadline } = attempt;
   const { source, eventId } = claim.event;
-  const onOutsideQuery = () => deps.telemetry.warn(OUTSIDE_QUERY_WARNING, { source, eventId });
+  const onOutsideQuery = (warning: string) => deps.telemetry.warn(warning, { source, eventId });
   const ended = await transactOnce<Verdict | Rerun>(
     { ...deps, onOutsideQuery },
     deadline,

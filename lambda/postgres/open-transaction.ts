@@ -40,6 +40,10 @@ export type Body<T> = (transaction: OpenTransaction) => Promise<Ending<T>>;
 /** Thrown to rerun a transaction whose handler changed the role, this time restoring it. */
 export const ROLE_CHANGED: Error = new Error('the handler changed the role');
 
+/** The warning for an ambient query that starts after its handler has returned. */
+export const LATE_QUERY_WARNING =
+  "A query ran after the event's transaction had committed, so it is not retried if it fails or the process stops. Await the work that must not be lost, instead of leaving it to after(), waitUntil() or an unawaited promise.";
+
 const READ_ONLY = '25006';
 const NO_PRIVILEGE = '42501';
 
@@ -100,6 +104,7 @@ export async function runBody<T>(
     query,
     client: scope.adapted,
     committed: scope.committed.promise,
+    onLateQuery: () => scope.warn(LATE_QUERY_WARNING),
     isTestDatabase,
   });
 

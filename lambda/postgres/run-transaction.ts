@@ -14,8 +14,8 @@ import { createScope, runAs } from './scope.ts';
 export interface RunDeps {
   readonly connection: Connection;
   readonly clock: Clock;
-  /** Called for the first query that a handler sends through the adapter's client instead of the transaction. */
-  readonly onOutsideQuery?: () => void;
+  /** Called when a handler's query runs outside the transaction, once for each kind of warning. */
+  readonly onOutsideQuery?: (warning: string) => void;
 }
 
 /** Lambda's longest timeout. Under a debugger the deadline can be beyond the range of timers and server settings. */

@@ -23,24 +23,30 @@ export interface Scope {
   readonly committed: Deferred<boolean>;
   /** The client that was passed to the adapter, unwrapped if it is ambient. */
   adapted: object | undefined;
-  /** Called the first time that the handler queries one of `clients` instead of the transaction. */
-  onOutsideQuery: (() => void) | undefined;
+  /** Reports a query of the handler that is not part of the transaction. A repeated warning is dropped. */
+  warn(warning: string): void;
   /** Closes the transaction's connection, unless it is back in its pool. */
   disconnect: (() => void) | undefined;
 }
 
 /** Creates the scope of a transaction that has not begun. */
-export const createScope = (onOutsideQuery?: () => void): Scope => ({
-  phase: 'begin',
-  isTracked: false,
-  statements: createStatements(),
-  clients: new Set(),
-  handlerEnded: deferred(),
-  committed: deferred(),
-  adapted: undefined,
-  onOutsideQuery,
-  disconnect: undefined,
-});
+export function createScope(onOutsideQuery?: (warning: string) => void): Scope {
+  const warned = new Set<string>();
+  return {
+    phase: 'begin',
+    isTracked: false,
+    statements: createStatements(),
+    clients: new Set(),
+    handlerEnded: deferred(),
+    committed: deferred(),
+    adapted: undefined,
+    warn(warning) {
+      if (!warned.has(warning)) onOutsideQuery?.(warning);
+      warned.add(warning);
+    },
+    disconnect: undefined,
+  };
+}
 
 type Caller = { readonly own?: Scope; readonly handler?: Scope };
 

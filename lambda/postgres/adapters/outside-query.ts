@@ -9,8 +9,7 @@ import { namedError } from '../errors.ts';
 import { handlerScope, type Scope } from '../scope.ts';
 import { intercept, isFirstWatch } from './intercept.ts';
 
-/** Logged once for a transaction whose handler sent such a query. */
-export const OUTSIDE_QUERY_WARNING =
+const OUTSIDE_QUERY_WARNING =
   "A query ran outside the event's transaction, so a retry can repeat its writes. Wrap the shared client in ambient(), and use only the wrapped client.";
 
 /** A handler that runs no statement for this long is taken to be waiting for the held query. */
@@ -29,8 +28,7 @@ export function sendOutside(
 ): unknown {
   const scope = handlerScope();
   if (scope?.phase !== 'handler' || !scope.clients.has(client)) return send();
-  scope.onOutsideQuery?.();
-  scope.onOutsideQuery = undefined;
+  scope.warn(OUTSIDE_QUERY_WARNING);
   if (!isSingleConnection) return send();
   const error = namedError(
     'QueryOutsideTransaction',

@@ -76,8 +76,9 @@ export async function dispatch<Tx, T>(
   const { transaction } = context;
   const level = openLevel(context.level);
   if (level !== undefined) return inside({ transaction, level });
-  if (await transaction.committed) return outside();
-  throw rolledBack();
+  if (!(await transaction.committed)) throw rolledBack();
+  transaction.onLateQuery();
+  return outside();
 }
 
 /** Sends a query of an ambient client. */

@@ -12,6 +12,8 @@ export interface Joinable {
   readonly query: SqlQuery;
   /** Resolves when the transaction has ended: with true only if it is known to have committed. */
   readonly committed: Promise<boolean>;
+  /** Called for an ambient query that runs on its own because the transaction has committed. */
+  onLateQuery(): void;
 }
 
 /** The ambient support for one database library. */

@@ -9,7 +9,7 @@
 import { CLOCK_SKEW, type ForwardedAttempt, verifyForwardHeader } from '../../core/forward/forward-header.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { UserError } from '../../core/user-error.ts';
-import { OUTSIDE_QUERY_WARNING } from '../adapters/outside-query.ts';
+import { LATE_QUERY_WARNING } from '../open-transaction.ts';
 import { PRUNE_BATCH } from '../prune.ts';
 import { type OpenTransaction, type TransactionDeps, transact } from '../transaction.ts';
 import { type RouteOptions, readRouteOptions } from './options.ts';
@@ -56,6 +56,13 @@ export function createRoute<Incoming extends Request, Rest extends unknown[]>(
   const { secret, allowDirect, maxConcurrency } = readRouteOptions(options);
   const { log, clock } = deps;
   let transactions = 0;
+  let hasLateQueries = false;
+  const onOutsideQuery = (warning: string): void => {
+    // Work after the response is often deliberate, so it is not logged for every event.
+    if (warning === LATE_QUERY_WARNING && hasLateQueries) return;
+    hasLateQueries ||= warning === LATE_QUERY_WARNING;
+    log.warn(`Oncehook db.route: ${warning}`);
+  };
 
   return async (request, ...rest) => {
     if (typeof request?.clone !== 'function') {
@@ -83,7 +90,8 @@ export function createRoute<Incoming extends Request, Rest extends unknown[]>(
     const shouldPrune = transactions % REQUESTS_PER_PRUNE === 0;
     transactions += 1;
     try {
-      return await applyOnce(deps, verdict.attempt, shouldPrune, async () => handler(request, ...rest));
+      const run = async () => handler(request, ...rest);
+      return await applyOnce({ ...deps, onOutsideQuery }, verdict.attempt, shouldPrune, run);
     } catch (error) {
       return error instanceof Response && !error.ok
         ? respond({ kind: 'rolled-back' }, error)
@@ -101,9 +109,8 @@ function applyOnce(
   shouldPrune: boolean,
   run: () => Promise<Response>,
 ): Promise<Response> {
-  const onOutsideQuery = () => deps.log.warn(`Oncehook db.route: ${OUTSIDE_QUERY_WARNING}`);
   let hasRun = false;
-  return transact({ ...deps, onOutsideQuery }, plus(attempt.deadline, CLOCK_SKEW), async (transaction) => {
+  return transact(deps, plus(attempt.deadline, CLOCK_SKEW), async (transaction) => {
     // The route has consumed its request, so after a deadlock or serialization failure it needs a new one.
     const refusal = hasRun ? respond({ kind: 'busy' }) : await admit(deps, transaction, attempt, shouldPrune);
     if (refusal !== undefined) return { end: 'rollback', value: refusal };

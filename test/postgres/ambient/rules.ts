@@ -6,6 +6,7 @@ import { Pool } from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CLOCK_SKEW } from '../../../lambda/core/forward/forward-header.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
+import { createRoute } from '../../../lambda/postgres/route/route.ts';
 import { ambient } from '../../../lambda/postgres.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
@@ -140,6 +141,25 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
       expect(await app.ids()).toEqual(ids);
     });
 
+    it('warns once for a route that responds before it works', async () => {
+      const app = await anApplication(servers(), library);
+      const gate = createGate();
+      const late: Promise<unknown>[] = [];
+      const handler = (): Response => {
+        const id = `late ${late.length}`;
+        late.push(gate.pass().then(() => create(app.client, id)));
+        return new Response(null);
+      };
+      const route = createRoute(app.deps, handler, { secret: SECRET });
+
+      for (const key of ['shop#1', 'shop#2']) await route(aForwardedRequest({ key }));
+      gate.open();
+      await Promise.all(late);
+
+      expect(await app.ids()).toEqual(['late 0', 'late 1']);
+      expect(app.logs).toEqual([expect.stringContaining('not retried')]);
+    });
+
     it('holds a later query until COMMIT, and rejects it if COMMIT fails', async () => {
       const app = await anApplication(servers(), library);
       await app.pool.query('create table slots (n int unique deferrable initially deferred)');
@@ -229,6 +249,22 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
 
       expect(await app.ids()).toEqual(ids);
       expect(protocol.warnings.filter(({ message }) => message.includes('ambient()'))).toHaveLength(warnings);
+    });
+
+    it('warns once for an event whose ambient queries continue after the commit', async () => {
+      const app = await anApplication(servers(), library);
+      const protocol = createProtocol(await createMemoryStage());
+      let late: Promise<unknown> | undefined;
+      const handler = app.db.handler(async () => {
+        late = (async () => {
+          for (const id of 'abcdef') await create(app.client, id);
+        })();
+      });
+
+      await protocol.process(anEvent(), handler);
+      await late;
+
+      expect(protocol.warnings.map(({ message }) => message)).toEqual([expect.stringContaining('not retried')]);
     });
 
     it('keeps a write through work.tx that runs beside a failing ambient query', async () => {
