@@ -29,6 +29,11 @@ export const DRIZZLE: Library<Drizzle, Drizzle> = {
   wrap(db, current) {
     // Its methods are closures over the unwrapped databases.
     if ('$primary' in db) throw new UserError('Wrap the primary database: withReplicas(ambient(primary), replicas).');
+    // That driver rolls back after any failed query, even one undone by a savepoint. In version 3, a lost connection
+    // also ends the process.
+    if (Reflect.get(db._.session.constructor, Symbol.for('drizzle:entityKind')) === 'PostgresJsSession') {
+      throw new UserError('ambient() does not support postgres.js. Use drizzle-orm/node-postgres with a pg Pool.');
+    }
     return redirect(
       db,
       (query) => sendAmbient(current(), query, () => query.inside(db)),

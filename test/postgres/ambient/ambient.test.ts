@@ -1,7 +1,8 @@
 import { PGlite } from '@electric-sql/pglite';
 import { eq } from 'drizzle-orm';
-import { alias, withReplicas } from 'drizzle-orm/pg-core';
+import { alias, PgDatabase, PgDialect, withReplicas } from 'drizzle-orm/pg-core';
 import { drizzle } from 'drizzle-orm/pglite';
+import { PostgresJsSession } from 'drizzle-orm/postgres-js/session';
 import { Kysely, sql } from 'kysely';
 import { Client, Pool, type PoolClient, Query } from 'pg';
 import { describe, expect, it } from 'vitest';
@@ -202,6 +203,13 @@ describe('an ambient Drizzle database', () => {
 
     expect([await app.ids(), app.logs]).toEqual([[], []]);
     expect(() => ambient(db)).toThrow('withReplicas(ambient(primary), replicas)');
+  });
+
+  it('rejects the postgres.js driver', () => {
+    const dialect = new PgDialect();
+    const db = new PgDatabase(dialect, new PostgresJsSession(Object(), dialect, undefined), undefined);
+
+    expect(() => ambient(db)).toThrow('drizzle-orm/node-postgres');
   });
 
   it('writes to the test database that replaces its own', async () => {
