@@ -47,7 +47,8 @@ export function paypal(options: PaypalOptions = {}): ProviderPreset<CodeScheme> 
     headers: [HEADERS.id, HEADERS.time],
     tags: pathsUnder(
       'resource',
-      'payer.payer_id subscriber.payer_id customer.id id custom_id invoice_id billing_agreement_id',
+      'payer.payer_id payer.payer_info.payer_id subscriber.payer_id disputed_transactions.*.buyer.payer_id',
+      'customer.id id custom_id invoice_id billing_agreement_id order_id',
       'supplementary_data.related_ids.order_id supplementary_data.related_ids.* sale_id parent_payment dispute_id',
       'disputed_transactions.*.seller_transaction_id purchase_units.*.custom_id purchase_units.*.invoice_id',
       'purchase_units.*.payments.*.*.id invoice_number custom links.*.href',

@@ -69,6 +69,7 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
       '',
       'customer.id customer_id customerId id order_id origin_order_id order.id *.order_id subscription_contract_id',
       'admin_graphql_api_customer_kept_id admin_graphql_api_customer_deleted_id',
+      'customer_admin_graphql_api_id *.customer_admin_graphql_api_id',
     ),
     // Some topics have only GraphQL IDs, while deletion requests name the number.
     tagPattern: '^(gid://shopify/\\w+/(\\d+))$',
