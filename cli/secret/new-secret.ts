@@ -57,8 +57,9 @@ export function requireUsable(format: SecretFormat, secret: string, isVerbatim: 
   }
 }
 
-/** A line of a .env or YAML file. A trailing `=` is base64 padding, unless it follows an upper-case variable name. */
-const ASSIGNMENT = /^\s*(?:(?:export |set |\$env:)?[A-Za-z_][\w.-]*(?:\s*=\s*[^=\s]|: )|[A-Z]+(?:_[A-Z0-9]+)+=$)/;
+/** A line of a .env, YAML or JSON file. A trailing `=` is base64 padding, unless it follows an upper-case variable name. */
+const ASSIGNMENT =
+  /^\s*(?:(?:#\s*)?(?:export\s+|set\s+|\$env:)?"?[A-Za-z_][\w.-]*"?(?:\s*=\s*[^=\s]|: )|[A-Z]+(?:_[A-Z0-9]+)+=$)/;
 
 /** Why a usable secret is weak, or probably not the provider's. Completes "The secret …". */
 export function describeMistake(format: SecretFormat, secret: string): string | undefined {
