@@ -8,10 +8,10 @@ import { jsonBody } from './json-body.ts';
 /**
  * Marks an exported live event as a test event, so that a production failure can be reproduced locally.
  *
- * @returns the new body, or `undefined` unless a test-mode source would reject the export.
+ * @returns the new body, or `undefined` unless a test-mode source would reject or ignore the export.
  */
 export function asTestEvent({ testMode, only }: AnyPreset, fixture: EventFixture | undefined): Uint8Array | undefined {
-  if (fixture === undefined || testMode !== true || only === undefined || only.ignore === true) return undefined;
+  if (fixture === undefined || testMode !== true || only === undefined) return undefined;
   const event = jsonBody(fixture.body);
   if (!isRecord(event) || valueAt(event, only.json) !== !only.is) return undefined;
   setAt(event, only.json, only.is);

@@ -68,6 +68,14 @@ describe('an exported live event', () => {
     expect((await receiver.send('live', exportOf(false))).status).toBe(400);
     expect((await receiver.send('stripe', exportOf(true))).outcome).toBe('processed');
   });
+
+  it('runs in a test-mode source that ignores other live events', async () => {
+    const provider = stripe({ mode: 'test', otherMode: 'ignore' });
+    await using receiver = await testReceiver({ sources: defineSources({ stripe: { provider, on } }) });
+
+    expect((await receiver.send('stripe', bodyOf(true))).outcome).toBe('ignored');
+    expect((await receiver.send('stripe', exportOf(true))).outcome).toBe('processed');
+  });
 });
 
 describe('send --file', () => {
