@@ -12,7 +12,7 @@ export function parseText(text: string): string {
 }
 
 /** Whether the text looks like several values. */
-export const isList = (text: string): boolean => /[,\r\n]/.test(withoutResidue(text));
+export const isList = (text: string): boolean => /[,;\t\r\n]/.test(withoutResidue(text));
 
 /** The error for a type that looks like a list and matches nothing. */
 export const listOfTypes = (): UserError => new UserError('Nothing has this type. Use one value, not a list.');

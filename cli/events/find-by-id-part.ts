@@ -24,6 +24,8 @@ const MAX_INBOX_PAGES = 5;
 export interface PartSearch extends Pick<EventFilter, 'source' | 'from' | 'to'> {
   /** Pages of 1,000 keys to read from each index partition, newest first. @default all */
   readonly maxPages?: number;
+  /** Scans the inbox if history has no match, because an event can precede history or its write can be queued. */
+  readonly fallsBackToInbox?: boolean;
 }
 
 /** The events whose IDs have the part. */
@@ -71,6 +73,8 @@ export async function findByIdPart(
     ...readers.map((read) => collect(read, search.maxPages)),
     sources.every(isRecorded) || collect(readInbox, MAX_INBOX_PAGES),
   ]);
+  if (search.fallsBackToInbox === true && found.size === 0 && readers.length > 0 && sources.every(isRecorded))
+    finished.push(await collect(readInbox, MAX_INBOX_PAGES));
   return {
     ids: [...found].sort().slice(0, MAX_MATCHES).map(splitKey),
     isComplete: !finished.includes(false) && found.size <= MAX_MATCHES,

@@ -2,6 +2,7 @@ import { HISTORY } from '../../lambda/contract.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { MAX_TAG_BYTES } from '../../lambda/history/tags.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
+import { isList } from '../filter-values.ts';
 import { withoutResidue } from '../pasted-text.ts';
 
 /** Removes pasted quotes and whitespace from a tag, unless an event has the tag exactly as typed. */
@@ -12,8 +13,17 @@ export async function resolveTag(history: OperatorHistory, given: string): Promi
 
 /** @throws UserError if no event has the tag and it looks like several tags. */
 export async function requireOneTag(history: OperatorHistory, tag: string): Promise<void> {
-  if (/[,;\t\r\n]/.test(tag) && !(await isInUse(history, tag)))
+  if ((isList(tag) || (await hasWordInUse(history, tag))) && !(await isInUse(history, tag)))
     throw new UserError('No event has this tag. Use one value, not a list.');
+}
+
+/** Enough to recognize a list, while a pasted sentence stays cheap. */
+const MAX_WORDS = 5;
+
+/** A tag may contain spaces, so they count as separators only if one of the words is itself a tag. */
+async function hasWordInUse(history: OperatorHistory, tag: string): Promise<boolean> {
+  const words = (tag.match(/\S+/g) ?? []).slice(0, MAX_WORDS);
+  return words.length > 1 && (await Promise.all(words.map((word) => isInUse(history, word)))).includes(true);
 }
 
 async function isInUse(history: OperatorHistory, tag: string): Promise<boolean> {

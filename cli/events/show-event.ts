@@ -40,7 +40,7 @@ export async function findEvent(
   return undefined;
 }
 
-/** Also accepts one part of a composite ID. @throws UserError unless exactly one event matches. */
+/** Also accepts one part of a composite ID, other than the type. @throws UserError unless exactly one event matches. */
 export async function requireEvent(services: EventServices, source: string, eventId: string): Promise<KnownEvent> {
   const event = await findEvent(services, source, eventId);
   if (event !== undefined) return event;
@@ -49,10 +49,10 @@ export async function requireEvent(services: EventServices, source: string, even
   const advice = pastedIdAdvice(eventId);
   if (advice !== undefined) throw notFound(advice);
 
-  const { ids, isComplete } = await findByIdPart(services, eventId, { source });
-  const events = (await Promise.all(ids.map((id) => findEvent(services, source, id.eventId)))).filter(
-    (each) => each !== undefined,
-  );
+  const { ids, isComplete } = await findByIdPart(services, eventId, { source, fallsBackToInbox: true });
+  const events = (await Promise.all(ids.map((id) => findEvent(services, source, id.eventId))))
+    .filter((each) => each !== undefined)
+    .filter((each) => summaryOf(each).type !== eventId);
   if (events.length > 1) throw severalMatches(events.map((each) => summaryOf(each).eventId));
   if (!isComplete) throw notFound(`To scan the whole inbox for its full ID, run: oncehook inbox show ${source} ID`);
   if (events[0] !== undefined) return events[0];

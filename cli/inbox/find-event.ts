@@ -74,6 +74,8 @@ async function findOne(
   for await (const page of listInbox(inbox, { prefix, all, status: undefined, contains: undefined })) {
     keys.push(
       ...page
+        // A type can be part of an ID, but it names no event.
+        .filter((listed) => listed.kind !== 'row' || listed.record.row.type !== part)
         .map((listed) => (listed.kind === 'row' ? listed.record.row.key : listed.key))
         .filter((key) => hasIdPart(key.slice(prefix.length), part)),
     );

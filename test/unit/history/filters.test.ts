@@ -87,15 +87,28 @@ describe('a pasted filter', () => {
     expect((await h.run(ERASE, '--type', type)).printed).toEqual([]);
   });
 
-  it.each(['events list --type paid,new', 'dlq list --type paid,new', `${ERASE} --tag cus_7,cus_8`])(
-    'is rejected if it is a list: %s',
-    async (line) => {
-      expect(await (await aHistory()).run(line)).toMatchObject({
-        code: 1,
-        notes: expect.stringContaining('not a list'),
-      });
-    },
-  );
+  it('is rejected if it is a tag in use and another word, but not for a space alone', async () => {
+    const h = await aHistory();
+    await h.deliver('e1');
+
+    expect(await h.run(ERASE, '--tag', 'cus_8 cus_7')).toMatchObject({
+      code: 1,
+      notes: expect.stringContaining('not a list'),
+    });
+    expect(await h.run(ERASE, '--tag', 'Jo Doe')).toMatchObject({ code: 0, printed: [] });
+  });
+
+  it.each([
+    'events list --type paid,new',
+    'events list --type paid;new',
+    'dlq list --type paid,new',
+    `${ERASE} --tag cus_7,cus_8`,
+  ])('is rejected if it is a list: %s', async (line) => {
+    expect(await (await aHistory()).run(line)).toMatchObject({
+      code: 1,
+      notes: expect.stringContaining('not a list'),
+    });
+  });
 });
 
 describe('a time filter', () => {
@@ -153,6 +166,36 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
         expect(await h.json(`${command} ${id}`)).toMatchObject([{ eventId: 's5|orders/updated|gs5' }]);
     },
   );
+
+  it.each(['events show shopify', 'inbox clear --reason test --yes shopify'])(
+    'is not the topic, even if only one event has that: %s',
+    async (command) => {
+      const h = await setUp();
+      await h.sendSigned('shopify', {
+        body: '{"admin_graphql_api_id":"g"}',
+        headers: { 'x-shopify-event-id': 's5', 'x-shopify-topic': 'orders/paid' },
+      });
+      await h.workAll();
+
+      expect(await h.run(`${command} orders/paid`)).toMatchObject({
+        code: 1,
+        notes: expect.stringContaining('not found'),
+      });
+    },
+  );
+
+  it('is found in the inbox if history has no record of the event', async () => {
+    const h = await setUp();
+    h.setOutage(true);
+    await h.sendSigned('shopify', {
+      body: '{"admin_graphql_api_id":"g"}',
+      headers: { 'x-shopify-event-id': 's5', 'x-shopify-topic': 'orders/paid' },
+    });
+    await h.workAll();
+    h.setOutage(false);
+
+    expect(await h.json('events show shopify s5')).toMatchObject([{ eventId: 's5|orders/paid|g' }]);
+  });
 
   it('lists all its events in the console, and selects none in a command', async () => {
     const h = await setUp('orders/paid', 'orders/updated');
