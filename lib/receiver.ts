@@ -166,7 +166,7 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
     }
   }
 
-  /** The security groups of the functions: `database.connections.allowDefaultPortFrom(hooks)`. */
+  /** The security groups of the functions: `hooks.connections.allowToDefaultPort(database)`. */
   get connections(): Connections {
     if (this.#connections === undefined) throw new Error(`${this.node.path} has no security group without a \`vpc\``);
     return this.#connections;

@@ -1,0 +1,24 @@
+import { compileFunction } from 'node:vm';
+import { Stack } from 'aws-cdk-lib';
+import { Template } from 'aws-cdk-lib/assertions';
+import { Vpc } from 'aws-cdk-lib/aws-ec2';
+import { DatabaseInstance, DatabaseInstanceEngine } from 'aws-cdk-lib/aws-rds';
+import { expect, it } from 'vitest';
+import { textOf } from '../unit/docs/pages.ts';
+import { receiver, theirStack } from './their-app.ts';
+
+it.each(['docs/guides/construct.md', 'lib/receiver.ts'])(
+  'the call in %s admits the functions to a database in another stack',
+  (file) => {
+    const [, call = ''] = /`(\w+\.connections\.[^`]+)`/.exec(textOf(file)) ?? [];
+    const stack = theirStack();
+    const data = new Stack(stack.node.scope, 'Data', { env: { account: stack.account, region: stack.region } });
+    const vpc = new Vpc(data, 'Vpc');
+    const database = new DatabaseInstance(data, 'Database', { engine: DatabaseInstanceEngine.POSTGRES, vpc });
+
+    compileFunction(call, ['hooks', 'database'])(receiver(stack, 'Webhooks', { vpc }), database);
+
+    Template.fromStack(stack).resourceCountIs('AWS::EC2::SecurityGroupIngress', 1);
+    expect(data.dependencies).toEqual([]);
+  },
+);
