@@ -93,6 +93,14 @@ it("the README's handler compiles in the README's project", async () => {
   expect(await run('npx tsc --listFiles', 'basic')).toContain('node_modules/stripe/');
 });
 
+it('stripe-postgres limits the database connections of both its worker and its consumer', async () => {
+  await run('CDK_VALIDATION=false CDK_OUTDIR=../limits node bin/app.ts', 'stripe-postgres');
+
+  // The history queue has the limit of 2.
+  const limits = read('limits', 'StripePostgres.template.json').match(/(?<="MaximumConcurrency": )\d+/g);
+  expect(limits?.toSorted()).toEqual(['2', '5', '5']);
+});
+
 it('npm test rejects Drizzle queries that are not awaited', async () => {
   addFile(
     'stripe-postgres/lambda/unawaited.ts',

@@ -21,6 +21,7 @@ new Oncehook(stack, 'Oncehook', {
   },
   // Each running function holds one database connection.
   workConcurrency: 5,
+  consumeConcurrency: 5,
   environment: { STAGE: stage },
   alarmEmail,
   history: true,
