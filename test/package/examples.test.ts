@@ -59,7 +59,8 @@ beforeAll(async () => {
   for (const { name, flags } of PROJECTS) {
     const created = join(folder, 'created', name);
     await shell(`npm run init -- '${created}' ${flags}`, root);
-    await shell('npm install --package-lock-only', created);
+    // With stale cached metadata, npm omits optional packages from the lockfile, and `npm ci` then rejects it.
+    await shell('npm install --package-lock-only --prefer-offline=false', created);
     renameSync(created, join(folder, name));
     await run('npm ci --cache ../cache', name);
   }
