@@ -11,7 +11,7 @@ import type { CodeScheme } from '../../../lambda/providers/engine/code-scheme.ts
 import type { TestSendOptions } from './api.ts';
 import { validateSendOptions } from './validate-options.ts';
 
-/** Carries a fixture's decoded payload to the substitute verifier. Handlers do not see it. */
+/** Carries a decoded payload to the substitute verifier. Handlers do not see it. */
 const DECODED_HEADER = 'oncehook-test-decoded';
 
 /** A copy of the source that accepts unsigned requests. Tests cannot sign for providers that use a private key. */
@@ -47,6 +47,9 @@ export function buildRequest(
   const fixture = readFixture(given);
   const bytes = asTestEvent(provider, fixture) ?? fixture?.body ?? given;
   const { id = fixture?.eventId ?? defaultId, type = fixture?.type } = options;
+  // An asynchronous verifier may decode a body that is not JSON, such as a signed token.
+  const isDecoded = 'verifyAsync' in provider.scheme && typeof body !== 'string' && !isUint8Array(body);
+  const decoded = fixture === undefined && isDecoded ? stringifyJson(body) : fixture?.decoded;
   const identity = idHeaders(provider, id);
   if (options.id !== undefined && Object.keys(identity).length === 0) {
     throw new UserError(`send: ${provider.name} has no event ID header. Set the ID in the body instead of passing id.`);
@@ -59,7 +62,7 @@ export function buildRequest(
       ...identity,
       ...(type !== undefined && typeHeaders(provider, type, jsonBody(bytes))),
       ...fixture?.headers,
-      ...(fixture?.decoded !== undefined && { [DECODED_HEADER]: fixture.decoded }),
+      ...(decoded !== undefined && { [DECODED_HEADER]: decoded }),
       ...(options.id !== undefined && identity),
       ...Object.fromEntries(Object.entries(options.headers ?? {}).map(([key, value]) => [key.toLowerCase(), value])),
     },

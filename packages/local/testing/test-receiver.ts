@@ -40,11 +40,11 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
   const control: Control = {
     interference: undefined,
     async send(name, body, sendOptions, defaultId) {
-      const source = sources.get(name);
+      const source = defined.get(name);
       if (source === undefined) throw unknownName('source', name, [...sources.keys()]);
       const recorder = beginCall();
       const response = await receive(buildRequest(source, body, sendOptions, defaultId), recorder);
-      if (response.statusCode === 400 && 'verifyAsync' in (defined.get(name)?.provider.scheme ?? {})) {
+      if (response.statusCode === 400 && 'verifyAsync' in source.provider.scheme) {
         throw new UserError(
           `send: ${recorder.summary().reason}. testReceiver does not run the verifier of ${name}. ` +
             'Pass the decoded payload that it returns, or a file from oncehook events export.',

@@ -23,6 +23,17 @@ const unseal: AsyncSchemeOptions['verify'] = async ({ request }) => ({
   payload: parseJson(Buffer.from(Buffer.from(request.body).toString(), 'base64').toString()),
 });
 
+const sealedWith = (verify: AsyncSchemeOptions['verify']) =>
+  definePreset({
+    name: 'sealed',
+    scheme: asyncScheme({ signs: 'inflated', verify }),
+    id: [{ json: ['id'] }],
+    type: [[{ json: ['type'] }]],
+    tags: [['customer']],
+    retryHorizonHours: 1,
+    redelivers: true,
+  });
+
 async function setUp(verify = unseal) {
   const state = { isBroken: false, verifications: 0 };
   const seen: { body: unknown; raw: string }[] = [];
@@ -30,21 +41,9 @@ async function setUp(verify = unseal) {
     if (state.isBroken) throw new Permanent('not yet');
     seen.push({ body, raw: Buffer.from(rawBody).toString() });
   };
-  const scheme = asyncScheme({
-    signs: 'inflated',
-    verify(input) {
-      state.verifications += 1;
-      return verify(input);
-    },
-  });
-  const provider = definePreset({
-    name: 'sealed',
-    scheme,
-    id: [{ json: ['id'] }],
-    type: [[{ json: ['type'] }]],
-    tags: [['customer']],
-    retryHorizonHours: 1,
-    redelivers: true,
+  const provider = sealedWith((input) => {
+    state.verifications += 1;
+    return verify(input);
   });
   const sources = defineSources({
     sealed: { provider, on: { paid } },
@@ -179,5 +178,16 @@ describe('testReceiver with an asynchronous verifier', () => {
     await local.send('sealed', PAID);
 
     expect(seen).toMatchObject([{ body: PAID }]);
+  });
+
+  it.each(['text', 'raw'] as const)('takes an object as the decoded payload of a %s body', async (body) => {
+    const seen: unknown[] = [];
+    const provider = { ...sealedWith(unseal), body };
+    const sources = defineSources({ sealed: { provider, on: { paid: async (event) => void seen.push(event.body) } } });
+    await using local = await testReceiver({ sources });
+
+    await local.send('sealed', PAID);
+
+    expect(seen).toEqual([PAID]);
   });
 });
