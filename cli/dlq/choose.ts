@@ -116,10 +116,10 @@ const isNamed = (deadLetter: DeadLetter, id: string): boolean =>
   [deadLetter.message.messageId, deadLetter.identity].includes(id) ||
   (deadLetter.kind === 'outbox' && deadLetter.name.id === id);
 
-/** Matches an event ID or a part of one, which other events may share. */
+/** Matches an event ID or a part of one, which other events may share. A type can be a part, but names no event. */
 const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
   withNextPart(deadLetter.identity).startsWith(withNextPart(id)) ||
-  (deadLetter.kind === 'event' && hasIdPart(deadLetter.envelope.eventId, id));
+  (deadLetter.kind === 'event' && !deadLetter.types.includes(id) && hasIdPart(deadLetter.envelope.eventId, id));
 
 export const noSuchMessage = (id: string): UserError =>
   new UserError(

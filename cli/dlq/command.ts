@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
-import { parseText } from '../filter-values.ts';
+import { parseType } from '../filter-values.ts';
 import { wholeNumber, withPlaceOptions } from '../options.ts';
 import { MAX_MESSAGES } from './choose.ts';
 import { type DiscardOptions, discard } from './discard.ts';
@@ -25,13 +25,13 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
   const filter = (command: Command) =>
     command
       .option('--source <source>', 'only messages of this source')
-      .option('--type <type>', 'only this event type or topic', parseText)
+      .option('--type <type>', 'only this event type or topic', parseType)
       .option('--because <why>', 'only this reason, as shown by dlq list')
       .option('--max <n>', 'maximum number of messages', wholeNumber(1, MAX_MESSAGES));
   const choice = (command: Command) =>
     filter(
       command
-        .option('--id <id>', 'event ID or its first part, SOURCE#ID, outbox ID or SQS message ID')
+        .option('--id <id>', 'event ID or one part of it, SOURCE#ID, outbox ID or SQS message ID')
         .option('--all', 'select all messages'),
     );
 
@@ -42,7 +42,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
 
   verb('show', 'show one message', 'print one JSON object')
     .description('Shows the metadata or the body of one message. The message stays in the queue.')
-    .argument('<id>', 'event ID or its first part, SOURCE#ID, outbox ID or SQS message ID')
+    .argument('<id>', 'event ID or one part of it, SOURCE#ID, outbox ID or SQS message ID')
     .option('--body', 'print only the body, as received')
     .option('--output <file>', 'write the body to a new file')
     .addHelpText('after', SHOW_HELP)

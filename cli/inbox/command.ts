@@ -84,11 +84,11 @@ Examples:
   npx oncehook inbox clear stripe evt_1PqZ --reason 'wrong amount, fixed in 4f1c2d'`;
 
 /** Help for the commands that take an event ID. */
-const FIRST_PART = `
-For a composite event ID, the first part is enough. Unless the event is failed or parked, that
+const ID_PART = `
+For a composite event ID, one part is enough. Unless the event is failed or parked, that
 lookup needs a table scan, which you are asked to confirm.`;
 
-const SHOW_HELP = `${FIRST_PART}
+const SHOW_HELP = `${ID_PART}
 ${EXIT_CODES}
 
 Examples:
@@ -111,7 +111,7 @@ Examples:
 const CLEAR_HELP = `
 An event with an active lease cannot be cleared. A cleared record does not expire, and the event
 keeps its outbox IDs and idempotency keys.
-${FIRST_PART}
+${ID_PART}
 ${EXIT_CODES}
 
 Examples:

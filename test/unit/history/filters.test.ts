@@ -111,6 +111,13 @@ describe('a pasted filter', () => {
   });
 });
 
+it.each(['events list', 'dlq list'])('%s rejects a malformed wildcard', async (command) => {
+  expect(await (await aHistory()).run(command, '--type', '*ken')).toMatchObject({
+    code: 1,
+    notes: expect.stringContaining('Use a wildcard'),
+  });
+});
+
 describe('a time filter', () => {
   it.each([
     ['2026-12-25', '00:00:00.000', '23:59:59.999'],
@@ -183,6 +190,18 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
       });
     },
   );
+
+  it('does not let a topic select the only parked event that has it', async () => {
+    const h = await setUp();
+    await h.sendSigned('shopify', {
+      body: '{"admin_graphql_api_id":"g"}',
+      headers: { 'x-shopify-event-id': 's5', 'x-shopify-topic': 'orders/updated' },
+    });
+    await h.workAll();
+
+    expect(await h.run('dlq discard --reason test --yes --id orders/updated')).toMatchObject({ code: 1 });
+    expect(await h.json('dlq list')).toHaveLength(1);
+  });
 
   it('is found in the inbox if history has no record of the event', async () => {
     const h = await setUp();
