@@ -37,7 +37,7 @@ export function createDeliver(deps: DeliverDeps): Deliver {
 
     const sent = readOutboxMessage(message);
     if (sent === undefined) {
-      deps.telemetry.warn('a message is none of the outbox', { sqsMessageId: message.messageId });
+      deps.telemetry.warn('a message lacks the attributes of an outbox message', { sqsMessageId: message.messageId });
       return 'keep';
     }
     const { target } = message.attributes;

@@ -47,7 +47,7 @@ function readable(
   { row, sequenceNumber }: StreamRecord,
 ): readonly (readonly [PendingMessage, string])[] {
   if (row.kind === 'pending') return [[row.message, sequenceNumber]];
-  deps.telemetry.warn('a record of the stream cannot be read; the sweep sets its row aside', {
+  deps.telemetry.warn('a stream record cannot be read; its row is left for the sweep', {
     id: row.id,
     reason: row.reason,
   });

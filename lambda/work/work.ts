@@ -132,7 +132,7 @@ async function upgradeAndWorkOn(
     return { envelope, outcome: await workOn(deps, envelope, message, invocation) };
   } catch (error) {
     if (!isOncehookError(error)) throw error;
-    deps.telemetry.warn('the event could not be worked on', {
+    deps.telemetry.warn('the queued event could not be processed', {
       source: envelope.source,
       eventId: envelope.eventId,
       reason: error.code,

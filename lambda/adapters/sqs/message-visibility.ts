@@ -33,7 +33,7 @@ export const createMessageVisibility = (
         }),
       );
     } catch (error) {
-      telemetry.warn('the wait of a message could not be set; it comes again when the queue says', {
+      telemetry.warn('a message could not be delayed, and returns after the visibility timeout', {
         messageId: message.messageId,
         errorName: error instanceof Error ? error.name : typeof error,
       });

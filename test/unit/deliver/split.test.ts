@@ -86,12 +86,12 @@ describe('a message of the outbox queue', () => {
     expect(sent).toEqual([]);
   });
 
-  it.each(['id', 'topic'])('without its %s is none of the outbox, and stays for its DLQ', async (missing) => {
+  it.each(['id', 'topic'])('without its %s is not an outbox message, and is left for the DLQ', async (missing) => {
     const { deliver, sent, told } = aDeliverer();
     const { [missing]: _gone, ...attributes } = aMessage().attributes;
 
     expect(await deliver(aMessage({}, { attributes }), anInvocation())).toBe('keep');
     expect(sent).toEqual([]);
-    expect(told).toEqual([{ warning: 'a message is none of the outbox', sqsMessageId: 'm-1' }]);
+    expect(told).toEqual([{ warning: 'a message lacks the attributes of an outbox message', sqsMessageId: 'm-1' }]);
   });
 });

@@ -88,6 +88,6 @@ describe('the deliver function', () => {
     const posted = await invoke(toRecord(message ?? {}));
     expect(posted).toEqual({ batchItemFailures: [{ itemIdentifier: message?.MessageId }] });
     expect(written.join('\n')).toMatch(/"message":\s*"delivery attempt failed"/);
-    expect(written.join('\n')).not.toMatch(/hunter2|nobody\.invalid|amount|whsec_|could not be set/);
+    expect(written.join('\n')).not.toMatch(/hunter2|nobody\.invalid|amount|whsec_|could not be delayed/);
   });
 });
