@@ -13,7 +13,7 @@ interface Lookup {
   readonly heapBytes: number;
 }
 
-const RUNS = 4;
+const RUNS = 9;
 const EVENTS_PER_CUSTOMER = 20;
 
 /** Measures the first page and a tag lookup in a history of `size` events. */

@@ -24,13 +24,13 @@ const services = {
 };
 
 // After a collection a lookup fits the young generation, so the heap grows by all that it allocates. Some runs also
-// compile code, so the smallest counts.
-let heapBytes = Number.POSITIVE_INFINITY;
+// compile code, and a collection can interrupt others, so the median counts.
+const growths: number[] = [];
 let found = 0;
 for (let run = 0; run < workerData.runs; run += 1) {
   globalThis.gc?.();
   const before = process.memoryUsage().heapUsed;
   found = (await listEvents(services, workerData.query)).events.length;
-  heapBytes = Math.min(heapBytes, process.memoryUsage().heapUsed - before);
+  growths.push(process.memoryUsage().heapUsed - before);
 }
-parentPort?.postMessage({ found, heapBytes });
+parentPort?.postMessage({ found, heapBytes: growths.toSorted((a, b) => a - b)[Math.floor(growths.length / 2)] });
