@@ -96,8 +96,8 @@ export interface PostRequest {
   readonly timeout: DurationMs;
   /** Limits the DNS lookup, the connection and the TLS handshake, and makes a failure report `isUnsent`. */
   readonly connectTimeout?: DurationMs;
-  /** The lowercase name of a response header to return as `header`. */
-  readonly readHeader?: string;
+  /** Adds `duration`, `headers` and `bodyStart` to the result. */
+  readonly wantsDetails?: boolean;
   /** Ends the request before its time. */
   readonly signal: AbortSignal;
 }
@@ -107,10 +107,15 @@ export type PostAnswer =
       readonly kind: 'answered';
       readonly status: number;
       readonly retryAfter: string | undefined;
-      readonly header?: string | undefined;
+      /** By lowercase name. Repeated headers are joined with commas. They may hold secrets, so never log them. */
+      readonly headers?: Readonly<Record<string, string>>;
+      /** The first 1,024 bytes of the body, as they were sent. They may hold personal data, so never log them. */
+      readonly bodyStart?: Uint8Array;
+      /** From the start of the request until the response's headers arrived. */
+      readonly duration?: DurationMs;
     }
   /** `reason` is an error code. The server may have received the request, unless `isUnsent` is set. */
-  | { readonly kind: 'no-answer'; readonly reason: string; readonly isUnsent?: true };
+  | { readonly kind: 'no-answer'; readonly reason: string; readonly isUnsent?: true; readonly duration?: DurationMs };
 
 /** Sends one HTTP request and follows no redirect. Nothing is thrown. */
 export type HttpPost = (request: PostRequest) => Promise<PostAnswer>;

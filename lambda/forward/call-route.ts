@@ -1,6 +1,5 @@
 import { type CircuitBreaker, createCircuitBreaker } from '../core/circuit-breaker.ts';
 import { RECORD_LIFE } from '../core/forward/record-life.ts';
-import { ROUTE_MARK_HEADER } from '../core/forward/route-mark.ts';
 import type { Clock, HttpPost } from '../core/ports.ts';
 import { between, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
@@ -72,7 +71,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
     url: href,
     timeout,
     connectTimeout: seconds(CONNECT_SECONDS),
-    readHeader: ROUTE_MARK_HEADER,
+    wantsDetails: true,
     signal: invocation.signal,
   });
   const verdict = verdictOf(response, {

@@ -1,4 +1,4 @@
-import { decodeRouteMark } from '../core/forward/route-mark.ts';
+import { decodeRouteMark, ROUTE_MARK_HEADER } from '../core/forward/route-mark.ts';
 import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { isDelivered, type PostAnswer } from '../core/ports.ts';
 import { type EpochMs, hours, milliseconds } from '../core/time.ts';
@@ -19,7 +19,7 @@ export function verdictOf(
     return { kind: 'failed', error: forwardFailed(explainFailure(response, undefined, call)) };
   }
   const { status } = response;
-  const mark = decodeRouteMark(response.header);
+  const mark = decodeRouteMark(response.headers?.[ROUTE_MARK_HEADER]);
   // Middleware can turn a failure into a 2xx, so a mark must agree with the status.
   if (isDelivered(response) && (mark === undefined || mark.kind === 'applied' || mark.kind === 'already-applied')) {
     const result = encodeResult({ status, guarantee: mark === undefined ? 'at-least-once' : 'exactly-once' });
@@ -44,4 +44,4 @@ export function verdictOf(
 export const mayStillRun = (response: PostAnswer): boolean =>
   response.kind === 'no-answer'
     ? response.isUnsent !== true
-    : [504, 524].includes(response.status) && response.header === undefined;
+    : [504, 524].includes(response.status) && response.headers?.[ROUTE_MARK_HEADER] === undefined;

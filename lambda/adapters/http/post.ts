@@ -3,10 +3,17 @@ import { type RequestOptions, request } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import { deferred } from '../../core/deferred.ts';
 import type { HttpPost, PostAnswer, PostRequest } from '../../core/ports.ts';
+import { type DurationMs, milliseconds } from '../../core/time.ts';
 import { ADDRESS_REFUSED, createCheckedLookup } from './checked-lookup.ts';
 
-/** An answer's body is for nobody: so many bytes of it are read, so that a server that sends a few more words sees no error. */
+/** This much of a body is read before the connection is closed, so that a server with a short reply sees no error. */
 const MAX_ANSWER_BYTES = 64 * 1024;
+
+/** Enough for an error message or the title of a page. */
+const BODY_START_BYTES = 1024;
+
+/** Node.js allows 16 KiB, which cookies and a content security policy can exceed. The request would then be repeated. */
+const MAX_HEADER_BYTES = 128 * 1024;
 
 /** Begins a request. */
 export type OpenRequest = (
@@ -29,14 +36,17 @@ export function createHttpPost({ isAllowed, open = request }: HttpPostOptions): 
     const url = new URL(wanted.url);
     const literal = url.hostname.replace(/^\[|\]$/g, '');
     let isConnected = false;
+    const startedAt = performance.now();
+    const elapsed = () => milliseconds(Math.round(performance.now() - startedAt));
     const failure = (reason: string): PostAnswer => ({
       kind: 'no-answer',
       reason,
       ...(wanted.connectTimeout !== undefined && !isConnected && { isUnsent: true }),
+      ...(wanted.wantsDetails === true && { duration: elapsed() }),
     });
     if (isIP(literal) !== 0 && !isAllowed(literal)) return failure(ADDRESS_REFUSED);
     try {
-      return await send(open, url, wanted, lookup, () => {
+      return await send(open, url, wanted, lookup, elapsed, () => {
         isConnected = true;
       });
     } catch (error) {
@@ -50,11 +60,12 @@ function send(
   url: URL,
   wanted: PostRequest,
   lookup: LookupFunction,
+  elapsed: () => DurationMs,
   onConnect: () => void,
 ): Promise<PostAnswer> {
-  const { headers, body, timeout, connectTimeout, readHeader, signal } = wanted;
+  const { headers, body, timeout, connectTimeout, wantsDetails, signal } = wanted;
   const { promise, resolve, reject } = deferred<PostAnswer>();
-  let answer: PostAnswer | undefined;
+  let answer: (() => PostAnswer) | undefined;
 
   const sent = open(
     url,
@@ -64,26 +75,34 @@ function send(
       agent: false,
       lookup,
       rejectUnauthorized: true,
+      maxHeaderSize: MAX_HEADER_BYTES,
     },
     (response) => {
-      const heard: PostAnswer = {
+      const duration = elapsed();
+      const chunks: Buffer[] = [];
+      const heard = (): PostAnswer => ({
         kind: 'answered',
         status: response.statusCode ?? 0,
         retryAfter: response.headers['retry-after'],
-        ...(readHeader !== undefined && { header: response.headers[readHeader]?.toString() }),
-      };
+        ...(wantsDetails === true && {
+          headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, String(value)])),
+          bodyStart: Buffer.concat(chunks).subarray(0, BODY_START_BYTES),
+          duration,
+        }),
+      });
       answer = heard;
-      let left = MAX_ANSWER_BYTES;
+      let readBytes = 0;
       response.on('data', (chunk: Buffer) => {
-        left -= chunk.byteLength;
-        if (left < 0) response.destroy();
+        if (readBytes < BODY_START_BYTES) chunks.push(chunk);
+        readBytes += chunk.byteLength;
+        if (readBytes > MAX_ANSWER_BYTES) response.destroy();
       });
       response.on('error', () => {});
-      response.on('close', () => resolve(heard));
+      response.on('close', () => resolve(heard()));
     },
   );
-  // However the body ends, the status was said.
-  sent.on('error', (error) => (answer === undefined ? reject(error) : resolve(answer)));
+  // The status counts even if the body is cut off.
+  sent.on('error', (error) => (answer === undefined ? reject(error) : resolve(answer())));
 
   const stop = (code: string) => sent.destroy(Object.assign(new Error('the request was ended'), { code }));
   const timer = setTimeout(() => stop('TIMEOUT'), timeout);

@@ -95,6 +95,36 @@ describe('a post', () => {
     });
   });
 
+  it.each([
+    [1024, 1024],
+    [1025, 1024],
+    [0, 0],
+  ])('returns the headers, the duration and, of a %i-byte body, %i bytes on request', async (bytes, kept) => {
+    const body = Buffer.alloc(bytes, 'abc');
+    const { port } = await aServer((_request, response) => {
+      response.writeHead(500, { 'X-Request-Id': 'req_1', 'set-cookie': ['a=1', 'b=2'] }).write(body.subarray(0, 10));
+      response.end(body.subarray(10));
+    });
+
+    expect(await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { wantsDetails: true }))).toMatchObject({
+      headers: { 'x-request-id': 'req_1', 'set-cookie': 'a=1,b=2' },
+      bodyStart: body.subarray(0, kept),
+      duration: expect.any(Number),
+    });
+  });
+
+  it.each([
+    [64, { status: 200 }],
+    [127, { status: 200 }],
+    [128, { reason: 'HPE_HEADER_OVERFLOW' }],
+  ])('with a response header of %i KiB returns %j', async (kibibytes, expected) => {
+    const { port } = await aServer((_request, response) =>
+      response.writeHead(200, { 'content-security-policy': 'x'.repeat(kibibytes * 1024) }).end(),
+    );
+
+    expect(await toThisMachine(aRequest(`https://127.0.0.1:${port}/`))).toMatchObject(expected);
+  });
+
   it.each([65_536, 65_537])('reads no more than 64 KiB of the answer: %d bytes', async (bytes) => {
     let ended = false;
     const { port } = await aServer((_request, response) => {
