@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { DEFAULT_SCHEMA, schemaSql } from '../../lambda/postgres/schema.ts';
+import { DEFAULT_SCHEMA, schemaSql } from '../../lambda/postgres/transaction/schema.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 
 const HELP = `

@@ -5,16 +5,16 @@ import { Permanent } from '../core/handler/handler-errors.ts';
 import type { Hooks } from '../core/handler/hooks.ts';
 import { choiceOf, optional, readOptions, textOf, withDefault } from '../core/options.ts';
 import { UserError } from '../core/user-error.ts';
-import { createConnection } from './connection.ts';
-import type { Database } from './database.ts';
-import type { SqlConsumerWork, SqlPhases, SqlWork } from './handler.ts';
-import { createHealthCheck } from './health.ts';
-import { createPostgresStore } from './postgres-store.ts';
-import { createPrune } from './prune.ts';
+import { createHealthCheck } from './handler/health.ts';
+import { createPostgresStore } from './handler/postgres-store.ts';
+import { createPrune } from './handler/prune.ts';
+import type { Phases } from './handler/run-handler.ts';
+import type { SqlConsumerWork, SqlPhases, SqlWork } from './handler/types.ts';
 import type { RouteOptions } from './route/options.ts';
 import { createRoute } from './route/route.ts';
-import type { Phases } from './run-handler.ts';
-import { DEFAULT_SCHEMA } from './schema.ts';
+import { createConnection } from './transaction/connection.ts';
+import type { Database } from './transaction/database.ts';
+import { DEFAULT_SCHEMA } from './transaction/schema.ts';
 
 /** Options of {@link postgres}. */
 export interface PostgresOptions {

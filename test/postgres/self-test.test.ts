@@ -1,7 +1,7 @@
 import { Client } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import { openDeployment } from '../../cli/aws/deployment.ts';
-import { schemaSql } from '../../lambda/postgres/schema.ts';
+import { schemaSql } from '../../lambda/postgres/transaction/schema.ts';
 import { deepDoctor, placeOf, startWithEntry } from '../support/deep-doctor.ts';
 import { setup as buildRuntime } from '../support/runtime-setup.ts';
 import { PASSWORD, startServers, urlOf } from './support/servers.ts';

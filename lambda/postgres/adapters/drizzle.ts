@@ -1,8 +1,8 @@
-import { unwrap } from '../ambient/registry.ts';
-import type { Database, SqlQuery, SqlRow } from '../database.ts';
-import { requireCommitted } from '../errors.ts';
-import { joinScope } from '../scope.ts';
-import type { Track } from '../statements.ts';
+import { unwrap } from '../transaction/ambient-registry.ts';
+import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
+import { requireCommitted } from '../transaction/errors.ts';
+import { joinScope } from '../transaction/scope.ts';
+import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, memberAt } from './intercept.ts';
 import { watchPglite } from './outside-query.ts';
 import { requireClient } from './require-client.ts';

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { UserError } from '../../core/user-error.ts';
-import { registry, unwrap } from '../ambient/registry.ts';
-import type { Database, SqlQuery, SqlRow } from '../database.ts';
-import { joinScope } from '../scope.ts';
-import type { Track } from '../statements.ts';
+import { registry, unwrap } from '../transaction/ambient-registry.ts';
+import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
+import { joinScope } from '../transaction/scope.ts';
+import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, memberAt } from './intercept.ts';
 import { requireClient } from './require-client.ts';
 import { watchPool } from './watch-pool.ts';

@@ -5,8 +5,8 @@
  * after the rollback and commit on its own, once per attempt. So it is held here, and sent only if the handler ends.
  */
 import { deferred } from '../../core/deferred.ts';
-import { namedError } from '../errors.ts';
-import { handlerScope, type Scope } from '../scope.ts';
+import { namedError } from '../transaction/errors.ts';
+import { handlerScope, type Scope } from '../transaction/scope.ts';
 import { intercept, isFirstWatch } from './intercept.ts';
 
 const OUTSIDE_QUERY_WARNING =

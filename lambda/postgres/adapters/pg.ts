@@ -1,9 +1,9 @@
 import { deferred } from '../../core/deferred.ts';
-import { unwrap } from '../ambient/registry.ts';
-import type { Database, SqlRow } from '../database.ts';
-import { requireCommitted } from '../errors.ts';
-import { joinScope } from '../scope.ts';
-import type { Track } from '../statements.ts';
+import { unwrap } from '../transaction/ambient-registry.ts';
+import type { Database, SqlRow } from '../transaction/database.ts';
+import { requireCommitted } from '../transaction/errors.ts';
+import { joinScope } from '../transaction/scope.ts';
+import type { Track } from '../transaction/statement-tracker.ts';
 import { requireClient } from './require-client.ts';
 import { watchPool } from './watch-pool.ts';
 

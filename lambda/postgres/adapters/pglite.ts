@@ -1,5 +1,5 @@
-import type { Database, SqlQuery, SqlRow } from '../database.ts';
-import { joinScope } from '../scope.ts';
+import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
+import { joinScope } from '../transaction/scope.ts';
 import { intercept } from './intercept.ts';
 import { watchPglite } from './outside-query.ts';
 import { requireClient } from './require-client.ts';

@@ -1,7 +1,7 @@
 import { UserError } from '../../core/user-error.ts';
-import { unwrap } from '../ambient/registry.ts';
-import { LONGEST_CONNECT_MS } from '../availability.ts';
-import { ownScope, type Scope } from '../scope.ts';
+import { unwrap } from '../transaction/ambient-registry.ts';
+import { LONGEST_CONNECT_MS } from '../transaction/availability.ts';
+import { ownScope, type Scope } from '../transaction/scope.ts';
 import { intercept, isFirstWatch, memberAt } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
 

@@ -1,10 +1,10 @@
 import { UserError } from '../../core/user-error.ts';
+import { type AmbientRunner, registry } from '../transaction/ambient-registry.ts';
 import { type Library, runAmbient, storage } from './context.ts';
 import { DRIZZLE } from './drizzle.ts';
 import { KYSELY } from './kysely.ts';
 import { PG } from './pg.ts';
 import { PRISMA } from './prisma.ts';
-import { type AmbientRunner, registry } from './registry.ts';
 
 /**
  * Wraps an application's shared client so that it joins the transaction of the current SQL handler or `db.route`.

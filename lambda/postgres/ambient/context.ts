@@ -1,9 +1,9 @@
 /** Decides, each time a query is sent, whether it belongs to a handler's transaction, and to which level. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import timers from 'node:timers/promises';
-import { namedError } from '../errors.ts';
+import type { Joinable } from '../transaction/ambient-registry.ts';
+import { namedError } from '../transaction/errors.ts';
 import { commandOf, statementsOf } from './commands.ts';
-import type { Joinable } from './registry.ts';
 import { admittedQueryLost, createSavepoints, type Level, rolledBack, type Savepoints } from './savepoints.ts';
 
 // Captured at import, before a user's test can install fake timers.

@@ -5,7 +5,7 @@
 
 import { UserError } from '../../core/user-error.ts';
 import { memberAt } from '../adapters/intercept.ts';
-import { handlerScope } from '../scope.ts';
+import { handlerScope } from '../transaction/scope.ts';
 import {
   type Context,
   dispatch,

@@ -11,8 +11,8 @@
  * transaction cannot have started waits much longer.
  */
 import { memberAt } from '../adapters/intercept.ts';
-import type { SqlQuery } from '../database.ts';
-import { isAborted, isConflict, isLockTimeout, namedError, sqlStateOf } from '../errors.ts';
+import type { SqlQuery } from '../transaction/database.ts';
+import { isAborted, isConflict, isLockTimeout, namedError, sqlStateOf } from '../transaction/errors.ts';
 
 /** The transaction itself, or a nested transaction in it. */
 export interface Level {

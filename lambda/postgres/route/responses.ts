@@ -2,8 +2,8 @@
 import { describeFailure } from '../../core/failure.ts';
 import { encodeRouteMark, ROUTE_MARK_HEADER, type RouteMark } from '../../core/forward/route-mark.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
-import { isNamed } from '../errors.ts';
-import { DATABASE_BUSY } from '../transaction.ts';
+import { isNamed } from '../transaction/errors.ts';
+import { DATABASE_BUSY } from '../transaction/retry.ts';
 
 /** Where a route logs. */
 export type RouteLog = Pick<Console, 'warn' | 'error'>;

@@ -9,9 +9,9 @@
 import { CLOCK_SKEW, type ForwardedAttempt, verifyForwardHeader } from '../../core/forward/forward-header.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { UserError } from '../../core/user-error.ts';
-import { LATE_QUERY_WARNING } from '../open-transaction.ts';
-import { PRUNE_BATCH } from '../prune.ts';
-import { type OpenTransaction, type TransactionDeps, transact } from '../transaction.ts';
+import { LATE_QUERY_WARNING } from '../transaction/body.ts';
+import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
+import { PRUNE_BATCH } from '../transaction/tables.ts';
 import { type RouteOptions, readRouteOptions } from './options.ts';
 import { misconfigured, type RouteLog, respond, respondToError } from './responses.ts';
 

@@ -2,8 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { secretCache } from '../../../lambda/core/secret-cache.ts';
 import { epochMs, plus } from '../../../lambda/core/time.ts';
-import { createConnection } from '../../../lambda/postgres/connection.ts';
-import { transact } from '../../../lambda/postgres/transaction.ts';
+import { createConnection } from '../../../lambda/postgres/transaction/connection.ts';
+import { transact } from '../../../lambda/postgres/transaction/retry.ts';
 import type { Database } from '../../../lambda/postgres.ts';
 
 beforeEach(

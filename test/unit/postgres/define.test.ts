@@ -6,7 +6,7 @@ import type Stripe from 'stripe';
 import { expect, expectTypeOf, it } from 'vitest';
 import { largestRowBytes } from '../../../lambda/core/outbox/outbox-row.ts';
 import { defineSources, stripe, type WebhookEvent } from '../../../lambda/oncehook.ts';
-import { encodeOutput, MAX_MESSAGES_BYTES } from '../../../lambda/postgres/output.ts';
+import { encodeOutput, MAX_MESSAGES_BYTES } from '../../../lambda/postgres/handler/output.ts';
 import {
   type Database,
   fromDrizzle,

@@ -1,5 +1,5 @@
-import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
-import { UserError } from '../core/user-error.ts';
+import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
+import { UserError } from '../../core/user-error.ts';
 
 /** Creates an error that is recognized by its name. */
 export const namedError = (name: string, message: string): Error => Object.assign(new Error(message), { name });

@@ -19,19 +19,19 @@
  * - An event is parked although it was applied. The record is checked first; if it cannot be, the reason says so.
  * - An operator replays an applied event. Its generation is higher, so the old record counts as absent.
  */
-import { isOncehookError } from '../core/errors.ts';
-import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
-import { plus, seconds } from '../core/time.ts';
-import { wouldPark } from '../process/release.ts';
-import { possiblyApplied } from '../process/settle.ts';
-import type { Attempt, Store } from '../process/store.ts';
-import type { Verdict } from '../process/verdict.ts';
-import type { Connection } from './connection.ts';
-import { isNamed } from './errors.ts';
+import { isOncehookError } from '../../core/errors.ts';
+import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
+import { plus, seconds } from '../../core/time.ts';
+import { wouldPark } from '../../process/release.ts';
+import { possiblyApplied } from '../../process/settle.ts';
+import type { Attempt, Store } from '../../process/store.ts';
+import type { Verdict } from '../../process/verdict.ts';
+import type { Connection } from '../transaction/connection.ts';
+import { isNamed } from '../transaction/errors.ts';
+import { DATABASE_BUSY } from '../transaction/retry.ts';
 import { inspect, type SqlAttempt } from './guards.ts';
 import type { Prune } from './prune.ts';
 import { type FailedRun, type Phases, runHandler } from './run-handler.ts';
-import { DATABASE_BUSY } from './transaction.ts';
 
 /** Reserved at the end of the invocation for the DynamoDB commit or the release. */
 const TIME_TO_FINISH = seconds(1);

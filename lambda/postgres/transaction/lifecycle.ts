@@ -2,13 +2,13 @@
  * One run of a transaction, under Oncehook's own timers. The server's timeouts do not help when packets are dropped, and
  * a Lambda timeout would count as a crash.
  */
-import { deferred } from '../core/deferred.ts';
-import type { Clock } from '../core/ports.ts';
-import { between, type EpochMs } from '../core/time.ts';
+import { deferred } from '../../core/deferred.ts';
+import type { Clock } from '../../core/ports.ts';
+import { between, type EpochMs } from '../../core/time.ts';
+import { type Body, runBody } from './body.ts';
 import type { Connection } from './connection.ts';
 import type { Database, SqlQuery } from './database.ts';
 import { isConflict, isLockTimeout, namedError, toCommitError, toUnavailable, transactionAborted } from './errors.ts';
-import { type Body, runBody } from './open-transaction.ts';
 import { createScope, runAs } from './scope.ts';
 
 export interface RunDeps {

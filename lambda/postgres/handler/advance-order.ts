@@ -5,12 +5,12 @@
  * Where SQL rejects the event, it may hold an operator's reset, because the CLI cannot reach the database. A reset
  * applies only to the position that the operator saw, and only once: a `reset:` row records its use.
  */
-import { isSamePosition, type StoredSequence, sequencesOf } from '../core/inbox/sequence.ts';
-import { decideOrder, type OrderedChange, stopOf } from '../process/check-order.ts';
-import { retryWrite } from '../process/retry-write.ts';
-import type { Attempt } from '../process/store.ts';
-import type { OutOfOrder } from '../process/verdict.ts';
-import type { SqlStore } from './store.ts';
+import { isSamePosition, type StoredSequence, sequencesOf } from '../../core/inbox/sequence.ts';
+import { decideOrder, type OrderedChange, stopOf } from '../../process/check-order.ts';
+import { retryWrite } from '../../process/retry-write.ts';
+import type { Attempt } from '../../process/store.ts';
+import type { OutOfOrder } from '../../process/verdict.ts';
+import type { SqlStore } from '../transaction/tables.ts';
 
 /** Returns a verdict if the event must not be applied. Safe to repeat within a transaction. */
 export async function advanceOrder(

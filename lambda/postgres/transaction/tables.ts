@@ -1,11 +1,14 @@
-/** Every statement that Oncehook runs on its own tables. `postgres-store.ts` explains how they fit together. */
-import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
-import type { EventOrder } from '../core/inbox/order.ts';
-import type { StoredSequence } from '../core/inbox/sequence.ts';
-import type { EpochSeconds } from '../core/time.ts';
+/** Every statement that Oncehook runs on its own tables. `handler/postgres-store.ts` explains how they fit together. */
+import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
+import type { EventOrder } from '../../core/inbox/order.ts';
+import type { StoredSequence } from '../../core/inbox/sequence.ts';
+import type { EpochSeconds } from '../../core/time.ts';
 import type { SqlQuery } from './database.ts';
 import { namedError } from './errors.ts';
 import { SCHEMA_VERSION } from './schema.ts';
+
+/** Expired records that one pruning transaction handles. In Lambda, each costs one DynamoDB read. */
+export const PRUNE_BATCH = 50;
 
 /** Identifies one application of an event. */
 export interface RecordId {

@@ -1,4 +1,4 @@
-import type { HandlerAnswer, Work } from '../core/handler/handler.ts';
+import type { HandlerAnswer, Work } from '../../core/handler/handler.ts';
 
 /** The `work` argument of `prepare`, which runs before the transaction opens. */
 export type PrepareWork = Pick<Work, 'step' | 'alsoOnce' | 'objectKey' | 'signal' | 'attempt'>;

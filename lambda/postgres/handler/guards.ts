@@ -2,21 +2,21 @@
  * The checks that decide whether an event may be applied. Each one also writes its row, and so holds a lock until the
  * transaction ends. Where SQL has no sequence or name, DynamoDB's counts, so a rule can switch to `db.handler`.
  */
-import type { ChangeName } from '../core/inbox/change-name.ts';
-import { decideClaim } from '../core/inbox/claim-decision.ts';
-import { expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
-import type { EventOrder } from '../core/inbox/order.ts';
-import type { EpochMs } from '../core/time.ts';
-import { findTwin, type TwinFound } from '../process/find-twin.ts';
-import { retryWrite } from '../process/retry-write.ts';
-import { possiblyApplied } from '../process/settle.ts';
-import type { Attempt, ProcessDeps } from '../process/store.ts';
-import type { Verdict } from '../process/verdict.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
+import { decideClaim } from '../../core/inbox/claim-decision.ts';
+import { expiryOf, mayBeForgotten } from '../../core/inbox/dedup-window.ts';
+import type { EventOrder } from '../../core/inbox/order.ts';
+import type { EpochMs } from '../../core/time.ts';
+import { findTwin, type TwinFound } from '../../process/find-twin.ts';
+import { retryWrite } from '../../process/retry-write.ts';
+import { possiblyApplied } from '../../process/settle.ts';
+import type { Attempt, ProcessDeps } from '../../process/store.ts';
+import type { Verdict } from '../../process/verdict.ts';
+import { namedError } from '../transaction/errors.ts';
+import { type TransactionDeps, transact } from '../transaction/retry.ts';
+import type { RecordId, SqlStore } from '../transaction/tables.ts';
 import { advanceOrder } from './advance-order.ts';
-import { namedError } from './errors.ts';
 import { decodeOutput } from './output.ts';
-import type { RecordId, SqlStore } from './store.ts';
-import { type TransactionDeps, transact } from './transaction.ts';
 
 /** One attempt of a SQL handler. */
 export interface SqlAttempt extends Attempt {

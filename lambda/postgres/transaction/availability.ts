@@ -4,8 +4,8 @@
  * A connection attempt that misses the limit is left running. If it succeeds, the database is slow and not silent, so
  * the next attempt gets the longest limit.
  */
-import { createCircuitBreaker } from '../core/circuit-breaker.ts';
-import { type EpochMs, seconds } from '../core/time.ts';
+import { createCircuitBreaker } from '../../core/circuit-breaker.ts';
+import { type EpochMs, seconds } from '../../core/time.ts';
 
 /** Enough to read a secret and complete TLS and authentication, and within most providers' response timeouts. */
 const FIRST_LIMIT_MS = 2000;

@@ -1,5 +1,5 @@
 /** What adapters and transactions know about ambient clients. The rest is bundled only where `ambient` is called. */
-import type { SqlQuery } from '../database.ts';
+import type { SqlQuery } from './database.ts';
 
 /** The open transaction that ambient clients join. */
 export interface Joinable {

@@ -1,4 +1,4 @@
-import { UserError } from '../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 import { type Availability, createAvailability } from './availability.ts';
 import type { Database } from './database.ts';
 import { buildSchemaStatements, quoteSchema } from './schema.ts';

@@ -4,9 +4,9 @@
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { type Deferred, deferred } from '../core/deferred.ts';
-import { unwrap } from './ambient/registry.ts';
-import { createStatements, type Statements, type Track } from './statements.ts';
+import { type Deferred, deferred } from '../../core/deferred.ts';
+import { unwrap } from './ambient-registry.ts';
+import { createStatements, type Statements, type Track } from './statement-tracker.ts';
 
 /** One run of a transaction. */
 export interface Scope {

@@ -1,10 +1,10 @@
-import { inboxKey } from '../core/inbox/inbox-key.ts';
-import { SELF_TEST_SOURCE } from '../core/self-test.ts';
-import type { Store } from '../process/store.ts';
-import type { Connection } from './connection.ts';
-import type { SqlRow } from './database.ts';
-import { toUnavailable } from './errors.ts';
-import { transact } from './transaction.ts';
+import { inboxKey } from '../../core/inbox/inbox-key.ts';
+import { SELF_TEST_SOURCE } from '../../core/self-test.ts';
+import type { Store } from '../../process/store.ts';
+import type { Connection } from '../transaction/connection.ts';
+import type { SqlRow } from '../transaction/database.ts';
+import { toUnavailable } from '../transaction/errors.ts';
+import { transact } from '../transaction/retry.ts';
 
 /** Other roles' sessions are listed without most columns, but with their database. */
 const SERVER_STATE = `select (select ssl from pg_stat_ssl where pid = pg_backend_pid())::text as tls,

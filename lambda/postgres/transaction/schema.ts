@@ -1,4 +1,4 @@
-import { UserError } from '../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 
 /** The version of the tables below. Raise it with every change, and append statements that migrate older versions. */
 export const SCHEMA_VERSION = 1;

@@ -4,7 +4,7 @@
  * Only the handler's own failures may use up attempts. Error codes cannot identify them: a handler's `fetch` and the
  * driver both throw ECONNRESET. The connection can: after an error, one more statement shows whether it is still alive.
  */
-import { findAmbient } from './ambient/registry.ts';
+import { findAmbient } from './ambient-registry.ts';
 import type { Connection } from './connection.ts';
 import type { SqlQuery } from './database.ts';
 import {
@@ -17,7 +17,7 @@ import {
   transactionAborted,
 } from './errors.ts';
 import { runAs, type Scope } from './scope.ts';
-import { createSqlStore, type SqlStore } from './store.ts';
+import { createSqlStore, type SqlStore } from './tables.ts';
 
 /** What the body of a transaction works with. */
 export interface OpenTransaction {

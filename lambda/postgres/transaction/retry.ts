@@ -1,13 +1,13 @@
 /** Runs a SQL transaction within a deadline, and decides which failures are worth an immediate rerun. */
-import { fullJitter } from '../core/backoff.ts';
-import type { Chance } from '../core/ports.ts';
-import { secretCache } from '../core/secret-cache.ts';
-import { type EpochMs, milliseconds } from '../core/time.ts';
+import { fullJitter } from '../../core/backoff.ts';
+import type { Chance } from '../../core/ports.ts';
+import { secretCache } from '../../core/secret-cache.ts';
+import { type EpochMs, milliseconds } from '../../core/time.ts';
+import { type Body, ROLE_CHANGED } from './body.ts';
 import { isConflict, isConnectTimeout, isLockTimeout, isLoginRejected, namedError, toUnavailable } from './errors.ts';
-import { type Body, ROLE_CHANGED } from './open-transaction.ts';
-import { type RunDeps, runTransaction } from './run-transaction.ts';
+import { type RunDeps, runTransaction } from './lifecycle.ts';
 
-export type { OpenTransaction } from './open-transaction.ts';
+export type { OpenTransaction } from './body.ts';
 
 /** The error name for contention: the event is retried shortly, without using an attempt. */
 export const DATABASE_BUSY = 'DatabaseBusy';

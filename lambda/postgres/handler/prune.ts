@@ -1,12 +1,10 @@
-import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
-import { isFinished } from '../core/inbox/inbox-row.ts';
-import { summarise } from '../core/outcome.ts';
-import type { Invocation, Telemetry } from '../core/ports.ts';
-import { between, days, plus, seconds, toEpochSeconds } from '../core/time.ts';
-import { type TransactionDeps, transact } from './transaction.ts';
-
-/** Records per batch. Each costs one DynamoDB read. */
-export const PRUNE_BATCH = 50;
+import type { InboxStore } from '../../adapters/dynamodb/inbox-store.ts';
+import { isFinished } from '../../core/inbox/inbox-row.ts';
+import { summarise } from '../../core/outcome.ts';
+import type { Invocation, Telemetry } from '../../core/ports.ts';
+import { between, days, plus, seconds, toEpochSeconds } from '../../core/time.ts';
+import { type TransactionDeps, transact } from '../transaction/retry.ts';
+import { PRUNE_BATCH } from '../transaction/tables.ts';
 
 /** Half a batch, so that pruning outpaces inserts. */
 const EVENTS_PER_BATCH = PRUNE_BATCH / 2;

@@ -1,13 +1,13 @@
-import { OUTBOX_SOURCE } from '../consume/read-message.ts';
-import type { HandlerAnswer } from '../core/handler/handler.ts';
-import { Permanent } from '../core/handler/handler-errors.ts';
-import type { Steps } from '../process/steps.ts';
-import { createUnitOfWork, encodeResult, type UnitOfWork } from '../process/unit-of-work.ts';
-import { type Rerun, staleEpoch, type Verdict } from '../process/verdict.ts';
+import { OUTBOX_SOURCE } from '../../consume/read-message.ts';
+import type { HandlerAnswer } from '../../core/handler/handler.ts';
+import { Permanent } from '../../core/handler/handler-errors.ts';
+import type { Steps } from '../../process/steps.ts';
+import { createUnitOfWork, encodeResult, type UnitOfWork } from '../../process/unit-of-work.ts';
+import { type Rerun, staleEpoch, type Verdict } from '../../process/verdict.ts';
+import { transactOnce } from '../transaction/retry.ts';
 import { checkChange, checkRecord, type SqlAttempt } from './guards.ts';
-import type { SqlWork } from './handler.ts';
 import { encodeOutput } from './output.ts';
-import { transactOnce } from './transaction.ts';
+import type { SqlWork } from './types.ts';
 import { buildSqlWork } from './work.ts';
 
 /** The transactional phase of a handler, and the state of the attempt that it continues. */

@@ -1,17 +1,17 @@
-import type { ChangeName } from '../core/inbox/change-name.ts';
-import { type AttemptFailure, handle, toFailure } from '../process/handle.ts';
-import { retryWrite } from '../process/retry-write.ts';
-import { createSteps } from '../process/steps.ts';
-import type { Run } from '../process/store.ts';
-import { createUnitOfWork } from '../process/unit-of-work.ts';
-import type { Prepared, Rerun, Verdict } from '../process/verdict.ts';
-import { invalidWork } from '../process/writes.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
+import { type AttemptFailure, handle, toFailure } from '../../process/handle.ts';
+import { retryWrite } from '../../process/retry-write.ts';
+import { createSteps } from '../../process/steps.ts';
+import type { Run } from '../../process/store.ts';
+import { createUnitOfWork } from '../../process/unit-of-work.ts';
+import type { Prepared, Rerun, Verdict } from '../../process/verdict.ts';
+import { invalidWork } from '../../process/writes.ts';
+import { namedError } from '../transaction/errors.ts';
+import { DATABASE_BUSY } from '../transaction/retry.ts';
 import { applyInTransaction } from './apply.ts';
-import { namedError } from './errors.ts';
 import { type Change, inspect, type SqlAttempt } from './guards.ts';
-import type { SqlPhases, SqlWork } from './handler.ts';
 import { snapshot } from './snapshot.ts';
-import { DATABASE_BUSY } from './transaction.ts';
+import type { SqlPhases, SqlWork } from './types.ts';
 import { buildPrepareWork } from './work.ts';
 
 /** A SQL handler or consumer. The store passes its input and `work.tx` through without knowing their types. */

@@ -1,6 +1,6 @@
-import type { Work } from '../core/handler/handler.ts';
-import { invalidWork } from '../process/writes.ts';
-import type { PrepareWork, SqlWork } from './handler.ts';
+import type { Work } from '../../core/handler/handler.ts';
+import { invalidWork } from '../../process/writes.ts';
+import type { PrepareWork, SqlWork } from './types.ts';
 
 const unavailable = (member: string, advice: string) => (): never => {
   throw invalidWork(`work.${member} is not available here. ${advice}`);

@@ -1,6 +1,6 @@
-import { largestRowBytes } from '../core/outbox/outbox-row.ts';
-import type { Output } from '../process/verdict.ts';
-import { invalidWork } from '../process/writes.ts';
+import { largestRowBytes } from '../../core/outbox/outbox-row.ts';
+import type { Output } from '../../process/verdict.ts';
+import { invalidWork } from '../../process/writes.ts';
 
 /**
  * DynamoDB's 4 MB per transaction, less room for the inbox rows.
