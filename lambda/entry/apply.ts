@@ -1,16 +1,11 @@
-import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { createLockStore } from '../adapters/dynamodb/lock-store.ts';
 import { createTableReader } from '../adapters/dynamodb/table-reader.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
+import type { ApplyParts } from '../function-parts.ts';
 import { createProcessEvent, type ProcessDeps, type ProcessEvent } from '../process/process-event.ts';
 import type { KeysOf } from '../process/writes.ts';
-
-/** What applying needs of its surroundings. */
-export interface ApplyParts extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack'> {
-  readonly dynamodb: Pick<DynamoDBClient, 'send'>;
-}
 
 type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
   Partial<Pick<Environment<'work'>, 'outboxTable' | 'sequencesTable'>> &

@@ -1,24 +1,15 @@
-import type { SQSClient } from '@aws-sdk/client-sqs';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { createOutboxDeadLetters } from '../adapters/sqs/outbox-dead-letters.ts';
 import { createSendRetries } from '../adapters/sqs/send-retries.ts';
-import type { Consumer } from '../authoring/once-consumer.ts';
 import { consumeBatch, MAX_ATTEMPTS, RETRY_AFTER_SECONDS } from '../consume/consume.ts';
-import type { ConsumerTelemetry } from '../core/ports.ts';
 import type { Environment } from '../environment.ts';
+import type { ConsumeParts, Serve } from '../function-parts.ts';
 import { readMessages } from '../work/read-messages.ts';
 import type { BatchResponse } from '../work/work-through.ts';
-import { type ApplyParts, createApply } from './apply.ts';
-import type { Serve } from './serve.ts';
+import { createApply } from './apply.ts';
 
 /** A copy that waits this long for the running one mostly becomes a duplicate, and costs no receive. */
 const JOIN_MS = 1000;
-
-export interface ConsumeParts extends ApplyParts {
-  readonly consumer: Consumer;
-  readonly telemetry: ConsumerTelemetry;
-  readonly sqs: Pick<SQSClient, 'send'>;
-}
 
 /** The outbox queue's messages, each applied once. */
 export function createConsumeFunction(config: Environment<'consume'>, parts: ConsumeParts): Serve<BatchResponse> {

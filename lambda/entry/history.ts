@@ -1,10 +1,7 @@
-import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
-import type { SQSClient } from '@aws-sdk/client-sqs';
 import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { createHistoryBodies } from '../adapters/history/history-bodies.ts';
 import { createHistoryQueue, decodeHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createHistoryTable } from '../adapters/history/history-table.ts';
-import type { ObjectStore } from '../adapters/s3/body-store.ts';
 import { createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { withTimeout } from '../adapters/with-timeout.ts';
@@ -12,27 +9,16 @@ import { retryWait } from '../core/backoff.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import { summarise } from '../core/outcome.ts';
-import type { Chance, Clock, Invocation } from '../core/ports.ts';
+import type { Invocation } from '../core/ports.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { seconds } from '../core/time.ts';
-import type { Environment, HistoryConfig } from '../environment.ts';
-import { type CleanupDeps, cleanUp } from '../history/clean-up.ts';
+import type { Environment } from '../environment.ts';
+import type { HistoryParts } from '../function-parts.ts';
+import { cleanUp } from '../history/clean-up.ts';
 import { omitDiscarded } from '../history/discarded-entries.ts';
 import { createDurableWrite, WRITES_AT_ONCE } from '../history/durable-writes.ts';
-import { createRecorder, type Recorder, type RecorderDeps } from '../history/recorder.ts';
+import { createRecorder, type Recorder } from '../history/recorder.ts';
 import { createWriteChange } from '../history/write-change.ts';
-
-export interface HistoryParts extends Pick<RecorderDeps, 'sources' | 'telemetry'> {
-  readonly clock: Clock;
-  readonly chance: Chance;
-  readonly dynamodb: Pick<DynamoDBClient, 'send'>;
-  readonly sqs: Pick<SQSClient, 'send'>;
-  /** Absent when history is off. */
-  readonly history?:
-    | (HistoryConfig &
-        Pick<CleanupDeps, 'onOverdue'> & { readonly objects: ObjectStore; readonly withTimeout?: typeof withTimeout })
-    | undefined;
-}
 
 export interface History extends Recorder {
   /** Performs the writes in a message of the history queue. */

@@ -4,12 +4,12 @@ import { createOutboxStore } from '../adapters/dynamodb/outbox-store.ts';
 import { createOutboxQueue } from '../adapters/sqs/outbox-queue.ts';
 import { seconds } from '../core/time.ts';
 import type { Environment } from '../environment.ts';
+import type { Serve } from '../function-parts.ts';
 import { dispatchBatch } from '../outbox/dispatch-batch.ts';
 import { readRecords } from '../outbox/read-records.ts';
 import type { SendDeps } from '../outbox/send-pending.ts';
 import { type Swept, sweep } from '../outbox/sweep.ts';
 import type { BatchResponse } from '../work/work-through.ts';
-import type { Serve } from './serve.ts';
 
 export interface OutboxParts extends Pick<SendDeps, 'clock' | 'telemetry'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;

@@ -1,6 +1,5 @@
 import { GetItemCommand } from '@aws-sdk/client-dynamodb';
-import type { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import type { Exchange } from '../adapters/provider-keys/https-request.ts';
+import type { GetSecretValueCommand } from '@aws-sdk/client-secrets-manager';
 import { createKeptDocuments } from '../adapters/provider-keys/kept-documents.ts';
 import { createProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import { createSigningSecrets } from '../adapters/secrets/signing-secrets.ts';
@@ -10,20 +9,13 @@ import { withTimeout } from '../adapters/with-timeout.ts';
 import { ECHO_HEADER } from '../core/self-test.ts';
 import { milliseconds } from '../core/time.ts';
 import type { Environment } from '../environment.ts';
+import type { ReceiveParts, Serve } from '../function-parts.ts';
 import { echo } from '../receive/echo.ts';
 import { createReceive } from '../receive/receive.ts';
 import { readRequest } from '../receive/request.ts';
 import { type HttpAnswer, notARequest, respond } from '../receive/respond.ts';
 import { createApply } from './apply.ts';
 import { createHistory } from './history.ts';
-import type { Serve } from './serve.ts';
-import type { WorkParts } from './work-function.ts';
-
-export interface ReceiveParts extends WorkParts {
-  readonly secretsManager: Pick<SecretsManagerClient, 'send'>;
-  /** How documents of providers are fetched. */
-  readonly exchange: Exchange;
-}
 
 export interface ReceiveFunction extends Serve<HttpAnswer> {
   /**

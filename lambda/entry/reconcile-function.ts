@@ -9,8 +9,8 @@ import { createApiKeys } from '../adapters/secrets/api-keys.ts';
 import { readDepth } from '../adapters/sqs/queue-depth.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
+import type { Serve } from '../function-parts.ts';
 import { createReconcileSource, type ReconcileSourceDeps } from '../reconcile/reconcile-source.ts';
-import type { Serve } from './serve.ts';
 
 export interface ReconcileParts extends Pick<ReconcileSourceDeps, 'sources' | 'telemetry' | 'clock' | 'get' | 'post'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;

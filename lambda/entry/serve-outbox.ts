@@ -4,8 +4,9 @@ import { createSqsClient } from '../adapters/sqs/client.ts';
 import { systemClock } from '../adapters/system.ts';
 import { createOutboxTelemetry } from '../adapters/telemetry/outbox-telemetry.ts';
 import type { Environment } from '../environment.ts';
+import type { Serve } from '../function-parts.ts';
 import type { OutboxParts } from './outbox-functions.ts';
-import { type Serve, serve } from './serve.ts';
+import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
 /** The handler of a function that sends messages of the outbox table to their queue. */

@@ -1,10 +1,7 @@
 import middy from '@middy/core';
 import type { Context } from 'aws-lambda';
 import { startInvocation } from '../adapters/system.ts';
-import type { Invocation } from '../core/ports.ts';
-
-/** A function as Lambda, tests and proofs call it. */
-export type Serve<Answer> = (event: unknown, invocation: Invocation) => Promise<Answer>;
+import type { Serve } from '../function-parts.ts';
 
 /**
  * Makes the handler that Lambda calls.

@@ -1,5 +1,5 @@
+import type { Serve } from '../function-parts.ts';
 import type { Host } from '../self-test/host.ts';
-import type { Serve } from './serve.ts';
 
 /** Diverts the requests and messages of `doctor --deep` to the self-test, a separate file that is loaded only then. */
 export function withSelfTest<Answer>(handle: Serve<Answer>, host: Host): Serve<Answer> {

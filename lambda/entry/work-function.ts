@@ -1,28 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { SQSClient } from '@aws-sdk/client-sqs';
 import { isHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { createSendRetries } from '../adapters/sqs/send-retries.ts';
-import type { Sources } from '../authoring/define-sources.ts';
 import { HISTORY } from '../contract.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
-import type { BodyStore, Telemetry } from '../core/ports.ts';
 import type { Environment } from '../environment.ts';
+import type { Serve, WorkParts } from '../function-parts.ts';
 import { createOpenEnvelope } from '../work/open-envelope.ts';
 import { readMessages } from '../work/read-messages.ts';
 import { createWork } from '../work/work.ts';
 import { type BatchResponse, workThrough } from '../work/work-through.ts';
-import { type ApplyParts, createApply } from './apply.ts';
-import { createHistory, type HistoryParts } from './history.ts';
-import type { Serve } from './serve.ts';
-
-export interface WorkParts extends ApplyParts, Pick<HistoryParts, 'history'> {
-  readonly sources: Sources;
-  readonly telemetry: Telemetry;
-  readonly sqs: Pick<SQSClient, 'send'>;
-  readonly bodies: BodyStore;
-}
+import { createApply } from './apply.ts';
+import { createHistory } from './history.ts';
 
 /** Processes messages of the events queue. With history enabled, it also performs queued history writes and the cleanup. */
 export function createWorkFunction(config: Environment<'work'>, parts: WorkParts): Serve<BatchResponse> {

@@ -1,9 +1,6 @@
 import type { SQSRecord } from 'aws-lambda';
-import type { ConsumeParts } from '../entry/consume-function.ts';
-import type { ReceiveParts } from '../entry/receive-function.ts';
-import type { Serve } from '../entry/serve.ts';
-import type { WorkParts } from '../entry/work-function.ts';
 import type { Environment } from '../environment.ts';
+import type { ConsumeParts, ReceiveParts, Serve, WorkParts } from '../function-parts.ts';
 
 /** What a function is built from. The self-test builds a second instance from it, with its own handlers. */
 interface Applying<Name extends 'receive' | 'work' | 'consume', Parts> {

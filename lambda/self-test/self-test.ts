@@ -1,12 +1,13 @@
 /** The functions' part of `oncehook doctor --deep`. It reports problems instead of throwing, which would fire an alarm. */
+
 import type { SQSEvent } from 'aws-lambda';
 import { withTimeout } from '../adapters/with-timeout.ts';
-import { storeOf } from '../core/handler/sql-handler.ts';
+import { storeOf } from '../core/handler/store-of.ts';
 import type { Invocation } from '../core/ports.ts';
 import type { DatabaseHealth, SelfTestRequest, SelfTestResponse } from '../core/self-test.ts';
 import { epochMs, milliseconds, seconds } from '../core/time.ts';
 import { oneLine } from '../core/user-error.ts';
-import type { Serve } from '../entry/serve.ts';
+import type { Serve } from '../function-parts.ts';
 import type { Store } from '../process/store.ts';
 import type { Host } from './host.ts';
 import { checkPermissions } from './permissions.ts';

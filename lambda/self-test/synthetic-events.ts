@@ -3,6 +3,7 @@
  * handlers below in place of the user's sources and consumer. That instance has no hooks, reports no metrics, and cannot
  * retry or dead-letter anything.
  */
+
 import { createHmac, randomUUID } from 'node:crypto';
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { SendMessageCommand } from '@aws-sdk/client-sqs';
@@ -19,7 +20,7 @@ import type { BodyStore, ConsumerTelemetry, Invocation, Telemetry } from '../cor
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import { COPIES, REQUEUES, type Scenario, SELF_TEST_SOURCE, type SelfTestResponse } from '../core/self-test.ts';
 import { seconds } from '../core/time.ts';
-import type { WorkParts } from '../entry/work-function.ts';
+import type { WorkParts } from '../function-parts.ts';
 import { hmac } from '../providers/hmac.ts';
 import type { QueueHost, ReceiveHost } from './host.ts';
 import { describeError } from './permissions.ts';

@@ -1,4 +1,5 @@
 /** The deployed functions, wired to in-memory services. This file plays the part of the stack and of Lambda. */
+
 import { startInvocation, systemChance } from '../../../lambda/adapters/system.ts';
 import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
 import { longestRetryFor, retryWindowProblem } from '../../../lambda/authoring/retry-for.ts';
@@ -10,8 +11,8 @@ import { UserError } from '../../../lambda/core/user-error.ts';
 import { createConsumeFunction } from '../../../lambda/entry/consume-function.ts';
 import { createDispatchFunction } from '../../../lambda/entry/outbox-functions.ts';
 import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
-import type { Serve } from '../../../lambda/entry/serve.ts';
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
+import type { Serve } from '../../../lambda/function-parts.ts';
 import type { HttpAnswer } from '../../../lambda/receive/respond.ts';
 import { createStore, type Store } from '../dynamodb/embedded/store.ts';
 import type { TestReceiverOptions } from './api.ts';

@@ -1,0 +1,56 @@
+/**
+ * The clients and declarations that each function is built from. `entry` supplies the real ones; the self-test and
+ * `testReceiver` replace some of them, and so run the deployed code.
+ */
+import type { DynamoDBClient } from '@aws-sdk/client-dynamodb';
+import type { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import type { SQSClient } from '@aws-sdk/client-sqs';
+import type { Exchange } from './adapters/provider-keys/https-request.ts';
+import type { ObjectStore } from './adapters/s3/body-store.ts';
+import type { withTimeout } from './adapters/with-timeout.ts';
+import type { Sources } from './authoring/define-sources.ts';
+import type { Consumer } from './authoring/once-consumer.ts';
+import type { BodyStore, Chance, Clock, ConsumerTelemetry, Invocation, Telemetry } from './core/ports.ts';
+import type { HistoryConfig } from './environment.ts';
+import type { CleanupDeps } from './history/clean-up.ts';
+import type { RecorderDeps } from './history/recorder.ts';
+import type { ProcessDeps } from './process/process-event.ts';
+
+/** A function as Lambda and tests call it. */
+export type Serve<Response> = (event: unknown, invocation: Invocation) => Promise<Response>;
+
+/** The parts of every function that applies events or messages. */
+export interface ApplyParts extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack'> {
+  readonly dynamodb: Pick<DynamoDBClient, 'send'>;
+}
+
+export interface HistoryParts extends Pick<RecorderDeps, 'sources' | 'telemetry'> {
+  readonly clock: Clock;
+  readonly chance: Chance;
+  readonly dynamodb: Pick<DynamoDBClient, 'send'>;
+  readonly sqs: Pick<SQSClient, 'send'>;
+  /** Absent when history is off. */
+  readonly history?:
+    | (HistoryConfig &
+        Pick<CleanupDeps, 'onOverdue'> & { readonly objects: ObjectStore; readonly withTimeout?: typeof withTimeout })
+    | undefined;
+}
+
+export interface WorkParts extends ApplyParts, Pick<HistoryParts, 'history'> {
+  readonly sources: Sources;
+  readonly telemetry: Telemetry;
+  readonly sqs: Pick<SQSClient, 'send'>;
+  readonly bodies: BodyStore;
+}
+
+export interface ReceiveParts extends WorkParts {
+  readonly secretsManager: Pick<SecretsManagerClient, 'send'>;
+  /** Fetches the keys and certificates that providers publish. */
+  readonly exchange: Exchange;
+}
+
+export interface ConsumeParts extends ApplyParts {
+  readonly consumer: Consumer;
+  readonly telemetry: ConsumerTelemetry;
+  readonly sqs: Pick<SQSClient, 'send'>;
+}
