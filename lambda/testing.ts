@@ -4,7 +4,6 @@
 import type { TableReader } from './adapters/dynamodb/table-reader.ts';
 import type { Consumer } from './authoring/once-consumer.ts';
 import { messageRule } from './consume/message-rule.ts';
-import { OUTBOX_SOURCE } from './consume/read-message.ts';
 import {
   type AttributeValue,
   decodeItem,
@@ -16,7 +15,7 @@ import { parseJson, stringifyJson } from './core/encoding/json.ts';
 import type { EventRule, Handler, HandlerResult, JsonValue, TransactWriteItem } from './core/handler/handler.ts';
 import type { Claim } from './core/inbox/claim.ts';
 import type { EncodedWrite } from './core/inbox/commit-request.ts';
-import { bodyEventId, inboxEventId, inboxKey, sha256Hex } from './core/inbox/inbox-key.ts';
+import { bodyEventId, inboxEventId, inboxKey, OUTBOX_SOURCE, sha256Hex } from './core/inbox/inbox-key.ts';
 import type { EventOrder } from './core/inbox/order.ts';
 import { decodeStepRecord, encodeStepRecord, finishedSteps, type StepRecord } from './core/inbox/step-record.ts';
 import type { Invocation } from './core/ports.ts';

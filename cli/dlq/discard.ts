@@ -3,6 +3,7 @@
 import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -108,8 +109,7 @@ export async function requireNotApplied(
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     for (const [key, listed] of await inbox.readMany(keys.slice(n, n + MAX_KEYS_AT_ONCE))) {
       if (listed.kind !== 'row' || !isPossiblyApplied(listed.record.row)) continue;
-      // A forwarded event has no outbox messages to lose.
-      if (listed.record.row.store === 'forward') continue;
+      if (!hasCapability(listed.record.row.store, 'holdsMessages')) continue;
       throw new UserError(
         `The PostgreSQL transaction of ${printable(key)} may have committed, and discarding would lose its messages. ` +
           'Redrive it, which is safe, or add --possibly-applied. Nothing was deleted.',

@@ -13,6 +13,7 @@ import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
+import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -48,7 +49,7 @@ export function consequencesOf(record: InboxRecord, hasOrder = false): readonly 
 
 /** What applying the event after clearing it will do, one sentence each. */
 export function effectsOfRerun({ row, processedAt }: InboxRecord, hasOrder: boolean): readonly string[] {
-  if (row.store === 'forward') {
+  if (row.store !== undefined && !hasCapability(row.store, 'findsCommits')) {
     const effect = isFinished(row)
       ? 'The route gets a new Idempotency-Key, and db.route runs it again.'
       : 'The application may have applied it. Only db.route prevents a second effect, and only for 30 days.';

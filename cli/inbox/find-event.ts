@@ -1,7 +1,6 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
-import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
 import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
-import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { inboxEventId, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-name.ts';

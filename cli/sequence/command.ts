@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { sequenceKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { holderKeyOf } from '../../lambda/core/inbox/sequence.ts';
+import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { confirm, requireWhoAndWhy } from '../confirm.ts';
@@ -102,7 +103,7 @@ async function reset(source: string, eventId: string, options: DecisionOptions, 
         : printable(`Reset ${result.key} from ${result.from} to ${result.to}.`),
     );
   }
-  if (record?.row.store !== undefined) {
+  if (hasCapability(record?.row.store, 'holdsSequences')) {
     terminal.note("PostgreSQL applies the reset with the resource's next event, unless its sequence has moved since.");
   }
   const command = services.history === undefined ? 'inbox clear' : 'events replay';

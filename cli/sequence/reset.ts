@@ -5,9 +5,11 @@
  * the next attempt applies the reset (`lambda/postgres/advance-order.ts`). After an interruption, a second run resets
  * the remaining sequences.
  */
+
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { LOCK_PREFIX } from '../../lambda/core/inbox/lock.ts';
 import { isSamePosition, type SequenceConflict, type SequenceRow } from '../../lambda/core/inbox/sequence.ts';
+import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorSequences } from '../aws/operator-sequences.ts';
 import type { WhoAndWhy } from '../confirm.ts';
@@ -38,7 +40,8 @@ export async function planReset(
   for (const conflict of record.conflicts) {
     requireNoLock(conflict.key);
     const seen = await sequences.read(conflict.key);
-    if (record.row.store === undefined && ![conflict, conflict.last].some((each) => isSamePosition(seen, each))) {
+    const isInDynamoDb = !hasCapability(record.row.store, 'holdsSequences');
+    if (isInDynamoDb && ![conflict, conflict.last].some((each) => isSamePosition(seen, each))) {
       throw moved(conflict.key);
     }
     planned.push({ ...conflict, seen });

@@ -1,7 +1,7 @@
 import type { ConsumerOptions, ConsumerWork, MessageHandler } from '../authoring/once-consumer.ts';
 import type { Handler, SourceRule, Work } from '../core/handler/handler.ts';
 import { isRetryLater, RetryLater } from '../core/handler/handler-errors.ts';
-import { storeOf } from '../core/handler/sql-handler.ts';
+import { storeOf } from '../core/handler/store-of.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import { invalidWork } from '../process/writes.ts';
 

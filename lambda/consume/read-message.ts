@@ -1,12 +1,11 @@
 import { parseJson } from '../core/encoding/json.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { inboxEventId, inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { inboxEventId, inboxKey, OUTBOX_SOURCE, sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
 
-/** What stands for the source in the inbox keys of messages. No source can be named so: a name has no colon. */
-export const OUTBOX_SOURCE = 'outbox:';
+export { OUTBOX_SOURCE };
 
 export type ReadMessage =
   | {

@@ -5,9 +5,12 @@
  * whatever its row says. While other writers win the race, it reruns the handler under the same claim, with fresh input
  * and the recorded steps. When time runs short it releases the claim instead.
  */
+
 import { fullJitter } from '../core/backoff.ts';
-import { POSSIBLY_APPLIED, storeOf } from '../core/handler/sql-handler.ts';
+import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
+import { storeOf } from '../core/handler/store-of.ts';
 import type { Claim } from '../core/inbox/claim.ts';
+import { capabilitiesOf } from '../core/inbox/store-capabilities.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import { between, type DurationMs, milliseconds, seconds } from '../core/time.ts';
 import { MIN_TIME_TO_CLAIM } from './claim.ts';
@@ -105,11 +108,6 @@ async function lock(attempt: Running, key: string | undefined, minEpoch?: number
   return taken !== undefined;
 }
 
-const LEFT_BY_SQL =
-  'a SQL handler may have applied this event, and the current handler cannot check. Restore the SQL handler and redrive, or, if oncehook_events has no row for the event, run inbox clear and redrive';
-const LEFT_BY_FORWARD =
-  'this event was forwarded and may have been applied, and the current handler cannot check. Restore forward() and redrive, or, if the application did not apply it, run inbox clear and redrive';
-
 /** Returns a verdict if the handler must not run. */
 async function check(store: Store, attempt: Attempt): Promise<Verdict | undefined> {
   const { deps, claim, invocation } = attempt;
@@ -119,7 +117,7 @@ async function check(store: Store, attempt: Attempt): Promise<Verdict | undefine
     return { kind: 'withdraw', error, outcome: { kind: 'too-little-time' } };
   }
   if (claim.store !== undefined && claim.store !== store.name && ambiguity === undefined) {
-    const message = claim.store === 'forward' ? LEFT_BY_FORWARD : LEFT_BY_SQL;
+    const message = capabilitiesOf(claim.store).changedStoreAdvice;
     return { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message } };
   }
   const earlier = claim.isNew ? undefined : await store.findEarlierCommit(attempt);

@@ -1,5 +1,4 @@
-import { OUTBOX_SOURCE } from '../consume/read-message.ts';
-import { inboxEventId, inboxKey, outboxId } from '../core/inbox/inbox-key.ts';
+import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId } from '../core/inbox/inbox-key.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 

@@ -6,10 +6,10 @@
  */
 
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
-import { OUTBOX_SOURCE } from '../consume/read-message.ts';
 import type { ChangeName } from '../core/inbox/change-name.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { decideClaim } from '../core/inbox/claim-decision.ts';
+import { OUTBOX_SOURCE } from '../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import type { Clock } from '../core/ports.ts';

@@ -7,7 +7,7 @@
 
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
-import { storeOf } from '../core/handler/sql-handler.ts';
+import { storeOf } from '../core/handler/store-of.ts';
 import type { AttemptCounts } from '../core/inbox/claim.ts';
 import { decideClaim } from '../core/inbox/claim-decision.ts';
 import { type InboxRow, isFinished } from '../core/inbox/inbox-row.ts';

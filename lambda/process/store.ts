@@ -1,8 +1,10 @@
 /** The interface between the attempt driver and the database that a handler commits to. */
+
 import type { LockStore } from '../adapters/dynamodb/lock-store.ts';
 import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { Claim } from '../core/inbox/claim.ts';
+import type { StoreName } from '../core/inbox/store-capabilities.ts';
 import type { AttemptMeasures, Invocation, Telemetry } from '../core/ports.ts';
 import type { DatabaseHealth } from '../core/self-test.ts';
 import type { EpochMs } from '../core/time.ts';
@@ -50,7 +52,7 @@ export interface RunResult extends Partial<Pick<AttemptMeasures, 'handler' | 'co
 /** Runs handlers and commits their work. A store reports what happened; it never releases, parks or queues an event. */
 export interface Store {
   /** Absent for DynamoDB. Any other store's name is kept on the inbox row, which then has a generation. */
-  readonly name?: string;
+  readonly name?: StoreName;
   /** Looks for a commit by an earlier attempt. `undefined` means that there was none. */
   findEarlierCommit(attempt: Attempt): Promise<Verdict | undefined>;
   /** Returns a verdict if an ordered event must not start its handler. The commit checks the order again. */

@@ -2,7 +2,6 @@
  * What a handler asks for, gathered until the commit. Nothing here is sent.
  */
 
-import { OUTBOX_SOURCE } from '../consume/read-message.ts';
 import { sizeOfValue } from '../core/encoding/attribute-size.ts';
 import type { AttributeValue } from '../core/encoding/attribute-value.ts';
 import { encodePayload } from '../core/encoding/json-payload.ts';
@@ -12,7 +11,7 @@ import { type ChangeName, changeNamed, messageNamed } from '../core/inbox/change
 import type { Claim } from '../core/inbox/claim.ts';
 import { MAX_ITEMS_PER_COMMIT, placesOf } from '../core/inbox/commit-places.ts';
 import type { EncodedWrite } from '../core/inbox/commit-request.ts';
-import { outboxId, sha256Hex } from '../core/inbox/inbox-key.ts';
+import { OUTBOX_SOURCE, outboxId, sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { EventOrder } from '../core/inbox/order.ts';
 import type { ReadGuard } from '../core/inbox/read-guard.ts';
 import { nextMessageNumber } from '../core/outbox/message-numbers.ts';

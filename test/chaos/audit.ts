@@ -2,8 +2,7 @@
  * The end of a proof run. Does every account hold what it must? Is every event committed, or in the dead-letter queue?
  * Was every message that was committed with one consumed, and once?
  */
-import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
-import { inboxEventId, inboxKey, outboxId, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
+import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { ALWAYS, type PlannedEvent } from './plan.ts';
 import type { Row, Totals } from './totals.ts';
 

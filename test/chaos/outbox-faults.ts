@@ -3,8 +3,7 @@
  * differs from run to run, so dispatch and sweep meet their faults by the number of the call, and only the consumer by
  * the message.
  */
-import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
-import { inboxKey, outboxId } from '../../lambda/core/inbox/inbox-key.ts';
+import { inboxKey, OUTBOX_SOURCE, outboxId } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Call, Fault, FaultSource } from '../../packages/local/faults/fault.ts';
 import type { MappingMoment } from '../../packages/local/mappings/mapping-faults.ts';
 import type { Chance } from './chance.ts';

@@ -12,9 +12,8 @@ import {
 } from '@aws-sdk/client-sqs';
 import { DynamoDBDocumentClient, PutCommand, ScanCommand } from '@aws-sdk/lib-dynamodb';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { OUTBOX_SOURCE } from '../../lambda/consume/read-message.ts';
 import { DOCUMENTS_KEY } from '../../lambda/contract.ts';
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { epochMs } from '../../lambda/core/time.ts';

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { OUTBOX_SOURCE } from '../../../lambda/consume/read-message.ts';
-import { inboxKey, outboxId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
+import { inboxKey, OUTBOX_SOURCE, outboxId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { type Scenario, SELF_TEST_SOURCE } from '../../../lambda/core/self-test.ts';
 import { milliseconds, seconds } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';

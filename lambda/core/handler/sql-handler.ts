@@ -2,16 +2,8 @@
  * How the runtime recognizes a handler from `oncehook/postgres`. The two are bundled separately, so they share
  * plain objects and error names instead of classes.
  */
-
-/** A handler that may bring its own store; see `process/store.ts`. */
-export interface WithStore<Store> {
-  (...args: never[]): unknown;
-  readonly oncehookStore?: Store | undefined;
-}
-
-/** The store that a handler commits to, or `undefined` for DynamoDB. */
-export const storeOf = <Store extends { readonly name?: string }>(handler: WithStore<Store>): Store | undefined =>
-  handler.oncehookStore;
+import { hasCapability } from '../inbox/store-capabilities.ts';
+import { storeOf } from './store-of.ts';
 
 /** The error name of an attempt that was postponed because the database is unreachable or misconfigured. */
 export const DATABASE_UNAVAILABLE = 'DatabaseUnavailable';
@@ -20,6 +12,7 @@ export const DATABASE_UNAVAILABLE = 'DatabaseUnavailable';
 export const POSSIBLY_APPLIED = 'PossiblyApplied';
 
 /** Whether `handler` was created by `db.handler` or `db.consumer`. */
-export const isSqlHandler = (handler: unknown): boolean => isFunction(handler) && storeOf(handler)?.name === 'postgres';
+export const isSqlHandler = (handler: unknown): boolean =>
+  isFunction(handler) && hasCapability(storeOf(handler)?.name, 'usesSql');
 
 const isFunction = (value: unknown): value is () => unknown => typeof value === 'function';

@@ -4,8 +4,10 @@
  * A row starts at its creation time in epoch milliseconds, so a row that is created again after the dedup window
  * outranks every record of its predecessor. Clearing a finished row adds one.
  */
+
 import { POSSIBLY_APPLIED } from '../handler/sql-handler.ts';
 import { type InboxRow, isFinished } from './inbox-row.ts';
+import { hasCapability } from './store-capabilities.ts';
 
 type Row = InboxRow & { readonly generation?: number | undefined; readonly store?: string | undefined };
 
@@ -15,8 +17,8 @@ export const generationOf = (row: Row): number => row.generation ?? row.received
 /** The generation to store when clearing a row. An unfinished row keeps its own: its SQL commit may have happened. */
 export const generationAfterClear = (row: Row): number => generationOf(row) + (isFinished(row) ? 1 : 0);
 
-/** Whether another store may have applied an unfinished event. Unlike PostgreSQL, a route is not checked before parking. */
+/** Whether another store may have applied an unfinished event. A store that finds commits was asked before parking. */
 export const isPossiblyApplied = (row: Row): boolean =>
   row.store !== undefined &&
   !isFinished(row) &&
-  (row.store === 'forward' || row.status !== 'parked' || row.lastError?.name === POSSIBLY_APPLIED);
+  (!hasCapability(row.store, 'findsCommits') || row.status !== 'parked' || row.lastError?.name === POSSIBLY_APPLIED);

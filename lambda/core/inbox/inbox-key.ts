@@ -6,6 +6,9 @@ import { hash } from 'node:crypto';
  */
 export const MAX_EVENT_ID_BYTES = 256;
 
+/** The source in the inbox keys of consumed messages. It cannot collide, because source names have no colon. */
+export const OUTBOX_SOURCE = 'outbox:';
+
 const RESERVED = /^(body_|sha256_)/;
 
 /** A byte that no UTF-8 text has. */

@@ -1,4 +1,4 @@
-import { OUTBOX_SOURCE } from '../../../lambda/consume/read-message.ts';
+import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry, OutboxTelemetry, Telemetry } from '../../../lambda/core/ports.ts';
 import type { TestOutcome, TestResponse } from './api.ts';

@@ -1,5 +1,5 @@
 /** One schedule of `testSchedules`: how to run it, and how to describe it. */
-import { OUTBOX_SOURCE } from '../../../lambda/consume/read-message.ts';
+import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { Checkpoint } from '../../../lambda/core/ports.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { ScheduledEvent, TestReceiver } from './api.ts';

@@ -1,0 +1,48 @@
+/**
+ * What each store outside DynamoDB can do. An inbox row keeps only its store's name, and can outlive the handler that
+ * wrote it, so the capabilities are looked up by that name. No other code compares store names.
+ */
+
+/** The values of an inbox row's `store`. They are stored data. */
+export type StoreName = 'postgres' | 'forward';
+
+/** What the driver and the operator commands may assume about a store. */
+export interface StoreCapabilities {
+  /** It can be asked whether an event was committed, without applying it. The driver does so before parking. */
+  readonly findsCommits: boolean;
+  /** Its commit holds the event's outbox messages until the driver publishes them. */
+  readonly holdsMessages: boolean;
+  /** It keeps the sequences of ordered events. Otherwise DynamoDB does. */
+  readonly holdsSequences: boolean;
+  /** The function that runs its handlers connects to a SQL database. */
+  readonly usesSql: boolean;
+  /** The error of an unfinished event whose rule now commits to another store. */
+  readonly changedStoreAdvice: string;
+}
+
+const POSTGRES: StoreCapabilities = {
+  findsCommits: true,
+  holdsMessages: true,
+  holdsSequences: true,
+  usesSql: true,
+  changedStoreAdvice:
+    'a SQL handler may have applied this event, and the current handler cannot check. Restore the SQL handler and redrive, or, if oncehook_events has no row for the event, run inbox clear and redrive',
+};
+
+const FORWARD: StoreCapabilities = {
+  findsCommits: false,
+  holdsMessages: false,
+  holdsSequences: false,
+  usesSql: false,
+  changedStoreAdvice:
+    'this event was forwarded and may have been applied, and the current handler cannot check. Restore forward() and redrive, or, if the application did not apply it, run inbox clear and redrive',
+};
+
+/** The capabilities of a named store. A name from a later release is treated as a SQL database. */
+export const capabilitiesOf = (store: string): StoreCapabilities => (store === 'forward' ? FORWARD : POSTGRES);
+
+/** Whether a store has a capability. DynamoDB, which has no name, needs none: it commits with the inbox row. */
+export const hasCapability = (
+  store: string | undefined,
+  capability: Exclude<keyof StoreCapabilities, 'changedStoreAdvice'>,
+): boolean => store !== undefined && capabilitiesOf(store)[capability];

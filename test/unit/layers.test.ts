@@ -1,0 +1,27 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join, posix, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+
+const root = resolve(import.meta.dirname, '../../lambda');
+
+const folderOf = (path: string): string | undefined => /^([^/]+)\//.exec(path)?.[1];
+
+/** Static, dynamic and type-only imports that leave their folder. */
+const imports = globSync('*/**/*.ts', { cwd: root }).flatMap((file) =>
+  [...readFileSync(join(root, file), 'utf8').matchAll(/(?:from |import[ (])'(\.[^']+)'/g)]
+    .map(([, path = '']) => ({ file, from: folderOf(file), to: folderOf(posix.join(file, '..', path)) }))
+    .filter(({ from, to }) => to !== undefined && to !== from),
+);
+
+it('has no folder of lambda/ that imports itself through other folders', () => {
+  let remaining = imports;
+  // An import is part of a cycle only if its folder is imported, and its target imports something.
+  for (let before = Infinity; remaining.length < before; ) {
+    before = remaining.length;
+    const [importers, imported] = [new Set(remaining.map(({ from }) => from)), new Set(remaining.map(({ to }) => to))];
+    remaining = remaining.filter(({ from, to }) => imported.has(from) && importers.has(to));
+  }
+
+  expect(imports).toContainEqual({ file: 'process/attempt.ts', from: 'process', to: 'core' });
+  expect(remaining.map(({ file, to }) => `${file} imports ${to}`)).toEqual([]);
+});
