@@ -8,7 +8,7 @@ import { factories } from '../../unit/providers/factories.ts';
 import { CASES } from './cases.ts';
 import { definitionOf, presetOf, REDELIVERY_MS, type Recording, type StoredState } from './recording.ts';
 
-const RELEASES = ['f4b8760', '7e2a0ef', '0daabcc'];
+const RELEASES = ['f4b8760', '7e2a0ef', '0daabcc', '3031d77'];
 
 const recordings = RELEASES.flatMap((release) =>
   readFileSync(new URL(`../fixtures/${release}/deliveries.jsonl`, import.meta.url), 'utf8')
@@ -21,7 +21,7 @@ const recordings = RELEASES.flatMap((release) =>
         ...recording,
         release,
         events,
-        hasEarlierIds: release !== '0daabcc',
+        hasEarlierIds: ['f4b8760', '7e2a0ef'].includes(release),
         collided: collided && release === 'f4b8760',
         provider: presetOf(api, recording),
       };

@@ -1,0 +1,37 @@
+/** The previous release's `forward` and `db.route`. Receivers and applications upgrade separately, so each must work with the other. */
+import { request } from 'node:http';
+import type * as Postgres from '../../../lambda/postgres.ts';
+import { anEvent } from '../../support/events.ts';
+
+const load = (name: string) => import(new URL(`../fixtures/3031d77/peers/${name}.mjs`, import.meta.url).href);
+
+/** The previous release's `oncehook/postgres`. Wrap a pool of its own with this `ambient`. */
+export const previousPostgres: Pick<typeof Postgres, 'ambient' | 'fromPg' | 'fromPglite' | 'postgres' | 'schemaSql'> =
+  await load('postgres');
+
+const previous = await load('forward');
+
+interface PreviousAttempt {
+  readonly url: string;
+  readonly secret: string;
+  readonly event?: Parameters<typeof anEvent>[0];
+  readonly generation?: number;
+  readonly lock?: { readonly key: string; readonly epoch: number };
+}
+
+/** Posts one Stripe event as the previous release's worker does, and returns its verdict, such as `applied` or `failed`. */
+export async function forwardAsPrevious({ url, secret, event, generation = 1, lock }: PreviousAttempt) {
+  const clock = { now: Date.now };
+  const post = previous.createHttpPost({ isAllowed: (address: string) => address === '127.0.0.1', open: request });
+  const settings = previous.readForwardOptions({ secret: 'app' });
+  const { verdict } = await previous.callRoute(
+    { post, secret: async () => secret, wallClock: clock },
+    { ...settings, url, scheme: previous.chooseScheme(previous.stripe(), settings.signature) },
+    {
+      claim: { event: anEvent({ source: 'stripe', ...event }), generation, lock },
+      invocation: { endsAt: Date.now() + 60_000, signal: new AbortController().signal },
+      deps: { clock, chance: { random: () => 0.5 } },
+    },
+  );
+  return verdict;
+}
