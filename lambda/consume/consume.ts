@@ -14,22 +14,21 @@
  * - after the sending to the DLQ and before the row is parked: the message comes again and is sent there again. It may
  *   be there twice; it is applied once, by its id.
  */
+
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import type { OutboxDeadLetters } from '../adapters/sqs/outbox-dead-letters.ts';
 import type { Consumer } from '../authoring/once-consumer.ts';
-import { MAX_RECEIVES } from '../contract.ts';
 import { assertNever } from '../core/assert-never.ts';
-import { retryWait } from '../core/backoff.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Chance, Clock, ConsumerTelemetry, Invocation } from '../core/ports.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
-import { delayWithin, paceReceives, postponementLimit } from '../core/retry-period.ts';
-import { between, type DurationMs, days, hours, milliseconds, plus, seconds } from '../core/time.ts';
+import { between, days, milliseconds, plus } from '../core/time.ts';
 import { LEASE_MARGIN } from '../process/claim.ts';
 import type { EventContext } from '../process/event-context.ts';
 import { reportOutcomes } from '../process/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
+import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { type BatchResponse, workThrough } from '../work/work-through.ts';
 import { messageRule } from './message-rule.ts';
 import { type ReadMessage, readMessage } from './read-message.ts';
@@ -45,16 +44,6 @@ const MAX_MESSAGE_AGE = days(7);
 
 /** The longest wait after the first failed attempt; twice that after the next, four minutes after the fourth. */
 export const RETRY_AFTER_SECONDS = 30;
-
-/** Added to waits for a lease: the clocks of SQS and of the functions differ a little. */
-const AFTER_LEASE = seconds(5);
-
-/** What ends in seconds. */
-const SOON = seconds(5);
-
-/** While DynamoDB is unavailable, the delay reaches its maximum at the fourth receive. */
-const OUTAGE_FACTOR = 12;
-const LONGEST_OUTAGE_WAIT = hours(1);
 
 export interface ConsumeDeps {
   readonly consumer: Consumer;
@@ -89,18 +78,16 @@ async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Inv
   }
 
   const startedAt = deps.clock.now();
-  const outcome = await deps.processEvent(read.event, contextOf(deps, message, read), invocation);
+  const context = contextOf(deps, message, read, invocation);
+  const outcome = await deps.processEvent(read.event, context, invocation);
   deps.telemetry.messageEnded(read.name, outcome, between(startedAt, deps.clock.now()));
   await reportOutcomes(deps, deps.consumer.onOutcome, [{ event: read.event, outcome }], invocation);
 
-  const wait = waitAfter(deps, message, outcome, invocation);
-  if (wait === 'none') return 'done';
+  const cause = retryCauseOf(outcome);
+  if (cause === undefined) return 'done';
   const now = deps.clock.now();
   if (between(message.sentAt ?? now, now) > MAX_MESSAGE_AGE) return deadLetter(deps, message);
-  // The retry period can start at the end of the uncounted waits.
-  const { retryFor = milliseconds(0) } = deps.consumer;
-  const paced = paceReceives(wait, message.receives, MAX_RECEIVES.consumer, sum(postponementLimit(retryFor), retryFor));
-  await deps.visibility.hide(message, outcome.kind === 'failed' ? delayWithin(paced, now, outcome.retryUntil) : paced);
+  await deps.visibility.hide(message, retryDelay({ ...deps, retryAfterSeconds: RETRY_AFTER_SECONDS }, context, cause));
   return 'keep';
 }
 
@@ -119,6 +106,7 @@ const contextOf = (
   deps: ConsumeDeps,
   message: QueueMessage,
   { name, force }: Extract<ReadMessage, { readonly kind: 'read' }>,
+  { endsAt }: Invocation,
 ): EventContext => ({
   rule: messageRule(deps.consumer.handle, name, deps.consumer),
   deadline: undefined,
@@ -129,18 +117,12 @@ const contextOf = (
     message.sentAt === undefined || message.attributes['reason'] === undefined
       ? undefined
       : { sentAt: message.sentAt, isRedrive: true },
-  // The message itself comes again.
-  queue: undefined,
+  caller: { kind: 'consumer', receives: message.receives, leaseUntil: plus(endsAt, LEASE_MARGIN) },
   park: (reason) => deps.deadLetters.send(message, reason),
 });
 
-/** For how long the message is hidden; `none` when it is done. */
-function waitAfter(
-  deps: ConsumeDeps,
-  message: QueueMessage,
-  outcome: EventOutcome,
-  invocation: Invocation,
-): DurationMs | 'none' {
+/** `undefined` if the message is finished. */
+function retryCauseOf(outcome: EventOutcome): RetryCause | undefined {
   switch (outcome.kind) {
     case 'processed':
     case 'duplicate':
@@ -150,34 +132,15 @@ function waitAfter(
     case 'parked':
     case 'already-parked':
     case 'expired':
-      return 'none';
+      return undefined;
     case 'in-progress':
-      return sum(seconds(outcome.retryAfterSeconds), AFTER_LEASE);
     case 'claim-lost':
-      // Whoever has it now began at about the same time, and lives no longer.
-      return sum(untilLeaseEnds(deps, invocation), AFTER_LEASE);
     case 'too-little-time':
-      return SOON;
     case 'failed':
-      return retryWait(
-        outcome.attempt > 0 ? outcome.attempt : message.receives,
-        seconds(RETRY_AFTER_SECONDS),
-        deps.chance.random(),
-      );
     case 'retry-later':
-      return seconds(outcome.retryAfterSeconds);
     case 'store-down':
-      // The claim may be held all the same.
-      return sum(untilLeaseEnds(deps, invocation), outageWait(message.receives));
+      return outcome;
     default:
       return assertNever(outcome);
   }
 }
-
-const untilLeaseEnds = ({ clock }: ConsumeDeps, { endsAt }: Invocation): DurationMs =>
-  milliseconds(Math.max(0, between(clock.now(), plus(endsAt, LEASE_MARGIN))));
-
-const outageWait = (receives: number): DurationMs =>
-  milliseconds(Math.min(LONGEST_OUTAGE_WAIT, SOON * OUTAGE_FACTOR ** (receives - 1)));
-
-const sum = (one: DurationMs, other: DurationMs): DurationMs => milliseconds(one + other);

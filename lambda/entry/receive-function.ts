@@ -43,6 +43,8 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     sources,
     telemetry,
     clock,
+    chance: parts.chance,
+    retryAfterSeconds: config.retryAfterSeconds,
     maxBodyBytes: config.maxBodyBytes,
     events: createEventsQueue(retries.sqs, config.eventsQueueUrl, retries.bodies(bodies)),
     deadLetters: createDeadLetters(retries.sqs, config.eventsDlqUrl, retries.bodies(bodies)),

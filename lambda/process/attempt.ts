@@ -75,7 +75,7 @@ async function decide(store: Store, attempt: Running, fromLapsed: boolean): Prom
     if (verdict.minEpoch !== undefined && !(await lock(attempt, attempt.claim.lock?.key, verdict.minEpoch)))
       return verdict.otherwise;
     if (verdict.isOwnCondition === true) conditionReruns -= 1;
-    else if (context.asksProvider !== true) queueAt = Math.min(queueAt, deps.clock.now() + SHORT_WAIT);
+    else if (context.caller.kind !== 'provider') queueAt = Math.min(queueAt, deps.clock.now() + SHORT_WAIT);
     // Runs collide for as long as one takes, so a slow handler needs longer waits.
     const base = milliseconds(Math.max(RETRY_BASE, handler));
     const wait = fullJitter(2 * reruns, base, LONGEST_WAIT, deps.chance.random());

@@ -151,7 +151,7 @@ interface Sent {
 }
 
 async function send(
-  { deps, claim, context, invocation, recorded }: Attempt,
+  { deps, claim, context: { caller }, invocation, recorded }: Attempt,
   work: Omit<CommitRequest, 'claim' | 'committedAt' | 'expiresAt'>,
 ): Promise<Sent & Pick<RunResult, 'commit'>> {
   await recorded;
@@ -160,7 +160,7 @@ async function send(
   const committedAt = deps.clock.now();
   const request = { ...work, claim, committedAt, expiresAt: expiryOf(committedAt, deps.window) };
   // A worker that gave up on an applied event would call a forwarded route again.
-  const mustWait = context.asksProvider === true || (work.isApplied === true && context.queue === undefined);
+  const mustWait = caller.kind === 'provider' || (work.isApplied === true && caller.kind !== 'receiver');
   const queueAt = mustWait ? undefined : plus(committedAt, SHORT_WAIT);
   const sent = await sendUntilAnswered(deps, deps.inbox.prepareCommit(request), invocation, queueAt);
   return { ...sent, commit: between(committedAt, deps.clock.now()) };

@@ -8,6 +8,20 @@ import type { DurationMs, EpochMs } from '../core/time.ts';
 /** What a source wants done with an event that may be older than the dedup window. */
 export type OlderThanWindow = 'park' | 'process' | 'drop';
 
+/** Who runs the attempt, and so what brings the event back if it stays unfinished. */
+export type Caller =
+  /** The receive function, which queues a copy. */
+  | { readonly kind: 'receiver'; readonly queue: QueueCopy }
+  /** The receive function under `ask-provider`. The provider may retry hours later, so contention is waited out. */
+  | { readonly kind: 'provider' }
+  /** The worker, whose message returns. `receives` includes this one. */
+  | { readonly kind: 'worker'; readonly receives: number }
+  /** A consumer, whose message returns. `leaseUntil` is the end of any claim that this invocation makes. */
+  | { readonly kind: 'consumer'; readonly receives: number; readonly leaseUntil: EpochMs };
+
+/** Puts a copy of the event into the events queue. @throws OncehookError `QUEUE_UNAVAILABLE` */
+export type QueueCopy = (delay: DurationMs, wait?: QueueWait) => Promise<void>;
+
 /** What is known of an event besides itself, and where it can go from here. */
 export interface EventContext {
   /** `undefined` when no handler is registered for any of the event's types. */
@@ -15,8 +29,7 @@ export interface EventContext {
   /** How long the provider waits for an answer, where that is known. */
   readonly deadline: DurationMs | undefined;
   readonly olderThanWindow: OlderThanWindow;
-  /** The provider, not a queue, would retry this delivery, so it waits out contention for as long as it can. */
-  readonly asksProvider?: boolean;
+  readonly caller: Caller;
   /** An operator forced the redrive, accepting that the event may have been applied before. */
   readonly force?: boolean | undefined;
   /** Starts once per claim, runs alongside the handler and is awaited before the commit. Must not reject. */
@@ -25,13 +38,6 @@ export interface EventContext {
   readonly copy: QueuedCopy | undefined;
   /** When its handler first asked for a later attempt. */
   readonly postponedSince: EpochMs | undefined;
-  /**
-   * Puts a copy into the events queue. Absent where whoever brought the event brings it again: a worker's own
-   * message, or a provider that is asked to retry.
-   *
-   * @throws OncehookError `QUEUE_UNAVAILABLE`
-   */
-  readonly queue: ((delay: DurationMs, wait?: QueueWait) => Promise<void>) | undefined;
   /**
    * Keeps the event where an operator finds it.
    *

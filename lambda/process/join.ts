@@ -44,16 +44,17 @@ export async function claimOrJoin(
   context: EventContext,
   invocation: Invocation,
 ): Promise<ClaimResult> {
+  const { caller } = context;
   const wishes = {
     ignoreAge: context.olderThanWindow === 'process',
     store: context.rule === undefined ? undefined : storeOf(context.rule.handle)?.name,
     copy: context.copy,
-    canQueue: context.queue !== undefined,
+    canQueue: caller.kind === 'receiver',
     deadline: context.deadline,
     // What killed one process may kill this one too, and then nobody would be left to say so. An event whose attempts
     // are used up is not run, and a copy of it would only come after its parking.
     beforeLapsed: async (counts: AttemptCounts, lease: DurationMs) => {
-      if (hasAttemptLeft(counts, context, deps.maxAttempts)) await context.queue?.(lease);
+      if (caller.kind === 'receiver' && hasAttemptLeft(counts, context, deps.maxAttempts)) await caller.queue(lease);
     },
   };
   const first = await claim(deps, event, invocation, wishes);

@@ -29,7 +29,7 @@ export async function takeLock(attempt: Attempt, key: string, minEpoch = 0): Pro
   const giveUpAt = Math.min(clock.now() + (context.deadline ?? Infinity) / 3, invocation.endsAt - MIN_TIME_TO_CLAIM);
   const waits = [...WAITS_MS];
   // A provider may retry hours later, so its delivery keeps polling. Most of the time is left for the handler.
-  const pollUntil = context.asksProvider === true ? clock.now() + between(clock.now(), invocation.endsAt) / 3 : 0;
+  const pollUntil = context.caller.kind === 'provider' ? clock.now() + between(clock.now(), invocation.endsAt) / 3 : 0;
   let previous = minEpoch;
   for (;;) {
     const epoch = Math.max(previous + 1, Math.floor(clock.now()));

@@ -11,18 +11,18 @@
  *
  * The claim's holder keeps the counts on the row. A crashed attempt is in `attempts` but not in `failures`.
  */
+
 import type { FencedAnswer } from '../adapters/dynamodb/inbox-store.ts';
 import { assertNever } from '../core/assert-never.ts';
-import { laterSeconds, retryWait } from '../core/backoff.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { describeFailure, type MapStack } from '../core/failure.ts';
-import type { Claim } from '../core/inbox/claim.ts';
+import type { AttemptCounts, Claim } from '../core/inbox/claim.ts';
 import { type EventOutcome, type FailureSummary, type ParkReason, summarise } from '../core/outcome.ts';
 import type { Invocation, Telemetry } from '../core/ports.ts';
-import { delayWithin } from '../core/retry-period.ts';
-import { between, type DurationMs, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
+import { plus } from '../core/time.ts';
 import type { ClaimDeps } from './claim.ts';
 import type { EventContext } from './event-context.ts';
+import { type RetryCause, retryDelay, uncountedSeconds } from './retry-delay.ts';
 import { countedAsFailure, decideRetry, hasAttemptLeft, uncounted } from './retry-limit.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Failure } from './verdict.ts';
@@ -50,8 +50,8 @@ export async function releaseClaim(
   const { parkReason: reason, counts } = decideRetry(claim, context, failure, deps.clock.now(), deps.maxAttempts);
   if (reason !== undefined) return park(deps, claim, context, invocation, reason, error);
 
-  const { retryUntil } = counts;
-  const isQueued = await queue(deps, claim, context, failure, retryUntil);
+  const waiting = waitingOutcome(claim, failure, error, counts);
+  const isQueued = await queue(deps, claim, context, waiting);
   let answer: FencedAnswer;
   try {
     answer = await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, counts));
@@ -62,11 +62,22 @@ export async function releaseClaim(
     answer = 'written';
   }
   if (answer === 'committed') return { kind: 'processed', attempt: claim.attempts };
-  if (isQueued) return { kind: 'queued', because: because(failure), attempt: claim.attempts, error };
-  if (answer === 'claim-lost') return { kind: 'claim-lost' };
-  return failure.kind === 'retry-later'
-    ? { kind: 'retry-later', attempt: claim.attempts, retryAfterSeconds: failure.seconds, error }
-    : { kind: 'failed', attempt: claim.attempts, error, retryUntil, retryAfter: retryAfterOf(failure) };
+  if (isQueued) return { kind: 'queued', because: waiting.kind, attempt: claim.attempts, error };
+  return answer === 'claim-lost' ? { kind: 'claim-lost' } : waiting;
+}
+
+type WaitingOutcome = Extract<RetryCause, { kind: 'failed' | 'retry-later' }>;
+
+function waitingOutcome(
+  { attempts: attempt }: Claim,
+  failure: Failure,
+  error: FailureSummary,
+  { retryUntil }: AttemptCounts,
+): WaitingOutcome {
+  if (failure.kind === 'retry-later')
+    return { kind: 'retry-later', attempt, retryAfterSeconds: failure.seconds, error };
+  const retryAfter = failure.kind === 'failed' ? failure.retryAfter : undefined;
+  return { kind: 'failed', attempt, error, retryUntil, retryAfter };
 }
 
 /** Whether {@link releaseClaim} would park the event for this failure. */
@@ -74,11 +85,8 @@ export const wouldPark = (deps: ReleaseDeps, claim: Claim, context: EventContext
   decideRetry(claim, context, withBackoff(deps, context, failure), deps.clock.now(), deps.maxAttempts).parkReason !==
   undefined;
 
-function withBackoff(deps: ReleaseDeps, context: EventContext, failure: Failure): Failure {
-  if (failure.kind !== 'retry-later' || failure.hasBackoff === true) return failure;
-  const now = deps.clock.now();
-  return { ...failure, seconds: laterSeconds(failure.seconds, between(context.postponedSince ?? now, now)) };
-}
+const withBackoff = (deps: ReleaseDeps, context: EventContext, failure: Failure): Failure =>
+  failure.kind === 'retry-later' ? { ...failure, seconds: uncountedSeconds(deps, context, failure) } : failure;
 
 /** Parks a claimed event. If the dead-letter queue is unavailable, the claim is released and the next attempt parks it. */
 export async function park(
@@ -150,22 +158,17 @@ async function queue(
   deps: ReleaseDeps,
   claim: Claim,
   context: EventContext,
-  failure: Failure,
-  retryUntil: EpochMs | undefined,
+  waiting: WaitingOutcome,
 ): Promise<boolean> {
-  if (context.queue === undefined) return false;
+  const { caller } = context;
+  if (caller.kind !== 'receiver') return false;
+  const delay = retryDelay(deps, context, waiting);
+  const now = deps.clock.now();
+  const notBefore = plus(now, delay);
   try {
-    if (failure.kind === 'retry-later') {
-      const now = deps.clock.now();
-      const wait = seconds(failure.seconds);
-      await context.queue(wait, { notBefore: plus(now, wait), postponedSince: context.postponedSince ?? now });
-    } else {
-      const now = deps.clock.now();
-      const retryAfter = retryAfterOf(failure);
-      const backoff = retryWait(claim.attempts, seconds(deps.retryAfterSeconds), deps.chance.random());
-      const delay = delayWithin(milliseconds(Math.max(backoff, retryAfter ?? 0)), now, retryUntil);
-      await context.queue(delay, retryAfter === undefined ? undefined : { notBefore: plus(now, delay) });
-    }
+    if (waiting.kind === 'retry-later')
+      await caller.queue(delay, { notBefore, postponedSince: context.postponedSince ?? now });
+    else await caller.queue(delay, waiting.retryAfter === undefined ? undefined : { notBefore });
     return true;
   } catch (error) {
     if (!isOncehookError(error)) throw error;
@@ -173,12 +176,6 @@ async function queue(
     return false;
   }
 }
-
-const retryAfterOf = (failure: Failure): DurationMs | undefined =>
-  failure.kind === 'failed' ? failure.retryAfter : undefined;
-
-const because = (failure: Failure): 'failed' | 'retry-later' =>
-  failure.kind === 'retry-later' ? 'retry-later' : 'failed';
 
 const warnOfLoss = (deps: ReleaseDeps, claim: Claim, error: FailureSummary, message: string): void =>
   deps.telemetry.warn(message, {

@@ -9,6 +9,7 @@ import { between } from '../core/time.ts';
 import { TWIN_FORGOTTEN } from './find-twin.ts';
 import { releaseLock } from './lock.ts';
 import { park, releaseClaim, withdraw, wouldPark } from './release.ts';
+import { uncountedSeconds } from './retry-delay.ts';
 import { retryWrite } from './retry-write.ts';
 import { relateSources, waitForTwin, warnOfOtherType } from './settle-order.ts';
 import type { Attempt } from './store.ts';
@@ -92,14 +93,10 @@ async function supersede(
     : { kind: 'duplicate', bodyMismatch: false };
 }
 
-/** Waits grow with the outage. The cap keeps the alarm firing. */
-const MIN_WAIT_SECONDS = 5;
-const MAX_WAIT_SECONDS = 300;
-
 async function postpone(attempt: Attempt, error: unknown): Promise<EventOutcome> {
   const { deps, claim, context } = attempt;
-  const limit = Math.min(MAX_WAIT_SECONDS, Math.max(MIN_WAIT_SECONDS, waitedSeconds(attempt) / 2));
-  const failure = { kind: 'retry-later', error, seconds: Math.ceil(limit * (1 - deps.chance.random() / 4)) } as const;
+  const seconds = uncountedSeconds(deps, context, { kind: 'unavailable' });
+  const failure = { kind: 'retry-later', error, seconds } as const;
   return endClaim(attempt, wouldPark(deps, claim, context, failure) ? possiblyApplied(attempt, error) : failure);
 }
 

@@ -7,6 +7,7 @@
  * first one runs is queued until that one must have ended: if it dies, the copy applies the event, and if not, the copy
  * finds a duplicate.
  */
+
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
@@ -19,12 +20,13 @@ import { toEnvelope } from '../core/queue/envelope.ts';
 import { between, type DurationMs, seconds } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
+import { type RetryDelayDeps, retryDelay } from '../process/retry-delay.ts';
 import { isKeptWithoutRule, isWanted, ruleFor } from '../process/rule-for.ts';
 import { redeliveredCopy } from '../process/whole-delivery.ts';
 import type { IdentifiedDelivery } from './identify.ts';
 import { repeatedEntry } from './repeated-entry.ts';
 
-export interface ReceiveEventsDeps {
+export interface ReceiveEventsDeps extends Pick<RetryDelayDeps, 'chance' | 'retryAfterSeconds'> {
   readonly processEvent: ProcessEvent;
   readonly events: EventsQueue;
   readonly deadLetters: DeadLetters;
@@ -134,19 +136,19 @@ async function workOn(
   event: InboundEvent,
   invocation: Invocation,
 ): Promise<EventOutcome> {
-  const outcome = await deps.processEvent(event, contextOf(deps, source, event), invocation);
+  const context = contextOf(deps, source, event);
+  const outcome = await deps.processEvent(event, context, invocation);
   const repeated = repeatedEntry(source, event, outcome);
   if (repeated !== undefined) return queueCopy(deps, repeated, NOT_QUEUED, 'by-choice', seconds(0));
   switch (outcome.kind) {
     case 'in-progress':
-      return queueCopy(deps, event, outcome, 'in-progress', seconds(outcome.retryAfterSeconds));
     case 'claim-lost':
-      return queueCopy(deps, event, outcome, 'claim-lost', SOON);
+      return queueCopy(deps, event, outcome, outcome.kind, retryDelay(deps, context, outcome));
     case 'failed':
       // One that failed within an attempt was queued there, or could not be.
       return source.onFailure === 'ask-provider' || outcome.attempt > 0
         ? outcome
-        : queueCopy(deps, event, outcome, 'failed', SOON);
+        : queueCopy(deps, event, outcome, 'failed', retryDelay(deps, context, outcome));
     case 'processed':
     case 'duplicate':
     case 'superseded':
@@ -169,12 +171,11 @@ const contextOf = (deps: ReceiveEventsDeps, source: Source, event: InboundEvent)
   deadline: source.provider.deadline,
   olderThanWindow: source.olderThanWindow,
   postponedSince: undefined,
-  asksProvider: source.onFailure === 'ask-provider',
   copy: event.itemIndex === 'all' ? redeliveredCopy(event.receivedAt) : undefined,
-  queue:
+  caller:
     source.onFailure === 'ask-provider'
-      ? undefined
-      : (delay, wait) => deps.events.send({ ...toEnvelope(event), ...wait }, delay),
+      ? { kind: 'provider' }
+      : { kind: 'receiver', queue: (delay, wait) => deps.events.send({ ...toEnvelope(event), ...wait }, delay) },
   park: (reason, lastError) => deps.deadLetters.send({ ...toEnvelope(event), parked: { reason, lastError } }),
 });
 
@@ -203,6 +204,3 @@ async function queueCopy(
 const queued = (because: QueuedBecause): EventOutcome => ({ kind: 'queued', because, attempt: 0 });
 
 const NOT_QUEUED: EventOutcome = { kind: 'store-down', reason: 'QUEUE_UNAVAILABLE' };
-
-/** Whoever took the row is done within moments. */
-const SOON = seconds(5);

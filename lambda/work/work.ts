@@ -16,22 +16,20 @@
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import type { Source, Sources } from '../authoring/define-sources.ts';
-import { MAX_RECEIVES } from '../contract.ts';
 import { assertNever } from '../core/assert-never.ts';
-import { retryWait } from '../core/backoff.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { EventOutcome, ParkReason } from '../core/outcome.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { asReceived, type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
-import { delayWithin, paceReceives } from '../core/retry-period.ts';
-import { between, type DurationMs, hours, milliseconds, plus, seconds } from '../core/time.ts';
+import { between, type DurationMs, hours, plus, seconds } from '../core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
 import type { EventContext } from '../process/event-context.ts';
 import { reportOutcomes } from '../process/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
+import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { ruleFor } from '../process/rule-for.ts';
 import { redeliveredCopy } from '../process/whole-delivery.ts';
 import { repeatedEntry } from '../receive/repeated-entry.ts';
@@ -54,9 +52,6 @@ export interface WorkDeps
   readonly retryAfterSeconds: number;
 }
 
-/** Whoever took the row is done within moments. */
-const SOON = seconds(5);
-
 /** What is unreadable now may be what a newer version sent before it was rolled back: time to deploy it again. */
 const UNREADABLE_WAIT = hours(1);
 
@@ -64,16 +59,11 @@ export type Work = (message: QueueMessage, invocation: Invocation) => Promise<Me
 
 export function createWork(deps: WorkDeps): Work {
   return async (message, invocation) => {
-    const keep = async (wait: DurationMs): Promise<MessageFate> => {
-      await deps.visibility.hide(message, wait);
-      return 'keep';
-    };
-
     const queued = read(deps, message);
-    if (queued === undefined) return keep(UNREADABLE_WAIT);
+    if (queued === undefined) return keep(deps, message, UNREADABLE_WAIT);
     const { notBefore } = queued;
     const now = deps.clock.now();
-    if (notBefore !== undefined && notBefore > now) return keep(between(now, notBefore));
+    if (notBefore !== undefined && notBefore > now) return keep(deps, message, between(now, notBefore));
 
     const { envelope, outcome } = await upgradeAndWorkOn(deps, queued, message, invocation);
     if (outcome === undefined) return 'done';
@@ -84,25 +74,14 @@ export function createWork(deps: WorkDeps): Work {
       between(now, deps.clock.now()),
     );
     await reportOutcomes(deps, deps.sources.get(source)?.onOutcome, [{ event: envelope, outcome }], invocation);
-    return settle(deps, message, envelope, outcome, (wait) =>
-      keep(fitRetryPeriod(deps, message, envelope, outcome, wait)),
-    );
+    return endMessage(deps, message, envelope, outcome);
   };
 }
 
-/** Adjusts a delay so that the message's receives last until `retryFor` ends, and its last attempt runs then. */
-function fitRetryPeriod(
-  { sources, clock }: WorkDeps,
-  { receives }: QueueMessage,
-  envelope: Envelope,
-  outcome: EventOutcome,
-  delay: DurationMs,
-): DurationMs {
-  const source = sources.get(envelope.source);
-  const retryFor = source === undefined ? undefined : ruleFor(source, envelope)?.retryFor;
-  if (retryFor === undefined) return delay;
-  const paced = paceReceives(delay, receives, MAX_RECEIVES.events, retryFor);
-  return outcome.kind === 'failed' ? delayWithin(paced, clock.now(), outcome.retryUntil) : paced;
+/** Leaves the message in the queue, hidden for `wait`. */
+async function keep(deps: WorkDeps, message: QueueMessage, wait: DurationMs): Promise<MessageFate> {
+  await deps.visibility.hide(message, wait);
+  return 'keep';
 }
 
 function read(deps: WorkDeps, message: QueueMessage): Envelope | undefined {
@@ -200,8 +179,7 @@ const contextOf = (deps: WorkDeps, source: Source, envelope: Envelope, message: 
   force: envelope.force,
   copy: copyOf(envelope, message),
   postponedSince: envelope.postponedSince,
-  // The message itself comes again.
-  queue: undefined,
+  caller: { kind: 'worker', receives: message.receives },
   park: (reason, lastError) => park(deps, envelope, reason, lastError),
 });
 
@@ -223,15 +201,17 @@ const park = (
   lastError: Parameters<EventContext['park']>[1],
 ): Promise<void> => deps.deadLetters.send({ ...asReceived(envelope), parked: { reason, lastError } });
 
-async function settle(
+/** Deletes the message of a finished event, and delays any other. */
+async function endMessage(
   deps: WorkDeps,
   message: QueueMessage,
   envelope: Envelope,
   outcome: EventOutcome,
-  keep: (wait: DurationMs) => Promise<MessageFate>,
 ): Promise<MessageFate> {
-  const backOff = (attempt: number): DurationMs =>
-    retryWait(attempt, seconds(deps.retryAfterSeconds), deps.chance.random());
+  const source = deps.sources.get(envelope.source);
+  const rule = source === undefined ? undefined : ruleFor(source, envelope);
+  const delayAfter = (cause: RetryCause): DurationMs =>
+    retryDelay(deps, { rule, caller: { kind: 'worker', receives: message.receives } }, cause);
   switch (outcome.kind) {
     case 'processed':
     case 'duplicate':
@@ -243,41 +223,29 @@ async function settle(
     case 'expired':
       return 'done';
     case 'in-progress':
-      return keep(seconds(outcome.retryAfterSeconds));
     case 'claim-lost':
     case 'too-little-time':
-      return keep(SOON);
     case 'failed':
-      return keep(
-        milliseconds(
-          Math.max(backOff(outcome.attempt > 0 ? outcome.attempt : message.receives), outcome.retryAfter ?? 0),
-        ),
-      );
     case 'store-down':
-      // Never at once: what is down needs longer than a poll takes.
-      return keep(milliseconds(SOON + backOff(message.receives)));
+      return keep(deps, message, delayAfter(outcome));
     case 'retry-later':
-      return postpone(deps, envelope, seconds(outcome.retryAfterSeconds), keep);
+      if (await postpone(deps, envelope, delayAfter(outcome))) return 'done';
+      return keep(deps, message, delayAfter({ kind: 'not-postponed', retryAfterSeconds: outcome.retryAfterSeconds }));
     default:
       return assertNever(outcome);
   }
 }
 
-/** A new message, because a message cannot be changed and none is hidden for a day; the old one goes after it. */
-async function postpone(
-  deps: WorkDeps,
-  envelope: Envelope,
-  wait: DurationMs,
-  keep: (wait: DurationMs) => Promise<MessageFate>,
-): Promise<MessageFate> {
+/** Sends a new message, because a message cannot be changed or hidden for a day. Returns whether the queue has it. */
+async function postpone(deps: WorkDeps, envelope: Envelope, wait: DurationMs): Promise<boolean> {
   const now = deps.clock.now();
   try {
     const later = { notBefore: plus(now, wait), postponedSince: envelope.postponedSince ?? now };
     // If it was a redrive, its attempts have begun anew by now: its successor must not begin them once more.
     await deps.events.send({ ...envelope, ...later, parked: undefined }, wait);
-    return 'done';
+    return true;
   } catch (error) {
     if (!isOncehookError(error)) throw error;
-    return keep(wait);
+    return false;
   }
 }

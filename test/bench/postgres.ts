@@ -126,7 +126,7 @@ async function createOncehookSide(
     deadline: undefined,
     copy: undefined,
     postponedSince: undefined,
-    queue: undefined,
+    caller: { kind: 'worker', receives: 1 },
     park: async () => {},
   } as const;
   const { signal } = new AbortController();

@@ -35,7 +35,7 @@ describeStores({
     const finish = await hold(f);
 
     for (let n = 0; n < 3; n += 1)
-      expect(await f.send(ruleOf(f), { source: 'other', asksProvider: false })).toMatchObject(BUSY);
+      expect(await f.send(ruleOf(f), { source: 'other', caller: { kind: 'worker', receives: 1 } })).toMatchObject(BUSY);
     await finish();
 
     expect([await f.send(ruleOf(f), { source: 'other' }), await f.balance()]).toEqual([PROCESSED, 20]);
@@ -53,8 +53,8 @@ describeStores({
     const finishAt = f.clock.now() + 3000;
     f.clock.onWait = async () => void (f.clock.now() >= finishAt && (await finish()));
 
-    expect(await f.send(ruleOf(f), { asksProvider: false })).toMatchObject(BUSY);
-    expect(await f.send(ruleOf(f), { asksProvider: true })).toEqual(PROCESSED);
+    expect(await f.send(ruleOf(f), { caller: { kind: 'worker', receives: 1 } })).toMatchObject(BUSY);
+    expect(await f.send(ruleOf(f), { caller: { kind: 'provider' } })).toEqual(PROCESSED);
   },
 
   async 'does not delay other keys or events without one'(f) {

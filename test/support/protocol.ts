@@ -6,7 +6,7 @@ import type { EventOutcome, FailureSummary, ParkReason } from '../../lambda/core
 import type { AttemptMeasures, Invocation } from '../../lambda/core/ports.ts';
 import { type DurationMs, type EpochMs, plus } from '../../lambda/core/time.ts';
 import { createApply } from '../../lambda/entry/apply.ts';
-import type { EventContext } from '../../lambda/process/event-context.ts';
+import type { Caller, EventContext, QueueCopy } from '../../lambda/process/event-context.ts';
 import { CONFIG, TABLES } from './config.ts';
 import type { DynamoStage } from './dynamodb-stage.ts';
 import { anEvent } from './events.ts';
@@ -40,12 +40,12 @@ export interface ProcessOptions {
   readonly signal?: AbortSignal;
   readonly olderThanWindow?: EventContext['olderThanWindow'];
   readonly force?: boolean;
-  /** @default true without `queue` */
-  readonly asksProvider?: boolean;
+  /** @default `receiver` with `queue`, and otherwise `provider` */
+  readonly caller?: Caller;
   readonly postponedSince?: EpochMs;
   readonly copy?: QueuedCopy;
   /** Where a copy is queued. @default nowhere: the sender brings it again */
-  readonly queue?: EventContext['queue'];
+  readonly queue?: QueueCopy;
   /** @default keeps it in {@link Protocol.parked} */
   readonly park?: EventContext['park'];
 }
@@ -100,7 +100,7 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
     warnings,
     parked,
     measures,
-    process(event, rule, { remainingMs = 10_000, deadline, signal, ...wishes } = {}) {
+    process(event, rule, { remainingMs = 10_000, deadline, signal, queue, ...wishes } = {}) {
       const invocation: Invocation = {
         endsAt: plus(clock.now(), remainingMs),
         signal: signal ?? new AbortController().signal,
@@ -111,8 +111,7 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
         olderThanWindow: 'park',
         postponedSince: undefined,
         copy: undefined,
-        queue: undefined,
-        asksProvider: wishes.queue === undefined,
+        caller: queue === undefined ? { kind: 'provider' } : { kind: 'receiver', queue },
         park: async (reason, error) => void parked.push({ event, reason, error }),
         ...wishes,
       };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { OncehookError } from '../../../lambda/core/errors.ts';
 import { Permanent, RetryLater } from '../../../lambda/core/handler/handler-errors.ts';
 import { hours, plus } from '../../../lambda/core/time.ts';
-import type { EventContext } from '../../../lambda/process/event-context.ts';
+import type { EventContext, QueueCopy } from '../../../lambda/process/event-context.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { T0 } from '../../support/manual-clock.ts';
@@ -21,7 +21,7 @@ const refuse: EventContext['park'] = () => Promise.reject(down);
 /** An events queue that notes what was asked of it, and what the inbox row said at that moment. */
 function aQueue(protocol: Made) {
   const asked: { delay: number; wait: unknown; status: unknown }[] = [];
-  const queue: EventContext['queue'] = async (delay, wait) => {
+  const queue: QueueCopy = async (delay, wait) => {
     const [row] = await protocol.stage.items('inbox');
     asked.push({ delay, wait, status: row?.['status'] });
   };
