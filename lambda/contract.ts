@@ -60,7 +60,7 @@ export const SOURCE_DIMENSION = 'source';
 
 /** Every metric. The comments generate `docs/reference/metrics.md`. */
 export const METRICS = {
-  /** Verified events, including duplicates. The unusable entries of a batch count as one. */
+  /** Verified events, including duplicates and excluding the probes of `doctor`. The unusable entries of a batch count as one. */
   received: 'Received',
   /** Events applied. */
   processed: 'Processed',
@@ -82,6 +82,8 @@ export const METRICS = {
   parked: 'Parked',
   /** Deliveries rejected, for example for an invalid signature. */
   rejected: 'Rejected',
+  /** Rejected deliveries whose signature is well-formed but matches no secret. Excludes the probes of `doctor`. */
+  wrongSignature: 'WrongSignature',
   /** Deliveries that got a 5xx response. */
   notAcknowledged: 'NotAcknowledged',
   /** Duplicates whose body differs from the original: a changed retry or an event ID collision. */
@@ -201,6 +203,9 @@ export const MAX_RECEIVES = {
 
 /** Most messages of one batch. */
 export const MAX_BATCH_MESSAGES = 10;
+
+/** Request header of `doctor`'s probes. It keeps them out of the metrics that show whether a provider's deliveries verify. */
+export const DOCTOR_HEADER = 'x-oncehook-doctor';
 
 /** Response header that repeats the outcome. */
 export const OUTCOME_HEADER = 'x-oncehook-outcome';

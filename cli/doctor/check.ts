@@ -4,14 +4,18 @@ import { isExpectedError } from '../expected-error.ts';
 /** The result of one check. */
 export interface Finding {
   readonly check: string;
-  /** `warn`: works but needs attention. `fail`: events may be rejected, lost or applied twice. */
-  readonly verdict: 'ok' | 'warn' | 'fail';
+  /**
+   * `warn`: works but needs attention. `fail`: events may be rejected, lost or applied twice. `skip`: not checked, for a
+   * reason that is not a problem.
+   */
+  readonly verdict: 'ok' | 'warn' | 'fail' | 'skip';
   readonly detail: string;
 }
 
 export const ok = (check: string, detail: string): Finding => ({ check, verdict: 'ok', detail });
 export const warn = (check: string, detail: string): Finding => ({ check, verdict: 'warn', detail });
 export const fail = (check: string, detail: string): Finding => ({ check, verdict: 'fail', detail });
+export const skip = (check: string, detail: string): Finding => ({ check, verdict: 'skip', detail });
 
 /** Runs a check, turning an expected error into a finding so that the other checks still run. */
 export async function look(

@@ -59,7 +59,7 @@ async function runDoctor(options: DoctorOptions, context: Context): Promise<Exit
       ? undefined
       : { source: knownSource(sources ?? (await context.loadSources()), probe), type };
 
-  const counts = { ok: 0, warn: 0, fail: 0 };
+  const counts = { ok: 0, warn: 0, fail: 0, skip: 0 };
   const report = async (checks: AsyncIterable<readonly Finding[]>): Promise<void> => {
     for await (const findings of checks) {
       for (const finding of findings) {

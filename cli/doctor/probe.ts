@@ -9,6 +9,7 @@
  */
 
 import type { Source } from '../../lambda/authoring/define-sources.ts';
+import { DOCTOR_HEADER } from '../../lambda/contract.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { Post } from '../../lambda/core/http.ts';
 import type { Chance, Clock } from '../../lambda/core/ports.ts';
@@ -22,7 +23,7 @@ import { type PreparedDelivery, prepareDelivery } from '../send/prepare-delivery
 import { samplesOf } from '../send/samples-of.ts';
 import { send } from '../send/send.ts';
 import { requireSignable, type SignableSource } from '../send/signable-source.ts';
-import { type Finding, fail, ok, warn } from './check.ts';
+import { type Finding, fail, ok, skip } from './check.ts';
 
 export interface ProbeDeps {
   readonly post: Post;
@@ -45,17 +46,19 @@ export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Prom
 }
 
 /** Sends an invalid and a valid signature. @throws UserError when there is no response. */
-export async function probeSource(deps: ProbeDeps, source: Source, secret: string): Promise<readonly Finding[]> {
+export async function probeSource(given: ProbeDeps, source: Source, secret: string): Promise<readonly Finding[]> {
+  const post: Post = (request) => given.post({ ...request, headers: { ...request.headers, [DOCTOR_HEADER]: '1' } });
+  const deps = { ...given, post };
   const check = `probe of ${source.name}`;
   let signable: SignableSource;
   try {
     signable = requireSignable(source);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return [warn(check, `skipped: ${error.message}`)];
+    return [skip(check, error.message)];
   }
   const delivery = await unhandled(deps, signable);
-  if (delivery === undefined) return [warn(check, 'skipped: no probe can be built for this provider')];
+  if (delivery === undefined) return [skip(check, 'no probe can be built for this provider')];
 
   const wrong = signable.signer.provesBody
     ? await sendOnce(deps, signable, secret, delivery, true)
@@ -65,9 +68,9 @@ export async function probeSource(deps: ProbeDeps, source: Source, secret: strin
   if (source.unhandled === 'park' || source.rules.has('*') || events.some((event) => isWanted(source, event))) {
     return [
       refused,
-      warn(
+      skip(
         `${check}, signed`,
-        'skipped: the source would handle or park the probe. Send a test event from the provider instead.',
+        'the source would handle or park the probe. Send a test event from the provider instead.',
       ),
     ];
   }

@@ -17,6 +17,7 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   Superseded: 'events skipped for a newer or equivalent event',
   Expired: 'events that may be older than the dedup window',
   Queued: 'events sent to the worker queue',
+  WrongSignature: 'deliveries signed with a secret that the source does not have',
   NotAcknowledged: 'deliveries that got a 5xx response',
   BodyMismatch: 'duplicates whose body differed from the original',
   Takeovers: 'attempts that took over an expired lease',

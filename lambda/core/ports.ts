@@ -43,6 +43,8 @@ export interface EndedEvent {
   readonly secretIndex: number | undefined;
   /** Events that it stands for. @default 1 */
   readonly count?: number;
+  /** Whether `doctor` sent the delivery. */
+  readonly isFromDoctor?: boolean;
 }
 
 /** What one attempt took. */

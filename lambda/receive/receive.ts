@@ -4,6 +4,7 @@
  */
 
 import type { Sources } from '../authoring/define-sources.ts';
+import { DOCTOR_HEADER } from '../contract.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import type { DeliveryOutcome, Rejection } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
@@ -72,15 +73,16 @@ export function createReceive(deps: ReceiveDeps): Receive {
 
     const { successStatus, successBody, emptyAnswers: isEmpty = false } = source.provider;
     const handled = { kind: 'handled', isBatch: identified.isBatch, successStatus, successBody, isEmpty } as const;
+    const delivery = {
+      source: source.name,
+      secretIndex: verified.secretIndex,
+      ...(request.headers[DOCTOR_HEADER] !== undefined && { isFromDoctor: true }),
+    };
     const [first] = identified.items;
     if (first?.kind === 'unusable' && first.ignored !== undefined) {
       // Not reported to the history, where a backfill would find it.
       const outcome = { kind: 'ignored' } as const;
-      deps.telemetry.eventEnded(
-        { ...first.ignored, source: source.name, secretIndex: verified.secretIndex },
-        outcome,
-        milliseconds(0),
-      );
+      deps.telemetry.eventEnded({ ...first.ignored, ...delivery }, outcome, milliseconds(0));
       const event = { source: source.name, eventId: first.ignored.eventId, types: [first.ignored.type] as const };
       await reportOutcomes(deps, source.onOutcome, [{ event, outcome }], invocation);
       return { ...handled, events: [{ eventId: first.ignored.eventId, outcome }] };
@@ -90,8 +92,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
     await receiveEvents(deps, source, identified, invocation, (ending) => {
       const { event, outcome, duration, count } = ending;
       const { eventId, types } = event;
-      const named = { source: source.name, eventId, type: types[0], secretIndex: verified.secretIndex, count };
-      deps.telemetry.eventEnded(named, outcome, duration);
+      deps.telemetry.eventEnded({ ...delivery, eventId, type: types[0], count }, outcome, duration);
       endings.push(ending);
     });
     if (deps.onEndings !== undefined) await deps.onEndings(source, endings);

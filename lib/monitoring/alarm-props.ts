@@ -1,5 +1,11 @@
 import { Duration } from 'aws-cdk-lib';
-import { type AlarmProps, ComparisonOperator, type IMetric, TreatMissingData } from 'aws-cdk-lib/aws-cloudwatch';
+import {
+  type AlarmProps,
+  ComparisonOperator,
+  type IMetric,
+  MathExpression,
+  TreatMissingData,
+} from 'aws-cdk-lib/aws-cloudwatch';
 import { METRICS } from '../../lambda/contract.ts';
 import type { OwnMetrics } from './metrics.ts';
 
@@ -60,6 +66,38 @@ export const quietAlarm = ({ named }: OwnMetrics, source: string, hours: number)
   // An hour without events has no data point.
   treatMissingData: TreatMissingData.BREACHING,
 });
+
+/** One forged or misdirected request is not a pattern. `doctor` uses the same number. */
+const WRONG_SIGNATURES = 3;
+
+/**
+ * Fires when one of the sources got wrong signatures and verified nothing for an hour. In a shorter period, a source
+ * with a few events a day would not reach the threshold.
+ */
+export function wrongSignatureAlarm({ named }: OwnMetrics, sources: readonly string[]): AlarmProps {
+  const unverified = sources.map((_, n) => `IF(FILL(received${n}, 0) == 0, FILL(wrong${n}, 0), 0)`);
+  return {
+    alarmDescription: describe(
+      'WrongSignature',
+      'high',
+      `Source ${sources.join(' or ')} rejects every delivery, probably because its signing secret is wrong. Fires at ${WRONG_SIGNATURES} or more wrong signatures and no verified event in one hour.`,
+    ),
+    metric: new MathExpression({
+      expression: unverified.join(' + '),
+      period: Duration.hours(1),
+      usingMetrics: Object.fromEntries(
+        sources.flatMap((source, n) => [
+          [`received${n}`, named(METRICS.received, source)],
+          [`wrong${n}`, named(METRICS.wrongSignature, source)],
+        ]),
+      ),
+    }),
+    threshold: WRONG_SIGNATURES,
+    comparisonOperator: ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
+    evaluationPeriods: 1,
+    treatMissingData: TreatMissingData.NOT_BREACHING,
+  };
+}
 
 const FINDINGS = {
   [METRICS.missing]: 'an event that the provider sent and that never arrived',

@@ -5,13 +5,28 @@ import { Construct } from 'constructs';
 import { METRICS } from '../../lambda/contract.ts';
 import type { Parts } from '../parts.ts';
 import { besideStackName } from '../resources/unique-name.ts';
-import { quietAlarm, reconcileAlarm, thresholdAlarm } from './alarm-props.ts';
+import { quietAlarm, reconcileAlarm, thresholdAlarm, wrongSignatureAlarm } from './alarm-props.ts';
 import { alarmsOf } from './alarms.ts';
 import { metricsIn } from './metrics.ts';
 import { widgetsOf } from './widgets.ts';
 
 /** @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_PutMetricAlarm.html */
 const MAX_ALARM_NAME = 255;
+
+/** Beyond this many sources, one alarm each would use too many of CloudFormation's 500 resources per stack. */
+const MAX_SOURCES_WITH_OWN_ALARM = 20;
+
+/**
+ * An alarm's expression can read ten metrics, and each source needs two.
+ *
+ * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_PutMetricAlarm.html
+ */
+const MAX_SOURCES_PER_ALARM = 5;
+
+function groupSources(names: readonly string[]): readonly (readonly string[])[] {
+  const size = names.length > MAX_SOURCES_WITH_OWN_ALARM ? MAX_SOURCES_PER_ALARM : 1;
+  return names.flatMap((_, n) => (n % size === 0 ? [names.slice(n, n + size)] : []));
+}
 
 /** The dashboard, which opens on dedup hits, and the alarms. */
 export class Observability extends Construct {
@@ -50,6 +65,9 @@ export class Observability extends Construct {
           : [METRICS.missing, METRICS.reconcileProblems].map((finding) =>
               add(`${finding}-${name}`, reconcileAlarm(metrics, name, finding)),
             ),
+      ),
+      ...groupSources(sources.map(({ name }) => name)).map((group) =>
+        add(`WrongSignature-${group[0]}`, wrongSignatureAlarm(metrics, group)),
       ),
     ];
   }

@@ -3,6 +3,7 @@ import {
   type GraphWidgetProps,
   type IWidget,
   LogQueryWidget,
+  MathExpression,
   SingleValueWidget,
   Stats,
 } from 'aws-cdk-lib/aws-cloudwatch';
@@ -64,6 +65,35 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       }),
     ],
 
+    // Waiting and parked events. Backoff makes failed attempts fall during an outage, so only the queue shows a recovery.
+    [
+      graph(8, 'Events queued, failed and parked', {
+        left: [total(METRICS.queued), total(METRICS.failed), total(METRICS.parked)],
+        ...(usesSql(parts) && { right: [total(METRICS.databaseUnavailable)] }),
+      }),
+      graph(8, 'Events queue: waiting events and oldest age', {
+        left: [
+          new MathExpression({
+            label: 'Waiting',
+            expression: 'ready + hidden + delayed',
+            usingMetrics: {
+              ready: events.metricApproximateNumberOfMessagesVisible(),
+              // A failed event's message is hidden until its next attempt.
+              hidden: events.metricApproximateNumberOfMessagesNotVisible(),
+              delayed: events.metricApproximateNumberOfMessagesDelayed(),
+            },
+          }),
+        ],
+        right: [events.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
+        rightYAxis: SECONDS,
+      }),
+      graph(8, 'Events DLQ: depth and age', {
+        left: [deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
+        right: [deadLetters.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
+        rightYAxis: SECONDS,
+      }),
+    ],
+
     // What came in and what became of it.
     [
       graph(8, 'Received, processed and ignored events', {
@@ -75,6 +105,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       graph(8, 'Rejected deliveries and error responses', {
         left: [
           total(METRICS.rejected),
+          total(METRICS.wrongSignature),
           total(METRICS.notAcknowledged),
           ...(api === undefined
             ? []
@@ -96,23 +127,6 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       graph(6, 'Commit conflicts', { left: [total(METRICS.commitConflicts)] }),
       graph(6, 'Superseded, expired and body mismatches', {
         left: [total(METRICS.superseded), total(METRICS.expired), total(METRICS.bodyMismatch)],
-      }),
-    ],
-
-    // What was not applied at once: how much of it there is, how long it waits, and what was given up.
-    [
-      graph(8, 'Events queued, failed and parked', {
-        left: [total(METRICS.queued), total(METRICS.failed), total(METRICS.parked)],
-        ...(usesSql(parts) && { right: [total(METRICS.databaseUnavailable)] }),
-      }),
-      graph(8, 'Events queue: oldest message', {
-        left: [events.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
-        leftYAxis: SECONDS,
-      }),
-      graph(8, 'Events DLQ: depth and age', {
-        left: [deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
-        right: [deadLetters.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
-        rightYAxis: SECONDS,
       }),
     ],
 

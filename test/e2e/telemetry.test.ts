@@ -155,6 +155,7 @@ describe('what the functions say of a delivery', () => {
       [METRICS.failed]: 2,
       [METRICS.ignored]: 1,
       [METRICS.rejected]: 2,
+      [METRICS.wrongSignature]: 1,
       [METRICS.notAcknowledged]: 1,
     });
     // What comes from the queue was counted as received when it came from the provider.

@@ -77,7 +77,7 @@ describe('the dashboard', () => {
     expect(ages.map((entry) => entry.length)).toEqual([2, 2, 2]);
   });
 
-  it('shows how long events wait, and of each DLQ how many messages it has', () => {
+  it('shows how many events wait and for how long, and the depth of each DLQ', () => {
     const shown = widgets.flatMap(({ properties }) =>
       (properties.metrics ?? [])
         .filter(([namespace]) => namespace === 'AWS/SQS')
@@ -85,6 +85,9 @@ describe('the dashboard', () => {
     );
 
     expect(shown).toEqual([
+      ['Events queue', 'ApproximateNumberOfMessagesVisible'],
+      ['Events queue', 'ApproximateNumberOfMessagesNotVisible'],
+      ['Events queue', 'ApproximateNumberOfMessagesDelayed'],
       ['Events queue', 'ApproximateAgeOfOldestMessage'],
       ['Events DLQ', 'ApproximateNumberOfMessagesVisible'],
       ['Events DLQ', 'ApproximateAgeOfOldestMessage'],
@@ -167,12 +170,11 @@ interface Alarm {
   readonly Dimensions?: readonly { readonly Name: string; readonly Value: unknown }[];
 }
 
-/** Its properties by the name it fires with. */
+/** The alarms on a single metric, by name. */
 const alarms = new Map<string, Alarm>(
-  Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).map(({ Properties }) => [
-    Properties.AlarmDescription.split('.')[0],
-    Properties,
-  ]),
+  Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm'))
+    .filter(({ Properties }) => Properties.Metrics === undefined)
+    .map(({ Properties }) => [Properties.AlarmDescription.split('.')[0], Properties]),
 );
 
 describe('the alarms on our own metrics', () => {
@@ -275,7 +277,7 @@ describe('an alarm that fires', () => {
   it('tells the topic, whichever it is, when there is an address', () => {
     const told = Object.values(resourcesOfType(aStack(EVERYTHING).template, 'AWS::CloudWatch::Alarm'));
 
-    expect(told).toHaveLength(alarms.size);
+    expect(told.length).toBeGreaterThan(alarms.size);
     for (const { Properties } of told) {
       expect(Properties.AlarmActions).toEqual([{ Ref: expect.stringMatching(/^AlarmsTopic/) }]);
     }
@@ -363,7 +365,7 @@ describe('the runbook', () => {
       /^(\w+)\. Severity: (\w+)\. .*docs\/operations\/runbook\.md#(\w+)$/.exec(Properties.AlarmDescription) ?? [];
     const section = runbook.split(/^## /m).find((text) => text.startsWith(`${name}\n`));
 
-    expect(JSON.stringify(Properties.AlarmName)).toMatch(new RegExp(`-${name}(-shop)?"`));
+    expect(JSON.stringify(Properties.AlarmName)).toMatch(new RegExp(`-${name}(-[a-z-]+)?"`));
     expect(anchor).toBe(name?.toLowerCase());
     expect(section).toContain(`Severity: ${severity}.`);
     expect(section).toMatch(/\*\*Diagnose\.\*\*.+\*\*Fix\.\*\*/s);
@@ -374,6 +376,6 @@ describe('the runbook', () => {
 
     const names = all.map(({ Properties }) => Properties.AlarmDescription.split('.')[0]);
 
-    expect(headings.toSorted()).toEqual(names.toSorted());
+    expect(headings.toSorted()).toEqual([...new Set(names)].toSorted());
   });
 });

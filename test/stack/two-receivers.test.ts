@@ -38,8 +38,10 @@ describe('two receivers in one stack', () => {
       for (const { Environment } of of(id, 'AWS::Lambda::Function')) {
         expect(Environment.Variables.ONCEHOOK_METRIC_NAMESPACE).toEqual(namespace);
       }
-      const own = of(id, 'AWS::CloudWatch::Alarm').filter(({ Namespace }) => !/^AWS\//.test(Namespace));
-      expect(own.map(({ Namespace }) => Namespace)).toEqual(Array(5).fill(namespace));
+      const own = of(id, 'AWS::CloudWatch::Alarm')
+        .map(({ Namespace, Metrics }) => Namespace ?? Metrics.at(-1).MetricStat.Metric.Namespace)
+        .filter((each) => !/^AWS\//.test(each));
+      expect(own).toEqual(Array(6).fill(namespace));
     }
   });
 

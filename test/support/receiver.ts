@@ -5,7 +5,7 @@ import type { Exchange } from '../../lambda/adapters/provider-keys/https-request
 import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { HISTORY } from '../../lambda/contract.ts';
 import type { EventOutcome, Rejection } from '../../lambda/core/outcome.ts';
-import type { EndedEvent } from '../../lambda/core/ports.ts';
+import type { EndedEvent, Telemetry } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { MessageFate } from '../../lambda/core/queue/queue-message.ts';
@@ -73,7 +73,7 @@ export async function createReceiver(
   secrets: Readonly<Record<string, readonly string[]>>,
   maxBodyBytes = 1000,
   exchange: Exchange = async () => ({ kind: 'unavailable', reason: 'this test has no provider to ask' }),
-  given: Pick<HistoryParts, 'history'> & { readonly stage?: DynamoStage } = {},
+  given: Pick<HistoryParts, 'history'> & { readonly stage?: DynamoStage; readonly telemetry?: Telemetry } = {},
 ): Promise<Receiver> {
   const stage = given.stage ?? (await createMemoryStage());
   const warnings: string[] = [];
@@ -105,7 +105,7 @@ export async function createReceiver(
   const config = { ...CONFIG, maxAttempts: MAX_ATTEMPTS, maxBodyBytes };
   const parts = {
     sources,
-    telemetry,
+    telemetry: given.telemetry ?? telemetry,
     clock,
     chance: { token: () => `token-${++tokens}`, random: () => 0.5 },
     dynamodb: stage.client,

@@ -17,6 +17,7 @@ export interface TemplateAlarm {
 }
 
 export interface Shown {
+  /** The alarms on a single metric. */
   readonly alarms: readonly TemplateAlarm[];
   /** What the widgets of the dashboard show, with what their expressions are made of. */
   readonly onDashboard: readonly Metric[];
@@ -28,9 +29,11 @@ export function readShown(template: Template, place: { readonly region: string; 
   const [dashboard] = resourcesOf(template, 'AWS::CloudWatch::Dashboard');
   const body = JSON.parse(resolver.text(dashboard?.properties['DashboardBody'], 'DashboardBody'));
   return {
-    alarms: resourcesOf(template, 'AWS::CloudWatch::Alarm').map(({ logicalId, properties }) =>
-      readAlarm(recordOf(resolver.resolve(properties, logicalId)), template.stackName),
-    ),
+    alarms: resourcesOf(template, 'AWS::CloudWatch::Alarm')
+      .filter(({ properties }) => properties['Metrics'] === undefined)
+      .map(({ logicalId, properties }) =>
+        readAlarm(recordOf(resolver.resolve(properties, logicalId)), template.stackName),
+      ),
     onDashboard: listOf(body.widgets)
       .flatMap((widget) => listOf(recordOf(recordOf(widget)['properties'])['metrics']))
       .flatMap((entry) => readEntry(listOf(entry))),

@@ -3,11 +3,11 @@
  * reaches this file is names, counts and durations; bodies, headers and secrets are not in any of its parameters.
  */
 
-import { LOG_FIELDS, METRICS, type MetricName, OUTCOME_MESSAGE } from '../../contract.ts';
+import { DOCTOR_HEADER, LOG_FIELDS, METRICS, type MetricName, OUTCOME_MESSAGE } from '../../contract.ts';
 import { assertNever } from '../../core/assert-never.ts';
 import { cutText } from '../../core/encoding/cut-text.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
-import { type EventOutcome, MAX_ERROR_CHARACTERS, type QueuedBecause } from '../../core/outcome.ts';
+import { type EventOutcome, MAX_ERROR_CHARACTERS, type QueuedBecause, type Rejection } from '../../core/outcome.ts';
 import type { Telemetry } from '../../core/ports.ts';
 import { errorFields } from './error-fields.ts';
 import { isOutage } from './is-outage.ts';
@@ -39,7 +39,9 @@ export function createTelemetry(
   return {
     eventEnded(event, outcome, duration) {
       const { count = 1 } = event;
-      const received = origin === 'provider' ? [METRICS.received] : [];
+      // A probe is signed with the stored secret, so counting it would hide that the provider has another.
+      const isProbe = event.isFromDoctor === true && outcome.kind === 'ignored';
+      const received = origin === 'provider' && !isProbe ? [METRICS.received] : [];
       const fields = {
         [LOG_FIELDS.outcome]: outcome.kind,
         [LOG_FIELDS.source]: event.source,
@@ -52,7 +54,7 @@ export function createTelemetry(
         [LOG_FIELDS.reason]: 'because' in outcome ? outcome.because : 'reason' in outcome ? outcome.reason : undefined,
         ...errorFields(outcome),
       };
-      const counts = metricsOf(outcome);
+      const counts = isProbe ? [] : metricsOf(outcome);
       const values = [...[...received, ...counts].map((name) => counted(name, count)), ...measures];
       if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
         values.push(counted(METRICS.databaseUnavailable));
@@ -68,7 +70,10 @@ export function createTelemetry(
         [LOG_FIELDS.source]: source,
         ...('reason' in rejection ? { [LOG_FIELDS.reason]: rejection.reason } : {}),
       };
-      log.write('WARN', 'delivery rejected', fields, { source, values: [counted(METRICS.rejected)] });
+      const values = [counted(METRICS.rejected)];
+      if (isWrongSignature(rejection) && request.headers[DOCTOR_HEADER] === undefined)
+        values.push(counted(METRICS.wrongSignature));
+      log.write('WARN', 'delivery rejected', fields, { source, values });
     },
     attemptMeasured({ fromLapsed, handler, commit, conflicts }) {
       measures = [
@@ -88,6 +93,12 @@ export function createTelemetry(
 }
 
 const counted = (name: MetricName, value = 1): MetricValue => ({ name, value });
+
+/** The reasons that a wrong secret causes. A scanner's request lacks the provider's format, and fails earlier. */
+const WRONG_SECRET_REASONS = ['signature_mismatch', 'unexpected_topic', 'key_not_found'];
+
+const isWrongSignature = (rejection: Rejection): boolean =>
+  rejection.kind === 'unauthenticated' && WRONG_SECRET_REASONS.includes(rejection.reason);
 
 /** What one event's outcome counts as, beside being received. */
 function metricsOf(outcome: EventOutcome): readonly MetricName[] {

@@ -57,7 +57,7 @@ export function startLambdaServer({ accessKeyId, stack, isPaused, invoke }: Lamb
 
   function getFunction(name: string): Answer | ServiceError {
     const found = stack().functions.find((each) => each.name === name);
-    return found === undefined ? noFunction(name) : lambdaAnswer(describeFunction(found));
+    return found === undefined ? noFunction(name) : lambdaAnswer(describeFunction(found, stack()));
   }
 
   async function invokeFunction(name: string, payload: string): Promise<Answer | ServiceError> {
@@ -101,7 +101,7 @@ const noFunction = (name: string): ServiceError => ({
   message: `Function not found: ${name}`,
 });
 
-const describeFunction = (spec: FunctionSpec) => ({
+const describeFunction = (spec: FunctionSpec, stack: Pick<DeployedStack, 'createdAtMs' | 'updatedAtMs'>) => ({
   FunctionName: spec.name,
   FunctionArn: spec.arn,
   Runtime: 'nodejs24.x',
@@ -110,6 +110,7 @@ const describeFunction = (spec: FunctionSpec) => ({
   MemorySize: spec.memoryMb,
   Environment: { Variables: spec.environment },
   LoggingConfig: { LogFormat: spec.logFormat, LogGroup: spec.logGroup },
+  LastModified: new Date(stack.updatedAtMs ?? stack.createdAtMs).toISOString().replace('Z', '+0000'),
   State: 'Active',
   LastUpdateStatus: 'Successful',
   Version: '$LATEST',

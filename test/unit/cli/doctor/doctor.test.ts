@@ -204,8 +204,8 @@ describe('a probe', () => {
     expect(code).toBe(0);
     expect(sent.map((url) => url.split('/').at(-1))).toEqual(['oncehook-doctor-probe', 'taken']);
     expect(operator.printed.slice(-2)).toEqual([
-      expect.stringMatching(/^warn {2}probe of taken, signed: skipped: /),
-      expect.stringMatching(/^warn {2}probe of unsignable: skipped: /),
+      expect.stringMatching(/^skip {2}probe of taken, signed: /),
+      expect.stringMatching(/^skip {2}probe of unsignable: /),
     ]);
   });
 });
@@ -222,7 +222,7 @@ describe('a probe with a true signature', () => {
 
     expect(operator.printed.slice(-2)).toEqual([
       'ok    probe of stripe with a wrong signature: 401 unauthenticated',
-      'warn  probe of stripe, signed: skipped: the source would handle or park the probe. Send a test event from the provider instead.',
+      'skip  probe of stripe, signed: the source would handle or park the probe. Send a test event from the provider instead.',
     ]);
     expect([receiver.queued(), receiver.parked()]).toEqual([[], []]);
   });

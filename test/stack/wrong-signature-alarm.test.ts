@@ -1,0 +1,108 @@
+/** Sends requests to the receive function, and evaluates the synthesized alarm on the lines that it would log. */
+import { compileFunction } from 'node:vm';
+import { describe, expect, it } from 'vitest';
+import { probeSource } from '../../cli/doctor/probe.ts';
+import { createTelemetry } from '../../lambda/adapters/telemetry/telemetry.ts';
+import { defineSources, stripe } from '../../lambda/oncehook.ts';
+import { createReceiver } from '../support/receiver.ts';
+import { valuesIn } from '../support/shown-metrics.ts';
+import { collectWrittenLines } from '../support/written-lines.ts';
+import { postTo } from '../unit/cli/an-operator.ts';
+import { aStack } from './a-stack.ts';
+import { resourcesOfType } from './template.ts';
+
+const SECRET = 'whsec_0123456789abcdef';
+
+const sourcesNamed = (names: readonly string[]) =>
+  defineSources(
+    Object.fromEntries(names.map((name) => [name, { provider: stripe(), on: { 'invoice.paid': async () => {} } }])),
+  );
+
+const alarmsOf = (sources: ReturnType<typeof sourcesNamed>) =>
+  Object.values(resourcesOfType(aStack({ sources }).template, 'AWS::CloudWatch::Alarm'))
+    .map(({ Properties }) => Properties)
+    .filter(({ AlarmDescription }) => AlarmDescription.startsWith('WrongSignature.'));
+
+describe('the WrongSignature alarm', () => {
+  const sources = sourcesNamed(['eu', 'us']);
+  const alarms = alarmsOf(sources);
+  const written = collectWrittenLines();
+
+  function isFiring({ Metrics: [{ Expression }, ...inputs], Threshold }: (typeof alarms)[number]): boolean {
+    const lines = written.map((line) => JSON.parse(line));
+    const scope: Record<string, unknown> = {
+      IF: (condition: boolean, yes: number, no: number) => (condition ? yes : no),
+      FILL: (value: number | undefined, filler: number) => value ?? filler,
+    };
+    for (const { Id, MetricStat } of inputs) {
+      const { MetricName: name, Dimensions } = MetricStat.Metric;
+      const metric = { namespace: 'Test', name, dimensions: { source: Dimensions[0].Value }, unit: undefined };
+      const values = valuesIn(lines, metric).map(({ value }) => value);
+      scope[Id] = values.length === 0 ? undefined : values.reduce((sum, value) => sum + value);
+    }
+    return compileFunction(`return ${Expression}`, Object.keys(scope))(...Object.values(scope)) >= Threshold;
+  }
+  const firing = () =>
+    alarms.filter(isFiring).map(({ AlarmDescription }) => /Source (\w+)/.exec(AlarmDescription)?.[1]);
+
+  async function aReceiver() {
+    const telemetry = createTelemetry('Test');
+    const receiver = await createReceiver(sources, { eu: [SECRET], us: [SECRET] }, 10_000, undefined, { telemetry });
+    const body = JSON.stringify({ id: 'evt_1', type: 'invoice.paid' });
+    async function deliver(source: string, secret: string, times = 1): Promise<void> {
+      for (let n = 0; n < times; n += 1) await receiver.sendSigned(source, { body, secret });
+    }
+    async function probe(): Promise<void> {
+      const chance = { token: () => 'token' };
+      const deps = { post: postTo(receiver), clock: receiver.clock, chance, webhooksUrl: 'https://a.test/webhooks' };
+      for (const source of sources.values())
+        expect(await probeSource(deps, source, SECRET)).toMatchObject([{ verdict: 'ok' }, { verdict: 'ok' }]);
+    }
+    return { ...receiver, deliver, probe };
+  }
+
+  it('fires at the third wrong signature, whatever other sources receive, until a delivery verifies', async () => {
+    const { deliver } = await aReceiver();
+    await deliver('us', SECRET);
+
+    await deliver('eu', 'whsec_another', 2);
+    expect(firing()).toEqual([]);
+    await deliver('eu', 'whsec_another');
+    expect(firing()).toEqual(['eu']);
+    await deliver('eu', SECRET);
+    expect(firing()).toEqual([]);
+  });
+
+  it("is neither fired nor silenced by doctor's probes", async () => {
+    const { deliver, probe } = await aReceiver();
+
+    for (let run = 0; run < 3; run += 1) await probe();
+    expect(firing()).toEqual([]);
+    await deliver('eu', 'whsec_another', 3);
+    expect(firing()).toEqual(['eu']);
+  });
+
+  it.each([{}, { 'stripe-signature': 'x' }, { 'stripe-signature': 't=1,v1=abc' }])(
+    'ignores requests with the headers %j',
+    async (headers) => {
+      const { send } = await aReceiver();
+
+      for (let n = 0; n < 3; n += 1)
+        expect(await send('eu', { body: '{}', headers })).toMatchObject({ statusCode: 401 });
+
+      expect(firing()).toEqual([]);
+    },
+  );
+
+  it.each([
+    [20, 20],
+    [21, 5],
+  ])('covers %i sources with %i alarms of at most ten metrics', (count, expected) => {
+    const many = alarmsOf(sourcesNamed(Array.from({ length: count }, (_, n) => `shop-${n}`)));
+
+    const metricCounts = many.map(({ Metrics }) => Metrics.length - 1);
+    expect(many).toHaveLength(expected);
+    expect(metricCounts.reduce((sum, each) => sum + each)).toBe(2 * count);
+    expect(Math.max(...metricCounts)).toBeLessThanOrEqual(10);
+  });
+});
