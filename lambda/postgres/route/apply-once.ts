@@ -1,0 +1,70 @@
+/**
+ * The transaction of a wrapped route, which applies a forwarded event once in the application's own process.
+ *
+ * The SQL record is the only authority, because the application cannot read the inbox. It commits with the route's
+ * writes, so a crash before COMMIT leaves neither, and a request that is repeated after COMMIT finds it. A concurrent
+ * request for the event waits on the insert. The epoch stops a request that was delayed until its lock had passed to
+ * another event, and the deadline stops one that could outlive its record.
+ */
+import { CLOCK_SKEW, type ForwardedAttempt } from '../../core/forward/forward-header.ts';
+import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
+import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
+import { PRUNE_BATCH } from '../transaction/tables.ts';
+import { misconfigured, type RouteLog, respond } from './responses.ts';
+
+/** What a route needs from its process. */
+export interface RouteDeps extends TransactionDeps {
+  readonly log: RouteLog;
+}
+
+/** Identifies the records that routes may prune. It is a valid output for a SQL handler that takes over the rule. */
+const ROUTE_OUTPUT = '{"messages":[],"route":1}';
+
+/**
+ * Runs the route in a transaction, unless the event is already recorded.
+ *
+ * @throws the route's response if it is not a 2xx, which stops the route's remaining queries like any other error.
+ */
+export function applyOnce(
+  deps: RouteDeps,
+  attempt: ForwardedAttempt,
+  shouldPrune: boolean,
+  run: () => Promise<Response>,
+): Promise<Response> {
+  let hasRun = false;
+  return transact(deps, plus(attempt.deadline, CLOCK_SKEW), async (transaction) => {
+    // The route has consumed its request, so after a deadlock or serialization failure it needs a new one.
+    const refusal = hasRun ? respond({ kind: 'busy' }) : await admit(deps, transaction, attempt, shouldPrune);
+    if (refusal !== undefined) return { end: 'rollback', value: refusal };
+    hasRun = true;
+    const response = await transaction.runHandler(async () => {
+      const returned = await run();
+      if (!returned.ok) throw respond({ kind: 'rolled-back' }, returned);
+      return respond({ kind: 'applied' }, returned);
+    });
+    if (await transaction.store.completeRecord(attempt, ROUTE_OUTPUT)) return { end: 'commit', value: response };
+    return { end: 'rollback', value: misconfigured(deps.log, 'incomplete-record') };
+  });
+}
+
+/** Inserts the record and advances the epoch. Returns a response if the route must not run. */
+async function admit(
+  { log, clock }: RouteDeps,
+  { store, isAmbient }: OpenTransaction,
+  attempt: ForwardedAttempt,
+  shouldPrune: boolean,
+): Promise<Response | undefined> {
+  if (!isAmbient) return misconfigured(log, 'not-ambient');
+  const prune = {
+    output: ROUTE_OUTPUT,
+    expiredBy: toEpochSeconds(epochMs(clock.now() - CLOCK_SKEW)),
+    limit: PRUNE_BATCH,
+  };
+  const record = await store.insertRecord(attempt, attempt.recordExpiresAt, shouldPrune ? prune : undefined);
+  if (record !== undefined) {
+    if (record.generation > attempt.generation) return misconfigured(log, 'newer-record');
+    return record.output === undefined ? misconfigured(log, 'incomplete-record') : respond({ kind: 'already-applied' });
+  }
+  const epoch = attempt.lock && (await store.advanceEpoch(attempt.lock.key, attempt.lock.epoch));
+  return epoch === undefined ? undefined : respond({ kind: 'lower-epoch', epoch });
+}

@@ -1,0 +1,76 @@
+/**
+ * The application's side of the forwarding protocol: authenticates a request, limits concurrency and applies the event.
+ * It knows no framework. A wrapper presents its request as a {@link RouteCall}, and sends the response that it gets back.
+ */
+import { verifyForwardHeader } from '../../core/forward/forward-header.ts';
+import { LATE_QUERY_WARNING } from '../transaction/body.ts';
+import { applyOnce, type RouteDeps } from './apply-once.ts';
+import type { RouteSettings } from './options.ts';
+import { misconfigured, respond, respondToError } from './responses.ts';
+
+/** One request to a wrapped route. */
+export interface RouteCall {
+  header(name: string): string | null | undefined;
+  /** Reads the body and leaves it for the route. */
+  readBody(): Promise<Uint8Array>;
+  /** Whether middleware has read the body, so that its original bytes may be gone. */
+  readonly isBodyConsumed: boolean;
+  /** Runs the route, at most once. Nothing of its response may reach the client yet. */
+  run(): Promise<Response>;
+}
+
+/** Returns the response to send, or `direct` if the wrapper must call the route as if it were not wrapped. */
+export type RouteProtocol = (call: RouteCall) => Promise<Response | 'direct'>;
+
+/** Well below a batch, so that pruning outpaces inserts although some transactions roll back. */
+const REQUESTS_PER_PRUNE = 10;
+
+const RUNNING: unique symbol = Symbol.for('oncehook.runningRoutes');
+
+/** Global, because Next.js loads this module once for each route. */
+function running(): { count: number } {
+  const holder: typeof globalThis & { [RUNNING]?: { count: number } } = globalThis;
+  holder[RUNNING] ??= { count: 0 };
+  return holder[RUNNING];
+}
+
+/** Creates the protocol for one wrapped route. */
+export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteProtocol {
+  const { secret, allowDirect, maxConcurrency } = settings;
+  const { log, clock } = deps;
+  let transactions = 0;
+  let hasLateQueries = false;
+  const onOutsideQuery = (warning: string): void => {
+    // Work after the response is often deliberate, so it is not logged for every event.
+    if (warning === LATE_QUERY_WARNING && hasLateQueries) return;
+    hasLateQueries ||= warning === LATE_QUERY_WARNING;
+    log.warn(`Oncehook db.route: ${warning}`);
+  };
+
+  return async (call) => {
+    if (secret.length === 0) return misconfigured(log, 'no-secret');
+    const verdict = await verifyForwardHeader(call, secret, clock.now());
+    if (verdict.kind === 'rejected') {
+      if (verdict.reason === 'altered' && call.isBodyConsumed) return misconfigured(log, 'body-consumed');
+      if (verdict.reason !== 'missing' || !allowDirect) return respond(verdict);
+      log.warn(
+        'Oncehook db.route: a direct request is running without deduplication. Remove allowDirect after the cutover.',
+      );
+      return 'direct';
+    }
+
+    if (running().count >= maxConcurrency) return respond({ kind: 'busy' });
+    running().count += 1;
+    const shouldPrune = transactions % REQUESTS_PER_PRUNE === 0;
+    transactions += 1;
+    try {
+      return await applyOnce({ ...deps, onOutsideQuery }, verdict.attempt, shouldPrune, call.run);
+    } catch (error) {
+      return error instanceof Response && !error.ok
+        ? respond({ kind: 'rolled-back' }, error)
+        : respondToError(log, error);
+    } finally {
+      running().count -= 1;
+    }
+  };
+}
