@@ -2,8 +2,10 @@
  * Writes the package `oncehook` into `dist/package`, ready to be packed: `node scripts/build-package.ts`.
  *
  * It is CommonJS, because stacks are tested in Jest, which cannot `require` an ES module. What runs in Lambda is built
- * already, as ESM. Dependencies are bundled, and listed in the notices and the SBOM.
+ * already, as ESM. Dependencies are bundled, and listed in the notices and the SBOM. It contains a copy of
+ * `oncehook-postgres`, so that `init --forward` can supply that package however Oncehook was installed.
  */
+import './build-postgres.ts';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
@@ -12,7 +14,7 @@ import { buildRuntime } from './build-runtime.ts';
 import { bundledPackages } from './bundled-packages.ts';
 import { declarationsOf } from './declarations.ts';
 import { noticesOf } from './notices.ts';
-import { ENTRY_POINTS, packageManifest } from './package-manifest.ts';
+import { EDGE_MODULE, ENTRY_POINTS, packageManifest } from './package-manifest.ts';
 import { replaceRequired } from './require-matches.ts';
 import { sbomOf } from './sbom.ts';
 
@@ -61,7 +63,9 @@ const program = await build({
   minifySyntax: true,
 });
 const { files, packages } = declarationsOf(Object.values(ENTRY_POINTS));
-const strange = [...packages].filter((name) => !((name.split('/')[0] ?? '') in manifest.peerDependencies));
+const strange = [...packages].filter(
+  (name) => !name.startsWith('node:') && !((name.split('/')[0] ?? '') in manifest.peerDependencies),
+);
 if (strange.length > 0) throw new Error(`our types are made of those of ${strange.join(', ')}`);
 
 for (const [file, text] of files) {
@@ -73,12 +77,15 @@ const bundled = bundledPackages([runtime, library.metafile, program.metafile, we
 writeFileSync(join(folder, 'THIRD-PARTY-NOTICES.txt'), noticesOf(bundled));
 writeFileSync(join(folder, 'sbom.cdx.json'), sbomOf(manifest, bundled));
 for (const file of ['LICENSE', 'NOTICE', 'bin/require-node.cjs']) copyFileSync(join(root, file), join(folder, file));
+const edge = EDGE_MODULE.replace(/\.ts$/, '.mjs');
+copyFileSync(join(root, 'dist/oncehook-postgres', edge), join(folder, edge));
 const start = replaceRequired(readFileSync(join(root, 'bin/oncehook.cjs'), 'utf8'), './oncehook.ts', './oncehook.mjs');
 writeFileSync(join(folder, 'bin/oncehook.cjs'), start, { mode: 0o755 });
 const isSource = (path: string): boolean => !/[\\/](node_modules|cdk\.out|\.oncehook)$/.test(path);
 for (const path of [
   'cli/init/forward',
   'cli/init/project',
+  'dist/oncehook-postgres',
   'examples',
   'docs',
   'README.md',

@@ -16,7 +16,10 @@ export const ENTRY_POINTS = {
   './testing': 'lambda/testing.ts',
 } as const;
 
-/** The source file behind each import specifier of both packages. */
+/** Replaces `./postgres` in the Edge runtime. */
+export const EDGE_MODULE = 'lambda/postgres-edge.ts';
+
+/** The source file behind each import specifier of `oncehook` and `oncehook-local`. */
 export const PUBLIC_MODULES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(Object.entries(ENTRY_POINTS).map(([path, file]) => [`oncehook${path.slice(1)}`, file])),
   'oncehook-local/testing': 'packages/local/testing.ts',
@@ -24,6 +27,13 @@ export const PUBLIC_MODULES: Readonly<Record<string, string>> = {
 
 const typesOf = (module: string): string => `./${module.replace(/\.ts$/, '.d.ts')}`;
 const codeOf = (module: string): string => `./${module.replace(/\.ts$/, '.cjs')}`;
+
+/** Only `edge-light` gets the Edge module. Runtimes such as Cloudflare's can provide the Node.js modules. */
+const conditionsOf = (module: string) => ({
+  types: typesOf(module),
+  ...(module === ENTRY_POINTS['./postgres'] ? { 'edge-light': `./${EDGE_MODULE.replace(/\.ts$/, '.mjs')}` } : {}),
+  default: codeOf(module),
+});
 
 /**
  * The repository whose workflow builds a release: the registry compares it with the proof of where the packages come from.
@@ -68,7 +78,7 @@ export function packageManifest() {
     main: codeOf(ENTRY_POINTS['.']),
     types: typesOf(ENTRY_POINTS['.']),
     exports: {
-      ...Object.fromEntries(doors.map(([door, module]) => [door, { types: typesOf(module), default: codeOf(module) }])),
+      ...Object.fromEntries(doors.map(([door, module]) => [door, conditionsOf(module)])),
       './package.json': './package.json',
     },
     // For `moduleResolution: node10`, which does not read `exports`.
@@ -79,5 +89,23 @@ export function packageManifest() {
     },
     peerDependencies: { 'aws-cdk-lib': `^${OLDEST_CDK}`, constructs: '^10.4.2', esbuild: '>=0.25' },
     peerDependenciesMeta: { esbuild: { optional: true } },
+  };
+}
+
+/** The `package.json` of `oncehook-postgres`. */
+export function postgresManifest() {
+  const { version, license, engines } = packageManifest();
+  const module = ENTRY_POINTS['./postgres'];
+  return {
+    name: 'oncehook-postgres',
+    version,
+    description: 'Makes a webhook route apply each event that Oncehook forwards exactly once in PostgreSQL.',
+    license,
+    ...repository(),
+    keywords: ['webhook', 'idempotency', 'exactly-once', 'postgresql', 'prisma', 'drizzle', 'kysely'],
+    engines,
+    main: codeOf(module),
+    types: typesOf(module),
+    exports: { '.': conditionsOf(module), './package.json': './package.json' },
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Packs what is to be published of `oncehook` and `oncehook-local` into `dist/release`, lists what is in them, and says what is
+ * Packs the packages that are not published yet into `dist/release`, lists their files, and says what is
  * missing for a release: `npm run release`. .github/workflows/release.yml publishes them.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -12,12 +12,12 @@ const { version }: { readonly version: string } = JSON.parse(read('package.json'
 const { version: localVersion }: { readonly version: string } = JSON.parse(read('packages/local/package.json'));
 const run = (command: string, ...args: readonly string[]) =>
   execFileSync(command, args, { cwd: root, stdio: 'inherit' });
-/** So that a release which broke off between the two can be ended: the registry takes no version twice. */
+/** Lets a release that failed between two packages be rerun, because the registry accepts each version once. */
 const isPublished = (name: string): boolean =>
   spawnSync('npm', ['view', `${name}@${version}`, 'version'], { cwd: root, encoding: 'utf8' }).stdout.trim() !== '';
 
 const problems = [
-  ...(localVersion === version ? [] : [`packages/local is ${localVersion}: both have the same version`]),
+  ...(localVersion === version ? [] : [`packages/local is ${localVersion}: all packages must have the same version`]),
   ...(new RegExp(`^## ${RegExp.escape(version)} - \\d{4}-\\d\\d-\\d\\d$`, 'm').test(read('CHANGELOG.md'))
     ? []
     : [`CHANGELOG.md has no "## ${version} - <date>": give what is under "Unreleased" that heading`]),
@@ -33,6 +33,7 @@ run('npm', 'run', '--silent', 'build:package');
 for (const [name, content] of [
   ['oncehook', './dist/package'],
   ['oncehook-local', './dist/oncehook-local'],
+  ['oncehook-postgres', './dist/oncehook-postgres'],
 ] as const) {
   if (!isPublished(name)) run('npm', 'pack', '--loglevel', 'notice', '--pack-destination', folder, content);
 }

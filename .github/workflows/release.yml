@@ -47,7 +47,7 @@ jobs:
         with: { name: release }
       - run: |
           shopt -s nullglob
-          for package in oncehook-local-*.tgz oncehook-[0-9]*.tgz; do
+          for package in oncehook-local-*.tgz oncehook-postgres-*.tgz oncehook-[0-9]*.tgz; do
             npm publish "./$package" --access public --provenance --ignore-scripts
           done
 

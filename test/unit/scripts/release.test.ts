@@ -21,9 +21,9 @@ function packedBeside(...published: readonly string[]): readonly string[] {
   }
 }
 
-it('a release that broke off between its two packages is ended by the next try', () => {
-  expect(packedBeside()).toEqual(['package', 'oncehook-local']);
-  expect(packedBeside('oncehook-local')).toEqual(['package']);
+it('packs only the packages that an interrupted release did not publish', () => {
+  expect(packedBeside()).toEqual(['package', 'oncehook-local', 'oncehook-postgres']);
+  expect(packedBeside('oncehook-local', 'oncehook-postgres')).toEqual(['package']);
 });
 
 it('what may publish runs no code of the repository, nor of its dependencies', () => {
@@ -46,7 +46,7 @@ it('what may publish runs no code of the repository, nor of its dependencies', (
       .split(/\s*\n\s*/),
   ).toEqual([
     'shopt -s nullglob',
-    'for package in oncehook-local-*.tgz oncehook-[0-9]*.tgz; do',
+    'for package in oncehook-local-*.tgz oncehook-postgres-*.tgz oncehook-[0-9]*.tgz; do',
     'npm publish "./$package" --access public --provenance --ignore-scripts',
     'done',
   ]);
