@@ -15,7 +15,7 @@ export type { IndexEntry } from '../../lambda/adapters/history/history-table.ts'
 export type StoredEvent = Envelope & { readonly body: { readonly kind: 'inline' } };
 
 /** Event history for operators. Every method throws a UserError if AWS cannot be reached or denies access. */
-export interface OperatorHistory extends Pick<HistoryTable, 'read' | 'readMany' | 'query'> {
+export interface OperatorHistory extends Pick<HistoryTable, 'read' | 'readMany' | 'query' | 'readResponseBodies'> {
   /** @returns `false` if the record has changed since it was read. */
   save(record: HistoryRecord, payload?: 'erase'): Promise<boolean>;
   /** The event as it was received, or `undefined` if its payload is not stored. Needs the payload permission. */
@@ -54,6 +54,7 @@ export function createOperatorHistory(place: DynamoTable, objects: ObjectStore):
   return {
     read: (key) => ask('GetItem', () => table.read(key)),
     readMany: (keys) => ask('BatchGetItem', () => table.readMany(keys)),
+    readResponseBodies: (key) => askForPayload('GetItem', () => table.readResponseBodies(key)),
     query: (query) => ask('Query', () => table.query(query)),
     save: (record, payload) =>
       (payload === undefined ? ask : askForPayload)('UpdateItem', () => table.save(record, payload)),

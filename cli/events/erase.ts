@@ -13,6 +13,7 @@ export const unreachablePlaces = (isByTag: boolean): readonly string[] => [
     : []),
   'history writes that are still queued. Repeat the command after a HistoryBacklog alarm',
   'results, steps and last errors in inbox rows, and outbox messages',
+  "`serialize` and `order` keys, in the sequences table and PostgreSQL's oncehook_sequences table",
   "results and messages in PostgreSQL's oncehook_events table",
   'queue messages and their large bodies. Remove parked ones with: oncehook dlq discard',
   'logs, backups, exported files and whatever your handlers stored',
@@ -34,8 +35,8 @@ export async function findBatchSiblings(
 }
 
 /**
- * Removes an event's payload, errors and tags from history and leaves a tombstone. The inbox row stays, so the event is
- * still deduplicated. An event without a record also gets a tombstone, because its write may be queued.
+ * Removes an event's payload, errors, responses and tags from history and leaves a tombstone. The inbox row stays, so
+ * the event is still deduplicated. An event without a record also gets a tombstone, because its write may be queued.
  */
 export async function eraseEvent(
   { history, clock }: HistoryServices,
@@ -50,7 +51,7 @@ export async function eraseEvent(
   const erase = async (current: HistoryRecord): Promise<HistoryRecord> => {
     // The body goes first: after a crash, a second run still finds the record by its tag.
     if (current.bodyId !== undefined) await history.eraseBody(current.bodyId, plus(at, days(TOMBSTONE_DAYS)));
-    const removed = { tags: [], failures: undefined, bodyHash: undefined, bodyId: undefined };
+    const removed = { tags: [], failures: undefined, responses: undefined, bodyHash: undefined, bodyId: undefined };
     return withExpiry({ ...current, ...removed, erased: { at, ...decision } }, at);
   };
   await updateRecord(history, initial, erase, 'erase');

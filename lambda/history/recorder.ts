@@ -1,8 +1,8 @@
 /**
  * Decides what event history records, and when.
  *
- * History never decides whether an event is applied. It keeps the payload, tags and failed attempts, and suspends their
- * expiry while the event is queued or parked, since SQS can dead-letter and later delete a message by itself.
+ * History never decides whether an event is applied. It keeps the payload, tags, failed attempts and responses, and
+ * suspends their expiry while the event is queued or parked, since SQS can dead-letter and later delete a message by itself.
  *
  * A claim starts a write that runs beside the handler and is durable before the commit. Every other outcome is written
  * before the response is sent or the message is deleted. After a crash:
@@ -14,6 +14,7 @@ import type { Source, Sources } from '../authoring/source.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { HistoryChange } from '../core/history/history-change.ts';
+import type { AttemptResponse } from '../core/history/route-response.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { AGE_MARGIN, type DedupWindow } from '../core/inbox/dedup-window.ts';
 import type { EventOutcome, ParkReason } from '../core/outcome.ts';
@@ -91,9 +92,16 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
         await context.park(parkReason, error);
       };
 
-      const outcome = await processEvent(event, { ...context, onClaimed, park }, invocation);
+      let response: Omit<AttemptResponse, 'at'> | undefined;
+      const onResponse: EventContext['onResponse'] = (last, attempt) => {
+        response = { ...last, attempt };
+      };
+
+      const outcome = await processEvent(event, { ...context, onClaimed, onResponse, park }, invocation);
       const state = stateAfter(outcome, isWorker, await mayBeRetained);
-      if (state !== undefined) await write([changeOf(source, event, state, outcome)]);
+      if (state === undefined) return outcome;
+      const change = changeOf(source, event, state, outcome);
+      await write([{ ...change, response: response === undefined ? undefined : { ...response, at: change.at } }]);
       return outcome;
     },
 

@@ -6,6 +6,7 @@ import { cutText } from '../core/encoding/cut-text.ts';
 import { OncehookError } from '../core/errors.ts';
 import { applyChange, type HistoryChange } from '../core/history/history-change.ts';
 import { type HistoryDays, type HistoryRecord, hasExpired, newRecord } from '../core/history/history-record.ts';
+import { EMPTY_ALL_SLOTS, type SlotWrites, slotWrites } from '../core/history/route-response.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { BodyStore } from '../core/ports.ts';
 import { asReceived, type Envelope, isStored, unpackBody } from '../core/queue/envelope.ts';
@@ -64,10 +65,24 @@ export function createWriteChange(deps: WriteChangeDeps): WriteChange {
 
       const record = body === undefined ? changed : { ...changed, bodyHash: body.bodyHash, bodyId: body.bodyId };
       const payload = body === undefined ? undefined : { envelope: asReceived(envelope), gzipped: body.gzipped };
-      if (await deps.table.save(record, payload)) return record;
+      if (await deps.table.save(record, payload, responseBodies(seen, base, record, change))) return record;
     }
     throw new OncehookError('STORE_CONFLICT', 'the history record keeps changing', { retryable: true });
   };
+}
+
+function responseBodies(
+  seen: HistoryRecord | undefined,
+  base: HistoryRecord,
+  { responses = [] }: HistoryRecord,
+  { response }: HistoryChange,
+): SlotWrites {
+  // An expired item that DynamoDB has not deleted yet is reused, and its bodies must not outlive their retention.
+  const expired = seen?.responses !== undefined && seen !== base ? EMPTY_ALL_SLOTS : [];
+  return new Map([
+    ...expired,
+    ...(response === undefined ? [] : slotWrites(base.responses ?? [], responses, response)),
+  ]);
 }
 
 /** A newly claimed event rarely has a record. A separately stored body must wait for the read: it may find a tombstone. */

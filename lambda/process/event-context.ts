@@ -1,4 +1,5 @@
 import type { SourceRule } from '../core/handler/handler.ts';
+import type { RouteResponse } from '../core/history/route-response.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { QueuedCopy } from '../core/inbox/claim-decision.ts';
 import type { FailureSummary, ParkReason } from '../core/outcome.ts';
@@ -34,6 +35,8 @@ export interface EventContext {
   readonly force?: boolean | undefined;
   /** Starts once per claim, runs alongside the handler and is awaited before the commit. Must not reject. */
   readonly onClaimed?: ((claim: Claim) => Promise<void>) | undefined;
+  /** Receives the result of each request that forwards the event. Absent without history. */
+  readonly onResponse?: ((response: RouteResponse, attempt: number) => void) | undefined;
   /** Absent for a delivery. */
   readonly copy: QueuedCopy | undefined;
   /** When its handler first asked for a later attempt. */

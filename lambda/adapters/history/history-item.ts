@@ -6,10 +6,11 @@ import type { AttributeValue, UpdateItemCommandInput } from '@aws-sdk/client-dyn
 import { HISTORY } from '../../contract.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { HistoryRecord } from '../../core/history/history-record.ts';
+import { EMPTY_ALL_SLOTS, RESPONSE_SLOTS, type SlotWrites } from '../../core/history/route-response.ts';
 import { indexKeysOf, timelineOf } from '../../core/history/timeline.ts';
 import type { Envelope } from '../../core/queue/envelope.ts';
 import { decodeEnvelope, encodeEnvelope } from '../../core/queue/envelope-codec.ts';
-import type { EpochSeconds } from '../../core/time.ts';
+import type { EpochMs, EpochSeconds } from '../../core/time.ts';
 import type { WireItem } from '../dynamodb/wire-item.ts';
 
 /** Raise it when the stored shape changes, and keep reading every older one. */
@@ -43,6 +44,13 @@ const placeholdersOf = (names: readonly string[]): Record<string, string> =>
 /** Request parameters that read a record without its payload. */
 export const metadataOnly = (): ReturnType<typeof projectionOf> => projectionOf(METADATA);
 
+/** Like `payload`, these attributes require the payload permission. */
+const slotAttribute = (slot: number): string => `response${slot}`;
+
+/** Request parameters that read a record with the bodies of its responses. */
+export const withResponseBodies = (): ReturnType<typeof projectionOf> =>
+  projectionOf([...METADATA, ...RESPONSE_SLOTS.map(slotAttribute)]);
+
 export const encodeWithoutBody = (envelope: Envelope): string =>
   encodeEnvelope({ ...envelope, body: { kind: 'inline', bytes: new Uint8Array() } });
 
@@ -50,12 +58,13 @@ export const encodeWithoutBody = (envelope: Envelope): string =>
  * Writes the next revision. The condition stops a writer that read the record before an erasure, a discard or another
  * attempt from undoing it.
  *
- * @param payload `undefined` leaves the stored payload unchanged.
+ * @param payload `undefined` leaves the stored payload unchanged. `erase` also removes every response body.
  */
 export function buildSave(
   table: string,
   record: HistoryRecord,
   payload: StoredPayload | 'erase' | undefined,
+  slots: SlotWrites = payload === 'erase' ? EMPTY_ALL_SLOTS : new Map(),
 ): UpdateItemCommandInput {
   const { key, revision, expiresAt, tags, bodyId, ...fields } = record;
   const { partition, position } = indexKeysOf(timelineOf(record), key, record.receivedAt, record.itemIndex);
@@ -72,6 +81,7 @@ export function buildSave(
       envelope: { S: encodeWithoutBody(payload.envelope) },
       payload: payload.gzipped === undefined ? undefined : { B: payload.gzipped },
     }),
+    ...Object.fromEntries([...slots].map(([slot, B]) => [slotAttribute(slot), B === undefined ? undefined : { B }])),
   };
   const sets: string[] = [];
   const removes: string[] = [];
@@ -116,4 +126,15 @@ export function decodeHistoryRecord(item: WireItem): HistoryRecord {
 export function decodePayload(item: WireItem): StoredPayload | undefined {
   const envelope = item['envelope']?.S;
   return envelope === undefined ? undefined : { envelope: decodeEnvelope(envelope), gzipped: item['payload']?.B };
+}
+
+/** The start of each stored response body, by the time of its response. */
+export function decodeResponseBodies(item: WireItem): ReadonlyMap<EpochMs, Uint8Array> {
+  const { responses = [] } = decodeHistoryRecord(item);
+  return new Map(
+    responses.flatMap(({ at, slot }) => {
+      const body = slot === undefined ? undefined : item[slotAttribute(slot)]?.B;
+      return body === undefined ? [] : [[at, body]];
+    }),
+  );
 }

@@ -7,8 +7,18 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { HISTORY } from '../../contract.ts';
 import type { HistoryRecord } from '../../core/history/history-record.ts';
+import type { SlotWrites } from '../../core/history/route-response.ts';
+import type { EpochMs } from '../../core/time.ts';
 import { isConditionFailed } from '../dynamodb/translate-error.ts';
-import { buildSave, decodeHistoryRecord, decodePayload, metadataOnly, type StoredPayload } from './history-item.ts';
+import {
+  buildSave,
+  decodeHistoryRecord,
+  decodePayload,
+  decodeResponseBodies,
+  metadataOnly,
+  type StoredPayload,
+  withResponseBodies,
+} from './history-item.ts';
 
 /** A range of one index partition. */
 export interface IndexQuery {
@@ -35,8 +45,10 @@ export interface HistoryTable {
   /** Strongly consistent; at most 100 keys. */
   readMany(keys: readonly string[]): Promise<ReadonlyMap<string, HistoryRecord>>;
   readPayload(key: string): Promise<StoredPayload | undefined>;
+  /** By the time of their response. */
+  readResponseBodies(key: string): Promise<ReadonlyMap<EpochMs, Uint8Array>>;
   /** @returns `false` if the stored revision is no longer the record's. */
-  save(record: HistoryRecord, payload?: StoredPayload | 'erase'): Promise<boolean>;
+  save(record: HistoryRecord, payload?: StoredPayload | 'erase', slots?: SlotWrites): Promise<boolean>;
   /** Eventually consistent. */
   query(query: IndexQuery): Promise<readonly IndexEntry[]>;
 }
@@ -69,9 +81,14 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
       const { Item } = await client.send(new GetItemCommand(itemAt(key)));
       return Item === undefined ? undefined : decodePayload(Item);
     },
-    async save(record, payload) {
+    async readResponseBodies(key) {
+      // The record is read again with them, because a later attempt may have reused a slot.
+      const { Item } = await client.send(new GetItemCommand({ ...itemAt(key), ...withResponseBodies() }));
+      return Item === undefined ? new Map() : decodeResponseBodies(Item);
+    },
+    async save(record, payload, slots) {
       try {
-        await client.send(new UpdateItemCommand(buildSave(table, record, payload)));
+        await client.send(new UpdateItemCommand(buildSave(table, record, payload, slots)));
         return true;
       } catch (error) {
         if (isConditionFailed(error)) return false;

@@ -12,6 +12,7 @@ import {
   isDiscardedDelivery,
   withExpiry,
 } from './history-record.ts';
+import { type AttemptResponse, addResponse } from './route-response.ts';
 
 /** Something that happened to an event. It carries enough to create the record. */
 export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | 'backfillUntil' | 'parkReason'> {
@@ -19,6 +20,7 @@ export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | '
   readonly state: Exclude<HistoryState, 'discarded'>;
   readonly at: EpochMs;
   readonly failure?: FailedAttempt | undefined;
+  readonly response?: AttemptResponse | undefined;
   /** Set when an attempt started: the SHA-256 of the body that the handler received. */
   readonly claimedHash?: string | undefined;
   /** Set for an ignored event: the SHA-256 of its body, which identifies it under an earlier ID. */
@@ -28,9 +30,11 @@ export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | '
 /** Two rounds of the default `maxAttempts`. Every write is billed for the size of the whole record. */
 const MAX_FAILURES = 10;
 
+const MAX_REDELIVERIES = 10;
+
 /** @returns `record` itself if the change adds nothing. */
 export function applyChange(record: HistoryRecord, change: HistoryChange): HistoryRecord {
-  const { tags, failure } = change;
+  const { tags, failure, response } = change;
   let next = applyRowKey(applyState(record, change), change);
   if (record.erased !== undefined) return next;
 
@@ -42,7 +46,20 @@ export function applyChange(record: HistoryRecord, change: HistoryChange): Histo
     const earlierWaits = all.filter(({ error }) => error.name === 'LockBusy').slice(0, -1);
     next = { ...next, failures: all.filter((each) => !earlierWaits.includes(each)).slice(-MAX_FAILURES) };
   }
-  return next;
+  if (response !== undefined) {
+    const responses = addResponse(next.responses ?? [], response);
+    if (responses !== next.responses) next = { ...next, responses };
+  }
+  // A duplicate that changes nothing else must not cost a write.
+  return next === record ? record : applyDelivery(next, change.envelope.receivedAt);
+}
+
+/** Retries, redrives and replays keep the time of their delivery, so another time means another delivery. */
+function applyDelivery(record: HistoryRecord, receivedAt: EpochMs): HistoryRecord {
+  const { redeliveredAt = [] } = record;
+  if (receivedAt === record.receivedAt || redeliveredAt.includes(receivedAt)) return record;
+  const all = [...redeliveredAt, receivedAt].toSorted((a, b) => a - b);
+  return { ...record, redeliveredAt: all.slice(-MAX_REDELIVERIES) };
 }
 
 /** The latest claim names the inbox row. One under the current ID removes `rowKey`. */

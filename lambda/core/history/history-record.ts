@@ -1,5 +1,6 @@
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import { days, type EpochMs, type EpochSeconds, plus, toEpochSeconds } from '../time.ts';
+import type { RecordedResponse } from './route-response.ts';
 
 /**
  * What history knows about an event. It decides retention; the inbox is the authority on status.
@@ -56,6 +57,10 @@ export interface HistoryRecord {
   readonly redrivenAt?: EpochMs | undefined;
   /** Oldest first. */
   readonly failures?: readonly FailedAttempt[] | undefined;
+  /** What the route responded to forwarded attempts, oldest first. */
+  readonly responses?: readonly RecordedResponse[] | undefined;
+  /** When other deliveries of the event were received, oldest first. Only those that caused a write are known. */
+  readonly redeliveredAt?: readonly EpochMs[] | undefined;
   readonly discarded?: OperatorDecision | undefined;
   readonly erased?: OperatorDecision | undefined;
 }

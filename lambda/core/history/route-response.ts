@@ -1,0 +1,71 @@
+/**
+ * What a route responded to forwarded attempts. A response's metadata is part of the history record. Its body is payload,
+ * and is stored in a numbered attribute, its slot, so that a write can add one body without reading the others.
+ */
+import type { DurationMs, EpochMs } from '../time.ts';
+
+/** The result of one request to a route. */
+export interface RouteResponse {
+  /** Absent if no response arrived. */
+  readonly status?: number | undefined;
+  readonly duration: DurationMs;
+  readonly contentType?: string | undefined;
+  readonly requestId?: string | undefined;
+  /** The first 1,024 bytes of the body. Base64, because a history write can travel through a queue as JSON. */
+  readonly bodyBase64: string;
+}
+
+/** A response as the history record keeps it. */
+export interface RecordedResponse extends Omit<RouteResponse, 'bodyBase64'> {
+  /** Equals the time of the attempt's failure, if it failed. */
+  readonly at: EpochMs;
+  readonly attempt: number;
+  /** Absent if the body was empty. */
+  readonly slot?: number | undefined;
+}
+
+/** The response of an attempt that has ended. */
+export type AttemptResponse = RouteResponse & Pick<RecordedResponse, 'at' | 'attempt'>;
+
+/** As many as the record keeps failures. Every write is billed for the size of the whole item. */
+export const RESPONSE_SLOTS: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
+
+/** New content by slot. `undefined` empties the slot. */
+export type SlotWrites = ReadonlyMap<number, Uint8Array | undefined>;
+
+export const EMPTY_ALL_SLOTS: SlotWrites = new Map(RESPONSE_SLOTS.map((slot) => [slot, undefined]));
+
+export const isSuccess = ({ status = 0 }: Pick<RouteResponse, 'status'>): boolean => status >= 200 && status < 300;
+
+/**
+ * Adds a response to a list that is sorted by time. A full list drops its oldest failure before any 2xx response, which
+ * shows that the route may have applied the event.
+ *
+ * @returns `responses` itself if nothing changes.
+ */
+export function addResponse(
+  responses: readonly RecordedResponse[],
+  { bodyBase64, ...added }: AttemptResponse,
+): readonly RecordedResponse[] {
+  if (responses.some(({ at, attempt }) => at === added.at && attempt === added.attempt)) return responses;
+  const all = [...responses, added].toSorted((a, b) => a.at - b.at);
+  const dropped =
+    all.length > RESPONSE_SLOTS.length ? (all.slice(0, -1).find((each) => !isSuccess(each)) ?? all[0]) : undefined;
+  if (dropped === added) return responses;
+  const used = responses.flatMap((each) => (each === dropped ? [] : (each.slot ?? [])));
+  const slot = bodyBase64 === '' ? undefined : RESPONSE_SLOTS.find((each) => !used.includes(each));
+  return all.filter((each) => each !== dropped).map((each) => (each === added ? { ...added, slot } : each));
+}
+
+/** The slots to write when {@link addResponse} has turned `before` into `after`. */
+export function slotWrites(
+  before: readonly RecordedResponse[],
+  after: readonly RecordedResponse[],
+  { bodyBase64 }: AttemptResponse,
+): SlotWrites {
+  const writes = new Map<number, Uint8Array | undefined>();
+  for (const each of before) if (each.slot !== undefined && !after.includes(each)) writes.set(each.slot, undefined);
+  const slot = after.find((each) => !before.includes(each))?.slot;
+  if (slot !== undefined) writes.set(slot, Buffer.from(bodyBase64, 'base64'));
+  return writes;
+}

@@ -1,0 +1,41 @@
+import { cutText } from '../core/encoding/cut-text.ts';
+import type { RouteResponse } from '../core/history/route-response.ts';
+import type { PostAnswer } from '../core/ports.ts';
+import { milliseconds } from '../core/time.ts';
+
+/** The application's own ID comes first, then its host's, then that of a proxy in front of it. */
+const REQUEST_ID_HEADERS = [
+  'x-request-id',
+  'request-id',
+  'x-correlation-id',
+  'x-vercel-id',
+  'x-nf-request-id',
+  'fly-request-id',
+  'rndr-id',
+  'x-railway-request-id',
+  'x-amzn-requestid',
+  'apigw-requestid',
+  'x-cloud-trace-context',
+  'cf-ray',
+];
+
+/** Longer than the IDs of those hosts, and than a content type with its parameters. */
+const MAX_HEADER_CHARACTERS = 100;
+
+/** The part of a route's response that history keeps. Other headers are left out, because they may hold secrets. */
+export function summarizeResponse(response: PostAnswer): RouteResponse {
+  const { duration = milliseconds(0) } = response;
+  if (response.kind === 'no-answer') return { duration, bodyBase64: '' };
+  const { status, headers = {}, bodyStart = [] } = response;
+  const firstOf = (names: readonly string[]): string | undefined => {
+    const [value] = names.flatMap((name) => headers[name] ?? []);
+    return value === undefined ? undefined : cutText(value, MAX_HEADER_CHARACTERS);
+  };
+  return {
+    status,
+    duration,
+    contentType: firstOf(['content-type']),
+    requestId: firstOf(REQUEST_ID_HEADERS),
+    bodyBase64: Buffer.from(bodyStart).toString('base64'),
+  };
+}
