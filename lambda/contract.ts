@@ -90,6 +90,8 @@ export const METRICS = {
   bodyMismatch: 'BodyMismatch',
   /** Attempts that took over an expired claim. */
   takeovers: 'Takeovers',
+  /** Events and messages that were processed with at least one warning, such as `outside-query`. */
+  eventWarnings: 'EventWarnings',
   /** Commits resent after a transaction conflict or throttling. */
   commitConflicts: 'CommitConflicts',
   /** Handler duration. */
@@ -161,6 +163,8 @@ export const LOG_FIELDS = {
   reason: 'reason',
   /** The number of events, when a batch is queued as one message. */
   count: 'count',
+  /** The warnings of a processed event or message, separated by spaces. */
+  warnings: 'warnings',
   /** Which signing secret matched; 0 is the current one. */
   secretIndex: 'secretIndex',
   /** The name of a failed attempt's error. */

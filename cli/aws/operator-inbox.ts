@@ -153,7 +153,7 @@ export const buildClear = (table: string, { row }: InboxRecord, entry: HistoryEn
   Key: encodeItem({ id: row.key }),
   UpdateExpression:
     'SET #status = :cleared, generation = :generation, #history = list_append(if_not_exists(#history, :none), :entry) ' +
-    'REMOVE #attention, #expiresAt, leaseUntilMs, steps, #result, processedAt',
+    'REMOVE #attention, #expiresAt, leaseUntilMs, steps, #result, warnings, processedAt',
   ConditionExpression: 'claimToken = :token AND #status = :seen',
   ExpressionAttributeNames: {
     '#status': 'status',

@@ -50,7 +50,7 @@ export type ParkReason =
   | 'malformed';
 
 export type EventOutcome =
-  | { readonly kind: 'processed'; readonly attempt: number }
+  | { readonly kind: 'processed'; readonly attempt: number; readonly warnings?: readonly string[] }
   /** Finished before, or by a running copy while this one waited. */
   | { readonly kind: 'duplicate'; readonly bodyMismatch: boolean }
   | { readonly kind: 'superseded'; readonly attempt: number }

@@ -50,8 +50,9 @@ export async function runAttempt(attempt: Running, fromLapsed: boolean): Promise
   });
   await attempt.recorded;
   const outcome = await settle(attempt, verdict);
-  if (outcome.kind === 'processed') await store.afterCommit?.(attempt);
-  return outcome;
+  if (outcome.kind !== 'processed') return outcome;
+  await store.afterCommit?.(attempt);
+  return attempt.warnings.size === 0 ? outcome : { ...outcome, warnings: [...attempt.warnings] };
 }
 
 async function decide(store: Store, attempt: Running, fromLapsed: boolean): Promise<FinalVerdict> {

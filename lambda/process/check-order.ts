@@ -96,7 +96,9 @@ export async function decideOrder(
   if (isSamePosition(last, { sequence: order.sequence, holder: event.key }))
     return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };
   const hasWaited = claim.orderWaitUntil !== undefined && claim.orderWaitUntil <= deps.clock.now();
-  return hasWaited ? { kind: 'in-order', order: { ...order, skipsDefaultScope: true } } : { kind: 'contested' };
+  if (!hasWaited) return { kind: 'contested' };
+  attempt.warnings.add('order-unverified');
+  return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };
 }
 
 /** After an operator clears an `alsoOnce` name, the twin that held it must not supersede the replay. */

@@ -151,14 +151,15 @@ interface Sent {
 }
 
 async function send(
-  { deps, claim, context: { caller }, invocation, recorded }: Attempt,
+  { deps, claim, context: { caller }, invocation, recorded, warnings }: Attempt,
   work: Omit<CommitRequest, 'claim' | 'committedAt' | 'expiresAt'>,
 ): Promise<Sent & Pick<RunResult, 'commit'>> {
   await recorded;
   await invocation.checkpoint?.('before-transaction', claim.event);
   await invocation.checkpoint?.(work.isApplied === true ? 'before-mark' : 'before-commit', claim.event);
   const committedAt = deps.clock.now();
-  const request = { ...work, claim, committedAt, expiresAt: expiryOf(committedAt, deps.window) };
+  const expiresAt = expiryOf(committedAt, deps.window);
+  const request = { ...work, claim, committedAt, expiresAt, warnings: [...warnings] };
   // A worker that gave up on an applied event would call a forwarded route again.
   const mustWait = caller.kind === 'provider' || (work.isApplied === true && caller.kind !== 'receiver');
   const queueAt = mustWait ? undefined : plus(committedAt, SHORT_WAIT);

@@ -60,7 +60,7 @@ export function createProcessEvent(deps: ProcessDeps): ProcessEvent {
   };
 }
 
-type Job = Omit<Attempt, 'claim' | 'recorded'>;
+type Job = Omit<Attempt, 'claim' | 'recorded' | 'warnings'>;
 
 /** Claims the event and calls `then`, or returns the outcome that prevented the claim. */
 async function withClaim(
@@ -73,7 +73,7 @@ async function withClaim(
   switch (claimed.kind) {
     case 'claimed':
       return await then(
-        { ...job, claim: claimed.claim, recorded: context.onClaimed?.(claimed.claim) },
+        { ...job, claim: claimed.claim, recorded: context.onClaimed?.(claimed.claim), warnings: new Set() },
         claimed.fromLapsed,
       );
     case 'duplicate':

@@ -2,6 +2,7 @@
 
 import type { LockStore } from '../adapters/dynamodb/lock-store.ts';
 import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
+import type { EventWarning } from '../core/event-warning.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { StoreName } from '../core/inbox/store-capabilities.ts';
@@ -33,6 +34,8 @@ export interface Attempt {
   readonly invocation: Invocation;
   /** The event's history write. A store awaits it before it commits. */
   readonly recorded: Promise<void> | undefined;
+  /** Warnings to store with the event if this attempt processes it. See `core/event-warning.ts`. */
+  readonly warnings: Set<EventWarning | (string & {})>;
 }
 
 /** One run of the handler within an attempt. */

@@ -173,6 +173,7 @@ export const buildSupersede = (
 export const buildProcessed = (table: string, request: CommitRequest): Update =>
   finish(table, request.claim, 'processed', request.committedAt, request.expiresAt, {
     result: request.result,
+    warnings: request.warnings ?? [],
     topics: topicsAfter(request.claim.topics ?? [], request.messages),
   });
 
@@ -187,9 +188,11 @@ function finish(
     appliedAs,
     conflicts,
     topics = [],
+    warnings = [],
   }: {
     readonly conflicts?: readonly SequenceConflict[] | undefined;
     readonly topics?: readonly string[];
+    readonly warnings?: readonly string[];
     readonly result?: CommitRequest['result'];
     readonly appliedAs?: string | undefined;
   },
@@ -201,6 +204,7 @@ function finish(
   if (result !== undefined) sets.push('#result = :result');
   if (conflicts !== undefined) sets.push('conflicts = :conflicts');
   if (topics.length > 0) sets.push('topics = :topics');
+  if (warnings.length > 0) sets.push('warnings = :warnings');
   // Removed from a twin that an operator cleared, and that was applied after all.
   if (appliedAs === undefined) removes.push('appliedAs');
   else sets.push('appliedAs = :appliedAs');
@@ -217,6 +221,7 @@ function finish(
         ':at': toIso(at),
         ...(conflicts === undefined ? {} : { ':conflicts': conflicts }),
         ...(topics.length === 0 ? {} : { ':topics': topics }),
+        ...(warnings.length === 0 ? {} : { ':warnings': warnings }),
         ...(expiresAt === undefined ? {} : { ':expiresAt': expiresAt }),
         ...(appliedAs === undefined ? {} : { ':appliedAs': appliedAs }),
       }),

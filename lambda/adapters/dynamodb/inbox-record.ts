@@ -12,11 +12,14 @@ export function decodeRecord(item: WireItem): InboxRecord {
   const fields = decodeItem(fromWire(item));
   // A replayed event keeps the attribute of its earlier outcome.
   const isStale = row.status === 'superseded' && row.appliedAs === undefined;
+  const warnings = Array.isArray(fields['warnings']) ? fields['warnings'].map(String) : undefined;
+  const result = asJson(fields['result']);
   return {
     row,
     conflicts: isStale && Array.isArray(fields['conflicts']) ? fields['conflicts'] : undefined,
     processedAt: textIn(fields, 'processedAt'),
-    result: asJson(fields['result']),
+    result: warnings === undefined ? result : { warnings, ...Object(result) },
+    warnings,
     lastError: lastErrorOf(fields['lastError']),
     history: historyOf(fields['history']),
   };

@@ -25,11 +25,12 @@ export function createConsumerTelemetry(
         [LOG_FIELDS.durationMs]: duration,
         [LOG_FIELDS.attempt]: 'attempt' in outcome ? outcome.attempt : undefined,
         [LOG_FIELDS.reason]: 'reason' in outcome ? outcome.reason : undefined,
+        [LOG_FIELDS.warnings]: 'warnings' in outcome ? outcome.warnings?.join(' ') : undefined,
         ...errorFields(outcome),
       };
       log.write(levelOf(outcome), 'message outcome', fields, {
         source: sourceOfMessage(id) || undefined,
-        values: countsOf(outcome),
+        values: [...countsOf(outcome), ...('warnings' in outcome ? [{ name: METRICS.eventWarnings, value: 1 }] : [])],
       });
     },
     // How long a message's handler takes is no part of how long an event takes.

@@ -52,6 +52,7 @@ export function createTelemetry(
         [LOG_FIELDS.count]: count === 1 ? undefined : count,
         [LOG_FIELDS.attempt]: 'attempt' in outcome ? outcome.attempt : undefined,
         [LOG_FIELDS.reason]: 'because' in outcome ? outcome.because : 'reason' in outcome ? outcome.reason : undefined,
+        [LOG_FIELDS.warnings]: 'warnings' in outcome ? outcome.warnings?.join(' ') : undefined,
         ...errorFields(outcome),
       };
       const counts = isProbe ? [] : metricsOf(outcome);
@@ -104,7 +105,7 @@ const isWrongSignature = (rejection: Rejection): boolean =>
 function metricsOf(outcome: EventOutcome): readonly MetricName[] {
   switch (outcome.kind) {
     case 'processed':
-      return [METRICS.processed];
+      return outcome.warnings === undefined ? [METRICS.processed] : [METRICS.processed, METRICS.eventWarnings];
     case 'duplicate':
       return outcome.bodyMismatch ? [METRICS.duplicates, METRICS.bodyMismatch] : [METRICS.duplicates];
     case 'superseded':

@@ -27,6 +27,8 @@ export interface CommitRequest {
   readonly expiresAt: EpochSeconds | undefined;
   /** What the handler returned, as the row keeps it. */
   readonly result: AttributeValue | undefined;
+  /** See `core/event-warning.ts`. */
+  readonly warnings?: readonly string[] | undefined;
   readonly order: EventOrder | undefined;
   /** The name that the handler gave the change. */
   readonly alsoOnce: ChangeName | undefined;

@@ -20,6 +20,8 @@ export interface InboxRecord {
   readonly processedAt: string | undefined;
   /** What the handler returned, as JSON has it; absent until the event is applied. */
   readonly result: unknown;
+  /** The warnings of the attempt that processed the event. They are also in `result.warnings`, unless the handler set that. */
+  readonly warnings?: readonly string[] | undefined;
   readonly lastError: (FailureSummary & { readonly at: string }) | undefined;
   /** The sequences that superseded the event. */
   readonly conflicts?: readonly SequenceConflict[] | undefined;

@@ -79,6 +79,8 @@ export interface TestOutcome {
   readonly outcome: string;
   /** Why it was queued or parked. */
   readonly reason?: string;
+  /** The warnings of a processed event, such as `outside-query`. Absent if it has none. */
+  readonly warnings?: readonly string[];
   readonly error?: {
     readonly name: string;
     readonly message: string;

@@ -1,3 +1,4 @@
+import { adviceFor } from '../../../lambda/core/event-warning.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry, OutboxTelemetry, Telemetry } from '../../../lambda/core/ports.ts';
@@ -27,7 +28,9 @@ export function createRecorder(
       ...('error' in ended && ended.error !== undefined && { error: ended.error }),
     };
     first ??= summary;
-    const outcome = { ...subject, ...summary };
+    const warnings = ended.kind === 'processed' ? ended.warnings : undefined;
+    for (const warning of warnings ?? []) warn(adviceFor(warning), { source: subject.source, id: subject.id, warning });
+    const outcome = { ...subject, ...summary, ...(warnings !== undefined && { warnings }) };
     outcomes.push(outcome);
     onOutcome(outcome);
   }

@@ -1,0 +1,34 @@
+/**
+ * Warnings that stay with a processed event. A warning never changes the outcome. It is a fixed word, so it can be
+ * logged and returned by a route without exposing the application's data.
+ */
+
+/** What each warning means, and what to do about it. */
+const ADVICE = {
+  'outside-query':
+    "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Use the ambient client that postgres() returns, or wrap the query in outsideTransaction().",
+  'caught-error':
+    'The code caught a SQL error that was not about its data, and the other writes committed. Check whether a write is missing, then fix the cause and replay the event.',
+  'after-commit-failed':
+    "An afterCommit function threw after the writes committed, and is not retried. Find the error in the application's log, and do its work by hand.",
+  'early-response':
+    'The route responded with 202, so it may have continued after the commit. Check that all its writes exist, and make it respond only when it has finished.',
+  'retry-wrote-nothing':
+    "An earlier attempt's writes were rolled back, and this attempt wrote nothing. A duplicate check outside PostgreSQL may have skipped the event. Set that marker in afterCommit(), delete it for this event, and replay the event.",
+  'changed-semantics':
+    "A query joined another part of the route's nested transaction, or a setting outlived its nested transaction. Check the event's writes, and use the transaction's own client inside its callback.",
+  'mark-missing':
+    "The URL used to respond with db.route's mark, but this response had none. A firewall or a sign-in page may have responded instead. Check whether the event was applied, and set exactlyOnce: true.",
+  'query-dropped':
+    "The provider's request had a query string, which forward() does not pass on. If the route needs it, add it to the forwarding URL.",
+  'order-unverified':
+    'Another source had an equal or higher sequence for this resource ID, and the event was applied after waiting 15 minutes. If the sources share resources, it may have overwritten newer state. Check the data, and set order.scope on both.',
+} as const;
+
+/** A warning that this release can raise. */
+export type EventWarning = keyof typeof ADVICE;
+
+/** Also describes a word that this release does not know, because the application may run a later release. */
+export const adviceFor = (warning: string): string =>
+  Object.entries(ADVICE).find(([word]) => word === warning)?.[1] ??
+  'A later release of Oncehook raised this warning. See its manual.';
