@@ -1,6 +1,6 @@
-import { createHash, createHmac } from 'node:crypto';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { signAsTwilio } from '../../lambda/forward/sign-twilio.ts';
 import { adyenSignature, ITEM } from '../../lambda/providers/adyen.ts';
 import { isRecord, setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';
@@ -10,7 +10,6 @@ import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
 import { sslcommerzSignature } from '../../lambda/providers/sslcommerz.ts';
-import { signedParameters } from '../../lambda/providers/twilio.ts';
 import { jsonBody } from './json-body.ts';
 import type { SignedDelivery, Signer } from './signer.ts';
 
@@ -89,22 +88,10 @@ const sslcommerz: CodeSigner = {
 
 const PROOF = ['verify_key', 'verify_sign', 'verify_sign_sha2'];
 
-/** With the account's auth token, by SHA-1; the parameters of a form, or the hash of JSON in the query. */
 const twilio: CodeSigner = {
   rewrites: undefined,
   provesBody: true,
-  sign(token, { body, url: publicUrl = '' }) {
-    const [base = '', ownQuery = ''] = publicUrl.split('?');
-    const isJson = looksLikeJson(Buffer.from(body).toString('utf8'));
-    const bodyHash = `bodySHA256=${createHash('sha256').update(body).digest('hex')}`;
-    const query = [ownQuery, isJson ? bodyHash : ''].filter((part) => part !== '').join('&');
-    const parameters = isJson ? '' : signedParameters(body);
-    if (parameters === undefined) throw new UserError('Cannot sign the body: it has too many parameters');
-
-    const url = query === '' ? base : `${base}?${query}`;
-    const signature = createHmac('sha1', token).update(url).update(parameters).digest('base64');
-    return { body, headers: { 'x-twilio-signature': signature }, query };
-  },
+  sign: (token, { body, url = '' }) => ({ body, ...signAsTwilio(token, url, body) }),
 };
 
 /**

@@ -23,6 +23,7 @@ export function encodeSource(source: Source): string {
     publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
     rules: [...source.rules.keys()],
     ordered: [...source.rules].flatMap(([type, { order }]) => (order === undefined ? [] : type)),
+    forwarded: [...source.rules].flatMap(([type, { isForwarded }]) => (isForwarded === true ? type : [])),
   };
   const json = JSON.stringify(snapshot, (_key, value) => (typeof value === 'function' ? CODE : value));
   // CloudFormation returns non-ASCII characters of a template as question marks.
@@ -36,11 +37,16 @@ export function decodeSource(json: string): Source | undefined {
       v,
       rules,
       ordered = [],
+      forwarded = [],
       ...source
     } = JSON.parse(json, (_key, value) => (value === CODE ? requireCode : value));
     if (v !== VERSION) return undefined;
     const order = { resource: requireCode, sequence: requireCode };
-    const ruleOf = (type: string) => ({ handle: requireCode, ...(ordered.includes(type) && { order }) });
+    const ruleOf = (type: string) => ({
+      handle: requireCode,
+      ...(ordered.includes(type) && { order }),
+      ...(forwarded.includes(type) && { isForwarded: true }),
+    });
     return { ...source, rules: new Map(rules.map((type: string) => [type, ruleOf(type)])) };
   } catch {
     return undefined;

@@ -5,12 +5,12 @@ import { FORWARD_HEADER, type ForwardedAttempt, signForwardHeader } from '../cor
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { PostRequest } from '../core/ports.ts';
 import { type EpochMs, plus, toEpochSeconds } from '../core/time.ts';
-import type { Scheme } from '../providers/engine/scheme.ts';
-import { keysOf } from '../providers/engine/secret-key.ts';
-import { signDelivery, type UnsignedDelivery } from '../providers/engine/sign.ts';
-import { WHSEC } from '../providers/engine/standard-webhooks-scheme.ts';
+import type { AnyPreset } from '../providers/engine/preset.ts';
+import { signDelivery } from '../providers/engine/sign.ts';
 import { inflate } from '../receive/inflate.ts';
+import type { ForwardScheme } from './choose-scheme.ts';
 import type { ForwardSettings } from './options.ts';
+import { signRequest } from './sign-request.ts';
 
 type Headers = PostRequest['headers'];
 type Content = Pick<PostRequest, 'headers' | 'body'>;
@@ -19,7 +19,8 @@ type Content = Pick<PostRequest, 'headers' | 'body'>;
 export interface Route extends Pick<ForwardSettings, 'signature'> {
   /** As the user wrote it, because some schemes sign it. */
   readonly url: string;
-  readonly scheme: Scheme;
+  readonly scheme: ForwardScheme;
+  readonly provider?: Pick<AnyPreset, 'otherSignatures' | 'retryHeaders'>;
   readonly secret: string;
   readonly headers: Headers;
 }
@@ -30,25 +31,28 @@ export async function buildRequest(
   event: InboundEvent,
   attempt: ForwardedAttempt,
   now: EpochMs,
-): Promise<Content> {
+): Promise<Content & Pick<PostRequest, 'url'>> {
   const { scheme, secret, url } = route;
   const content = await contentOf(event, route);
   const idempotencyKey = sha256Hex(`${attempt.generation}#${attempt.key}`);
-  const idHeader = route.signature === 'provider' && scheme.kind !== 'token' ? scheme.idHeader : undefined;
-  const signature = signWithEveryKey(scheme, secret, {
+  const idHeader = route.signature === 'provider' && 'idHeader' in scheme ? scheme.idHeader : undefined;
+  const delivery = {
     id: event.headers[idHeader ?? ''] ?? idempotencyKey,
     // Rounded down, because some verifiers reject a time in the future.
     timestamp: toEpochSeconds(plus(now, -(now % 1000))),
     body: scheme.signs === 'inflated' ? await plainBodyOf(event) : content.body,
     url,
-  });
+  };
+  const signed = signRequest(scheme, secret, delivery);
+  const otherSchemes = route.signature === 'provider' ? (route.provider?.otherSignatures ?? []) : [];
   const headers = asBytes({
     'user-agent': 'oncehook',
     // Test deliveries have no content type, and body parsers skip a request without one.
     ...(/[{[]/.test(String.fromCharCode(content.body[0] ?? 0)) && { 'content-type': 'application/json' }),
     ...content.headers,
+    ...Object.fromEntries(otherSchemes.flatMap((other) => Object.entries(signDelivery(other, secret, delivery)))),
     ...route.headers,
-    ...signature,
+    ...signed.headers,
     'idempotency-key': idempotencyKey,
   });
   // Proxies replace the user agent and consume their own credentials, so the forwarding header covers neither.
@@ -56,26 +60,17 @@ export async function buildRequest(
     ([name]) => name !== 'user-agent' && !Object.hasOwn(route.headers, name),
   );
   const forwarding = signForwardHeader(attempt, { headers: Object.fromEntries(covered), body: content.body }, secret);
-  return { body: content.body, headers: { ...headers, [FORWARD_HEADER]: forwarding } };
+  return { url: signed.url, body: content.body, headers: { ...headers, [FORWARD_HEADER]: forwarding } };
 }
 
-/** A Polar secret can be text or base64, and the route's verifier may try only one of the two keys. */
-function signWithEveryKey(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Headers {
-  const headers = signDelivery(scheme, secret, delivery);
-  const [, key] = keysOf(scheme.secret, secret);
-  if (key === undefined || scheme.kind !== 'hmac' || scheme.format.kind !== 'versioned-list') return headers;
-  const { header = '' } = scheme;
-  const second = signDelivery({ ...scheme, secret: WHSEC }, Buffer.from(key).toString('base64'), delivery);
-  return { ...headers, [header]: `${headers[header]} ${second[header]}` };
-}
-
-async function contentOf(event: InboundEvent, { signature }: Route): Promise<Content> {
+async function contentOf(event: InboundEvent, { signature, provider }: Route): Promise<Content> {
   // A custom preset may keep headers that describe the provider's connection, not this one.
-  const { host: _host, 'content-length': _length, 'content-encoding': _encoding, ...headers } = event.headers;
+  const { host: _host, 'content-length': _length, 'content-encoding': _encoding, ...kept } = event.headers;
+  const headers = asFirstAttempt(kept, provider);
   if (event.itemIndex !== undefined) {
     return {
       headers: { ...headers, 'content-type': 'application/json' },
-      body: Buffer.from(stringifyJson(event.body)),
+      body: Buffer.from(stringifyJson(signature === 'provider' ? [event.body] : event.body)),
     };
   }
   // Standard Webhooks libraries verify text.
@@ -86,6 +81,15 @@ async function contentOf(event: InboundEvent, { signature }: Route): Promise<Con
     body,
   };
 }
+
+/** The provider's retries were attempts to reach Oncehook. A route that skips retries would lose an event it never applied. */
+const asFirstAttempt = (headers: Headers, { retryHeaders = {} }: Route['provider'] = {}): Headers =>
+  Object.fromEntries(
+    Object.entries(headers).flatMap(([name, received]) => {
+      const value = Object.hasOwn(retryHeaders, name) ? retryHeaders[name] : received;
+      return typeof value === 'string' ? [[name, value]] : [];
+    }),
+  );
 
 /** The size limit was enforced when the event was received. */
 async function plainBodyOf({ rawBody, contentEncoding }: InboundEvent): Promise<Uint8Array> {

@@ -1,15 +1,23 @@
 import { FORWARD_HEADER } from '../core/forward/forward-header.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
-import type { Scheme } from '../providers/engine/scheme.ts';
+import type { Scheme, SecretFormat } from '../providers/engine/scheme.ts';
 import { standardWebhooksScheme, WHSEC } from '../providers/engine/standard-webhooks-scheme.ts';
 import type { ForwardSettings } from './options.ts';
 
+/** How forwarded requests are signed. Twilio's signature has no declarative form. */
+export type ForwardScheme =
+  | Scheme
+  | { readonly kind: 'twilio'; readonly header: string; readonly secret: SecretFormat; readonly signs?: undefined };
+
 /** Returns the scheme that signs a preset's forwarded requests, or why its original bytes cannot be re-signed. */
 export function chooseScheme(
-  { scheme, batch }: AnyPreset,
+  { name, scheme, batch }: AnyPreset,
   signature: ForwardSettings['signature'],
-): Scheme | { readonly obstacle: string } {
+): ForwardScheme | { readonly obstacle: string } {
   if (signature === 'standard-webhooks') return standardWebhooksScheme('webhook', WHSEC);
+  // Only Event Streams sends batches, and each entry is signed as a batch of one.
+  if (name === 'twilio' && scheme.kind === 'code')
+    return { kind: 'twilio', header: 'x-twilio-signature', secret: scheme.secret };
   if (batch !== undefined) return { obstacle: 'a delivery can hold several events' };
   if (scheme.kind === 'token') return scheme;
   if (scheme.kind === 'public-key') return { obstacle: 'only the provider has the private key' };
@@ -20,11 +28,11 @@ export function chooseScheme(
 }
 
 /** Whether `forward` or the HTTP client sets this header, so that the `headers` option must not. */
-export function isReservedHeader(name: string, scheme: Scheme): boolean {
+export function isReservedHeader(name: string, scheme: ForwardScheme): boolean {
   if (/^(content-(length|encoding)|transfer-encoding|connection|upgrade|expect|idempotency-key)$/.test(name))
     return true;
   if (name === FORWARD_HEADER || name === scheme.header) return true;
-  if (scheme.kind === 'token') return false;
+  if (scheme.kind === 'token' || scheme.kind === 'twilio') return false;
   const from = scheme.timestamp?.from;
   return name === scheme.idHeader || (typeof from === 'object' && 'header' in from && name === from.header);
 }

@@ -27,8 +27,9 @@ export function createForwardHandler(deps: ForwardDeps, url: Target['url'], sett
     bind(rule, provider) {
       const scheme = chooseScheme(provider, settings.signature);
       if ('obstacle' in scheme) return rule;
-      const handle = handlerWith(forwarding, createForwardStore(deps, { ...settings, url, scheme }));
-      return { ...rule, handle, retryFor: rule.retryFor ?? hours(RETRY_HOURS) };
+      const target = { ...settings, url, scheme: scheme as Target['scheme'], provider };
+      const handle = handlerWith(forwarding, createForwardStore(deps, target));
+      return { ...rule, handle, isForwarded: true, retryFor: rule.retryFor ?? hours(RETRY_HOURS) };
     },
   };
   return handlerWith(forwarding, undefined);

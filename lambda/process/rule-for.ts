@@ -16,7 +16,13 @@ export function ruleFor(source: Source, { types, itemIndex }: Routing): SourceRu
 }
 
 function wildcardFor(source: Source, types: Routing['types']): string | undefined {
-  if (types.some((type) => source.provider.controlTypes?.includes(type))) return undefined;
+  const { controlTypes, forwardedControlTypes } = source.provider;
+  const controlType = types.find((type) => controlTypes?.includes(type));
+  if (controlType !== undefined) {
+    // The route received this message before Oncehook was put in front of it. A wildcard handler expects only events.
+    const forwarding = [...source.rules].flatMap(([key, { isForwarded }]) => (isForwarded === true ? key : []));
+    return forwardedControlTypes?.includes(controlType) ? longestWildcard(forwarding, types) : undefined;
+  }
   // The exact rule applies this change already; a wildcard would apply it a second time.
   const otherForm = otherFormOf(source, types[0]);
   if (otherForm !== undefined && source.rules.has(otherForm)) return undefined;

@@ -34,8 +34,10 @@ export function awsSns(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     id: [{ json: ['MessageId'] }],
     type: [[{ json: ['Type'] }]],
     eventTime: { from: { json: ['Timestamp'] }, unit: 'iso8601' },
+    headers: ['x-amz-sns-message-id', 'x-amz-sns-message-type', 'x-amz-sns-subscription-arn', 'x-amz-sns-topic-arn'],
     deadlineSeconds: 15,
     controlTypes: ['UnsubscribeConfirmation'],
+    forwardedControlTypes: ['UnsubscribeConfirmation'],
     retryHorizonHours: 1,
     redelivers: true,
     handshake: [

@@ -8,7 +8,7 @@ import type { GithubEventType } from './event-types.ts';
  * using the type from `@octokit/webhooks`, each key of `on` selects the type of `event.body`.
  *
  * - Signature: HMAC-SHA256 of the body in `x-hub-signature-256` (`@octokit/webhooks-methods` 6.0.0). The SHA-1 header
- *   is ignored. No timestamp is signed.
+ *   is not verified, but `forward` sends it. No timestamp is signed.
  * - Event ID: the unsigned header `x-github-delivery`, stable across manual redeliveries. A body hash would lose
  *   events: two `workflow_dispatch` events can have equal bodies.
  * - Type: the unsigned header `x-github-event`, with and without `action`: `issues.opened`, then `issues`. `ping` and
@@ -31,11 +31,16 @@ export function github<Event extends NamedPayload = never>(
       format: { kind: 'prefixed', prefix: 'sha256=' },
       secret: CHOSEN_TEXT,
     }),
+    otherSignatures: [
+      hmacScheme({ hash: 'sha1', header: 'x-hub-signature', format: { kind: 'prefixed', prefix: 'sha1=' } }),
+    ],
     body: 'json-or-form-payload',
     id: [{ header: 'x-github-delivery' }],
     type: [[{ header: 'x-github-event' }, { json: ['action'] }], [{ header: 'x-github-event' }]],
     headers: [
       'x-github-delivery',
+      'x-github-enterprise-host',
+      'x-github-enterprise-version',
       'x-github-event',
       'x-github-hook-id',
       'x-github-hook-installation-target-id',
@@ -43,6 +48,7 @@ export function github<Event extends NamedPayload = never>(
     ],
     deadlineSeconds: 10,
     controlTypes: ['ping', 'meta'],
+    forwardedControlTypes: ['meta'],
     retryHorizonHours: 72,
     redelivers: false,
   });

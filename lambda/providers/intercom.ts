@@ -22,6 +22,7 @@ export function intercom(options: NoOptions = {}): ProviderPreset & KnownTypes<I
     id: [{ json: ['id'] }],
     type: [[{ json: ['topic'] }]],
     eventTime: { from: { json: ['created_at'] }, unit: 's' },
+    headers: ['intercom-webhook-subscription-id'],
     deadlineSeconds: 5,
     controlTypes: ['ping'],
     retryHorizonHours: 24,

@@ -28,7 +28,7 @@ export function linear(options: NoOptions = {}): ProviderPreset & KnownTypes<Lin
     ],
     type: [[{ json: ['type'] }, { json: ['action'] }], [{ json: ['type'] }]],
     eventTime: { from: { json: ['createdAt'] }, unit: 'iso8601' },
-    headers: ['linear-delivery', 'linear-event'],
+    headers: ['linear-delivery', 'linear-event', 'linear-timestamp'],
     deadlineSeconds: 5,
     retryHorizonHours: 8,
     redelivers: true,

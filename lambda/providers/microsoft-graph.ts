@@ -46,12 +46,15 @@ export function microsoftGraph(options: NoOptions = {}): ProviderPreset<CodeSche
     },
     type: [[{ json: ['changeType'] }]],
     deadlineSeconds: 3,
-    controlTypes: ['missed', 'reauthorizationRequired', 'subscriptionRemoved'],
+    controlTypes: LIFECYCLE_EVENTS,
+    forwardedControlTypes: LIFECYCLE_EVENTS,
     retryHorizonHours: 4,
     redelivers: true,
     handshake: [{ kind: 'echo-query', method: 'POST', parameter: 'validationToken' }],
   });
 }
+
+const LIFECYCLE_EVENTS = ['missed', 'reauthorizationRequired', 'subscriptionRemoved'];
 
 /** People choose it, and it is compared, not hashed: nobody can guess at it but by asking here. */
 const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 14 };

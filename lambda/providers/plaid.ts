@@ -53,6 +53,7 @@ export function plaid(options: PlaidOptions = {}): ProviderPreset<CodeScheme> {
     eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },
     deadlineSeconds: 10,
     controlTypes: ['ITEM.WEBHOOK_UPDATE_ACKNOWLEDGED'],
+    forwardedControlTypes: ['ITEM.WEBHOOK_UPDATE_ACKNOWLEDGED'],
     retryHorizonHours: 24,
     redelivers: true,
   });

@@ -30,6 +30,8 @@ export function postmark(options: NoOptions = {}): ProviderPreset<CodeScheme> {
     earlierIdRules: [{ version: 1, id: [bounce, delivery, open, change] }],
     type: [named('RecordType')],
     defaultType: 'Inbound',
+    headers: ['x-pm-webhook-event-id', 'x-pm-webhook-trace-id'],
+    retryHeaders: { 'x-pm-retries-remaining': null },
     retryHorizonHours: 11,
     redelivers: true,
   });

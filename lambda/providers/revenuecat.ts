@@ -22,6 +22,7 @@ export function revenueCat(options: NoOptions = {}): ProviderPreset {
     type: [[{ json: ['event', 'type'] }]],
     eventTime: { from: { json: ['event', 'event_timestamp_ms'] }, unit: 'ms' },
     controlTypes: ['TEST'],
+    forwardedControlTypes: ['TEST'],
     tags: pathsUnder(
       'event',
       'app_user_id original_app_user_id transferred_to.* transferred_from.* aliases.*',

@@ -6,7 +6,8 @@ import type { SquareEventType } from './event-types.ts';
 /**
  * Square webhooks. Set `publicUrl` on the source to the exact notification URL.
  *
- * - Signature: HMAC-SHA256 of URL and body (square 46.0.0). The SHA-1 header is ignored. No timestamp is signed.
+ * - Signature: HMAC-SHA256 of URL and body (square 46.0.0). No timestamp is signed. The SHA-1 header is not verified,
+ *   but `forward` sends it.
  * - Event ID `event_id`, type `type`. Order payments and orders by their `version` (unconfirmed).
  * - Timeout 10 s, eleven retries within 24 hours (both unconfirmed).
  *
@@ -17,10 +18,14 @@ export function square(options: NoOptions = {}): ProviderPreset & KnownTypes<Squ
   return definePreset({
     name: 'square',
     scheme: hmacScheme({ header: 'x-square-hmacsha256-signature', encoding: 'base64', signed: ['url', 'body'] }),
+    otherSignatures: [
+      hmacScheme({ hash: 'sha1', header: 'x-square-signature', encoding: 'base64', signed: ['url', 'body'] }),
+    ],
     id: [{ json: ['event_id'] }],
     type: [[{ json: ['type'] }]],
     eventTime: { from: { json: ['created_at'] }, unit: 'iso8601' },
-    headers: ['square-environment', 'square-initial-delivery-timestamp', 'square-retry-number', 'square-retry-reason'],
+    headers: ['square-environment', 'square-initial-delivery-timestamp', 'square-subscription-id', 'square-version'],
+    retryHeaders: { 'square-retry-number': null, 'square-retry-reason': null },
     deadlineSeconds: 10,
     tags: [
       ['data', 'id'],

@@ -30,15 +30,17 @@ export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<Twi
     type: [[{ json: ['subscription', 'type'] }]],
     classify: (body, headers) => (isRevocation(body, headers) ? ['revocation'] : undefined),
     controlTypes: ['revocation'],
+    forwardedControlTypes: ['revocation'],
     eventTime: { from: { header: 'twitch-eventsub-message-timestamp' }, unit: 'iso8601' },
     headers: [
       'twitch-eventsub-message-id',
-      'twitch-eventsub-message-retry',
       'twitch-eventsub-message-timestamp',
       'twitch-eventsub-message-type',
+      'twitch-eventsub-subscription-is-batching-enabled',
       'twitch-eventsub-subscription-type',
       'twitch-eventsub-subscription-version',
     ],
+    retryHeaders: { 'twitch-eventsub-message-retry': '0' },
     retryHorizonHours: 24,
     redelivers: true,
     handshake: [

@@ -211,6 +211,8 @@ export interface BodyVersion {
 export interface SourceRule<Body = unknown> extends EventRule<Body> {
   /** The rule's key in `on`, for error messages. */
   readonly name?: string;
+  /** Whether it sends events to an application's route. */
+  readonly isForwarded?: boolean;
   /** An event with any other API version is parked. */
   readonly version?: BodyVersion;
   /** For a store that calls the user's code itself: turns a function of a consumed message into a handler. */

@@ -23,7 +23,7 @@ type Particulars<AScheme extends Scheme | CodeScheme> = Times &
 
 /**
  * Defines a preset for a provider that `hmac()` cannot describe. `body` defaults to `json` and `successStatus` to 200.
- * Handlers see `content-type`, `user-agent` and `headers`. Write all header names in lower case. The result is deeply
+ * Handlers see `content-type`, `user-agent`, `headers` and `retryHeaders`. Write all header names in lower case. The result is deeply
  * frozen.
  */
 export function definePreset<AScheme extends Scheme | CodeScheme>({
@@ -38,7 +38,7 @@ export function definePreset<AScheme extends Scheme | CodeScheme>({
     body: 'json',
     successStatus: 200,
     ...particulars,
-    headers: [...new Set(['content-type', 'user-agent', ...headers])],
+    headers: [...new Set(['content-type', 'user-agent', ...headers, ...Object.keys(particulars.retryHeaders ?? {})])],
     deadline: deadlineSeconds === undefined ? undefined : seconds(deadlineSeconds),
     retryHorizon: hours(retryHorizonHours),
   };

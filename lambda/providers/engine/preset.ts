@@ -4,7 +4,7 @@ import type { DurationMs } from '../../core/time.ts';
 import type { CodeScheme } from './code-scheme.ts';
 import type { Handshake } from './handshake.ts';
 import type { Location } from './location.ts';
-import type { Scheme } from './scheme.ts';
+import type { HmacScheme, Scheme } from './scheme.ts';
 
 export type { Location };
 
@@ -61,6 +61,8 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   /** Lower case. Appears in messages and selects the samples of `oncehook send`. */
   readonly name: string;
   readonly scheme: AScheme;
+  /** Older signatures that the provider also sends, with the same secret. They are never verified, but `forward` sends them. */
+  readonly otherSignatures?: readonly HmacScheme[];
   readonly body: BodyFormat;
   /** The first location with a value gives the event ID. If none has one, `unnamed` applies. */
   readonly id: readonly IdLocation[];
@@ -91,8 +93,10 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   readonly classify?: (body: unknown, headers: Readonly<Record<string, string>>) => readonly string[] | undefined;
   /** The type of an event that has none. Without it such an event is malformed. */
   readonly defaultType?: string | undefined;
-  /** Types of control messages, such as pings and revocations. Only an exact key in `on` matches them, never a wildcard. */
+  /** Types of control messages, such as pings and revocations. A wildcard handler never gets them; an exact key in `on` does. */
   readonly controlTypes?: readonly string[];
+  /** Those of `controlTypes` that an application acts on, such as revocations. A wildcard that forwards passes them on. */
+  readonly forwardedControlTypes?: readonly string[];
   /**
    * Body paths of the default history tags, such as customer and order IDs. `*` is every member of an array or object. The
    * first five distinct values are kept. A source's `tags` replaces all defaults.
@@ -121,6 +125,11 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   readonly split?: (entries: readonly unknown[]) => readonly unknown[];
   /** Lower-case names of the headers that handlers see and queues keep. Never list one that authenticates. */
   readonly headers: readonly string[];
+  /**
+   * Headers that describe the provider's own retries, each with its value on a first attempt, or `null` if it is
+   * absent then. `forward` sends that instead, because a route may skip what looks like a retry.
+   */
+  readonly retryHeaders?: Readonly<Record<string, string | null>>;
   /** HTTP status of a successful response. */
   readonly successStatus: 200 | 204;
   /** A fixed body for successful responses, in place of the JSON outcome. */

@@ -1,4 +1,5 @@
 import { onTestFinished } from 'vitest';
+import { signsUrl } from '../../../lambda/authoring/define-sources.ts';
 import { verifyForwardHeader } from '../../../lambda/core/forward/forward-header.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { forward } from '../../../lambda/entry/forward.ts';
@@ -8,6 +9,10 @@ import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
 import { type Respond, type RouteRequest, startRoute } from '../../support/route-server.ts';
 
 export const SECRET = `whsec_${Buffer.alloc(32, 7).toString('base64')}`;
+
+/** The source option that a provider needs if it signs the URL. */
+export const publicUrlFor = (provider: AnyPreset) =>
+  signsUrl(provider) ? { publicUrl: 'https://hooks.example/webhooks/shop' } : {};
 
 interface Setup {
   readonly provider?: AnyPreset;
@@ -25,7 +30,10 @@ export async function aForwarder(
 ) {
   const route = await startRoute(respond);
   const handle = forward(url === undefined ? route.url : () => url(route.url), { secret: 'app', ...options });
-  const sources = defineSources({ shop: { provider, on: { '*': { ...rule, handle } } } }, hooks);
+  const sources = defineSources(
+    { shop: { provider, ...publicUrlFor(provider), on: { '*': { ...rule, handle } } } },
+    hooks,
+  );
   const receiver = await testReceiver({ sources, secrets: { app: SECRET, ...secrets } });
   onTestFinished(async () => void (await Promise.all([receiver.close(), route.close()])));
   return { ...route, receiver, send: (id = 'evt_1') => receiver.send('shop', { id, type: 'invoice.paid' }) };
