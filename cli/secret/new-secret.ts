@@ -1,4 +1,5 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
+import { ASSIGNMENT, describePasteMistake } from '../../lambda/core/pasted-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
@@ -57,17 +58,10 @@ export function requireUsable(format: SecretFormat, secret: string, isVerbatim: 
   }
 }
 
-/** A line of a .env, YAML or JSON file. A trailing `=` is base64 padding, unless it follows an upper-case variable name. */
-const ASSIGNMENT =
-  /^\s*(?:(?:#\s*)?(?:export\s+|set\s+|\$env:)?"?[A-Za-z_][\w.-]*"?(?:\s*=\s*[^=\s]|: )|[A-Z]+(?:_[A-Z0-9]+)+=$)/;
-
 /** Why a usable secret is weak, or probably not the provider's. Completes "The secret …". */
 export function describeMistake(format: SecretFormat, secret: string): string | undefined {
-  if (ASSIGNMENT.test(secret)) return 'looks like a variable assignment (NAME=value)';
-  if (/\s#/.test(secret)) return 'seems to end with a comment (# …)';
-  if (/[•●…]|\*{4}/.test(secret)) return 'looks masked or truncated';
-  const residue = residueOf(secret);
-  if (residue !== undefined) return `has ${residue}`;
+  const mistake = describePasteMistake(secret);
+  if (mistake !== undefined) return mistake;
   if (examineSecret(format, secret) === 'too_short') return `is shorter than ${format.minKeyBytes} bytes`;
   return hasShape(format, secret) ? undefined : `has the wrong format: expected ${format.shape?.description}`;
 }

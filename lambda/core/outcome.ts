@@ -40,6 +40,10 @@ export type ParkReason =
   | 'stale-read'
   /** The handler commits to another database, which could not be reached to check whether it did. */
   | 'possibly-applied'
+  /** With `exactlyOnce`, a 2xx response lacked the mark of `db.route`, so the route may or may not have run. */
+  | 'unconfirmed'
+  /** It waited for its route for 24 hours, or a longer `retryFor`, and no request ever carried it. */
+  | 'not-sent'
   /** No source of that name is defined any more. */
   | 'unknown-source'
   /** None of its types has a handler, and it was queued all the same: it had one then, or such events are kept. */

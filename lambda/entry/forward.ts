@@ -13,7 +13,7 @@ import { type ForwardOptions, readForwardOptions } from '../forward/options.ts';
  * provider's format. A 2xx response finishes the event. Anything else is retried, by default for 20 hours.
  *
  * Provider duplicates never reach the route, but a failed or unanswered request is repeated. Wrap the route in
- * `db.route` to apply its SQL writes exactly once.
+ * `db.route` and set `exactlyOnce` to apply its SQL writes exactly once.
  *
  * @param url The route's URL, or a function that returns it if it is known only after deployment.
  * @example

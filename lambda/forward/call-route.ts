@@ -1,63 +1,50 @@
-import { type CircuitBreaker, createCircuitBreaker } from '../core/circuit-breaker.ts';
 import { RECORD_LIFE } from '../core/forward/record-life.ts';
-import type { Clock, HttpPost } from '../core/ports.ts';
-import { between, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
+import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
 import { retrySoon } from '../process/verdict.ts';
-import type { Scheme } from '../providers/engine/scheme.ts';
-import { decodeSecret } from '../providers/engine/secret-key.ts';
-import { buildRequest, type Route } from './build-request.ts';
-import { parseDestination } from './destination.ts';
-import { forwardFailed } from './explain-failure.ts';
-import type { ForwardSettings } from './options.ts';
+import { buildRequest } from './build-request.ts';
+import { probeFailureOf, sendProbe } from './probe.ts';
+import { markOf } from './response-origin.ts';
 import { mayStillRun, verdictOf } from './response-verdict.ts';
+import { stateOf } from './route-state.ts';
+import { summarizeResponse } from './summarize-response.ts';
+import { CONNECT_SECONDS, type ForwardDeps, resolveTarget, type Target } from './target.ts';
 
-/** The adapters that forwarding needs besides those of the attempt. */
-export interface ForwardDeps {
-  readonly post: HttpPost;
-  readonly secret: (key: string) => Promise<string>;
-  /** For signed times, which the route compares with its own clock. A test receiver's clock skips ahead. */
-  readonly wallClock: Pick<Clock, 'now'>;
-}
-
-/** Where and how one rule forwards its events. */
-export interface Target extends ForwardSettings {
-  readonly url: string | (() => string | undefined);
-  readonly scheme: Scheme;
-}
-
-/** Allows one retransmitted SYN. */
-const CONNECT_SECONDS = 3;
-
-/** Long enough to move a backlog out of the way, and short enough not to outlast a restart by much. */
-const SKIP_SECONDS = 10;
+export type { ForwardDeps, Target };
 
 /** Reserved at the end of the invocation for recording the result. */
 const FINISH_SECONDS = 1;
 
-/** By URL, so that rules which share a route share its state. */
-const breakers = new Map<string, CircuitBreaker<unknown>>();
-
-/** Posts the event once, unless its URL has just failed. @throws If the URL or a secret is unusable. */
+/** Posts the event once, unless its URL has just failed or is not proven. @throws If the URL or a secret is unusable. */
 export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Promise<RunResult> {
   const {
     claim,
     invocation,
     deps: { clock, chance },
   } = run;
-  const url = (typeof target.url === 'function' ? target.url() : target.url) ?? '';
-  const { href, host } = parseDestination(url, target.allowPrivateNetwork);
-  const breaker = breakers.get(href) ?? createCircuitBreaker<unknown>(seconds(SKIP_SECONDS));
-  breakers.set(href, breaker);
-  const skipped = breaker.check(clock.now());
-  if (skipped !== undefined) return { verdict: { kind: 'unavailable', error: skipped.cause } };
+  const resolved = await resolveTarget(deps, target);
+  const { href, route, names } = resolved;
+  const state = stateOf(resolved.key);
+  const skipped = state.outage.check(clock.now());
+  if (skipped !== undefined) return { verdict: { kind: 'unavailable', error: skipped.cause }, isUnsent: true };
 
-  const route = { ...target, url, ...(await readSecrets(deps, target)) };
+  const timeLeft = (): number => between(clock.now(), invocation.endsAt) - seconds(FINISH_SECONDS);
+  const timeoutWithin = (limit: number): DurationMs => milliseconds(Math.min(seconds(target.timeoutSeconds), limit));
   await run.recorded;
-  const timeLeft = between(clock.now(), invocation.endsAt) - seconds(FINISH_SECONDS);
+  if (target.exactlyOnce && timeLeft() > 0) {
+    const error = await state.prove(clock.now, async () => {
+      // Half of the time is kept for the event.
+      const timeout = timeoutWithin(Math.ceil(timeLeft() / 2));
+      return probeFailureOf(await sendProbe(deps, resolved, timeout, invocation.signal), names);
+    });
+    if (error !== undefined) return { verdict: { kind: 'unavailable', error }, isUnsent: true };
+  }
+  const remaining = timeLeft();
   // A worker that resumes after its lease must not call the route: another may have finished the event.
-  if (timeLeft <= 0) return { verdict: retrySoon('TooLittleTime', 'Too little time was left to forward the event.') };
-  const timeout = milliseconds(Math.min(seconds(target.timeoutSeconds), timeLeft));
+  if (remaining <= 0)
+    return { verdict: retrySoon('TooLittleTime', 'Too little time was left to forward the event.'), isUnsent: true };
+
+  const timeout = timeoutWithin(remaining);
   const now = deps.wallClock.now();
   const attempt = {
     key: claim.event.key,
@@ -74,40 +61,15 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
     wantsDetails: true,
     signal: invocation.signal,
   });
-  const verdict = verdictOf(response, {
-    host,
-    secret: target.secret,
-    now: deps.wallClock.now(),
-    random: chance.random(),
-  });
+  run.context.onResponse?.(summarizeResponse(response), claim.attempts);
+  state.observe(response, clock.now());
+  const { exactlyOnce } = target;
+  const verdict = verdictOf(response, { ...names, exactlyOnce, now: deps.wallClock.now(), random: chance.random() });
+  if (verdict.kind === 'applied' && markOf(response) === undefined && state.hasSentMark())
+    run.warnings.add('mark-missing');
+  const isUnsent = response.kind === 'no-answer' && response.isUnsent === true;
   // A reset connection fails fast and can be specific to one request, so it does not affect other events.
-  const isDown = response.kind === 'no-answer' && (response.isUnsent === true || response.reason !== 'ECONNRESET');
-  if (isDown && 'error' in verdict) breaker.trip(clock.now(), verdict.error);
-  return { verdict, leavesLock: mayStillRun(response) };
-}
-
-async function readSecrets(deps: ForwardDeps, target: Target): Promise<Pick<Route, 'secret' | 'headers'>> {
-  // A secret that was stored from a file usually ends in a newline.
-  const read = async (key: string): Promise<string> => {
-    try {
-      return (await deps.secret(key)).replace(/\r?\n$/, '');
-    } catch (cause) {
-      throw Object.assign(forwardFailed(`Cannot read the secret "${key}". Check that it exists and has a value.`), {
-        cause,
-      });
-    }
-  };
-  const [secret, headers] = await Promise.all([
-    read(target.secret),
-    Promise.all(
-      Object.entries(target.headers).map(async ([name, value]) => [
-        name,
-        typeof value === 'string' ? value : await read(value.secret),
-      ]),
-    ),
-  ]);
-  if (decodeSecret(target.scheme.secret, secret) !== undefined) return { secret, headers: Object.fromEntries(headers) };
-  throw forwardFailed(
-    `The secret "${target.secret}" is empty or not ${target.scheme.secret.encoding}. Set it to the value that the route verifies with.`,
-  );
+  const isDown = response.kind === 'no-answer' && (isUnsent || response.reason !== 'ECONNRESET');
+  if (isDown && 'error' in verdict) state.outage.trip(clock.now(), verdict.error);
+  return { verdict, leavesLock: mayStillRun(response), isUnsent };
 }

@@ -1,34 +1,74 @@
-/** Error messages of forwarding. They name the host only: a path, a query or a response body may hold secrets. */
+/**
+ * Error messages of forwarding. They name the host only: a path, a query or a response body may hold secrets. An inbox
+ * row keeps 300 characters, so the likeliest cause comes first.
+ */
 import type { RouteMark } from '../core/forward/route-mark.ts';
-import type { PostAnswer } from '../core/ports.ts';
+import { isDelivered, type PostAnswer } from '../core/ports.ts';
+import { firewallOf, markOf } from './response-origin.ts';
 
 /** What an error message may say about a route. */
 export interface RouteNames {
   readonly host: string;
   /** The key of the signing secret. */
   readonly secret: string;
+  /** What looks wrong with the secret's value. It is mentioned only after a rejection, because it may be valid. */
+  readonly secretMistake?: string | undefined;
+  /** Whether the URL has a character that was probably pasted by accident. */
+  readonly isUrlSuspect?: boolean;
 }
 
 /** It has no stack, because no frame is in the user's code. */
 export const forwardFailed = (message: string): Error =>
   Object.assign(new Error(message), { name: 'ForwardFailed', stack: '' });
 
-/** Says what happened and what to check. */
-export function explainFailure(
-  response: PostAnswer,
-  mark: RouteMark | undefined,
-  { host, secret }: RouteNames,
-): string {
+/** Says what happened to an event's request, and what to check. */
+export function explainFailure(response: PostAnswer, names: RouteNames): string {
+  const { host } = names;
   if (response.kind === 'no-answer')
     return `No response from ${host} (${response.reason}). ${adviceForCode(response.reason)}`;
-  const advice = mark === undefined ? adviceForStatus(response.status, secret) : adviceForMark(mark, secret);
-  return `${host} responded with ${response.status}. ${advice}`;
+  return `${host} responded with ${response.status}. ${adviceForOrigin(response, names) ?? adviceForStatus(response.status, names)}`;
 }
+
+/** Says why a probe did not find a working `db.route`. */
+export function explainProbeFailure(response: PostAnswer, names: RouteNames): string {
+  const { host } = names;
+  if (response.kind === 'no-answer')
+    return `No response from ${host} to the probe (${response.reason}). ${adviceForCode(response.reason)}`;
+  const start = `${host} responded to the probe with ${response.status}`;
+  const advice = adviceForOrigin(response, names);
+  if (advice !== undefined) return `${start}. ${advice}`;
+  if (isDelivered(response))
+    return `${start}, but without db.route's mark. It is a catch-all, sign-in or maintenance page, or a route that does not verify signatures.${pastedUrl(names)}`;
+  return isRejection(response.status)
+    ? `${start}, but without db.route's mark. Wrap the route in db.route, and verify the provider's signature inside the wrapped handler, not in middleware. Check that no login or firewall blocks it.`
+    : `${start}. ${adviceForStatus(response.status, names)}`;
+}
+
+/** Says why an event that got a 2xx without the mark is parked. */
+export const explainUnconfirmed = (status: number, { host }: RouteNames): string =>
+  `${host} responded with ${status}, but without db.route's mark, so the route may or may not have run. If your data shows that it did, discard the event. Otherwise run dlq redrive --process-unconfirmed.`;
+
+/** Whether a status is one with which routes commonly reject a signature. */
+export const isRejection = (status: number): boolean => [400, 401, 403].includes(status);
 
 const SEE_LOG = "See the application's log.";
 
-const checkSecret = (key: string): string =>
-  `Check that the secret "${key}" holds the value that the route verifies with`;
+const SEE_HOSTS = 'See docs/guides/hosts.md.';
+
+const checkSecret = ({ secret, secretMistake }: RouteNames): string =>
+  secretMistake === undefined
+    ? `Check that the secret "${secret}" holds the value that the route verifies with.`
+    : `The secret "${secret}" ${secretMistake}. Check that it holds the value that the route verifies with.`;
+
+const pastedUrl = ({ isUrlSuspect }: RouteNames): string =>
+  isUrlSuspect === true ? ' The URL has a space, quote, invisible character or final punctuation mark.' : '';
+
+function adviceForOrigin(response: PostAnswer, names: RouteNames): string | undefined {
+  const mark = markOf(response);
+  if (mark !== undefined) return adviceForMark(mark, response, names);
+  const firewall = firewallOf(response);
+  return firewall && `${firewall.name} stopped the request (${firewall.header}). ${firewall.advice} ${SEE_HOSTS}`;
+}
 
 function adviceForCode(code: string): string {
   switch (code) {
@@ -39,6 +79,10 @@ function adviceForCode(code: string): string {
       return 'The route may still be running. If it is slow, raise timeoutSeconds and workTimeoutSeconds.';
     case 'ECONNRESET':
       return `The connection was closed. ${SEE_LOG}`;
+    case 'HPE_HEADER_OVERFLOW':
+      return "The response's headers exceed 128 KiB. The route may have run.";
+    case 'ENOTFOUND':
+      return "The host name does not exist, or has no address that Lambda can reach. Check the URL's spelling.";
     case 'ERR_INVALID_CHAR':
       return 'A header has a line break or another control character. Check the secrets in `headers`.';
     default:
@@ -48,18 +92,43 @@ function adviceForCode(code: string): string {
   }
 }
 
-function adviceForStatus(status: number, secret: string): string {
+function adviceForStatus(status: number, names: RouteNames): string {
   if (status >= 300 && status < 400)
-    return 'Redirects are not followed. Use the final URL (check www and the trailing slash), and exempt it from login.';
-  if (status === 404 || status === 405) return "Check the URL's path, and that the route accepts POST.";
-  return [400, 401, 403].includes(status)
-    ? `${checkSecret(secret)}, and that no login or firewall blocks it.`
-    : SEE_LOG;
+    return `Redirects are not followed. Use the final URL (check www and the trailing slash), and exempt it from login.${pastedUrl(names)}`;
+  switch (status) {
+    case 400:
+    case 422:
+      return names.secretMistake === undefined
+        ? `${SEE_LOG} If the route rejects types that it does not handle, list its types instead of '*'. ${checkSecret(names)}`
+        : `${checkSecret(names)} ${SEE_LOG}`;
+    case 401:
+    case 403:
+      return `${checkSecret(names)} A login, firewall or IP allowlist can also block the request. ${SEE_HOSTS}`;
+    case 404:
+    case 405:
+      return `Check the URL's path, and that the route accepts POST.${pastedUrl(names)}`;
+    case 413:
+      return "The body exceeds a size limit. Raise the limit of the proxy or of the route's body parser.";
+    case 415:
+      return "The route does not accept the provider's content type or encoding. Check its body parser.";
+    case 429:
+      return `A rate limit was exceeded. Exempt the route from it, or lower workConcurrency. ${SEE_HOSTS}`;
+    case 502:
+    case 503:
+    case 504:
+      return `A gateway could not reach the application, or it is overloaded or too slow. ${SEE_LOG}`;
+    default:
+      // Some routes let a verifier's exception become a 500.
+      return status === 500 && names.secretMistake !== undefined ? `${SEE_LOG} ${checkSecret(names)}` : SEE_LOG;
+  }
 }
 
-function adviceForMark(mark: RouteMark, secret: string): string {
+function adviceForMark(mark: RouteMark, response: PostAnswer, names: RouteNames): string {
   const word = 'reason' in mark ? mark.reason : mark.kind;
-  if (word === 'wrong-secret') return `db.route rejected the signature. ${checkSecret(secret)}.`;
+  if (word === 'wrong-secret') return `db.route rejected the signature. ${checkSecret(names)}`;
+  // The route's own rejection has the same causes with and without db.route, apart from the firewall.
+  if (word === 'rolled-back' && response.kind === 'answered' && [400, 413, 415, 422].includes(response.status))
+    return `db.route rolled back. ${adviceForStatus(response.status, names)}`;
   return `db.route ${Object.hasOwn(MARKS, word) ? MARKS[word] : `reported "${word}". ${SEE_LOG}`}`;
 }
 

@@ -10,7 +10,8 @@ import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { toFailure } from '../process/handle.ts';
 import { runAround } from '../process/hooks.ts';
 import type { Run, RunResult, Store } from '../process/store.ts';
-import { callRoute, type ForwardDeps, type Target } from './call-route.ts';
+import { callRoute } from './call-route.ts';
+import type { ForwardDeps, Target } from './target.ts';
 
 const PRUNED =
   'The event was first forwarded about 30 days ago or more, so the application may have applied it and deleted its record. Check your data, then discard it, or run `oncehook inbox clear` and redrive it.';
@@ -20,7 +21,7 @@ export const createForwardStore = (deps: ForwardDeps, target: Target): Store => 
   name: 'forward',
   // The route can be asked about an earlier commit only by sending the event.
   findEarlierCommit: async ({ claim, deps: { clock } }) =>
-    mayBePruned(claim, clock.now())
+    claim.isUnsent !== true && mayBePruned(claim, clock.now())
       ? { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message: PRUNED } }
       : undefined,
   runOnce: (run) => insideHook(run, () => callRoute(deps, target, run).catch(failed)),

@@ -6,6 +6,15 @@ export interface ForwardOptions {
   /** The key, in the construct's `secrets` prop, of the signing secret that the application verifies with. */
   readonly secret: string;
   /**
+   * Finishes an event only when `db.route` confirms it. Events wait until a probe shows that the URL has `db.route`.
+   * An event that gets a 2xx from anything else, such as a sign-in page, is parked as `unconfirmed`.
+   *
+   * Enable it after every instance of the application has `db.route`, and disable it before you roll that back.
+   *
+   * @default false
+   */
+  readonly exactlyOnce?: boolean;
+  /**
    * The signature format. Choose `standard-webhooks` for a preset that cannot be re-signed. It needs a base64 secret,
    * with or without `whsec_`, and posts each entry of a batch as its own JSON request.
    *
@@ -44,6 +53,7 @@ export function readForwardOptions(options: unknown): ForwardSettings {
       ),
       isPrivate: true,
     },
+    exactlyOnce: oneOf<boolean>(false, true),
     signature: oneOf('provider', 'standard-webhooks'),
     headers: {
       ...withDefault(

@@ -1,11 +1,12 @@
-import { decodeRouteMark, ROUTE_MARK_HEADER } from '../core/forward/route-mark.ts';
+import { ROUTE_MARK_HEADER } from '../core/forward/route-mark.ts';
 import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { isDelivered, type PostAnswer } from '../core/ports.ts';
 import { type EpochMs, hours, milliseconds } from '../core/time.ts';
 import { readRetryAfter } from '../deliver/next-attempt.ts';
 import { encodeResult } from '../process/unit-of-work.ts';
 import { type Rerun, staleEpoch, type Verdict } from '../process/verdict.ts';
-import { explainFailure, forwardFailed, type RouteNames } from './explain-failure.ts';
+import { explainFailure, explainUnconfirmed, forwardFailed, type RouteNames } from './explain-failure.ts';
+import { firewallOf, markOf } from './response-origin.ts';
 
 /** Spreads the retries of a burst that `db.route` turned away. */
 const BUSY_SECONDS = 3;
@@ -13,22 +14,28 @@ const BUSY_SECONDS = 3;
 /** Decides what the route's response, or its absence, means for the event. */
 export function verdictOf(
   response: PostAnswer,
-  call: RouteNames & { readonly now: EpochMs; readonly random: number },
+  call: RouteNames & { readonly exactlyOnce: boolean; readonly now: EpochMs; readonly random: number },
 ): Verdict | Rerun {
   if (response.kind === 'no-answer') {
-    return { kind: 'failed', error: forwardFailed(explainFailure(response, undefined, call)) };
+    return { kind: 'failed', error: forwardFailed(explainFailure(response, call)) };
   }
   const { status } = response;
-  const mark = decodeRouteMark(response.headers?.[ROUTE_MARK_HEADER]);
+  const mark = markOf(response);
+  const isUnmarkedSuccess = isDelivered(response) && mark === undefined && firewallOf(response) === undefined;
+  // A retry could apply the event again, and finishing it could lose it.
+  if (isUnmarkedSuccess && call.exactlyOnce) {
+    const error = { name: 'Unconfirmed', message: explainUnconfirmed(status, call) };
+    return { kind: 'park', reason: 'unconfirmed', error };
+  }
   // Middleware can turn a failure into a 2xx, so a mark must agree with the status.
-  if (isDelivered(response) && (mark === undefined || mark.kind === 'applied' || mark.kind === 'already-applied')) {
+  if (isUnmarkedSuccess || (isDelivered(response) && (mark?.kind === 'applied' || mark?.kind === 'already-applied'))) {
     const result = encodeResult({ status, guarantee: mark === undefined ? 'at-least-once' : 'exactly-once' });
     return { kind: 'applied', output: { result, messages: [], alsoOnce: undefined } };
   }
 
   if (mark?.kind === 'lower-epoch') return staleEpoch(mark.epoch, {});
 
-  const error = forwardFailed(explainFailure(response, mark, call));
+  const error = forwardFailed(explainFailure(response, call));
   if (mark?.kind === 'busy') return { kind: 'retry-later', error, seconds: 1 + Math.floor(call.random * BUSY_SECONDS) };
   if (mark?.kind === 'database-unavailable')
     return { kind: 'unavailable', error: Object.assign(error, { name: DATABASE_UNAVAILABLE }) };

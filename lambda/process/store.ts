@@ -50,6 +50,8 @@ export interface RunResult extends Partial<Pick<AttemptMeasures, 'handler' | 'co
   readonly verdict: Verdict | Rerun;
   /** Skips the release of the lock: the commit released it, or the handler may still be running elsewhere. */
   readonly leavesLock?: boolean;
+  /** Set if no request carried the event during this run. */
+  readonly isUnsent?: boolean;
 }
 
 /** Runs handlers and commits their work. A store reports what happened; it never releases, parks or queues an event. */

@@ -30,7 +30,22 @@ export interface ForwardedAttempt {
   readonly deadline: EpochMs;
   /** When the application may delete its record of the event. */
   readonly recordExpiresAt: EpochSeconds;
+  /** Set by {@link probeAttempt}. */
+  readonly probe?: true | undefined;
 }
+
+/**
+ * What a probe sends in place of an event. Its deadline of 0 makes a `db.route` that does not know probes reject it
+ * as expired, which proves the wrapping and the secret without running the route. The probe's real deadline is in
+ * `recordExpiresAt`. No event has its key, because source names have no colon.
+ */
+export const probeAttempt = (deadline: EpochMs): ForwardedAttempt => ({
+  key: 'probe:#',
+  generation: 0,
+  deadline: epochMs(0),
+  recordExpiresAt: toEpochSeconds(deadline),
+  probe: true,
+});
 
 /** Why a forwarding header was rejected. `altered` means that it is authentic, but the request has changed. */
 export type HeaderRejection = 'missing' | 'malformed' | 'unknown-version' | 'wrong-secret' | 'expired' | 'altered';
@@ -42,7 +57,7 @@ export type HeaderVerdict =
 
 /** Returns the header's value. It covers `attempt`, the body and all of `headers`, whose names must be lowercase. */
 export function signForwardHeader(
-  { key, generation, lock, deadline, recordExpiresAt }: ForwardedAttempt,
+  { key, generation, lock, deadline, recordExpiresAt, probe }: ForwardedAttempt,
   request: { readonly headers: Readonly<Record<string, string>>; readonly body: Uint8Array },
   secret: string,
 ): string {
@@ -54,6 +69,7 @@ export function signForwardHeader(
     epoch: lock?.epoch,
     deadline: Math.floor(deadline),
     recordExpiresAt,
+    probe,
     headers: names.join(' '),
     headersHash: hashHeaders(names, (name) => request.headers[name]),
     bodyHash: sha256(request.body),

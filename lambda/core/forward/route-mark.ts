@@ -6,11 +6,14 @@
 /** The name of the response header. */
 export const ROUTE_MARK_HEADER = 'oncehook-route';
 
-const PLAIN_KINDS = ['applied', 'already-applied', 'rolled-back', 'busy', 'database-unavailable'] as const;
+const PLAIN_KINDS = ['applied', 'already-applied', 'rolled-back', 'busy', 'database-unavailable', 'ready'] as const;
 
-/** What `db.route` did with a request. Only `applied` and `already-applied` come with a 2xx status. */
+/** What `db.route` did with a request. Only `applied`, `already-applied` and `ready` come with a 2xx status. */
 export type RouteMark =
-  /** `rolled-back`: the route threw or returned another status. `busy`: too many transactions, or lock contention. */
+  /**
+   * `rolled-back`: the route threw or returned another status. `busy`: too many transactions, or lock contention.
+   * `ready`: the response to a probe, if the tables are usable.
+   */
   | { readonly kind: (typeof PLAIN_KINDS)[number] }
   /** The database has seen a higher epoch for the lock key. `epoch` is the stored one. */
   | { readonly kind: 'lower-epoch'; readonly epoch: number }

@@ -33,6 +33,10 @@ export interface Claim extends RetryTimes {
   readonly clears?: InboxRow['clears'];
   /** Set if the event may duplicate one stored under an earlier ID rule. It is then parked without running the handler. */
   readonly ambiguity?: FailureSummary | undefined;
+  /** Set if a route may have applied the event without confirming it. It is then parked without another request. */
+  readonly unconfirmed?: FailureSummary | undefined;
+  /** Set while it is certain that no attempt, including this one, has passed the event to its store. */
+  readonly isUnsent?: boolean | undefined;
   /** The topics of the messages that the event committed before it was replayed. */
   readonly topics?: readonly string[] | undefined;
   /** The `serialize` lock, once it is taken. */

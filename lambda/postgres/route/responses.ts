@@ -10,6 +10,7 @@ export type RouteLog = Pick<Console, 'warn' | 'error'>;
 
 const STATUS: Readonly<Record<RouteMark['kind'], number>> = {
   applied: 200,
+  ready: 200,
   'already-applied': 200,
   rejected: 401,
   'lower-epoch': 409,

@@ -1,0 +1,25 @@
+/** Recognizes what copying and pasting adds to a value. A result never quotes the value. */
+
+/** A text in straight or typographic quotes. The group is the text. */
+export const QUOTED = /^["'`“”‘’„](.*)["'`“”‘’]$/su;
+
+/** A line of a .env, YAML or JSON file. A trailing `=` is base64 padding, unless it follows an upper-case variable name. */
+export const ASSIGNMENT =
+  /^\s*(?:(?:#\s*)?(?:export\s+|set\s+|\$env:)?"?[A-Za-z_][\w.-]*"?(?:\s*=\s*[^=\s]|: )|[A-Z]+(?:_[A-Z0-9]+)+=$)/;
+
+/** Names what seems to have been copied by accident, or returns `undefined`. */
+export function residueOf(text: string): string | undefined {
+  if (/\p{Cf}/u.test(text)) return 'invisible characters';
+  if (QUOTED.test(text.trim())) return 'surrounding quotes';
+  return text === text.trim() ? undefined : 'leading or trailing whitespace';
+}
+
+/** Why a secret was probably pasted wrongly. Completes "The secret …". */
+export function describePasteMistake(secret: string): string | undefined {
+  if (/^\s*\{\s*".*\}\s*$/s.test(secret)) return 'is a JSON object instead of a plaintext value';
+  if (ASSIGNMENT.test(secret)) return 'looks like a variable assignment (NAME=value)';
+  if (/\s#/.test(secret)) return 'seems to end with a comment (# …)';
+  if (/[•●…]|\*{4}/.test(secret)) return 'looks masked or truncated';
+  const residue = residueOf(secret);
+  return residue === undefined ? undefined : `has ${residue}`;
+}

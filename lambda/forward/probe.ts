@@ -1,0 +1,49 @@
+/** The probe: a request without an event or a provider's signature, which asks whether a URL has a working `db.route`. */
+import { FORWARD_HEADER, probeAttempt, signForwardHeader } from '../core/forward/forward-header.ts';
+import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
+import type { PostAnswer } from '../core/ports.ts';
+import { type DurationMs, plus, seconds } from '../core/time.ts';
+import { explainProbeFailure, forwardFailed, type RouteNames } from './explain-failure.ts';
+import { markOf } from './response-origin.ts';
+import { CONNECT_SECONDS, type ForwardDeps, type ResolvedTarget } from './target.ts';
+
+/** Valid JSON, so that a body parser in front of `db.route` lets it pass. */
+const BODY = '{"oncehook":"probe"}';
+
+/** Sends one probe. */
+export function sendProbe(
+  deps: ForwardDeps,
+  { href, route }: ResolvedTarget,
+  timeout: DurationMs,
+  signal: AbortSignal,
+): Promise<PostAnswer> {
+  const body = Buffer.from(BODY);
+  const attempt = probeAttempt(plus(deps.wallClock.now(), timeout));
+  const headers = {
+    'user-agent': 'oncehook',
+    'content-type': 'application/json',
+    ...Object.fromEntries(Object.entries(route.headers).map(([n, v]) => [n, Buffer.from(v).toString('latin1')])),
+    [FORWARD_HEADER]: signForwardHeader(attempt, { headers: {}, body }, route.secret),
+  };
+  return deps.post({
+    url: href,
+    headers,
+    body,
+    timeout,
+    connectTimeout: seconds(CONNECT_SECONDS),
+    wantsDetails: true,
+    signal,
+  });
+}
+
+/**
+ * Why events must not be sent after this response to a probe, or `undefined` if they may. `db.route` verifies the
+ * secret before it reports `busy`, or, in release 0.2, rejects the probe as expired.
+ */
+export function probeFailureOf(response: PostAnswer, names: RouteNames): Error | undefined {
+  const mark = markOf(response);
+  if (mark?.kind === 'ready' || mark?.kind === 'busy') return undefined;
+  if (mark?.kind === 'rejected' && mark.reason === 'expired') return undefined;
+  const error = forwardFailed(explainProbeFailure(response, names));
+  return mark?.kind === 'database-unavailable' ? Object.assign(error, { name: DATABASE_UNAVAILABLE }) : error;
+}

@@ -1,0 +1,72 @@
+/**
+ * What one function instance knows about a route from its responses.
+ *
+ * With `exactlyOnce`, an event is sent only while the route is proven: its last response had `db.route`'s mark, and is
+ * less than a minute old. Otherwise the event waits for a probe. A route without `db.route` therefore gets no event,
+ * and when a page replaces the route, only the events that were already on their way become unconfirmed.
+ */
+import { type CircuitBreaker, createCircuitBreaker } from '../core/circuit-breaker.ts';
+import type { PostAnswer } from '../core/ports.ts';
+import { type EpochMs, seconds } from '../core/time.ts';
+import { markOf } from './response-origin.ts';
+
+/** How long a mark proves the route. Marked responses to events renew it, so a busy route is probed only once. */
+const PROOF_SECONDS = 60;
+
+/** Long enough to move a backlog out of the way, and short enough not to outlast a restart by much. */
+const SKIP_SECONDS = 10;
+
+/** The state of one route. */
+export interface RouteState {
+  /** Holds the error of an event's request that got no response. */
+  readonly outage: CircuitBreaker<unknown>;
+  /** Whether the route has ever sent this instance a mark. */
+  hasSentMark(): boolean;
+  /** Records a response, or its absence. */
+  observe(response: PostAnswer, now: EpochMs): void;
+  /** Returns why no event may be sent, or `undefined` once the route is proven. Concurrent callers share one probe. */
+  prove(now: () => EpochMs, probe: () => Promise<Error | undefined>): Promise<Error | undefined>;
+}
+
+const states = new Map<string, RouteState>();
+
+/** Rules with the same key share one state. */
+export function stateOf(key: string): RouteState {
+  const state = states.get(key) ?? createRouteState();
+  states.set(key, state);
+  return state;
+}
+
+function createRouteState(): RouteState {
+  const failedProbe = createCircuitBreaker<Error>(seconds(SKIP_SECONDS));
+  let provenAt: EpochMs | undefined;
+  let hasSentMark = false;
+  let probing: Promise<Error | undefined> | undefined;
+  // A clock that moves back, as it does between tests, must not extend the proof.
+  const isProven = (now: EpochMs): boolean =>
+    provenAt !== undefined && now >= provenAt && now - provenAt < seconds(PROOF_SECONDS);
+
+  return {
+    outage: createCircuitBreaker(seconds(SKIP_SECONDS)),
+    hasSentMark: () => hasSentMark,
+    observe(response, now) {
+      provenAt = markOf(response) === undefined ? undefined : now;
+      hasSentMark ||= provenAt !== undefined;
+    },
+    async prove(now, probe) {
+      if (isProven(now())) return undefined;
+      const remembered = failedProbe.check(now());
+      if (remembered !== undefined) return remembered.cause;
+      probing ??= probe()
+        .then((failure) => {
+          if (failure === undefined) provenAt = now();
+          else failedProbe.trip(now(), failure);
+          return failure;
+        })
+        .finally(() => {
+          probing = undefined;
+        });
+      return probing;
+    },
+  };
+}
