@@ -15,8 +15,8 @@ export interface RouteOptions {
    */
   readonly allowDirect?: boolean | undefined;
   /**
-   * The most transactions that the routes of this process run at once. Further requests get 503 and are retried without
-   * using an attempt. Keep it below the size of the pool.
+   * The most transactions that the routes of this process run at once. Further requests wait up to three seconds, in
+   * arrival order, and then get 503 and are retried without using an attempt. Keep it below the size of the pool.
    * @default 4
    */
   readonly maxConcurrency?: number | undefined;

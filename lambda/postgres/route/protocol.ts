@@ -2,11 +2,14 @@
  * The application's side of the forwarding protocol: authenticates a request, limits concurrency and applies the event.
  * It knows no framework. A wrapper presents its request as a {@link RouteCall}, and sends the response that it gets back.
  */
+
 import { verifyForwardHeader } from '../../core/forward/forward-header.ts';
+import { between, milliseconds, seconds } from '../../core/time.ts';
 import { LATE_QUERY_WARNING } from '../transaction/body.ts';
 import { applyOnce, type RouteDeps } from './apply-once.ts';
 import type { RouteSettings } from './options.ts';
 import { misconfigured, respond, respondToError } from './responses.ts';
+import { releaseSlot, takeSlot } from './slots.ts';
 
 /** One request to a wrapped route. */
 export interface RouteCall {
@@ -25,14 +28,8 @@ export type RouteProtocol = (call: RouteCall) => Promise<Response | 'direct'>;
 /** Well below a batch, so that pruning outpaces inserts although some transactions roll back. */
 const REQUESTS_PER_PRUNE = 10;
 
-const RUNNING: unique symbol = Symbol.for('oncehook.runningRoutes');
-
-/** Global, because Next.js loads this module once for each route. */
-function running(): { count: number } {
-  const holder: typeof globalThis & { [RUNNING]?: { count: number } } = globalThis;
-  holder[RUNNING] ??= { count: 0 };
-  return holder[RUNNING];
-}
+/** Outlasts a burst of ordinary routes, and stays well within the time limits of serverless hosts. */
+const MAX_SLOT_WAIT = seconds(3);
 
 /** Creates the protocol for one wrapped route. */
 export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteProtocol {
@@ -59,8 +56,9 @@ export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteP
       return 'direct';
     }
 
-    if (running().count >= maxConcurrency) return respond({ kind: 'busy' });
-    running().count += 1;
+    // At least half of the time that `forward` waits is left for the route.
+    const wait = milliseconds(Math.min(MAX_SLOT_WAIT, between(clock.now(), verdict.attempt.deadline) / 2));
+    if (!(await takeSlot(maxConcurrency, wait))) return respond({ kind: 'busy' });
     const shouldPrune = transactions % REQUESTS_PER_PRUNE === 0;
     transactions += 1;
     try {
@@ -70,7 +68,7 @@ export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteP
         ? respond({ kind: 'rolled-back' }, error)
         : respondToError(log, error);
     } finally {
-      running().count -= 1;
+      releaseSlot();
     }
   };
 }

@@ -193,17 +193,19 @@ describe('the transaction', () => {
     expect([await route.send(), await route.ids()]).toEqual(['500 rolled-back', []]);
   });
 
-  it('runs at most four transactions across the routes of a process', async () => {
+  it('runs at most four transactions across the routes of a process, and lets a fifth wait while it has time', async () => {
     const route = await aRoute({ maxConcurrency: 5 });
     const gates = Array.from({ length: 4 }, createGate);
     const held = gates.map((gate, n) => route.deliver(gate.pass, { key: `held#${n}`, status: 500 }));
     await Promise.all(gates.map(({ reached }) => reached));
 
-    const whileHeld = [await route.deliver(() => {}), await route.send()];
+    const waiting = route.deliver(() => {}, { key: 'waiting' });
+    const whileHeld = [await route.deliver(() => {}, { deadline: epochMs(Date.now() + 100) }), await route.send()];
+    expect(await route.records()).toEqual(['shop#evt_1']);
     for (const gate of gates) gate.open();
     await Promise.all(held);
 
-    expect([...whileHeld, await route.deliver(() => {})]).toEqual(['503 busy', '200 applied', '200 already-applied']);
+    expect([...whileHeld, await waiting]).toEqual(['503 busy', '200 applied', '200 applied']);
   });
 });
 
