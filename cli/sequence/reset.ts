@@ -2,7 +2,7 @@
  * Moves the sequences that superseded an event back to that event's number, so that older events stay superseded.
  *
  * The event's row says which positions rejected it. That is all the CLI can know about a sequence in PostgreSQL, where
- * the next attempt applies the reset (`lambda/postgres/advance-order.ts`). After an interruption, a second run resets
+ * the next attempt applies the reset (`lambda/postgres/handler/advance-order.ts`). After an interruption, a second run resets
  * the remaining sequences.
  */
 

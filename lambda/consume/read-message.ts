@@ -5,8 +5,6 @@ import type { MessageName } from '../core/outbox/outbox-row.ts';
 import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
 
-export { OUTBOX_SOURCE };
-
 export type ReadMessage =
   | {
       readonly kind: 'read';
