@@ -1,7 +1,6 @@
 /** Discard permanently deletes exactly the DLQ messages that the operator confirmed. */
 
 import { isPossiblyApplied } from '../../lambda/core/inbox/generation.ts';
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
@@ -21,10 +20,11 @@ import {
   MAX_MESSAGES,
   requireChoice,
 } from './choose.ts';
+import { findHeldSequences } from './held-sequences.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { recordDiscard } from './parked-in-history.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
+import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
 
 /** For so long messages wait for a person's answer. */
@@ -118,14 +118,6 @@ export async function requireNotApplied(
   }
 }
 
-function rowKeysOf(deadLetter: DeadLetter): readonly string[] {
-  if (deadLetter.kind === 'event') {
-    const { source, earlierIds = [] } = deadLetter.envelope;
-    return [deadLetter.identity, ...earlierIds.map(({ eventId }) => inboxKey(source, eventId))];
-  }
-  return deadLetter.kind === 'outbox' && deadLetter.target === undefined ? [deadLetter.rowKey] : [];
-}
-
 export interface DiscardOptions extends ChoiceOptions {
   readonly reason: string;
   readonly by?: string;
@@ -154,6 +146,10 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     for (const deadLetter of deadLetters.slice(0, SHOWN_BEFORE_DISCARD)) terminal.note(deadLetterAsLine(deadLetter));
     if (deadLetters.length > SHOWN_BEFORE_DISCARD)
       terminal.note(`… and ${deadLetters.length - SHOWN_BEFORE_DISCARD} more`);
+    if (name === 'events') {
+      for (const warning of (await findHeldSequences(services, deadLetters)).values())
+        terminal.note(`Warning: ${warning}`);
+    }
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };

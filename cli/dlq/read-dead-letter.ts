@@ -77,3 +77,12 @@ const unreadable = (message: QueueMessage, problem: string): DeadLetter => ({
   reason: 'unreadable',
   problem,
 });
+
+/** The keys of the inbox rows that may belong to a dead letter. */
+export function rowKeysOf(deadLetter: DeadLetter): readonly string[] {
+  if (deadLetter.kind === 'event') {
+    const { source, earlierIds = [] } = deadLetter.envelope;
+    return [deadLetter.identity, ...earlierIds.map(({ eventId }) => inboxKey(source, eventId))];
+  }
+  return deadLetter.kind === 'outbox' && deadLetter.target === undefined ? [deadLetter.rowKey] : [];
+}

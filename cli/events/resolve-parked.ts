@@ -1,5 +1,6 @@
 import { requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
 import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
+import { findHeldSequences } from '../dlq/held-sequences.ts';
 import { type HeldMessages, HIDDEN_WHILE_LOOKING, holdMessages } from '../dlq/hold-messages.ts';
 import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
 import { describeEnding, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
@@ -11,6 +12,8 @@ export interface ActionResult {
   readonly key: string;
   readonly ok: boolean;
   readonly message: string;
+  /** A consequence of a successful action that the operator must check. */
+  readonly warning?: string | undefined;
 }
 
 const NOT_FOUND = 'not in the dead-letter queue: already resolved, expired, or being read by another operator';
@@ -50,15 +53,19 @@ export async function discardEvents(
   { by, reason, possiblyApplied }: WhoAndWhy & { readonly possiblyApplied?: boolean | undefined },
 ): Promise<readonly ActionResult[]> {
   requireWhoAndWhy({ by, reason });
+  let warnings: ReadonlyMap<string, string> = new Map();
   return resolve(services, keys, (held, report) =>
     discardDeadLetters(
       {
         clock: services.clock,
         interruption,
-        confirm: async (deadLetters) =>
-          possiblyApplied === true ? undefined : requireNotApplied(services.inbox, deadLetters),
+        async confirm(deadLetters) {
+          if (possiblyApplied !== true) await requireNotApplied(services.inbox, deadLetters);
+          warnings = await findHeldSequences(services, deadLetters);
+        },
         record: (deadLetter) => recordDiscard(services, deadLetter, { by, reason }),
-        onDiscarded: ({ identity }) => report({ key: identity, ok: true, message: 'discarded' }),
+        onDiscarded: ({ identity }) =>
+          report({ key: identity, ok: true, message: 'discarded', warning: warnings.get(identity) }),
       },
       held,
       { queue: 'events', keys: new Set(keys) },

@@ -3,9 +3,11 @@ import { summarise } from '../core/failure.ts';
 import { describeIssues } from '../core/handler/describe-issues.ts';
 import type { EventRule, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
 import { isPermanent, isRetryLater, Permanent } from '../core/handler/handler-errors.ts';
+import { storeOf } from '../core/handler/store-of.ts';
 import type { Claim } from '../core/inbox/claim.ts';
-import { readLockKey } from '../core/inbox/lock.ts';
+import { readLockKey, resourceLockKey } from '../core/inbox/lock.ts';
 import { type EventOrder, readOrder } from '../core/inbox/order.ts';
+import { hasCapability } from '../core/inbox/store-capabilities.ts';
 import { toIso } from '../core/time.ts';
 import { textAt } from '../providers/engine/read-location.ts';
 import { type AttemptFailure, toFailure } from './handle.ts';
@@ -15,7 +17,7 @@ export interface HandlerInput<Body = never> {
   readonly kind: 'input';
   readonly event: WebhookEvent<Body>;
   readonly order: EventOrder | undefined;
-  /** The row key of its `serialize` lock. */
+  /** The row key of its lock, for `serialize` or for an `order` that its store cannot check. */
   readonly lockKey: string | undefined;
 }
 
@@ -26,16 +28,21 @@ export async function readInput<Body>(
 ): Promise<HandlerInput<Body> | AttemptFailure> {
   try {
     const event = await toWebhookEvent(rule, claim);
-    const { order, serialize } = rule;
-    return {
-      kind: 'input',
-      event,
-      order: order && inRule(rule, event, () => readOrder(order, event)),
-      lockKey: serialize && inRule(rule, event, () => readLockKey(serialize, event)),
-    };
+    const { order: orderRule, serialize } = rule;
+    const order = orderRule && inRule(rule, event, () => readOrder(orderRule, event));
+    const lockKey =
+      order !== undefined && !checksOrder(rule)
+        ? resourceLockKey(event.source, order)
+        : serialize && inRule(rule, event, () => readLockKey(serialize, event));
+    return { kind: 'input', event, order, lockKey };
   } catch (error) {
     return toFailure(error);
   }
+}
+
+function checksOrder<Body>({ handle }: SourceRule<Body>): boolean {
+  const store = storeOf(handle)?.name;
+  return store === undefined || hasCapability(store, 'checksOrder');
 }
 
 /** Names the rule in an error of one of its key functions. */

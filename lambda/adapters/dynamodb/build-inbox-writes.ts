@@ -108,6 +108,15 @@ export const buildRecordOrderWait = (table: string, claim: Claim, until: EpochMs
   ...RETURN_OLD,
 });
 
+export const buildRecordHeldSequence = (table: string, claim: Claim, key: string): Update => ({
+  TableName: table,
+  Key: encodeItem({ id: claim.event.key }),
+  UpdateExpression: 'SET heldSequence = :key',
+  ConditionExpression: STILL_MINE,
+  ExpressionAttributeNames: { '#status': 'status' },
+  ExpressionAttributeValues: encodeItem({ ...fence(claim), ':key': key }),
+});
+
 export const buildRecordStep = (
   table: string,
   claim: Claim,
@@ -198,7 +207,7 @@ function finish(
   },
 ): Update {
   const sets = ['#status = :status', 'processedAt = :at'];
-  const removes = ['leaseUntilMs', 'steps', 'lastError', 'ambiguity', 'attention', 'redrivenAtMs'];
+  const removes = ['leaseUntilMs', 'steps', 'lastError', 'ambiguity', 'attention', 'redrivenAtMs', 'heldSequence'];
   if (expiresAt === undefined) removes.push('expiresAt');
   else sets.push('expiresAt = :expiresAt');
   if (result !== undefined) sets.push('#result = :result');

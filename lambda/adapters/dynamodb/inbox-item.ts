@@ -104,6 +104,7 @@ export function decodeRow(item: WireItem): InboxRow {
     store: optional(row, 'store', text),
     idRule: optional(row, 'idRule', count),
     orderWaitUntil: optional(row, 'orderWaitUntilMs', time),
+    heldSequence: optional(row, 'heldSequence', text),
     markerOf: optional(row, 'markerOf', text),
     topics: Array.isArray(row['topics']) ? row['topics'].map(String) : undefined,
     ambiguity: ambiguityOf(row),
@@ -151,7 +152,8 @@ function clearsOf(history: unknown): InboxRow['clears'] {
   return history
     .map((entry) => ({
       at: epochMs(Date.parse(entry?.at)),
-      wasFinished: ['processed', 'superseded'].includes(entry?.was),
+      // A replay of an event without a row creates a cleared one.
+      wasFinished: ['processed', 'superseded', 'cleared'].includes(entry?.was),
     }))
     .filter(({ at }) => !Number.isNaN(at));
 }

@@ -26,6 +26,7 @@ import {
   buildSupersede,
   buildTakeOver,
 } from './build-inbox-writes.ts';
+import { type HoldRequest, holdSequences } from './hold-sequences.ts';
 import { decodeRow } from './inbox-item.ts';
 import { itemOf, type SendCommit, sendTransaction, sendUpdate } from './send-commit.ts';
 import { buildAddRelated, buildAdvanceSequence, decodeSequence, relatedKey } from './sequence-item.ts';
@@ -132,6 +133,8 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
     /** Advances a sequence outside a commit, unless it is ahead. */
     advanceSequence: (entry: SequenceEntry, order: EventOrder) =>
       updateSequences(buildAdvanceSequence(tables.sequences, entry, order)),
+    /** Advances the sequences of a claimed event before it is applied. */
+    holdSequences: (request: HoldRequest) => holdSequences(client, tables, request),
     /** The sources with which a source has shared a twin. */
     readRelated: async (source: string): Promise<readonly string[]> =>
       (await get(tables.sequences, relatedKey(source)))?.['relatedSources']?.SS ?? [],

@@ -135,7 +135,8 @@ const oldRow = async (item: WireItem | undefined, key: string, readRow: ReadRow)
 export const itemOf = (error: unknown): WireItem | undefined =>
   typeof error === 'object' && error !== null && 'Item' in error ? (error.Item as WireItem | undefined) : undefined;
 
-const reasonsOf = (error: unknown): readonly RawReason[] | undefined =>
+/** The reasons of a cancelled transaction, one for each item. */
+export const reasonsOf = (error: unknown): readonly RawReason[] | undefined =>
   nameOf(error) === 'TransactionCanceledException' &&
   typeof error === 'object' &&
   error !== null &&

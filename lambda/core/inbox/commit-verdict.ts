@@ -57,6 +57,14 @@ export function readInboxRow(row: InboxRow | undefined, token: string): InboxVer
   return row.status === 'processed' ? { kind: 'committed' } : { kind: 'superseded' };
 }
 
+/** Why a transaction was cancelled, if conflicts and throttling were the only causes. */
+export function busyReasonOf(reasons: readonly CancellationReason[]): 'conflict' | 'throttled' | undefined {
+  const codes = reasons.map(({ code }) => code).filter((code) => code !== 'None');
+  if (codes.length === 0 || !codes.every((code) => CONFLICT.includes(code) || THROTTLED.includes(code)))
+    return undefined;
+  return codes.some((code) => CONFLICT.includes(code)) ? 'conflict' : 'throttled';
+}
+
 export interface CancelledCommit {
   readonly token: string;
   readonly places: CommitPlaces;
@@ -87,9 +95,8 @@ export function readCancellation(
 
   const causes = reasons.filter((reason) => reason.code !== 'None');
   if (causes.length === 0) return { kind: 'unknown', message: 'the transaction was cancelled without a reason' };
-  if (causes.every((reason) => CONFLICT.includes(reason.code) || THROTTLED.includes(reason.code))) {
-    return { kind: 'busy', reason: causes.some((reason) => CONFLICT.includes(reason.code)) ? 'conflict' : 'throttled' };
-  }
+  const busy = busyReasonOf(causes);
+  if (busy !== undefined) return { kind: 'busy', reason: busy };
   const invalid = causes.find(
     (reason) => reason.code === 'ValidationError' || reason.code === 'ItemCollectionSizeLimitExceeded',
   );

@@ -58,9 +58,11 @@ export interface InboxRow extends RetryTimes {
   readonly ambiguity?: FailureSummary | undefined;
   /** Until when the event waits for a twin in the default scope; see `process/check-order.ts`. */
   readonly orderWaitUntil?: EpochMs | undefined;
+  /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */
+  readonly heldSequence?: string | undefined;
   /** Set if an operator has ever cleared the row. */
   readonly wasCleared?: true | undefined;
-  /** Each time that an operator cleared the row, oldest first. */
+  /** Each time that an operator cleared the row, oldest first. `wasFinished` makes the clear a replay. */
   readonly clears?: readonly { readonly at: EpochMs; readonly wasFinished: boolean }[] | undefined;
 }
 

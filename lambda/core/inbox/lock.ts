@@ -2,7 +2,7 @@ import { summarise } from '../failure.ts';
 import { isRetryLater, Permanent } from '../handler/handler-errors.ts';
 import type { EpochMs } from '../time.ts';
 import { sequenceKey } from './inbox-key.ts';
-import { MAX_RESOURCE_BYTES } from './order.ts';
+import { type EventOrder, MAX_RESOURCE_BYTES } from './order.ts';
 
 /** Locks share the sequences tables. No sequence has this prefix, because source names have no colon. */
 export const LOCK_PREFIX = 'lock:';
@@ -34,7 +34,11 @@ export function readLockKey<Event>(serialize: (event: Event) => unknown, event: 
   );
 }
 
-/** A `serialize` lock held by a claim; see `process/lock.ts`. */
+/** The row key of the lock on an ordered event's resource. No `serialize` key has text between the prefix and `#`. */
+export const resourceLockKey = (source: string, { scope, resource }: EventOrder): string =>
+  sequenceKey(`${LOCK_PREFIX}${scope === undefined ? source : `scope:${scope}`}`, resource);
+
+/** A lock held by a claim; see `process/lock.ts`. */
 export interface Lock {
   readonly key: string;
   /** Increases each time the lock is taken. It fences stores that cannot check the claim token. */

@@ -14,6 +14,8 @@ export interface StoreCapabilities {
   readonly holdsMessages: boolean;
   /** It keeps the sequences of ordered events. Otherwise DynamoDB does. */
   readonly holdsSequences: boolean;
+  /** Its commit checks the sequences. Otherwise the attempt locks the resource of an ordered event. */
+  readonly checksOrder: boolean;
   /** The function that runs its handlers connects to a SQL database. */
   readonly usesSql: boolean;
   /** The error of an unfinished event whose rule now commits to another store. */
@@ -24,6 +26,7 @@ const POSTGRES: StoreCapabilities = {
   findsCommits: true,
   holdsMessages: true,
   holdsSequences: true,
+  checksOrder: true,
   usesSql: true,
   changedStoreAdvice:
     'a SQL handler may have applied this event, and the current handler cannot check. Restore the SQL handler and redrive, or, if oncehook_events has no row for the event, run inbox clear and redrive',
@@ -33,6 +36,7 @@ const FORWARD: StoreCapabilities = {
   findsCommits: false,
   holdsMessages: false,
   holdsSequences: false,
+  checksOrder: false,
   usesSql: false,
   changedStoreAdvice:
     'this event was forwarded and may have been applied, and the current handler cannot check. Restore forward() and redrive, or, if the application did not apply it, run inbox clear and redrive',

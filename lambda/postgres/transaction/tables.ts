@@ -14,6 +14,8 @@ export const PRUNE_BATCH = 50;
 export interface RecordId {
   readonly key: string;
   readonly generation: number;
+  /** How much lower, at least, the generation of a record must be for this one to replace it. An integer. */
+  readonly minGap?: number | undefined;
 }
 
 /** A committed record. It lacks `output` only if a handler ran `COMMIT` itself. */
@@ -90,13 +92,14 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
     order by expires_at limit $6 for update skip locked
   ))) `;
   return {
-    async insertRecord({ key, generation }, expiresAt, prune) {
+    async insertRecord({ key, generation, minGap }, expiresAt, prune) {
+      const gap = minGap === undefined ? '' : ` and excluded.generation - e.generation >= ${minGap}`;
       const pruneValues = prune === undefined ? [] : [prune.output, String(prune.expiredBy), String(prune.limit)];
       const [inserted] = await query(
         `${prune === undefined ? '' : withPruning}insert into ${events} as e (key, generation, expires_at) values ($1, $2, to_timestamp($3))
          on conflict (key) do update
          set generation = excluded.generation, expires_at = excluded.expires_at, processed_at = null, output = null
-         where e.generation < excluded.generation
+         where e.generation < excluded.generation${gap}
          returning ${version}`,
         [encodeKey(key), String(generation), expiresAt?.toString() ?? null, ...pruneValues],
       );

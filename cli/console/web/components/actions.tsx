@@ -181,6 +181,14 @@ function Results({ done, results }: { readonly done: string; readonly results: r
       <p class={skipped.length === 0 ? 'notice good' : 'notice warning'}>
         {done} {results.length - skipped.length} of {plural(results.length, 'event')}.
       </p>
+      {results.map(
+        ({ key, warning }) =>
+          warning !== undefined && (
+            <p key={key} class="notice warning">
+              {warning}
+            </p>
+          ),
+      )}
       {skipped.map(({ key, message }) => (
         <p key={key}>
           <code>{visible(key)}</code>: {visible(message)}
