@@ -5,11 +5,13 @@
  * `db.route` then finds its record; a plain route runs again. The claim token cannot fence a route, so `db.route`
  * rejects a late request by its signed deadline, and an overtaken one by its lock's epoch.
  */
+
 import { mayBePruned } from '../core/forward/record-life.ts';
 import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { toFailure } from '../process/handle.ts';
 import { runAround } from '../process/hooks.ts';
 import type { Run, RunResult, Store } from '../process/store.ts';
+import { advanceOrder } from './advance-order.ts';
 import { callRoute } from './call-route.ts';
 import type { ForwardDeps, Target } from './target.ts';
 
@@ -24,6 +26,7 @@ export const createForwardStore = (deps: ForwardDeps, target: Target): Store => 
     claim.isUnsent !== true && mayBePruned(claim, clock.now())
       ? { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message: PRUNED } }
       : undefined,
+  checkOrder: advanceOrder,
   runOnce: (run) => insideHook(run, () => callRoute(deps, target, run).catch(failed)),
 });
 

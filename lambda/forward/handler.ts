@@ -54,8 +54,8 @@ function problemsOf(settings: ForwardSettings, rule: SourceRule<never>, source: 
       : Object.keys(settings.headers)
           .filter((name) => isReservedHeader(name, scheme))
           .map((name) => `controls the header ${name}. Remove it from \`headers\``);
-  if (rule.order !== undefined)
-    problems.push("does not support `order`, which cannot fence a route's writes. Use `serialize`");
+  if (rule.order !== undefined && rule.serialize !== undefined)
+    problems.push('cannot have both `order` and `serialize`. Remove `serialize`: `order` already locks the resource');
   if (source.onFailure === 'ask-provider') problems.push("retries events itself. Remove onFailure: 'ask-provider'");
   if (source.process === 'inline') problems.push("queues its events. Remove process: 'inline'");
   return problems;

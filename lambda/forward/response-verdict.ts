@@ -1,7 +1,7 @@
 import { ROUTE_MARK_HEADER } from '../core/forward/route-mark.ts';
 import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { isDelivered, type PostAnswer } from '../core/ports.ts';
-import { type EpochMs, hours, milliseconds } from '../core/time.ts';
+import { type EpochMs, hours, milliseconds, seconds } from '../core/time.ts';
 import { readRetryAfter } from '../deliver/next-attempt.ts';
 import { encodeResult } from '../process/unit-of-work.ts';
 import { type Rerun, staleEpoch, type Verdict } from '../process/verdict.ts';
@@ -47,8 +47,16 @@ export function verdictOf(
   return { kind: 'failed', error, retryAfter };
 }
 
-/** Whether the route may be running still: the request got no response, or a gateway timed out (524 at Cloudflare). */
-export const mayStillRun = (response: PostAnswer): boolean =>
-  response.kind === 'no-answer'
-    ? response.isUnsent !== true
-    : [504, 524].includes(response.status) && response.headers?.[ROUTE_MARK_HEADER] === undefined;
+/** A gateway that cannot reach the application says so within milliseconds. One that gave up waiting takes seconds. */
+const SLOW_RESPONSE = seconds(1);
+
+/**
+ * Whether the route may still be running: the request got no response, or a gateway timed out. Most gateways then
+ * respond with 504, Cloudflare with 524, and others, such as Heroku's router, with 502 or 503.
+ */
+export function mayStillRun(response: PostAnswer): boolean {
+  if (response.kind === 'no-answer') return response.isUnsent !== true;
+  const { status, headers, duration = 0 } = response;
+  const isTimeout = [504, 524].includes(status) || ([502, 503].includes(status) && duration >= SLOW_RESPONSE);
+  return isTimeout && headers?.[ROUTE_MARK_HEADER] === undefined;
+}

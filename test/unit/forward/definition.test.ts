@@ -45,7 +45,10 @@ it.each<[string, object]>([
   ['can only verify', { provider: paypal() }],
   ['inside the body', { provider: linear() }],
   ['inside the body', { provider: mailgun() }],
-  ['Use `serialize`', { on: { a: { handle, order: { resource: () => 'a', sequence: () => 1 } } } }],
+  [
+    'Remove `serialize`',
+    { on: { a: { handle, serialize: () => 'a', order: { resource: () => 'a', sequence: () => 1 } } } },
+  ],
   ["Remove onFailure: 'ask-provider'", { onFailure: 'ask-provider' }],
   ["Remove process: 'inline'", { process: 'inline' }],
   ...['X-Slack-Signature', 'x-slack-request-timestamp', 'Idempotency-Key'].map((name): [string, object] => [
