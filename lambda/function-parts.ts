@@ -20,7 +20,8 @@ import type { ProcessDeps } from './process/process-event.ts';
 export type Serve<Response> = (event: unknown, invocation: Invocation) => Promise<Response>;
 
 /** The parts of every function that applies events or messages. */
-export interface ApplyParts extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack'> {
+export interface ApplyParts
+  extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack' | 'reusesEventIds'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
 }
 

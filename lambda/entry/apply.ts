@@ -17,7 +17,7 @@ type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
  */
 export function createApply(
   config: Config,
-  { dynamodb, clock, chance, telemetry, mapStack }: ApplyParts,
+  { dynamodb, clock, chance, telemetry, mapStack, reusesEventIds }: ApplyParts,
 ): ProcessEvent {
   const tables = { inbox: config.inboxTable, outbox: config.outboxTable, sequences: config.sequencesTable };
   return createProcessEvent({
@@ -26,6 +26,7 @@ export function createApply(
     chance,
     telemetry,
     mapStack,
+    reusesEventIds,
     inbox: createInboxStore(dynamodb, tables),
     locks: createLockStore(dynamodb, tables.sequences),
     reader: createTableReader(dynamodb),

@@ -1,4 +1,4 @@
-import { RECORD_LIFE } from '../core/forward/record-life.ts';
+import { isReplay, RECORD_LIFE } from '../core/forward/record-life.ts';
 import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
 import { retrySoon } from '../process/verdict.ts';
@@ -49,6 +49,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const attempt = {
     key: claim.event.key,
     generation: claim.generation,
+    ...(run.deps.reusesEventIds !== true && { replay: isReplay(claim), dedupWindow: run.deps.window }),
     lock: claim.lock,
     deadline: plus(now, timeout),
     recordExpiresAt: toEpochSeconds(plus(now, RECORD_LIFE)),

@@ -151,7 +151,8 @@ const MARKS: Readonly<Record<string, string>> = {
   isolation: 'cannot give a nested transaction a stricter isolation level. Set the `isolation` option of postgres().',
   'body-consumed': 'cannot verify a body that was already read. Run it before the middleware that reads the body.',
   'transaction-control': "does not allow BEGIN or COMMIT on the shared client. Use the client's transaction API.",
-  'newer-record': 'has a newer record of this event. Give each receiver its own schema.',
+  'newer-record':
+    'has a newer record of this event, so it was already applied. To apply it again, replay it from the receiver that forwarded it last.',
   'incomplete-record':
     "found that the route ran COMMIT and did not finish. Undo its writes, delete the event's row from oncehook_events, then redrive.",
 };

@@ -29,7 +29,11 @@ export function verdictOf(
   }
   // Middleware can turn a failure into a 2xx, so a mark must agree with the status.
   if (isUnmarkedSuccess || (isDelivered(response) && (mark?.kind === 'applied' || mark?.kind === 'already-applied'))) {
-    const result = encodeResult({ status, guarantee: mark === undefined ? 'at-least-once' : 'exactly-once' });
+    const result = encodeResult({
+      status,
+      guarantee: mark === undefined ? 'at-least-once' : 'exactly-once',
+      ...(mark?.kind === 'already-applied' && { alreadyApplied: true }),
+    });
     return { kind: 'applied', output: { result, messages: [], alsoOnce: undefined } };
   }
 

@@ -23,6 +23,8 @@ export interface ProcessDeps extends JoinDeps, ReleaseDeps {
   /** Names of the inbox, outbox and sequences tables. */
   readonly reservedTables: readonly string[];
   readonly keysOf: KeysOf;
+  /** Set by `testReceiver`. Tests send one event ID through many new inboxes, and expect a route to run each time. */
+  readonly reusesEventIds?: boolean | undefined;
 }
 
 /** A claimed event and everything needed to process it. */

@@ -6,9 +6,11 @@
  * The key is derived with HKDF. The secret also signs provider payloads, which a third party can influence, so no
  * provider signature may be usable as this key or as a MAC.
  */
+
 import { createHash, createHmac, hkdfSync, timingSafeEqual } from 'node:crypto';
 import { createFieldReader, type Fields } from '../encoding/fields.ts';
-import { type EpochMs, type EpochSeconds, epochMs, seconds, toEpochSeconds } from '../time.ts';
+import type { DedupWindow } from '../inbox/dedup-window.ts';
+import { type EpochMs, type EpochSeconds, epochMs, milliseconds, seconds, toEpochSeconds } from '../time.ts';
 
 /** The name of the request header. */
 export const FORWARD_HEADER = 'oncehook-forward';
@@ -24,7 +26,11 @@ export interface ForwardedAttempt {
   readonly key: string;
   /** Increases when the event is replayed. */
   readonly generation: number;
-  /** The `serialize` lock that the attempt holds. */
+  /** Whether an operator asked for the event to be applied again. See `record-life.ts`. */
+  readonly replay?: boolean | undefined;
+  /** The receiver's dedup window. Absent, with `replay`, from earlier releases and from `testReceiver`. */
+  readonly dedupWindow?: DedupWindow | undefined;
+  /** The lock that the attempt holds, for `serialize` or `order`. */
   readonly lock?: { readonly key: string; readonly epoch: number } | undefined;
   /** When `forward` stops waiting for the response. */
   readonly deadline: EpochMs;
@@ -57,7 +63,7 @@ export type HeaderVerdict =
 
 /** Returns the header's value. It covers `attempt`, the body and all of `headers`, whose names must be lowercase. */
 export function signForwardHeader(
-  { key, generation, lock, deadline, recordExpiresAt, probe }: ForwardedAttempt,
+  { key, generation, replay, dedupWindow, lock, deadline, recordExpiresAt, probe }: ForwardedAttempt,
   request: { readonly headers: Readonly<Record<string, string>>; readonly body: Uint8Array },
   secret: string,
 ): string {
@@ -65,6 +71,8 @@ export function signForwardHeader(
   const payload = JSON.stringify({
     key,
     generation,
+    replay,
+    dedupWindow,
     lockKey: lock?.key,
     epoch: lock?.epoch,
     deadline: Math.floor(deadline),
@@ -129,6 +137,10 @@ function decodePayload(encoded: string) {
     const attempt: ForwardedAttempt = {
       key: text(fields, 'key'),
       generation: count(fields, 'generation'),
+      replay: optional(fields, 'replay', () => fields['replay'] === true),
+      dedupWindow: optional(fields, 'dedupWindow', () =>
+        fields['dedupWindow'] === 'forever' ? 'forever' : milliseconds(count(fields, 'dedupWindow')),
+      ),
       lock: lockKey === undefined ? undefined : { key: lockKey, epoch: count(fields, 'epoch') },
       deadline: time(fields, 'deadline'),
       recordExpiresAt: toEpochSeconds(epochMs(count(fields, 'recordExpiresAt') * 1000)),

@@ -6,7 +6,9 @@
  * request for the event waits on the insert. The epoch stops a request that was delayed until its lock had passed to
  * another event, and the deadline stops one that could outlive its record.
  */
+
 import { CLOCK_SKEW, type ForwardedAttempt } from '../../core/forward/forward-header.ts';
+import { minGapToReplace } from '../../core/forward/record-life.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
 import { PRUNE_BATCH } from '../transaction/tables.ts';
@@ -60,9 +62,15 @@ async function admit(
     expiredBy: toEpochSeconds(epochMs(clock.now() - CLOCK_SKEW)),
     limit: PRUNE_BATCH,
   };
-  const record = await store.insertRecord(attempt, attempt.recordExpiresAt, shouldPrune ? prune : undefined);
+  const minGap = minGapToReplace(attempt);
+  const record = await store.insertRecord(
+    { ...attempt, minGap },
+    attempt.recordExpiresAt,
+    shouldPrune ? prune : undefined,
+  );
   if (record !== undefined) {
-    if (record.generation > attempt.generation) return misconfigured(log, 'newer-record');
+    // A newer record proves an ordinary event, but not that a replay ran.
+    if (minGap === undefined && record.generation > attempt.generation) return misconfigured(log, 'newer-record');
     return record.output === undefined ? misconfigured(log, 'incomplete-record') : respond({ kind: 'already-applied' });
   }
   const epoch = attempt.lock && (await store.advanceEpoch(attempt.lock.key, attempt.lock.epoch));

@@ -31,7 +31,7 @@ const ADVICE = {
   'no-secret': 'No secret is set. Pass the value that forward() signs with as the `secret` option.',
   'not-ambient': 'The database client is not ambient. Wrap the shared client in ambient(), and pass it to the adapter.',
   'body-consumed': 'The request body was already read. Run db.route before any middleware that parses it.',
-  'newer-record': 'The database has a record of a later replay of this event.',
+  'newer-record': 'The record of this event is from a later replay, or from another receiver.',
   'incomplete-record': "The route ended the event's transaction itself, so some of its writes may have committed.",
 };
 

@@ -64,6 +64,7 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     dynamodb: createStoreClient(store, (name) => unknownTables.push(name)),
     // The test runner has already applied its source maps.
     mapStack: (stack: string) => stack,
+    reusesEventIds: true,
     sqs: queues.client,
     bodies: createBodies(config.bodiesBucket),
     secretsManager: { send: async () => ({ SecretString }) },
