@@ -3,10 +3,11 @@
  * often imports the application's database module, so nothing here fails on import: only running a transaction does.
  */
 import { UserError } from './core/user-error.ts';
-import type { Postgres } from './postgres/define.ts';
+import type { PostgresWithRoutes } from './postgres/define.ts';
 import type { Database } from './postgres/transaction/database.ts';
 
 export { toJsonb } from './postgres/jsonb.ts';
+export { nestInterceptor } from './postgres/route/node/nest-interceptor.ts';
 export { schemaSql } from './postgres/transaction/schema.ts';
 
 async function refuse(): Promise<never> {
@@ -31,7 +32,7 @@ export async function afterCommit(run: () => unknown): Promise<void> {
 export const outsideTransaction = async <T>(run: () => T | PromiseLike<T>): Promise<T> => await run();
 
 /** Declares a database whose routes and handlers reject when they are called. */
-export const postgres = (): Record<keyof Postgres<never> | 'nodeRoute', () => unknown> => ({
+export const postgres = (): Record<keyof PostgresWithRoutes<never>, () => unknown> => ({
   handler: () => refuse,
   consumer: () => refuse,
   route: () => refuse,

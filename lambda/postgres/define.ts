@@ -10,6 +10,7 @@ import { createPostgresStore } from './handler/postgres-store.ts';
 import { createPrune } from './handler/prune.ts';
 import type { Phases } from './handler/run-handler.ts';
 import type { SqlConsumerWork, SqlPhases, SqlWork } from './handler/types.ts';
+import { createNodeRoute } from './route/node/node-route.ts';
 import type { RouteOptions } from './route/options.ts';
 import { createRoute } from './route/route.ts';
 import { createConnection } from './transaction/connection.ts';
@@ -68,6 +69,23 @@ export interface Postgres<Tx> {
   override(database: Database<unknown>): Promise<() => void>;
 }
 
+/** What {@link postgres} returns. It is separate, so that an object that implements {@link Postgres} needs no new members. */
+export interface PostgresWithRoutes<Tx> extends Postgres<Tx> {
+  /**
+   * Like `route`, for the `(req, res, next?)` handlers of Express, Fastify, NestJS and the Next.js Pages Router. The
+   * transaction commits when the handler has ended a 2xx response and its promise has resolved, and only then is the
+   * response sent. Throwing, `next(error)` and `reply.send(error)` roll it back.
+   *
+   * The body must be unread, or its original bytes must be in `req.rawBody` or `req.body`.
+   *
+   * @example app.post('/api/stripe', express.raw({ type: 'application/json' }), db.nodeRoute(existingHandler, { secret }));
+   */
+  nodeRoute<Req, Res, Rest extends unknown[] = [next: (error?: unknown) => void], This = unknown>(
+    handler: (this: This, req: Req, res: Res, ...rest: Rest) => unknown,
+    options: RouteOptions,
+  ): (this: This, req: Req, res: Res, ...rest: Rest) => Promise<void>;
+}
+
 const OPTIONS = {
   schema: withDefault(
     textOf('a string', (name) => name),
@@ -90,7 +108,7 @@ const OPTIONS = {
 export function postgres<Tx>(
   connect: () => Database<Tx> | Promise<Database<Tx>>,
   options: PostgresOptions = {},
-): Postgres<Tx> {
+): PostgresWithRoutes<Tx> {
   if (typeof connect !== 'function') {
     throw new UserError('postgres() takes a function that returns an adapter: postgres(() => fromPg(new Pool()))');
   }
@@ -111,11 +129,12 @@ export function postgres<Tx>(
       oncehookStore: { ...createPostgresStore(connection, prune, decodePhases(definition)), checkHealth },
     });
   };
+  const routeDeps = { connection, clock: systemClock, chance: systemChance, log: console };
   return {
     handler,
     consumer: (definition: object, options?: ConsumerOptions) => onceConsumer(handler(definition), options),
-    route: (route, options) =>
-      createRoute({ connection, clock: systemClock, chance: systemChance, log: console }, route, options),
+    route: (route, options) => createRoute(routeDeps, route, options),
+    nodeRoute: (route, options) => createNodeRoute(routeDeps, route, options),
     override: connection.override,
   };
 }

@@ -1,6 +1,7 @@
 /** `db.route`: the wrapper for Fetch API handlers. */
 import { UserError } from '../../core/user-error.ts';
 import type { RouteDeps } from './apply-once.ts';
+import { MAX_FORWARDED_BYTES } from './body-limit.ts';
 import { type RouteOptions, readRouteOptions } from './options.ts';
 import { createProtocol } from './protocol.ts';
 
@@ -14,7 +15,15 @@ async function peekBody(request: Request): Promise<Uint8Array> {
   if (request.bodyUsed) return new Uint8Array();
   const clone = request.clone();
   clones.set(request, clone);
-  return new Uint8Array(await clone.arrayBuffer());
+  const reader = clone.body?.getReader();
+  const chunks: Uint8Array[] = [];
+  for (let receivedBytes = 0; reader !== undefined && receivedBytes <= MAX_FORWARDED_BYTES; ) {
+    const { done, value } = await reader.read();
+    if (done) break;
+    chunks.push(value);
+    receivedBytes += value.length;
+  }
+  return Buffer.concat(chunks);
 }
 
 /** Wraps a Fetch API handler. It receives the framework's own request object and other arguments. */
@@ -29,7 +38,7 @@ export function createRoute<Incoming extends Request, Rest extends unknown[]>(
   return async (request, ...rest) => {
     if (typeof request?.clone !== 'function') {
       throw new UserError(
-        'The first argument of a db.route handler must be a Fetch API Request, such as c.req.raw in Hono.',
+        'The first argument of a db.route handler must be a Fetch API Request, such as c.req.raw in Hono. For a (req, res) handler, use db.nodeRoute.',
       );
     }
     const run = async () => handler(request, ...rest);

@@ -1,0 +1,73 @@
+/**
+ * NestJS hides its controllers from middleware: `next()` returns no promise, and an exception filter can turn an error
+ * into a 2xx. An interceptor sees both, but runs after the guards, where a signature check would reject every probe.
+ * So `db.nodeRoute` runs as middleware, and this interceptor reports the controller's progress to it.
+ */
+import { deferred } from '../../../core/deferred.ts';
+
+/** Global, because an application can load both packages that contain this module. */
+const TRACK = Symbol.for('oncehook.trackController');
+
+/** Passes `track` a promise for the controller that handles `res`, if {@link nestInterceptor} is installed. */
+export function onControllerStart(res: object, track: (controller: Promise<void>) => void): void {
+  Reflect.set(res, TRACK, track);
+}
+
+interface Observer {
+  next(value: unknown): void;
+  error(error: unknown): void;
+  complete(): void;
+}
+
+/** The part of an RxJS observable that the interceptor uses. */
+interface Observable {
+  subscribe(observer: Observer): { unsubscribe(): void };
+}
+
+/**
+ * A NestJS interceptor for applications that use `db.nodeRoute` as middleware. It delays the commit until the controller
+ * has finished, and rolls back if the controller throws, whatever an exception filter sends. Other requests are unaffected.
+ *
+ * @example
+ * app.use('/api/stripe', db.nodeRoute((_req, _res, next) => next(), { secret }));
+ * app.useGlobalInterceptors(nestInterceptor);
+ */
+export const nestInterceptor: {
+  intercept<Result>(context: { getArgByIndex(index: number): unknown }, next: { handle(): Result }): Result;
+} = {
+  intercept(context, next) {
+    const response = Object(context.getArgByIndex(1));
+    const track: unknown = (response.raw ?? response)[TRACK];
+    const result = next.handle();
+    if (typeof track !== 'function') return result;
+
+    const source: Observable & object = Object(result);
+    const subscribe = (subscriber: Observer): (() => void) => {
+      const controller = deferred<void>();
+      let hasValue = false;
+      track(controller.promise);
+      const subscription = source.subscribe({
+        next(value) {
+          hasValue = true;
+          subscriber.next(value);
+        },
+        error(error) {
+          controller.reject(error);
+          subscriber.error(error);
+        },
+        complete() {
+          controller.resolve();
+          subscriber.complete();
+        },
+      });
+      return () => {
+        // Another interceptor may take only the first value, or give up after a timeout.
+        if (hasValue) controller.resolve();
+        else controller.reject(new Error('NestJS stopped waiting for the controller before it had finished.'));
+        subscription.unsubscribe();
+      };
+    };
+    // The application's own RxJS class, so that this package needs no dependency.
+    return Reflect.construct(source.constructor, [subscribe]);
+  },
+};

@@ -1,0 +1,108 @@
+/**
+ * `db.nodeRoute`: the wrapper for `(req, res)` handlers.
+ *
+ * Such a handler has no single result. It may respond and keep working, or return and respond later. So the transaction
+ * commits only when the response has ended and the handler's promise has resolved, and rolls back at the first error.
+ */
+import { deferred } from '../../../core/deferred.ts';
+import { UserError } from '../../../core/user-error.ts';
+import type { RouteDeps } from '../apply-once.ts';
+import { type RouteOptions, readRouteOptions } from '../options.ts';
+import { createProtocol } from '../protocol.ts';
+import { type Invocation, invocationOf } from './conventions.ts';
+import { type HeldResponse, holdResponse, sendResponse } from './held-response.ts';
+import { onControllerStart } from './nest-interceptor.ts';
+import { bodyOf } from './request-body.ts';
+
+const NO_RESPONSE =
+  'Oncehook db.nodeRoute: The handler returned without ending its response, so the transaction stayed open until the deadline and was rolled back. Send a response on every path, also for event types that the handler ignores.';
+
+/** Wraps a `(req, res, next?)` handler. It receives the framework's own `this`, request and response. */
+export function createNodeRoute<This, Args extends unknown[]>(
+  deps: RouteDeps,
+  handler: (this: This, ...args: Args) => unknown,
+  options: RouteOptions,
+): (this: This, ...args: Args) => Promise<void> {
+  if (typeof handler !== 'function') {
+    throw new UserError('db.nodeRoute() takes a function: db.nodeRoute(handler, { secret })');
+  }
+  const protocol = createProtocol(deps, readRouteOptions(options));
+
+  return async function (...args) {
+    const invocation = invocationOf((...given) => Reflect.apply(handler, this, given), args);
+    const { req, res } = invocation;
+    const body = bodyOf(req, Object(args[0]));
+    let run: HandlerRun | undefined;
+    const outcome = await protocol({
+      header: (name) => req.headers[name]?.toString(),
+      readBody: body.read,
+      isBodyConsumed: body.isConsumed,
+      async run() {
+        body.handOver();
+        run = startHandler(invocation);
+        return run.response;
+      },
+    });
+    // Fastify sends this value. The declared type is the one that every framework accepts.
+    if (outcome === 'direct') return invocation.callDirectly() as Promise<void>;
+    if (run !== undefined) {
+      if (run.isAwaitingResponse()) deps.log.error(NO_RESPONSE);
+      return run.release(outcome);
+    }
+    closeIfUnread(invocation);
+    return sendResponse(res, outcome);
+  };
+}
+
+/** A handler that is running with its response held. */
+interface HandlerRun extends Pick<HeldResponse, 'release'> {
+  /** Resolves when the transaction may end, and rejects with the handler's first error. */
+  readonly response: Promise<Response>;
+  /** Whether only the end of the response is missing. */
+  isAwaitingResponse(): boolean;
+}
+
+function startHandler({ res, callWrapped }: Invocation): HandlerRun {
+  const held = holdResponse(res);
+  const result = deferred<Response>();
+  let isDecided = false;
+  let pendingCount = 0;
+
+  /** Returns false if it is too late to roll back, in which case the framework must handle the error. */
+  const fail = (error: unknown): boolean => {
+    result.reject(error);
+    const isInTime = !isDecided;
+    isDecided = true;
+    return isInTime;
+  };
+  const track = (work: Promise<void>): void => {
+    pendingCount += 1;
+    work
+      .then(() => {
+        pendingCount -= 1;
+        if (pendingCount > 0) return;
+        result.resolve(held.take());
+        isDecided = true;
+      })
+      .catch(fail);
+  };
+  track(held.ended);
+  onControllerStart(res, track);
+  track(callWrapped(fail));
+
+  return {
+    response: result.promise,
+    isAwaitingResponse: () => !isDecided && !held.hasEnded && pendingCount === 1,
+    release(response) {
+      isDecided = true;
+      return held.release(response);
+    },
+  };
+}
+
+/** Node.js discards a body that nobody has touched, but a partly read one would block the connection's next request. */
+function closeIfUnread({ req, res }: Invocation): void {
+  if (req.readableDidRead && !req.complete && req.httpVersionMajor === 1 && !res.headersSent) {
+    res.setHeader('connection', 'close');
+  }
+}
