@@ -18,7 +18,7 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  */
 export async function openDeployment(place: Place) {
   const isLocal = place.kind === 'local';
-  const { resources, sourceNames, accountId, createdAt, readSources } = await discover(place);
+  const { resources, sourceNames, accountId, createdAt, updatedAt, readSources } = await discover(place);
 
   const dynamodb = once(async () => {
     const { DynamoDBClient } = await import('@aws-sdk/client-dynamodb');
@@ -42,6 +42,7 @@ export async function openDeployment(place: Place) {
     sourceNames,
     /** When the stack was created. Unknown for the local emulator. */
     createdAt,
+    ...(updatedAt !== undefined && { updatedAt }),
     /** The deployed sources, without their functions. `undefined` for a deployment of an earlier release. */
     sources: once(readSources),
     /** Whether messages are posted to targets, from a queue of their own. */

@@ -10,6 +10,7 @@ interface Discovered {
   readonly sourceNames: readonly string[];
   readonly accountId?: string | undefined;
   readonly createdAt: EpochMs | undefined;
+  readonly updatedAt?: EpochMs | undefined;
   readSources(): Promise<Sources | undefined>;
 }
 
@@ -25,7 +26,7 @@ export async function discover(place: Place): Promise<Discovered> {
     };
   }
   const { readStack } = await import('./stack.ts');
-  const { outputs, accountId, createdAt, readMetadata } = await readStack(
+  const { outputs, accountId, createdAt, updatedAt, readMetadata } = await readStack(
     clientConfig(place, 'cloudformation'),
     place.stack,
   );
@@ -35,6 +36,7 @@ export async function discover(place: Place): Promise<Discovered> {
     sourceNames: webhookUrlsOf(outputs, receiver).map((url) => url.slice(url.lastIndexOf('/') + 1)),
     accountId,
     createdAt,
+    updatedAt,
     readSources: async () => decodeSources(valueAt(await readMetadata(), [snapshotsKey(receiver)])),
   };
 }

@@ -12,6 +12,7 @@ import {
   ListEventSourceMappingsCommand,
 } from '@aws-sdk/client-lambda';
 import { once } from '../../lambda/core/once.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { explaining } from './explain-error.ts';
 import { nameOfQueue } from './operator-queue.ts';
 import type { Resources } from './resources.ts';
@@ -46,6 +47,15 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
   const mappingsOf = async (isOrigin: (arn: string) => boolean): Promise<Mappings> =>
     (await listed()).filter(({ EventSourceArn: arn = '' }) => isOrigin(arn));
   const ofQueue = (url: string): Promise<Mappings> => mappingsOf((arn) => arn.split(':').at(-1) === nameOfQueue(url));
+
+  async function describeWorker() {
+    const [mapping] = await ofQueue(resources.eventsUrl);
+    const name = mapping?.FunctionArn;
+    if (name === undefined) return undefined;
+    return askLambda('GetFunctionConfiguration', `function ${name}`, (client) =>
+      client.send(new GetFunctionConfigurationCommand({ FunctionName: name })),
+    );
+  }
 
   return {
     /** Regions of a table's replicas, its own left out. */
@@ -95,16 +105,12 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
         return limit?.UnreservedConcurrentExecutions;
       }),
     /** The environment of the function that works on queued events; `undefined` when no function does. */
-    async workEnvironment(): Promise<Readonly<Record<string, string>> | undefined> {
-      const [mapping] = await ofQueue(resources.eventsUrl);
-      const name = mapping?.FunctionArn;
-      if (name === undefined) return undefined;
-      return askLambda('GetFunctionConfiguration', `function ${name}`, async (client) => {
-        const { Environment: environment } = await client.send(
-          new GetFunctionConfigurationCommand({ FunctionName: name }),
-        );
-        return environment?.Variables;
-      });
+    workEnvironment: async (): Promise<Readonly<Record<string, string>> | undefined> =>
+      (await describeWorker())?.Environment?.Variables,
+    /** When that function's code or configuration last changed. */
+    async workerModifiedAt(): Promise<EpochMs | undefined> {
+      const modified = (await describeWorker())?.LastModified;
+      return modified === undefined ? undefined : epochMs(Date.parse(modified));
     },
   };
 }

@@ -39,13 +39,17 @@ export type SeriesReader<Point = DataPoint> = (
 export interface Metrics {
   /** Reads values without their timestamps. */
   readonly read: SeriesReader<number>;
+  readonly readSeries: SeriesReader;
 }
 
 type Client = Pick<CloudWatchClient, 'send'>;
 
 export function createCloudWatchMetrics(client: Client, namespace: string, isLocal: boolean): Metrics {
   const readSeries = createSeriesReader(client, namespace, isLocal);
-  return { read: async (...query) => (await readSeries(...query)).map((points) => points.map(({ value }) => value)) };
+  return {
+    readSeries,
+    read: async (...query) => (await readSeries(...query)).map((points) => points.map(({ value }) => value)),
+  };
 }
 
 export const createSeriesReader =

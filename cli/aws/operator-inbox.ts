@@ -31,7 +31,7 @@ export function createOperatorInbox(place: DynamoTable) {
   const { ask, get, scan, size } = createOperatorTable(place);
   const readRecords = createReadRecords(client, table);
 
-  const queryAttention = (status: AttentionStatus, shard: number, from?: WireItem) =>
+  const queryAttention = (status: AttentionStatus, shard: number, from?: WireItem, limit = PAGE_KEYS) =>
     ask('Query', () =>
       client.send(
         new QueryCommand({
@@ -39,14 +39,19 @@ export function createOperatorInbox(place: DynamoTable) {
           IndexName: INBOX.attentionIndex,
           KeyConditionExpression: `${INBOX.attentionAttribute} = :attention`,
           ExpressionAttributeValues: encodeItem({ ':attention': `${status}#${shard}` }),
-          Limit: PAGE_KEYS,
+          Limit: limit,
           ...(from === undefined ? {} : { ExclusiveStartKey: from }),
         }),
       ),
     );
 
-  async function firstPages(status: AttentionStatus): Promise<{ pages: string[][]; isComplete: boolean }> {
-    const responses = await Promise.all(Array.from({ length: ATTENTION_SHARDS }, (_, n) => queryAttention(status, n)));
+  async function firstPages(
+    status: AttentionStatus,
+    limit?: number,
+  ): Promise<{ pages: string[][]; isComplete: boolean }> {
+    const responses = await Promise.all(
+      Array.from({ length: ATTENTION_SHARDS }, (_, n) => queryAttention(status, n, undefined, limit)),
+    );
     return {
       pages: responses.map(({ Items = [] }) => Items.flatMap(({ id }) => id?.S ?? [])),
       isComplete: responses.every((response) => response.LastEvaluatedKey === undefined),
@@ -91,6 +96,14 @@ export function createOperatorInbox(place: DynamoTable) {
       const { pages, isComplete } = await firstPages(status);
       const keys = pages.flat();
       return isComplete && keys.length <= limit ? keys : undefined;
+    },
+    /** Up to `limit` keys of each shard of the attention index, with one request per shard. */
+    async firstAttentionKeys(
+      status: AttentionStatus,
+      limit: number,
+    ): Promise<{ readonly keys: readonly string[]; readonly isComplete: boolean }> {
+      const { pages, isComplete } = await firstPages(status, limit);
+      return { keys: pages.flat(), isComplete };
     },
     /** The rows on the first page of each shard of the attention index. */
     async sampleAttention(

@@ -6,6 +6,7 @@ import {
   type SecretsManagerClient,
 } from '@aws-sdk/client-secrets-manager';
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
+import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { explainError } from './explain-error.ts';
 
@@ -14,7 +15,12 @@ export type StoredValue =
   /** The secret exists and was never given a value. */
   | { readonly kind: 'none' }
   /** `text` is absent for a binary value. */
-  | { readonly kind: 'value'; readonly versionId: string; readonly text: string | undefined };
+  | {
+      readonly kind: 'value';
+      readonly versionId: string;
+      readonly text: string | undefined;
+      readonly createdAt?: EpochMs;
+    };
 
 export type WriteEnding =
   | { readonly kind: 'stored' }
@@ -50,7 +56,12 @@ export function createSecretsManagerStore(
   async function read(): Promise<StoredValue> {
     try {
       const answer = await client.send(new GetSecretValueCommand({ SecretId: secretId }));
-      return { kind: 'value', versionId: answer.VersionId ?? '', text: answer.SecretString };
+      return {
+        kind: 'value',
+        versionId: answer.VersionId ?? '',
+        text: answer.SecretString,
+        ...(answer.CreatedDate !== undefined && { createdAt: epochMs(answer.CreatedDate.getTime()) }),
+      };
     } catch (error) {
       if (nameOf(error) !== 'ResourceNotFoundException') throw refusal('GetSecretValue', error);
     }

@@ -10,6 +10,8 @@ interface Stack {
   readonly outputs: Readonly<Record<string, string>>;
   readonly accountId: string | undefined;
   readonly createdAt: EpochMs | undefined;
+  /** When the last update started. */
+  readonly updatedAt: EpochMs | undefined;
   /** Reads the template's `Metadata` section. */
   readMetadata(): Promise<unknown>;
 }
@@ -38,6 +40,7 @@ export async function readStack(config: Config, stack: string): Promise<Stack> {
     ),
     accountId: found.StackId?.split(':')[4],
     createdAt: found.CreationTime === undefined ? undefined : epochMs(found.CreationTime.getTime()),
+    updatedAt: found.LastUpdatedTime === undefined ? undefined : epochMs(found.LastUpdatedTime.getTime()),
     readMetadata: () =>
       explaining({ ...call, action: 'GetTemplateSummary' }, async () => {
         const { Metadata: json = '{}' } = await client.send(new GetTemplateSummaryCommand({ StackName: stack }));

@@ -1,14 +1,19 @@
 import { type Source, type Sources, signsUrl } from '../../lambda/authoring/define-sources.ts';
+import { once } from '../../lambda/core/once.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Context } from '../context.ts';
 import { applicationSources, NO_DEFINITIONS, presetUsesCode } from '../deployed-sources.ts';
+import { openEventServices } from '../events/event-services.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
-import { checkDatabaseWaits, checkHistoryCleanup } from './backlog-checks.ts';
+import { checkHistoryCleanup } from './backlog-checks.ts';
 import { type Finding, look, warn } from './check.ts';
 import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTables, checkWindow } from './checks.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
+import { recentStart } from './recent-period.ts';
+import { checkSignatures } from './signature-check.ts';
 import { checkBodyMismatches, checkConcurrency } from './traffic-checks.ts';
+import { checkWaiting } from './waiting-check.ts';
 
 export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'>, Pick<Context, 'loadSources'> {
   readonly deployment: Deployment;
@@ -43,7 +48,13 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   yield await look('mappings', async () => checkMappings(await deployment.inspection()));
   yield await look('tables', async () => checkTables(await deployment.inspection()));
   yield await checkDeadLetters(deployment);
-  yield await look('database', (check) => checkDatabaseWaits(check, deployment, clock.now()), warn);
+  const since = once(() => recentStart(deployment, clock.now()));
+  yield await look('wrong signatures', (check) => checkSignatures(check, deployment, clock.now(), since), warn);
+  yield await look(
+    'waiting events',
+    async (check) => checkWaiting(check, await openEventServices(deployment, clock), since),
+    warn,
+  );
   yield await look('history cleanup', (check) => checkHistoryCleanup(check, deployment, clock.now()), warn);
   yield await look('dedup window', async () => checkWindow(await deployment.inspection(), sources), warn);
   yield await look('Lambda concurrency', (check) => checkConcurrency(check, deployment), warn);

@@ -1,9 +1,14 @@
 import type { Command } from 'commander';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
+import { oneLine, UserError } from '../../lambda/core/user-error.ts';
+import type { Deployment } from '../aws/deployment.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { openEventServices } from '../events/event-services.ts';
+import { asJsonLine } from '../events/report.ts';
+import { type Backlog, readBacklog } from '../events/waiting.ts';
 import { requireSourceName } from '../known-source.ts';
 import { lastOption, openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
-import { SUMMARY_METRICS, statsAsJson, statsAsText } from './report.ts';
+import { backlogAsText, SUMMARY_METRICS, statsAsJson, statsAsText } from './report.ts';
 import { periodOf, readStats } from './stats.ts';
 
 interface StatsOptions extends PlaceOptions {
@@ -15,7 +20,9 @@ interface StatsOptions extends PlaceOptions {
 export function addStatsCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   withPlaceOptions(program.command('stats'), 'print every metric as one JSON object')
     .summary('show event counts and dedup hits per source')
-    .description('Shows a per-source summary from CloudWatch, followed by any other non-zero metrics.')
+    .description(
+      'Shows a per-source summary from CloudWatch, any other non-zero metrics, and the events that are waiting now.',
+    )
     .addOption(lastOption(LONGEST))
     .option('--source <source>', 'show only this source')
     .option('--all', 'list every metric, including those at zero')
@@ -33,7 +40,7 @@ Columns:
   Parked      events that are no longer retried
   Rejected    invalid requests, such as a wrong signature
 
-CloudWatch metrics can lag by about two minutes.
+CloudWatch metrics can lag by about two minutes. Waiting events are read from the tables, whatever the period.
 
 Exit codes:
   0  success
@@ -54,12 +61,29 @@ async function runStats(options: StatsOptions, context: Context): Promise<ExitCo
   const metrics = await deployment.metrics();
   const period = periodOf(clock.now(), options.last);
   const total = await readStats(metrics, period, options.source);
+  const waiting = await readWaiting(deployment, options.source, context);
   if (options.json === true) {
-    terminal.print(JSON.stringify(statsAsJson(total)));
+    terminal.print(asJsonLine({ ...statsAsJson(total), waiting }));
     return EXIT.done;
   }
   const sources = options.source === undefined ? deployment.sourceNames : [];
   const bySource = await Promise.all(sources.map((source) => readStats(metrics, period, source, SUMMARY_METRICS)));
   for (const line of statsAsText(total, bySource, options.all === true)) terminal.print(line);
+  if (waiting !== null) for (const line of ['', ...backlogAsText(waiting, clock.now())]) terminal.print(line);
   return EXIT.done;
+}
+
+/** @returns `null` if the tables cannot be read. The metrics need fewer permissions, and are still shown. */
+async function readWaiting(
+  deployment: Deployment,
+  source: string | undefined,
+  { clock, terminal }: Context,
+): Promise<Backlog | null> {
+  try {
+    return (await readBacklog(await openEventServices(deployment, clock), source)).backlog;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    terminal.note(`note: Waiting events were not counted: ${oneLine(error)}`);
+    return null;
+  }
 }

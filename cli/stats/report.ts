@@ -1,4 +1,6 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
+import { type Backlog, describeLatestError, describeWait } from '../events/waiting.ts';
+import { plural } from '../printable.ts';
 import { metricValue, type Stat, type Stats } from './stats.ts';
 
 /** The columns of the per-source summary. */
@@ -64,6 +66,20 @@ export function statsAsText(total: Stats, bySource: readonly Stats[], showsAll: 
     `Period: ${total.from} to ${total.to}`,
     ...(others.length === 0 ? [] : ['', ...explain(others)]),
   ];
+}
+
+/** One line per source with waiting events, followed by its latest error. */
+export function backlogAsText({ sources, isCapped, queuedMessages }: Backlog, now: number): readonly string[] {
+  const lines = sources.flatMap((each) => {
+    const error = describeLatestError(each);
+    return [`${each.source}: ${describeWait(each, now)}`, ...(error === undefined ? [] : [`  ${error}`])];
+  });
+  if (queuedMessages !== null && queuedMessages > 0) {
+    const messages = `about ${plural(queuedMessages, 'message')}`;
+    lines.push(`The events queue holds ${messages}. Without history, only failed events are counted by source.`);
+  }
+  if (lines.length > 0) return lines;
+  return [isCapped ? 'No waiting event was found, but the backlog is too large to read.' : 'No events are waiting.'];
 }
 
 function explain(stats: readonly Stat[]): readonly string[] {

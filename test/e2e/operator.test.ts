@@ -192,7 +192,10 @@ async function emitTheRest(): Promise<void> {
   const copy = ofShop('msg_copy', 'paid', { amount: 1 });
   await deliver('shop', copy);
   await deliver('shop', ofShop('msg_copy', 'paid', { amount: 1, attempt: 2 }));
-  await deliver('shop', { ...copy, headers: { ...copy.headers, 'webhook-signature': 'v1,Zm9yZ2Vk' } });
+  await deliver('shop', {
+    ...copy,
+    headers: { ...copy.headers, 'webhook-signature': `v1,${Buffer.alloc(32).toString('base64')}` },
+  });
   await deliver('shop', ofShop('msg_second', 'moved', { shelf: 'a', sequence: 2 }));
   await deliver('shop', ofShop('msg_first', 'moved', { shelf: 'a', sequence: 1 }));
   await deliver('shop', ofShop('msg_unhandled', 'renamed'));

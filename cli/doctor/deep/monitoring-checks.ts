@@ -3,11 +3,11 @@ import { type EpochMs, plus, seconds } from '../../../lambda/core/time.ts';
 import type { AlarmInspection } from '../../aws/alarm-inspection.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import { plural } from '../../printable.ts';
-import { type Finding, look, ok, warn } from '../check.ts';
+import { type Finding, look, ok, skip, warn } from '../check.ts';
 
 /** Checks that someone would hear of a failure. These are warnings, because events are processed regardless. */
 export async function checkMonitoring(
-  deployment: Pick<Deployment, 'metrics'>,
+  deployment: Pick<Deployment, 'metrics' | 'createdAt'>,
   inspection: AlarmInspection,
   now: EpochMs,
 ): Promise<readonly Finding[]> {
@@ -21,7 +21,7 @@ export async function checkMonitoring(
 /** Every run of the sweep reports this metric, so one data point shows that both its schedule and metrics work. */
 async function checkSweep(
   check: string,
-  deployment: Pick<Deployment, 'metrics'>,
+  deployment: Pick<Deployment, 'metrics' | 'createdAt'>,
   now: EpochMs,
 ): Promise<readonly Finding[]> {
   const period = { from: plus(now, -seconds(600)), to: now, stepSeconds: 60 };
@@ -31,9 +31,8 @@ async function checkSweep(
     period,
   );
   if (points.length > 0) return [ok(check, 'the sweep runs, and its metrics arrive')];
-  return [
-    warn(check, "no metric from the sweep in 10 minutes. Unless the stack is new, check the sweep's schedule and log."),
-  ];
+  if ((deployment.createdAt ?? 0) > period.from) return [skip(check, 'the stack is too new to have metrics')];
+  return [warn(check, "no metric from the sweep in 10 minutes. Check the sweep's schedule and log.")];
 }
 
 async function checkAlarms(check: string, inspection: AlarmInspection): Promise<readonly Finding[]> {

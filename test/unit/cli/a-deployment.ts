@@ -1,7 +1,7 @@
 import { DescribeTableCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { Deployment } from '../../../cli/aws/deployment.ts';
 import type { Inspection } from '../../../cli/aws/inspection.ts';
-import type { MetricPeriod } from '../../../cli/aws/metrics.ts';
+import type { DataPoint, MetricPeriod } from '../../../cli/aws/metrics.ts';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
 import { createOperatorOutbox } from '../../../cli/aws/operator-outbox.ts';
 import { createOperatorSequences } from '../../../cli/aws/operator-sequences.ts';
@@ -46,6 +46,8 @@ export async function anOperatorOfADeployment({
   };
   const asked: { source: string | undefined; period: MetricPeriod }[] = [];
   const points = new Map<MetricName, readonly number[]>();
+  /** By source and metric, such as `stripe Received`. */
+  const series = new Map<string, readonly DataPoint[]>();
   const inspection = healthyInspection();
   const deployment: Deployment = {
     webhooksUrl: 'https://api.example.test/webhooks',
@@ -66,6 +68,7 @@ export async function anOperatorOfADeployment({
         asked.push({ source, period });
         return wishes.map(({ name }) => points.get(name) ?? []);
       },
+      readSeries: async (queries, source) => queries.map(({ name }) => series.get(`${source} ${name}`) ?? []),
     }),
     inspection: async () => inspection,
     secrets: async () => secrets,
@@ -93,6 +96,7 @@ export async function anOperatorOfADeployment({
     storedBodies,
     asked,
     points,
+    series,
     inspection,
     deployment,
     operate,
@@ -118,6 +122,7 @@ const healthyInspection = (): Writable<Inspection> => ({
   timeToLive: async () => ({ status: 'ENABLED', attribute: 'expiresAt' }),
   hasPointInTimeRecovery: async () => true,
   mappings: async () => ({ 'events queue': [ENABLED], 'outbox stream': [ENABLED], 'outbox queue': [] }),
+  workerModifiedAt: async () => undefined,
   unreservedConcurrency: async () => 1000,
   workEnvironment: async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: '90' }),
 });

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { checkMonitoring } from '../../../../cli/doctor/deep/monitoring-checks.ts';
-import { days, hours } from '../../../../lambda/core/time.ts';
+import { days } from '../../../../lambda/core/time.ts';
 import { aHistory, noise } from '../../history/a-history.ts';
 import { anOperatorOfADeployment, ENABLED } from '../a-deployment.ts';
 
 const findingOf = async (h: Awaited<ReturnType<typeof aHistory>>, name: string) =>
   (await h.json('doctor --no-probes')).find(({ check }) => check === name);
 
-it('fails while events wait for a database, and warns once they are no longer retried', async () => {
+it('names the database error that events wait for', async () => {
   const h = await aHistory();
   for (const id of ['e1', 'e2']) await h.deliver(id, 'failing');
   expect(await findingOf(h, 'database')).toBeUndefined();
@@ -16,11 +16,9 @@ it('fails while events wait for a database, and warns once they are no longer re
   await h.stage.put('inbox', { ...row, lastError });
 
   expect(await findingOf(h, 'database')).toMatchObject({
-    verdict: 'fail',
-    detail: expect.stringMatching(/^1 event waiting.*requires TLS/),
+    verdict: 'warn',
+    detail: expect.stringMatching(/^at least 1 event waiting.*requires TLS/),
   });
-  h.clock.advance(hours(1));
-  expect(await findingOf(h, 'database')).toMatchObject({ verdict: 'warn' });
 });
 
 it('warns when the history cleanup has not run', async () => {

@@ -25,6 +25,7 @@ describe('stats', () => {
     };
     const metrics: Metrics = {
       read: async (queries, source = 'total') => queries.map(({ name }) => points[source]?.[name] ?? []),
+      readSeries: async () => [],
     };
     const { openDeployment } = scene.operate().context;
     const operator = scene.operate({
@@ -44,6 +45,8 @@ describe('stats', () => {
       'Period: 2026-11-30T00:00:00.000Z to 2026-12-01T00:00:00.000Z',
       '',
       'OutboxLagMs  210  longest delay from commit to dispatch',
+      '',
+      'No events are waiting.',
     ]);
   });
 

@@ -1,0 +1,109 @@
+import { METRICS } from '../../lambda/contract.ts';
+import { DATABASE_UNAVAILABLE } from '../../lambda/core/handler/sql-handler.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import type { EventServices } from '../events/event-services.ts';
+import { type KnownEvent, summaryOf } from '../events/event-summary.ts';
+import {
+  type Backlog,
+  describeLatestError,
+  describeWait,
+  readBacklog,
+  type SourceBacklog,
+  waitingSince,
+} from '../events/waiting.ts';
+import { isOwnSource } from '../inbox/find-event.ts';
+import { plural } from '../printable.ts';
+import { type Finding, fail, ok, warn } from './check.ts';
+import { MIN_FAILURES, metricPeriod, RECENT } from './recent-period.ts';
+
+/** The error of a wait that the handler asked for. */
+const PLANNED_WAIT = 'RetryLater';
+
+/** Errors of an attempt that gave way to another. They matter only if the event stays behind. */
+const CONTENTION = ['LockBusy', 'LockLost', 'ReadConflict', 'SequenceChanged', 'EarlierIdTaken', 'TooLittleTime'];
+
+/**
+ * Reports each source whose events wait or keep failing. Their deliveries were acknowledged, so the provider shows nothing.
+ *
+ * @param recentStart See `recent-period.ts`.
+ */
+export async function checkWaiting(
+  check: string,
+  services: EventServices,
+  recentStart: () => Promise<EpochMs>,
+): Promise<readonly Finding[]> {
+  const now = services.clock.now();
+  const [{ backlog, sample }, { rows }] = await Promise.all([
+    readBacklog(services),
+    services.inbox.sampleAttention('parked'),
+  ]);
+  const waitingOf = Map.groupBy(sample, (event) => summaryOf(event).source);
+  // A handler that throws `Permanent` for every event leaves none waiting.
+  const parkedOf = Map.groupBy(
+    rows.flatMap((listed) => (listed.kind === 'row' && listed.record.row.status === 'parked' ? [listed.record] : [])),
+    ({ row }) => row.source,
+  );
+
+  const findings: Finding[] = [];
+  for (const source of new Set([...backlog.sources.map((each) => each.source), ...parkedOf.keys()])) {
+    if (isOwnSource(source)) continue;
+    const name = `events of ${source}`;
+    const waiting = waitingOf.get(source) ?? [];
+    const failing = waiting.flatMap(({ inbox }) => inbox ?? []).filter(hasFailed);
+    const outage = await describeOutage(services, source, [...failing, ...(parkedOf.get(source) ?? [])], recentStart);
+    const state = backlog.sources.find((each) => each.source === source);
+    if (state === undefined) {
+      if (outage !== undefined) findings.push(fail(name, `${outage} They are parked. Run: oncehook dlq list`));
+    } else if (outage !== undefined) findings.push(fail(name, `${outage} Now ${describe(state, now)}`));
+    else if (failing.length > 0 || waiting.some((event) => isOverdue(event, now)))
+      findings.push(warn(name, describe(state, now)));
+    else findings.push(ok(name, describeWait(state, now)));
+  }
+  return [...(findings.length > 0 ? findings : [ok(check, describeEmpty(backlog))]), ...checkDatabase(sample)];
+}
+
+const hasFailed = ({ lastError }: InboxRecord): boolean =>
+  lastError !== undefined && lastError.name !== PLANNED_WAIT && !CONTENTION.includes(lastError.name);
+
+const isOverdue = (event: KnownEvent, now: EpochMs): boolean =>
+  event.inbox?.lastError?.name !== PLANNED_WAIT && now - waitingSince(event) >= RECENT;
+
+/** @returns `undefined` unless enough events failed recently, and none succeeded. */
+async function describeOutage(
+  { deployment, clock }: EventServices,
+  source: string,
+  failed: readonly InboxRecord[],
+  recentStart: () => Promise<EpochMs>,
+): Promise<string | undefined> {
+  if (failed.length < MIN_FAILURES) return undefined;
+  const since = await recentStart();
+  const count = failed.filter(({ row }) => (row.failedAt ?? 0) >= since).length;
+  if (count < MIN_FAILURES) return undefined;
+  const [processed = []] = await (await deployment.metrics()).read(
+    [{ name: METRICS.processed, statistic: 'Sum' }],
+    source,
+    metricPeriod(deployment, since, clock.now()),
+  );
+  if (processed.some((each) => each > 0)) return undefined;
+  return `at least ${count} events failed since ${toIso(since)}, and none was processed.`;
+}
+
+const describe = (state: SourceBacklog, now: EpochMs): string =>
+  [describeWait(state, now), describeLatestError(state) ?? []].flat().join('. ');
+
+const describeEmpty = ({ queuedMessages }: Backlog): string =>
+  queuedMessages === null || queuedMessages === 0
+    ? 'none'
+    : `none has failed; the events queue holds about ${plural(queuedMessages, 'message')}`;
+
+/** Names the database separately, because its error can be hidden behind a later one. */
+function checkDatabase(sample: readonly KnownEvent[]): readonly Finding[] {
+  const errors = sample
+    .flatMap(({ inbox }) => (inbox?.lastError?.name === DATABASE_UNAVAILABLE ? [inbox.lastError] : []))
+    .toSorted((a, b) => b.at.localeCompare(a.at));
+  const [latest] = errors;
+  if (latest === undefined) return [];
+  const waiting = `at least ${plural(errors.length, 'event')} waiting`;
+  return [warn('database', `${waiting}, last tried at ${latest.at}: ${latest.message}`)];
+}

@@ -1,0 +1,141 @@
+/**
+ * Counts the events that were received and are neither finished nor parked. The inbox's attention index has those that
+ * failed, and history's `queued` timeline adds those without an attempt. One page of each index partition gives the
+ * count, and a sample gives the rest, so the number of requests does not grow with the backlog.
+ */
+import { HISTORY } from '../../lambda/contract.ts';
+import { partitionsOf } from '../../lambda/core/history/timeline.ts';
+import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
+import type { FailureSummary } from '../../lambda/core/outcome.ts';
+import { epochMs, toIso } from '../../lambda/core/time.ts';
+import { describeAge } from '../describe-age.ts';
+import { isOwnSource } from '../inbox/find-event.ts';
+import { plural, printable } from '../printable.ts';
+import type { EventServices } from './event-services.ts';
+import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
+
+/** The waiting events of one source. Times are ISO 8601 in UTC. */
+export interface SourceBacklog {
+  readonly source: string;
+  readonly count: number;
+  /** Whether more events may wait than were counted. */
+  readonly isCapped: boolean;
+  /** Whether only some of the events were read, so that an older event or a later error may exist. */
+  readonly isSampled: boolean;
+  /** When the oldest was received, or queued again by an operator. `null` if none of the sample was still waiting. */
+  readonly oldestAt: string | null;
+  readonly latestError: (FailureSummary & { readonly at: string; readonly eventId: string }) | null;
+}
+
+/** What waits now. Sources without waiting events are left out. */
+export interface Backlog {
+  readonly sources: readonly SourceBacklog[];
+  /** Whether an index had more entries than were read. They can belong to any source. */
+  readonly isCapped: boolean;
+  /** Without history, an event before its first attempt is known only as one of these messages. Otherwise `null`. */
+  readonly queuedMessages: number | null;
+}
+
+/** One response of a keys-only index. With eight shards, the count is exact up to about 7,500 failed events. */
+const KEYS_PER_PARTITION = 1000;
+
+/** Events of each source that are read. */
+const SAMPLED_FAILED = 400;
+const SAMPLED_OLDEST = 100;
+
+const WAITING: readonly EventStatus[] = ['queued', 'failed', 'claimed'];
+
+/** @returns the backlog, and the waiting events that were read for it. @throws UserError if AWS cannot be read. */
+export async function readBacklog(
+  services: EventServices,
+  onlySource?: string,
+): Promise<{ readonly backlog: Backlog; readonly sample: readonly KnownEvent[] }> {
+  const { deployment, inbox, history } = services;
+  const [failed, queued, queuedMessages] = await Promise.all([
+    inbox.firstAttentionKeys('failed', KEYS_PER_PARTITION),
+    oldestQueuedKeys(services),
+    history === undefined ? deployment.queue('events').then((queue) => queue.depth()) : null,
+  ]);
+  const isCapped = !failed.isComplete || !queued.isComplete;
+  const sourceOf = (key: string): string => splitKey(key).source;
+  const [failedOf, queuedOf] = [Map.groupBy(failed.keys, sourceOf), Map.groupBy(queued.keys, sourceOf)];
+  const names = [...new Set([...failedOf.keys(), ...queuedOf.keys()])]
+    .filter((name) => !isOwnSource(name) && name === (onlySource ?? name))
+    .sort();
+
+  const sources: SourceBacklog[] = [];
+  const sample: KnownEvent[] = [];
+  for (const source of names) {
+    const [failedKeys = [], queuedKeys = []] = [failedOf.get(source), queuedOf.get(source)];
+    const sampled = new Set([...queuedKeys.slice(0, SAMPLED_OLDEST), ...failedKeys.slice(0, SAMPLED_FAILED)]);
+    const unread = new Set([...failedKeys, ...queuedKeys]).size - sampled.size;
+    const events = await readWaiting(services, [...sampled]);
+    sample.push(...events);
+    const count = events.length + unread;
+    if (count > 0) sources.push({ source, count, isCapped, isSampled: isCapped || unread > 0, ...extremesOf(events) });
+  }
+  return { backlog: { sources, isCapped, queuedMessages }, sample };
+}
+
+async function oldestQueuedKeys({ history }: EventServices) {
+  if (history === undefined) return { keys: [], isComplete: true };
+  const pages = await Promise.all(
+    partitionsOf('queued').map((partition) =>
+      history.query({ index: HISTORY.timeIndex, partition, limit: KEYS_PER_PARTITION }),
+    ),
+  );
+  const entries = pages.flat().sort((a, b) => (a.position < b.position ? -1 : 1));
+  return { keys: entries.map(({ key }) => key), isComplete: pages.every(({ length }) => length < KEYS_PER_PARTITION) };
+}
+
+/** An index lags behind its table, so an event's status decides. */
+async function readWaiting({ inbox, history }: EventServices, keys: readonly string[]): Promise<readonly KnownEvent[]> {
+  // By inbox key, because the two indexes list an event with an earlier ID under different keys.
+  const events = new Map<string, KnownEvent>();
+  for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
+    const group = keys.slice(n, n + MAX_KEYS_AT_ONCE);
+    const records = await history?.readMany(group);
+    const rowKeyOf = (key: string): string => records?.get(key)?.rowKey ?? key;
+    const rows = await inbox.readMany(group.map(rowKeyOf));
+    for (const key of group) {
+      const [record, listed] = [records?.get(key), rows.get(rowKeyOf(key))];
+      const row = listed?.kind === 'row' ? listed.record : undefined;
+      if (record !== undefined) events.set(rowKeyOf(key), { record, inbox: row });
+      else if (row !== undefined && !events.has(key)) events.set(key, { record, inbox: row });
+    }
+  }
+  return [...events.values()].filter((event) => WAITING.includes(statusOf(event)));
+}
+
+/** When an event began to wait. */
+export function waitingSince({ record, inbox }: KnownEvent): number {
+  const { receivedAt, redrivenAt } = record === undefined ? inbox.row : record;
+  return Math.max(receivedAt, redrivenAt ?? 0);
+}
+
+function extremesOf(events: readonly KnownEvent[]): Pick<SourceBacklog, 'oldestAt' | 'latestError'> {
+  const errors = events.flatMap((event) => {
+    const { lastError, eventId } = summaryOf(event);
+    const at = event.inbox?.lastError?.at;
+    return lastError === null || at === undefined
+      ? []
+      : [{ name: lastError.name, message: lastError.message, at, eventId }];
+  });
+  return {
+    oldestAt: events.length === 0 ? null : toIso(epochMs(Math.min(...events.map(waitingSince)))),
+    latestError: errors.toSorted((a, b) => b.at.localeCompare(a.at))[0] ?? null,
+  };
+}
+
+/** For example `70 events waiting, the oldest for 12 minutes`. */
+export function describeWait({ count, isCapped, isSampled, oldestAt }: SourceBacklog, now: number): string {
+  const waiting = `${isCapped ? 'at least ' : ''}${plural(count, 'event')} waiting`;
+  if (oldestAt === null) return waiting;
+  return `${waiting}, the oldest for ${isSampled ? 'at least ' : ''}${describeAge(now - Date.parse(oldestAt))}`;
+}
+
+/** One line for a terminal, or `undefined` if no waiting event has an error. */
+export function describeLatestError({ latestError: error, isSampled }: SourceBacklog): string | undefined {
+  if (error === null) return undefined;
+  return printable(`Latest error${isSampled ? ' in a sample' : ''} (${error.at}): ${error.name}: ${error.message}`);
+}

@@ -1,0 +1,160 @@
+import { describe, expect, it } from 'vitest';
+import { epochMs, hours, seconds } from '../../../../lambda/core/time.ts';
+import { defineSources, hmac, RetryLater } from '../../../../lambda/oncehook.ts';
+import { aHistory } from '../../history/a-history.ts';
+import { SHOP } from '../../receive/a-receiver.ts';
+import { anOperatorOfADeployment } from '../a-deployment.ts';
+
+const MINUTE = seconds(60);
+
+describe('wrong signatures', () => {
+  type Counts = Readonly<Record<number, number>>;
+  interface Case {
+    /** By minutes before now. */
+    readonly wrong: Counts;
+    readonly verified?: Counts;
+    readonly changed?: 'stack' | 'worker' | 'secret';
+  }
+
+  async function examine({ wrong, verified = {}, changed }: Case) {
+    const scene = await anOperatorOfADeployment();
+    const ago = (minutes: number) => epochMs(scene.clock.now() - minutes * MINUTE);
+    const points = (counts: Counts) => Object.entries(counts).map(([n, value]) => ({ atMs: ago(Number(n)), value }));
+    scene.series.set('stripe WrongSignature', points(wrong)).set('stripe Received', points(verified));
+    scene.series.set('github Received', points({ 1: 100 }));
+    const changedAt = ago(4.5);
+    if (changed === 'stack') scene.deployment.updatedAt = changedAt;
+    if (changed === 'worker') scene.inspection.workerModifiedAt = async () => changedAt;
+    const stored = await scene.secrets.read();
+    if (changed === 'secret') scene.secrets.read = async () => ({ ...stored, createdAt: changedAt });
+    const operator = scene.operate();
+    const code = await operator.run('doctor', '--no-probes');
+    return { code, lines: operator.printed.filter((line) => line.includes('signatures')) };
+  }
+
+  it.each<[string, string, Case]>([
+    ['ok', 'none', { wrong: {} }],
+    ['warn', 'two and no verified event', { wrong: { 1: 2 } }],
+    ['fail', 'three and no verified event', { wrong: { 1: 2, 15: 1 } }],
+    ['warn', 'three, one of them 16 minutes ago', { wrong: { 1: 2, 16: 1 } }],
+    ['fail', 'three, and an event that verified 16 minutes ago', { wrong: { 1: 3 }, verified: { 16: 9 } }],
+    ['warn', 'three among verified events', { wrong: { 5: 3 }, verified: { 1: 9 } }],
+    ['ok', 'two before a verified event', { wrong: { 5: 2 }, verified: { 1: 1 } }],
+    ['warn', 'one, hours after the last verified event', { wrong: { 120: 1 }, verified: { 300: 9 } }],
+    ['warn', '40 before a stack update', { wrong: { 5: 40 }, changed: 'stack' }],
+    ['warn', '40 before a new worker', { wrong: { 5: 40 }, changed: 'worker' }],
+    ['warn', '40 before a new secret', { wrong: { 5: 40 }, changed: 'secret' }],
+    ['fail', 'three after a new secret', { wrong: { 4: 3 }, changed: 'secret' }],
+    ['ok', '40 before a new secret that verifies', { wrong: { 5: 40 }, verified: { 2: 1 }, changed: 'secret' }],
+  ])('reports %s for %s', async (verdict, _what, given) => {
+    const { code, lines } = await examine(given);
+
+    expect(lines.map((line) => line.split(' ')[0])).toEqual([verdict]);
+    expect(code).toBe(verdict === 'fail' ? 1 : 0);
+  });
+});
+
+describe.each([
+  ['with', false],
+  ['without', true],
+])('failing events, %s history', (_history, isOff) => {
+  async function delivered(type: string, count: number) {
+    const later = () => Promise.reject(new RetryLater(3600, 'not yet'));
+    const h = await aHistory({ isOff, sources: defineSources({ slow: { provider: hmac(SHOP), on: { later } } }) });
+    for (let n = 0; n < count; n += 1) await h.deliver(`e${n}`, type, {}, type === 'later' ? 'slow' : 'shop');
+    const findings = async () =>
+      (await h.json('doctor --no-probes')).filter(({ check }) => /^events of|^waiting/.test(check));
+    return { ...h, findings };
+  }
+
+  it('fails for three events, with their count, age and latest error', async () => {
+    const h = await delivered('failing', 3);
+    h.clock.advance(12 * MINUTE);
+
+    expect(await h.findings()).toEqual([
+      {
+        check: 'events of shop',
+        verdict: 'fail',
+        detail: expect.stringMatching(/3 events waiting, the oldest for 12 minutes.*Error: the ledger is closed$/),
+      },
+    ]);
+  });
+
+  it('warns for two events, however often they failed', async () => {
+    const h = await delivered('failing', 2);
+    h.clock.advance(5 * MINUTE);
+    await h.workAll();
+
+    expect(await h.findings()).toMatchObject([{ verdict: 'warn', detail: expect.stringMatching(/^2 events waiting/) }]);
+  });
+
+  it('warns if another event was processed', async () => {
+    const h = await delivered('failing', 3);
+    const metrics = await h.deployment.metrics();
+    h.deployment.metrics = async () => ({
+      ...metrics,
+      read: async (queries) => queries.map(({ name }) => (name === 'Processed' ? [1] : [])),
+    });
+
+    expect(await h.findings()).toMatchObject([{ verdict: 'warn' }]);
+  });
+
+  it('warns after a deployment, and fails once the events have failed again', async () => {
+    const h = await delivered('failing', 3);
+    h.clock.advance(5 * MINUTE);
+    h.deployment.updatedAt = h.clock.now();
+
+    expect(await h.findings()).toMatchObject([{ verdict: 'warn' }]);
+    await h.workAll();
+    expect(await h.findings()).toMatchObject([{ verdict: 'fail' }]);
+  });
+
+  it('reports nothing once the events are applied', async () => {
+    const h = await delivered('failing', 3);
+    h.deploy('failing');
+    h.clock.advance(hours(1));
+    await h.workAll();
+
+    expect(await h.findings()).toEqual([{ check: 'waiting events', verdict: 'ok', detail: 'none' }]);
+  });
+
+  it('fails for 15 minutes after three events were parked at once', async () => {
+    const h = await delivered('broken', 3);
+
+    expect(await h.findings()).toMatchObject([{ verdict: 'fail', detail: expect.stringContaining('dlq list') }]);
+    h.clock.advance(15 * MINUTE);
+    expect(await h.findings()).toMatchObject([{ verdict: 'ok' }]);
+  });
+
+  it('accepts waits that the handler asked for', async () => {
+    const h = await delivered('later', 3);
+
+    expect(await h.findings()).toMatchObject([{ verdict: 'ok', detail: expect.stringMatching(/^3 events waiting/) }]);
+    h.clock.advance(30 * MINUTE);
+    expect(await h.findings()).toMatchObject([{ verdict: 'ok' }]);
+  });
+
+  it('shows the count, age and latest error in stats', async () => {
+    const h = await delivered('failing', 2);
+
+    expect((await h.run('stats')).printed.join('\n')).toMatch(
+      /\nshop: 2 events waiting, the oldest for 1 second\n {2}Latest error \(.*\): Error: the ledger is closed/,
+    );
+    expect(await h.json('stats --source shop')).toMatchObject([
+      { waiting: { sources: [{ count: 2, isCapped: false, latestError: { eventId: 'e1' } }] } },
+    ]);
+    expect(await h.json('stats --source queued')).toMatchObject([{ waiting: { sources: [] } }]);
+  });
+});
+
+it('counts queued events before their first attempt, but not duplicates, and warns after 15 minutes', async () => {
+  const h = await aHistory();
+  await h.deliver('done', 'paid', {}, 'queued');
+  await h.workAll();
+  for (const id of ['done', 'e1', 'e1', 'e2']) await h.deliver(id, 'paid', {}, 'queued');
+  const finding = async () => (await h.json('doctor --no-probes')).find(({ check }) => check === 'events of queued');
+
+  expect(await finding()).toMatchObject({ verdict: 'ok', detail: '2 events waiting, the oldest for 2 seconds' });
+  h.clock.advance(15 * MINUTE);
+  expect(await finding()).toMatchObject({ verdict: 'warn', detail: '2 events waiting, the oldest for 15 minutes' });
+});
