@@ -112,12 +112,12 @@ export async function runBody<T>(
     if (!scope.isTracked) transactionId = await select('txid_current()::text');
     const role = restoresRole ? await select("current_setting('role')") : undefined;
     requireLease();
-    scope.phase = 'handler';
+    scope.enter('handler');
     const value = await runAs({ handler: scope }, () => runAmbient?.(handler) ?? handler(tx))
       .finally(() => scope.handlerEnded.resolve(true))
       .catch((error) => statements.close().then(() => rethrowHandlers(error, query)));
     await statements.drain();
-    if (scope.phase === 'handler') scope.phase = 'store';
+    scope.enter('store');
     if (role !== undefined) await ownQuery("select set_config('role', $1, true)", [role]);
     followsHandler = true;
     return value;

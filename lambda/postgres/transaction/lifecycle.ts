@@ -68,7 +68,7 @@ export async function runTransaction<T>(
   const run = async (tx: unknown, query: SqlQuery): Promise<void> => {
     wait?.begun();
     if (scope.phase === 'ended') throw ROLLBACK;
-    scope.phase = 'store';
+    scope.enter('store');
     try {
       seen.ending = await runBody({ connection, scope, requireLease, reconnect }, tx, query, body);
     } catch (error) {
@@ -88,9 +88,10 @@ export async function runTransaction<T>(
     if (typeof id === 'string') await verifyCommit(database, id, timeoutMs);
   };
 
+  let isCommitted = false;
   try {
     await Promise.race([opened.then(transact), timeout.promise]);
-    scope.committed.resolve(seen.ending?.end === 'commit');
+    isCommitted = seen.ending?.end === 'commit';
   } catch (error) {
     if (scope.phase === 'begin' || seen.isOverdue) reconnect();
     if (seen.failure !== undefined) throw seen.failure.error;
@@ -99,10 +100,7 @@ export async function runTransaction<T>(
     if (scope.phase === 'begin') return { kind: 'not-begun', error };
     throw seen.ending === undefined ? toUnavailable(error) : toCommitError(error);
   } finally {
-    scope.phase = 'ended';
-    scope.handlerEnded.resolve(false);
-    scope.committed.resolve(false);
-    void scope.statements.close();
+    scope.end(isCommitted);
     wait?.end();
     clearTimeout(timer);
   }

@@ -1,6 +1,29 @@
 /**
  * The state that one transaction shares with the built-in adapters. It travels in the asynchronous context, so it passes
  * through a user's wrapper around an adapter, and a shared client can tell who is calling it.
+ *
+ * A transaction passes through these phases. Only `enter` and `end` change the phase.
+ *
+ *            BEGIN succeeds            the handler starts
+ *     begin ----------------> store -----------------------> handler
+ *       |                      | ^                             |  |
+ *       |                      | +-----------------------------+  |
+ *       |                      |   it returns, and its last       |
+ *       | connecting or        |   statement ends                 | it throws, or the
+ *       | BEGIN fails          | COMMIT, ROLLBACK                 | deadline passes
+ *       |                      v or the deadline                  |
+ *       +------------------> ended <------------------------------+
+ *
+ * | Phase     | Who sends statements  | A timeout is          | A query through the pool   |
+ * | --------- | --------------------- | --------------------- | -------------------------- |
+ * | `begin`   | The adapter           | The database's fault  | Takes this connection      |
+ * | `store`   | Oncehook              | The database's fault  | Runs                       |
+ * | `handler` | The handler           | The handler's fault   | Runs, with a warning       |
+ * | `ended`   | Nobody                | -                     | Runs                       |
+ *
+ * JavaScript cannot stop a handler, so it may still be running in `ended`. The statement tracker rejects its queries.
+ *
+ * `retry.ts` reruns a transaction, `lifecycle.ts` begins and ends one run, and `body.ts` is what happens in between.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -10,8 +33,11 @@ import { createStatements, type Statements, type Track } from './statement-track
 
 /** One run of a transaction. */
 export interface Scope {
-  /** `begin` includes connecting. In `store`, Oncehook runs its own statements. */
-  phase: 'begin' | 'store' | 'handler' | 'ended';
+  readonly phase: 'begin' | 'store' | 'handler' | 'ended';
+  /** Moves to another phase, unless the transaction has ended. */
+  enter(phase: 'store' | 'handler'): void;
+  /** Moves to `ended`, settles the promises below and rejects further statements. */
+  end(isCommitted: boolean): void;
   /** Whether the adapter sees every statement of the handler. If not, the commit is verified with a query. */
   isTracked: boolean;
   statements: Statements;
@@ -32,8 +58,20 @@ export interface Scope {
 /** Creates the scope of a transaction that has not begun. */
 export function createScope(onOutsideQuery?: (warning: string) => void): Scope {
   const warned = new Set<string>();
+  let phase: Scope['phase'] = 'begin';
   return {
-    phase: 'begin',
+    get phase() {
+      return phase;
+    },
+    enter(next) {
+      if (phase !== 'ended') phase = next;
+    },
+    end(isCommitted) {
+      phase = 'ended';
+      this.handlerEnded.resolve(false);
+      this.committed.resolve(isCommitted);
+      void this.statements.close();
+    },
     isTracked: false,
     statements: createStatements(),
     clients: new Set(),
