@@ -1,0 +1,19 @@
+/**
+ * The response headers by which `db.route` reports how a route behaved. They are separate from the mark, which earlier
+ * releases of `forward` parse strictly. They hold fixed words only, so `forward` can store and log them.
+ */
+
+/** The name of the response header that lists an event's warnings, separated by commas. */
+export const ROUTE_WARNINGS_HEADER = 'oncehook-warnings';
+
+/** Bounds what an application can add to an inbox row. */
+const MAX_WARNINGS = 16;
+
+/** Returns the header's value. */
+export const encodeRouteWarnings = (warnings: Iterable<string>): string => [...new Set(warnings)].join(',');
+
+/** Keeps unknown words, because the application may run a later release. Drops anything that is not a word. */
+export function decodeRouteWarnings(value: string | undefined): readonly string[] {
+  const words = (value ?? '').split(',').map((word) => word.trim());
+  return [...new Set(words.filter((word) => /^[a-z][a-z0-9-]{0,39}$/.test(word)))].slice(0, MAX_WARNINGS);
+}
