@@ -6,15 +6,16 @@ import { intercept, isFirstWatch, memberAt } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
 
 interface Emitter {
-  on(event: string, listener: (value: Emitter) => void): unknown;
+  prependListener(event: string, listener: (value: Emitter) => void): unknown;
   listeners(event: string): readonly unknown[];
 }
 
 const isEmitter = (value: unknown): value is Emitter =>
-  typeof value === 'object' && value !== null && 'on' in value && 'listeners' in value;
+  typeof value === 'object' && value !== null && 'prependListener' in value && 'listeners' in value;
 
+/** Avoids `on`: a Neon pool stops sending the application's queries over HTTP when that adds an `acquire` listener. */
 function listenOnce(emitter: Emitter, event: string, listener: (value: Emitter) => void): void {
-  if (!emitter.listeners(event).includes(listener)) emitter.on(event, listener);
+  if (!emitter.listeners(event).includes(listener)) emitter.prependListener(event, listener);
 }
 
 const ignore = (): void => {};
