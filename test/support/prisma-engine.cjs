@@ -56,14 +56,14 @@ const PREVIEW = '$&\n  previewFeatures = ["driverAdapters"]';
 async function createAdapter(load, url) {
   const adapterFile = load.resolve('@prisma/adapter-pg');
   const loadBeside = createRequire(adapterFile);
-  const { Pool } = loadBeside('pg');
+  const { Pool, types } = loadBeside('pg');
   const max = Number(new URL(url).searchParams.get('connection_limit') ?? 10);
-  const pool = new Pool({ connectionString: url, max, allowExitOnIdle: true });
+  const pool = new Pool({ connectionString: url, max, idleTimeoutMillis: 1000, allowExitOnIdle: true });
   pool.on('error', () => {});
   pool.on('connect', (client) => {
     client.on('error', () => {});
     const query = client.query.bind(client);
-    client.query = (config, ...rest) => query(asPrepared(config), ...rest);
+    client.query = (config, ...rest) => query(asPrepared({ types, ...config }), ...rest);
   });
   const adapter = new (load(adapterFile).PrismaPg)(pool);
   // Since Prisma 6.6, `PrismaPg` is a factory.
@@ -74,5 +74,9 @@ async function createAdapter(load, url) {
 function asPrepared(config) {
   const isRaw = !config.text.includes('"public".');
   const oids = config.values.map((value) => (isRaw && typeof value === 'string' ? TEXT_OID : INFERRED_OID));
-  return { ...config, queryMode: 'extended', types: Object.assign(oids, config.types) };
+  return {
+    ...config,
+    queryMode: 'extended',
+    types: Object.assign(oids, { getTypeParser: config.types.getTypeParser }),
+  };
 }

@@ -5,7 +5,7 @@ import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, memberAt } from './intercept.ts';
 import { watchPglite } from './outside-query.ts';
-import { requireClient } from './require-client.ts';
+import { requireClient, requirePostgresDialect } from './require-client.ts';
 import { watchPool } from './watch-pool.ts';
 
 /** The part of a Drizzle transaction that Oncehook uses. */
@@ -39,6 +39,7 @@ export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<T
   if (unwrap(primary) !== primary) return fromDrizzle(unwrap(primary));
   const usage = 'fromDrizzle takes a Drizzle database on a pool: fromDrizzle(drizzle(new Pool({ connectionString })))';
   requireClient(db, '_', usage);
+  requirePostgresDialect('Drizzle', Object(memberAt(db, 'dialect', 'constructor'))[Symbol.for('drizzle:entityKind')]);
   // On a single pg Client, concurrent events would share one transaction.
   if ('connectionParameters' in Object(db.$client)) requireClient(db.$client, 'totalCount', usage);
   // Other drivers, such as postgres.js, run nested transactions in sessions that are not tracked.

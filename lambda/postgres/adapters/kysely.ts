@@ -5,7 +5,7 @@ import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
 import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, memberAt } from './intercept.ts';
-import { requireClient } from './require-client.ts';
+import { requireClient, requirePostgresDialect } from './require-client.ts';
 import { watchPool } from './watch-pool.ts';
 
 /** The part of a Kysely transaction that Oncehook uses. */
@@ -28,6 +28,7 @@ export interface KyselyDatabase<Tx> {
 export function fromKysely<Tx extends KyselyTransaction>(db: KyselyDatabase<Tx>, pool?: object): Database<Tx> {
   if (unwrap(db) !== db) return fromKysely(unwrap(db), pool);
   requireClient(db, 'withoutPlugins', 'fromKysely takes a Kysely instance: fromKysely(new Kysely({ dialect }), pool)');
+  requirePostgresDialect('Kysely', memberAt(executorOf(db), 'adapter', 'constructor', 'name'));
   // Otherwise the idle timeout that Oncehook sets would end the application's process whenever a route is slow.
   if (pool === undefined && registry().clients.has(db)) {
     throw new UserError("An ambient Kysely instance needs its dialect's pool or client: fromKysely(db, pool)");
@@ -42,12 +43,16 @@ export function fromKysely<Tx extends KyselyTransaction>(db: KyselyDatabase<Tx>,
         const query: SqlQuery = async (sql, values = []) =>
           (await plain.executeQuery(encodeQuery(sql, values))).rows as readonly SqlRow[];
         for (const statement of setup) await query(statement);
-        const getExecutor = memberAt(tx, 'getExecutor');
-        if (typeof getExecutor === 'function') trackExecutor(getExecutor.call(tx), track);
+        trackExecutor(executorOf(tx), track);
         await run(tx, query);
       });
     },
   };
+}
+
+function executorOf(db: object): unknown {
+  const getExecutor = memberAt(db, 'getExecutor');
+  return typeof getExecutor === 'function' ? getExecutor.call(db) : undefined;
 }
 
 /** Every query of a transaction goes through its executor, or through a copy with other plugins. */

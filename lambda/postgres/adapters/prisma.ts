@@ -1,9 +1,11 @@
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
+import { requireCommittedStatus } from '../transaction/errors.ts';
 import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, isFirstWatch, memberAt } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
+import { hasOneConnection, hasRustEngine, requireSupportedPrisma, surfaceCommitErrors } from './prisma-engine.ts';
 import { requireClient } from './require-client.ts';
 import { requireUrl, watchPool } from './watch-pool.ts';
 
@@ -18,31 +20,47 @@ export interface PrismaDatabase<Tx> {
 }
 
 /**
- * Adapts a Prisma client. `work.tx` is the client of an interactive transaction, with your models. The time left in
- * the invocation replaces Prisma's default transaction timeout.
+ * Adapts a client of Prisma 5.11 or later. `work.tx` is the client of an interactive transaction, with your models. The
+ * time left in the invocation replaces Prisma's default transaction timeout.
  *
  * @example fromPrisma(new PrismaClient({ adapter: new PrismaPg({ connectionString, max: 1 }) }))
  */
 export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<Tx>): Database<Tx> {
   if (unwrap(prisma) !== prisma) return fromPrisma(unwrap(prisma));
   requireClient(prisma, '$transaction', 'fromPrisma takes a Prisma client: fromPrisma(new PrismaClient({ adapter }))');
+  requireSupportedPrisma(prisma);
   const engine = memberAt(prisma, '_engine');
+  // That engine can resolve a transaction that did not commit.
+  const verifiesCommit = hasRustEngine(prisma);
   watchPrisma(prisma, Object(engine));
   return {
     async transaction(run, { setup, timeoutMs }) {
       const { trackUnlessOwn } = joinScope(engine, '$extends' in prisma, prisma);
+      let transactionId: string | null | undefined;
       await withTracking(prisma, trackUnlessOwn).$transaction(
         async (tx) => {
           const query: SqlQuery = async (text, values = []) => await tx.$queryRawUnsafe(text, ...values);
           for (const statement of setup) await query(statement);
+          if (verifiesCommit) transactionId = (await query('select txid_current()::text as id'))[0]?.['id'];
           await run(tx, query);
         },
         // Oncehook's own limit ends the wait first. Unlike maxWait, it tells a busy pool from a silent server.
         { maxWait: timeoutMs, timeout: timeoutMs },
       );
+      if (verifiesCommit) await verifyCommit(prisma, transactionId);
     },
   };
 }
+
+/** Bypasses the client's extensions, which could send the query to a replica. */
+async function verifyCommit(prisma: object, transactionId: unknown): Promise<void> {
+  const plain: PrismaTransaction = Object(originalOf(prisma));
+  const [row] = await plain.$queryRawUnsafe('select txid_status($1::text::bigint) as status', transactionId);
+  requireCommittedStatus(row?.['status']);
+}
+
+/** Every extension of a client inherits from the original. */
+const originalOf = (prisma: object): unknown => memberAt(prisma, '_originalClient') ?? prisma;
 
 interface Operation {
   readonly args: unknown;
@@ -62,15 +80,16 @@ function watchPrisma(prisma: object, engine: object): void {
   const factory = memberAt(prisma, '_engineConfig', 'adapter');
   requireUrl(memberAt(factory, 'config'));
   if (!isFirstWatch(engine)) return;
+  // Before Prisma 6.6, the adapter is not a factory, and holds its pool in a closure.
   watchPool(memberAt(factory, 'externalPool'));
   intercept(factory, 'connect', async (connect: () => Promise<unknown>) => {
     const adapter = await connect();
     watchPool(memberAt(adapter, 'client'));
     return adapter;
   });
-  const isSingle = memberAt(factory, 'config', 'max') === 1;
-  // Every extension of the client inherits from the original.
-  intercept(memberAt(prisma, '_originalClient') ?? prisma, '_executeRequest', (send, [request]) =>
+  if (hasRustEngine(prisma)) surfaceCommitErrors(engine);
+  const isSingle = hasOneConnection(prisma);
+  intercept(originalOf(prisma), '_executeRequest', (send, [request]) =>
     memberAt(request, 'transaction', 'kind') === 'itx' ? send() : sendOutside(engine, isSingle, send),
   );
   intercept(engine, 'transaction', (send, [action, , options]) =>

@@ -1,6 +1,46 @@
+/** The errors for clients that Oncehook does not support. They never quote the value, which may be a database URL. */
 import { UserError } from '../../core/user-error.ts';
+import { memberAt } from './intercept.ts';
 
-/** @throws UserError with `usage` unless `client` has `member`. Never quotes the value, which may be a database URL. */
+/** The error for a client of a database other than PostgreSQL. */
+export const otherDatabase = (client: string): UserError =>
+  new UserError(
+    `Oncehook does not support ${client}: its transactions need PostgreSQL. Use forward without db.route, which delivers each event at least once.`,
+  );
+
+const has = (client: unknown, ...members: readonly string[]): boolean =>
+  members.every((member) => memberAt(client, member) !== undefined);
+
+/** Returns the error for a value that `usage` does not accept. It names the library and its alternative, if they are known. */
+export function unsupportedClient(client: unknown, usage: string): UserError {
+  const refuse = (name: string, alternative: string) =>
+    new UserError(`${usage}. It does not support ${name}. ${alternative}`);
+  if (has(client, 'getConnection', 'escapeId')) return otherDatabase('mysql2');
+  if (has(client, 'unsafe', 'begin')) return refuse('postgres.js', 'Use a pg Pool, directly or with an ORM.');
+  if (typeof client === 'function' && has(client, 'transaction') && !has(client, 'queryBuilder')) {
+    return refuse(
+      "Neon's HTTP driver",
+      'Use the Pool of @neondatabase/serverless, which has interactive transactions.',
+    );
+  }
+  if (has(client, 'connectionParameters')) return refuse('a single pg Client', 'Use a pg Pool.');
+  if (has(client, 'createQueryRunner')) {
+    return refuse(
+      'a TypeORM DataSource directly',
+      'Wrap its pool after initialize(): dataSource.driver.master = ambient(dataSource.driver.master). Pass that pool to fromPg.',
+    );
+  }
+  const name = typeof client === 'object' ? memberAt(client, 'constructor', 'name') : undefined;
+  return new UserError(typeof name === 'string' && name !== 'Object' ? `${usage} (received ${name})` : usage);
+}
+
+/** @throws UserError unless `client` has `member`. */
 export function requireClient(client: unknown, member: string, usage: string): void {
-  if (typeof client !== 'object' || client === null || !(member in client)) throw new UserError(usage);
+  if (typeof client !== 'object' || client === null || !(member in client)) throw unsupportedClient(client, usage);
+}
+
+/** @throws UserError if `className`, the name of a library's dialect class, belongs to another database. */
+export function requirePostgresDialect(library: string, className: unknown): void {
+  const [dialect] = /^(mysql|sqlite|mssql|singlestore)/i.exec(String(className)) ?? [];
+  if (dialect !== undefined) throw otherDatabase(`${library} with the ${dialect.toLowerCase()} dialect`);
 }

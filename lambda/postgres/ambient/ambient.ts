@@ -1,4 +1,4 @@
-import { UserError } from '../../core/user-error.ts';
+import { unsupportedClient } from '../adapters/require-client.ts';
 import { type AmbientRunner, registry } from '../transaction/ambient-registry.ts';
 import { type Library, runAmbient, storage } from './context.ts';
 import { DRIZZLE } from './drizzle.ts';
@@ -23,7 +23,10 @@ function register(client: object): object {
   const libraries: readonly Library[] = [PRISMA, DRIZZLE, KYSELY, PG];
   const library = libraries.find(({ isClient }) => isClient(Object(client)));
   if (library === undefined) {
-    throw new UserError('ambient() takes a pg Pool, a Drizzle database, a Prisma client or a Kysely instance.');
+    throw unsupportedClient(
+      client,
+      'ambient() takes a pg Pool, a Drizzle database, a Prisma client or a Kysely instance',
+    );
   }
   const wrapper = library.wrap(client, () => {
     const context = storage().getStore();

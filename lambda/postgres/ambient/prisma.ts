@@ -43,7 +43,8 @@ export const PRISMA: Library<Prisma, Prisma> = {
   isTransaction: (tx) => '$queryRawUnsafe' in tx,
   wrap(prisma, current) {
     if (!['_executeRequest', '_createPrismaPromise'].every((name) => typeof memberAt(prisma, name) === 'function')) {
-      throw new UserError('ambient() does not support this version of Prisma. It is tested with Prisma 7.');
+      const version = memberAt(prisma, '_clientVersion') ?? '(unknown version)';
+      throw new UserError(`ambient() does not support Prisma ${version}. Use a version from 5.11 to 7.10.`);
     }
     return redirect(prisma, {
       isInEvent: () => current() !== undefined,

@@ -1,5 +1,6 @@
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
 import { UserError } from '../../core/user-error.ts';
+import { rejectedCommitInPrisma, type ServerError, serverErrorInPrisma } from './prisma-errors.ts';
 
 /** Creates an error that is recognized by its name. */
 export const namedError = (name: string, message: string): Error => Object.assign(new Error(message), { name });
@@ -22,16 +23,21 @@ function chainOf(error: unknown): readonly object[] {
   return chain;
 }
 
-/** The server's own error, whichever library wrapped it. Prisma's codes look like SQLSTATEs but have no severity. */
-function serverErrorOf(error: unknown): { readonly code: string; readonly message: string } | undefined {
-  for (const link of chainOf(error)) {
-    const code = field(link, 'originalCode') ?? ('severity' in link ? field(link, 'code') : undefined);
-    const message = String(field(link, 'originalMessage') ?? field(link, 'message'));
-    // Data exceptions (class 22) quote the offending value. Other messages quote only identifiers.
-    if (typeof code === 'string')
-      return { code, message: code.startsWith('22') ? message.replace(/".*"/s, '"…"') : message };
-  }
-  return undefined;
+/** Prisma's codes look like SQLSTATEs but have no severity. */
+function serverErrorInDriver(link: object): ServerError | undefined {
+  const code = field(link, 'originalCode') ?? ('severity' in link ? field(link, 'code') : undefined);
+  const message = String(field(link, 'originalMessage') ?? field(link, 'message'));
+  return typeof code === 'string' ? { code, message } : undefined;
+}
+
+const withoutQuoted = (message: string): string => message.replace(/".*"/s, '"…"');
+
+/** The server's own error, whichever library wrapped it. */
+function serverErrorOf(error: unknown): ServerError | undefined {
+  const chain = chainOf(error);
+  const found = [...chain.map(serverErrorInDriver), ...chain.map(serverErrorInPrisma)].find(Boolean);
+  // Data exceptions (class 22) quote the offending value. Other messages quote only identifiers.
+  return found?.code.startsWith('22') ? { ...found, message: withoutQuoted(found.message) } : found;
 }
 
 /** @see https://www.postgresql.org/docs/current/errcodes-appendix.html */
@@ -62,6 +68,12 @@ export function requireCommitted(result: unknown): void {
   if (field(result, 'command') === 'ROLLBACK') throw transactionAborted();
 }
 
+/** @throws unless this result of `txid_status` shows that the transaction committed. */
+export function requireCommittedStatus(status: unknown): void {
+  if (status === 'aborted') throw transactionAborted();
+  if (status !== 'committed') throw namedError(DATABASE_UNAVAILABLE, 'PostgreSQL did not confirm the commit.');
+}
+
 /** PgBouncer reports a wrong password as a protocol violation. */
 const CREDENTIALS = /^28|^08P01.*authentication/;
 
@@ -72,7 +84,7 @@ export const isLoginRejected = (error: unknown): boolean =>
 /** The codes and messages of a driver's error, for matching only. Prisma keeps them in `kind` and `reason`. */
 const textOf = (error: unknown): string =>
   chainOf(error)
-    .flatMap((link) => ['code', 'kind', 'reason', 'message'].map((name) => field(link, name)))
+    .flatMap((link) => ['code', 'errorCode', 'kind', 'reason', 'message'].map((name) => field(link, name)))
     .filter((part) => typeof part === 'string')
     .join(' ');
 
@@ -102,12 +114,24 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
 /** Configuration errors that the driver reports, without a SQLSTATE. */
 const DRIVER_ADVICE: readonly (readonly [RegExp, string])[] = [
   [
+    /P6005|transactions running through Accelerate/,
+    "Prisma Accelerate rejected the transaction, because it limits a transaction's timeout (P6005). Give this Prisma client a direct connection to PostgreSQL.",
+  ],
+  [
+    /could not locate the Query Engine|Unable to require\(.*query_engine/i,
+    'Prisma could not load its query engine. Deploy the engine for this platform, or use engineType = "client" with Prisma 6.19 or later.',
+  ],
+  [
+    /ENETUNREACH [\da-f]*:[\da-f]*:|ENOTFOUND db\.\w+\.supabase\.co/,
+    "The database's host may have only an IPv6 address, which Lambda reaches only from a dual-stack VPC. For Supabase, use the pooler's connection string.",
+  ],
+  [
     /no transactions support|transactions are not supported|(not|n't) support (interactive )?transactions/i,
     "The database driver does not support interactive transactions. Configure a TCP driver, such as pg or Drizzle's node-postgres, instead of an HTTP driver.",
   ],
   [
     /self.signed.cert|unable.to.(get|verify).*(issuer|leaf|first cert)/i,
-    "The server's TLS certificate is not trusted. For RDS, set NODE_EXTRA_CA_CERTS=/var/runtime/ca-cert.pem in the construct's environment. For another CA, set ssl.ca on the pool.",
+    "The server's TLS certificate is not trusted. For RDS, set NODE_EXTRA_CA_CERTS=/var/runtime/ca-cert.pem in the construct's environment. For another CA, set ssl.ca on the pool and remove sslmode from the URL, which overrides it.",
   ],
   [
     /altname/i,
@@ -139,9 +163,21 @@ export function toUnavailable(error: unknown): Error {
   if (advice !== undefined) return namedError(DATABASE_UNAVAILABLE, advice);
   const root = chainOf(error).at(-1);
   const reason = String(
-    field(root, 'code') ?? field(root, 'reason') ?? field(root, 'kind') ?? field(root, 'message') ?? 'unknown error',
+    field(root, 'code') ??
+      field(root, 'errorCode') ??
+      field(root, 'reason') ??
+      field(root, 'kind') ??
+      field(root, 'message') ??
+      'unknown error',
   );
   const safe = reason.replace(/(\w+:\/\/|password['"]?\s*[=:]).*/is, '…');
+  // Network errors have a code or a cause. This one comes from calling a client that lacks a member.
+  if (isNamed(root, 'TypeError') && field(root, 'code') === undefined && !/fetch|network|socket/i.test(reason)) {
+    return namedError(
+      DATABASE_UNAVAILABLE,
+      `The database client failed with a TypeError (${safe}). Check the function passed to postgres(), and that docs/reference/database-clients.md lists the client's version.`,
+    );
+  }
   return namedError(
     DATABASE_UNAVAILABLE,
     `Cannot reach PostgreSQL (${safe}). Check the server, the connection settings and the network.`,
@@ -154,8 +190,11 @@ const SERVER_FAULT = /^(08|53|57P|58|XX|25P03)/;
 /** Translates a failed `COMMIT`. It is the handler's failure if a deferred constraint or a trigger rejected it. */
 export function toCommitError(error: unknown): Error {
   if (isAborted(error)) return transactionAborted();
+  const rejected = (message: string): Error => Object.assign(namedError('CommitRejected', message), { cause: error });
   const server = serverErrorOf(error);
-  return server === undefined || SERVER_FAULT.test(server.code)
-    ? toUnavailable(error)
-    : Object.assign(namedError('CommitRejected', `${server.message} (SQLSTATE ${server.code})`), { cause: error });
+  if (server !== undefined && !SERVER_FAULT.test(server.code)) {
+    return rejected(`${server.message} (SQLSTATE ${server.code})`);
+  }
+  const reason = rejectedCommitInPrisma(Object(error));
+  return reason === undefined ? toUnavailable(error) : rejected(withoutQuoted(reason));
 }

@@ -79,24 +79,28 @@ const encodePosition = (key: string, holder: string, sequence: string): string[]
 const exactSequence = (row: string): string =>
   `(case when left(${row}.holder, 2) = chr(92) || '=' then substr(split_part(${row}.holder, ' ', 1), 3)::numeric else ${row}.sequence end)`;
 
-/** @param schema A quoted identifier. */
+/**
+ * Every parameter that is not text needs a cast, because the default engine of Prisma 5 and 6 declares strings as `text`.
+ *
+ * @param schema A quoted identifier.
+ */
 export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
   const events = `${schema}.oncehook_events`;
   const names = `${schema}.oncehook_names`;
-  const upsertSequence = `insert into ${schema}.oncehook_sequences as s (key, sequence, holder) values ($1, $2, $3)
+  const upsertSequence = `insert into ${schema}.oncehook_sequences as s (key, sequence, holder) values ($1, $2::numeric, $3)
     on conflict (key) do update set sequence = excluded.sequence, holder = excluded.holder`;
   // Part of the first statement, so that the check costs no round trip.
   const version = `array(select version from ${schema}.oncehook_versions)::text as versions`;
   const withPruning = `with pruned as (delete from ${events} where key = any(array(
-    select key from ${events} where key <> $1 and output = $4 and expires_at < least(now(), to_timestamp($5))
-    order by expires_at limit $6 for update skip locked
+    select key from ${events} where key <> $1 and output = $4 and expires_at < least(now(), to_timestamp($5::float8))
+    order by expires_at limit $6::bigint for update skip locked
   ))) `;
   return {
     async insertRecord({ key, generation, minGap }, expiresAt, prune) {
       const gap = minGap === undefined ? '' : ` and excluded.generation - e.generation >= ${minGap}`;
       const pruneValues = prune === undefined ? [] : [prune.output, String(prune.expiredBy), String(prune.limit)];
       const [inserted] = await query(
-        `${prune === undefined ? '' : withPruning}insert into ${events} as e (key, generation, expires_at) values ($1, $2, to_timestamp($3))
+        `${prune === undefined ? '' : withPruning}insert into ${events} as e (key, generation, expires_at) values ($1, $2::bigint, to_timestamp($3::float8))
          on conflict (key) do update
          set generation = excluded.generation, expires_at = excluded.expires_at, processed_at = null, output = null
          where e.generation < excluded.generation${gap}
@@ -113,7 +117,7 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
     },
     async completeRecord({ key, generation }, output) {
       const rows = await query(
-        `update ${events} set processed_at = now(), output = $3 where key = $1 and generation = $2 returning key`,
+        `update ${events} set processed_at = now(), output = $3 where key = $1 and generation = $2::bigint returning key`,
         [encodeKey(key), String(generation), output],
       );
       return rows.length > 0;
@@ -133,7 +137,7 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
     async advanceEpoch(key, epoch) {
       const table = `${schema}.oncehook_sequences`;
       const advanced = await query(
-        `insert into ${table} as l (key, sequence, holder) values ($1, $2, '')
+        `insert into ${table} as l (key, sequence, holder) values ($1, $2::numeric, '')
          on conflict (key) do update set sequence = excluded.sequence where l.sequence < excluded.sequence returning key`,
         [encodeKey(key), String(epoch)],
       );
@@ -164,8 +168,8 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
     },
     async deferExpired(now, next, limit) {
       const rows = await query(
-        `update ${events} set expires_at = to_timestamp($2) where key = any(array(
-           select key from ${events} where expires_at <= to_timestamp($1) order by expires_at limit $3 for update skip locked
+        `update ${events} set expires_at = to_timestamp($2::float8) where key = any(array(
+           select key from ${events} where expires_at <= to_timestamp($1::float8) order by expires_at limit $3::bigint for update skip locked
          )) returning key`,
         [String(now), String(next), String(limit)],
       );
