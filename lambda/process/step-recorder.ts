@@ -11,12 +11,13 @@ import {
   type RecordedRead,
   readsRecordName,
   type StepRecord,
+  stepOf,
 } from '../core/inbox/step-record.ts';
 import type { Clock } from '../core/ports.ts';
 import { toIso } from '../core/time.ts';
 import { invalidWork } from './writes.ts';
 
-/** All recorded steps of one event together, so that the row stays far below DynamoDB's 400 KB. */
+/** The limit for all step results of one event, which keeps the row far below DynamoDB's 400 KB. */
 const MAX_STEPS_BYTES = 32 * 1024;
 
 export interface RecorderDeps {
@@ -35,15 +36,19 @@ export interface StepRecorder {
   hasLostClaim(): boolean;
   /** Records that a step ran, even if its result cannot be stored. Returns the record as a retry would read it. */
   record(name: string, value: unknown): Promise<StepRecord>;
-  /** Records the reads that a step is about to act on: its call can take effect without ever returning. */
-  recordReads(step: string): Promise<void>;
+  /** Records the reads that the `running` steps may act on: a call can take effect without ever returning. */
+  recordReads(step: string, running: Iterable<string>): Promise<void>;
+  /** Notes that a step has started, and may act on the reads that were recorded for other steps. */
+  shareReadsWith(step: string): void;
+  /** For a step that had no effect: empties this run's read records on which no other step may have acted. */
+  withdrawReads(step: string): Promise<void>;
 }
 
 /** Writes step records to the claimed inbox row. */
 export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecorder {
   const records = new Map(Object.entries(claim.steps));
   let bytes = 0;
-  for (const [name, record] of records) bytes += sizeOfItem({ [name]: encodeStepRecord(record) });
+  for (const [name, record] of records) bytes += resultBytes(name, record);
   let lostClaim = false;
 
   const newReads = (step: string): readonly RecordedRead[] => {
@@ -56,7 +61,7 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
     const ran = { finishedAt: toIso(deps.clock.now()), ...(reads.length === 0 ? {} : { reads }) };
     try {
       const encoded = encodeStepRecord({ value, ...ran });
-      const total = bytes + sizeOfItem({ [name]: encoded });
+      const total = bytes + resultBytes(name, { value, ...ran });
       if (total > MAX_STEPS_BYTES)
         throw invalidWork(`step results total ${total} bytes; at most ${MAX_STEPS_BYTES} fit`);
       bytes = total;
@@ -66,29 +71,51 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
     }
   };
 
+  const write = async (name: string, encoded: AttributeValue): Promise<StepRecord> => {
+    if ((await deps.retry(() => deps.inbox.recordStep(claim, name, encoded))) !== 'written') {
+      lostClaim = true;
+      throw new OncehookError('STORE_CONFLICT', `step ${name}: the claim on this event ended`, { retryable: false });
+    }
+    const record = decodeStepRecord(decodeValue(encoded));
+    records.set(name, record);
+    return record;
+  };
+
   let readRecords = 0;
-  const recorder: StepRecorder = {
+  /** This run's read records, each with the steps that may have acted on it. An earlier run's records always stay. */
+  const dependents = new Map<string, { readonly steps: Set<string>; readonly written: Promise<unknown> }>();
+  return {
     records,
-    async recordReads(step) {
+    async recordReads(step, running) {
       if (newReads('').length === 0) return;
       do readRecords += 1;
-      while (records.has(readsRecordName(step, readRecords)));
-      await recorder.record(readsRecordName(step, readRecords), undefined);
+      while (records.get(readsRecordName(step, readRecords))?.reads !== undefined);
+      const name = readsRecordName(step, readRecords);
+      const written = write(name, encode(name, undefined));
+      dependents.set(name, { steps: new Set([step, ...running]), written });
+      await written;
+    },
+    shareReadsWith(step) {
+      for (const { steps } of dependents.values()) steps.add(step);
+    },
+    async withdrawReads(step) {
+      for (const [name, { steps, written }] of [...dependents]) {
+        await written;
+        if (!steps.delete(step) || steps.size > 0) continue;
+        // Forgotten before the write, so that a step which starts meanwhile records the reads again.
+        dependents.delete(name);
+        records.delete(name);
+        await write(name, encodeStepRecord({ finishedAt: toIso(deps.clock.now()) }));
+      }
     },
     hasLostClaim: () => lostClaim,
-    async record(name, value) {
-      const encoded = encode(name, value);
-      if ((await deps.retry(() => deps.inbox.recordStep(claim, name, encoded))) !== 'written') {
-        lostClaim = true;
-        throw new OncehookError('STORE_CONFLICT', `step ${name}: the claim on this event ended`, { retryable: false });
-      }
-      const record = decodeStepRecord(decodeValue(encoded));
-      records.set(name, record);
-      return record;
-    },
+    record: async (name, value) => write(name, encode(name, value)),
   };
-  return recorder;
 }
+
+/** The size that counts toward the limit. Recorded reads are Oncehook's own data, and do not count. */
+const resultBytes = (name: string, { reads: _reads, ...result }: StepRecord): number =>
+  stepOf(name) === name ? sizeOfItem({ [name]: encodeStepRecord(result) }) : 0;
 
 /** @throws OncehookError `INVALID_WORK` if the step's result could not be stored. */
 export function resultOf(name: string, { value, unstorable }: StepRecord): unknown {

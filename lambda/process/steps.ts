@@ -23,6 +23,7 @@ import type { StepRecord } from '../core/inbox/step-record.ts';
 import type { Telemetry } from '../core/ports.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import type { TwinFound } from './find-twin.ts';
+import { hadNoEffect } from './had-no-effect.ts';
 import { createStepRecorder, type RecorderDeps, resultOf } from './step-recorder.ts';
 import { invalidWork } from './writes.ts';
 
@@ -79,6 +80,7 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
     }
     if (started.has(name)) throw invalidWork(`step ${name} is used twice in one handler; give each step a unique name`);
     started.add(name);
+    recorder.shareReadsWith(name);
 
     const recorded = recorder.records.get(name);
     if (recorded !== undefined && recorded.unstorable === undefined) return recorded;
@@ -96,8 +98,14 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
         attempt: claim.attempts,
       });
     }
-    await recorder.recordReads(name);
-    const result = await run(key);
+    await recorder.recordReads(name, running.keys());
+    let result: T;
+    try {
+      result = await run(key);
+    } catch (error) {
+      if (hadNoEffect(error)) await recorder.withdrawReads(name);
+      throw error;
+    }
     rejectErrorResponse(result, `step ${name}`);
     return recorder.record(name, result);
   };
@@ -116,7 +124,7 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
     },
     async afterRead() {
       const [step] = running.keys();
-      if (step !== undefined) await recorder.recordReads(step);
+      if (step !== undefined) await recorder.recordReads(step, running.keys());
     },
     async settle() {
       const names = [...running.keys()];

@@ -181,6 +181,28 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     expect(await process(anEvent(), payOut)).toMatchObject({ kind: 'parked', reason: 'stale-read' });
   });
 
+  const refused = () => Promise.reject(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }));
+  const timedOut = () => Promise.reject(new Error('timed out'));
+
+  it.each([
+    ['two concurrent steps never connected', [[refused, refused]], 'processed'],
+    ['one of two concurrent steps timed out', [[refused, timedOut]], 'parked'],
+    ['one of two concurrent steps finished', [[refused, async () => {}]], 'parked'],
+    ['a step timed out, and never connected on its retry', [[timedOut], [refused]], 'parked'],
+    ['a step never connected, and timed out on its retry', [[refused], [timedOut]], 'parked'],
+  ])('parks after a changed read only if a step may have acted: %s', async (_title, attempts, kind) => {
+    const { process, put } = await make({ balance: 100 });
+    const payOut: Handler<never> = async (_event, work) => {
+      await balanceOf(work);
+      await Promise.all((attempts[work.attempt - 1] ?? []).map((call, n) => work.step(`pay-${n}`, call)));
+    };
+    for (const _ of attempts) await process(anEvent(), payOut);
+
+    await put({ balance: 150 });
+
+    expect(await process(anEvent(), payOut)).toMatchObject({ kind });
+  });
+
   it('is a duplicate when its twin changed the value read before a step', async () => {
     const { process } = await make({ balance: 100 });
     const payOut: Handler<never> = async (event, work) => {

@@ -1,0 +1,20 @@
+import { isRetryLater } from '../core/handler/handler-errors.ts';
+
+/** Failures of the DNS lookup, the TCP connection or the certificate check, all of which precede the request. */
+const NEVER_CONNECTED =
+  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|CERT_HAS_EXPIRED|ERR_TLS_CERT_ALTNAME_INVALID)$/;
+
+/** Also ends a circular `cause` chain. */
+const MAX_DEPTH = 5;
+
+/** Whether a step's error shows that its call had no effect: it threw `RetryLater`, or never connected. */
+export const hadNoEffect = (error: unknown): boolean => isRetryLater(error) || neverConnected(error, MAX_DEPTH);
+
+function neverConnected(error: unknown, depth: number): boolean {
+  if (typeof error !== 'object' || error === null || depth === 0) return false;
+  const { code, syscall, errors, cause }: Readonly<Record<string, unknown>> = Object(error);
+  // Node.js reports one error for each address of a host.
+  if (Array.isArray(errors) && errors.length > 0) return errors.every((each) => neverConnected(each, depth - 1));
+  if (syscall === 'connect' || syscall === 'getaddrinfo' || NEVER_CONNECTED.test(String(code))) return true;
+  return neverConnected(cause, depth - 1);
+}
