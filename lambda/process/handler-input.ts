@@ -1,5 +1,5 @@
 import { copyValue } from '../core/encoding/copy-value.ts';
-import { summarise } from '../core/failure.ts';
+import { summarise, withOriginal } from '../core/failure.ts';
 import { describeIssues } from '../core/handler/describe-issues.ts';
 import type { EventRule, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
 import { isPermanent, isRetryLater, Permanent } from '../core/handler/handler-errors.ts';
@@ -52,7 +52,8 @@ function inRule<T>({ name }: Pick<SourceRule, 'name'>, { source, type }: Webhook
   } catch (cause) {
     if (isRetryLater(cause)) throw cause;
     const message = `rule ${JSON.stringify(name ?? type)} of source ${source}: ${summarise(cause).message}`;
-    throw Object.assign(isPermanent(cause) ? new Permanent(message) : new Error(message), { cause });
+    const named = Object.assign(isPermanent(cause) ? new Permanent(message) : new Error(message), { cause });
+    throw withOriginal(named, cause);
   }
 }
 

@@ -80,7 +80,10 @@ const toPublic = (outcome: EventOutcome): Outcome => ({
 /** Failures without a thrown error, such as a crashed attempt, get a new one so that hooks need only one test. */
 function errorOf(outcome: EventOutcome): unknown {
   if ('error' in outcome && outcome.error !== undefined) {
-    return originalOf(outcome.error) ?? Object.assign(new Error(outcome.error.message), { name: outcome.error.name });
+    const thrown = originalOf(outcome.error);
+    // An error that only adds the rule's name stands for the one that the user's function threw.
+    const original = thrown instanceof Error ? (originalOf(thrown) ?? thrown) : thrown;
+    return original ?? Object.assign(new Error(outcome.error.message), { name: outcome.error.name });
   }
   if ('reason' in outcome) return originalOf(outcome) ?? new Error(`${outcome.kind}: ${outcome.reason}`);
   return undefined;
