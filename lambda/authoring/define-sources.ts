@@ -19,6 +19,7 @@ import { forwardingOf } from './forwarding.ts';
 import { withOrderPeers } from './order-peers.ts';
 import { RETRY_FOR } from './retry-for.ts';
 import { hookProblems, RULE_OPTIONS, ruleProblems } from './rule-problems.ts';
+import { callsOwnSerialize, keyIfAny } from './serialize-helper.ts';
 import type { Source, SourceDefinition, Sources } from './source.ts';
 import type {
   BodiesBySource,
@@ -156,6 +157,8 @@ const defaultProcess = ({ redelivers, batch, deadline }: AnyPreset): Source['pro
 function copyRule(rule: EventRule<never>): EventRule<never> {
   const inherited = RULE_OPTIONS.filter((name) => name in Object(rule) && !Object.hasOwn(rule, name)).map((name) => {
     const value: unknown = Reflect.get(rule, name);
+    if (name === 'serialize' && typeof value === 'function' && callsOwnSerialize(rule))
+      return [name, keyIfAny((event) => value.call(rule, event))];
     // Binding drops a function's properties, which SQL handlers and schemas have.
     return [name, typeof value === 'function' && name !== 'schema' ? Object.assign(value.bind(rule), value) : value];
   });

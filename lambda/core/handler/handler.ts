@@ -183,7 +183,7 @@ export interface EventRule<Body = unknown> {
    * @example
    * { serialize: (event) => event.body.data.object.id, handle: syncSubscription }
    */
-  readonly serialize?: (event: WebhookEvent<Body>) => string | number | bigint | null | undefined;
+  readonly serialize?: ((event: WebhookEvent<Body>) => string | number | bigint | null | undefined) | HelperMethod;
   /** Validates the body with a Standard Schema, such as zod or valibot. An invalid event is parked. */
   readonly schema?: StandardSchema<unknown, Body>;
   /**
@@ -222,3 +222,14 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
   /** The receiver's `around` hook. */
   readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;
 }
+
+/**
+ * Lets a rule class keep a helper method named `serialize`. The generic overload keeps this type out of contextual
+ * typing, so an inline `serialize` function still gets a typed event.
+ */
+type HelperMethod = {
+  method(...args: unknown[]): HelperResult;
+  method<Argument>(...args: Argument[]): HelperResult;
+}['method'];
+
+type HelperResult = string | (object & { readonly then?: never });

@@ -1,0 +1,27 @@
+/**
+ * Rule classes could have a helper method named `serialize` before that name became the lock option. A class that calls
+ * the method itself may mean either, so the event is locked only if the method returns a valid key for it. A needless
+ * lock changes no result.
+ */
+import { readLockKey } from '../core/inbox/lock.ts';
+
+/** Whether the rule's class, or one that it extends, calls `this.serialize`. */
+export function callsOwnSerialize(rule: object): boolean {
+  const prototype: object | null = Object.getPrototypeOf(rule);
+  return (
+    prototype !== null && (/\bthis\.serialize\b/.test(String(prototype.constructor)) || callsOwnSerialize(prototype))
+  );
+}
+
+/** Wraps a method so that an error or an invalid key means no lock, instead of parking the event. */
+export const keyIfAny =
+  (serialize: (event: unknown) => unknown) =>
+  (event: unknown): unknown => {
+    try {
+      const key = serialize(event);
+      readLockKey(() => key, event);
+      return key;
+    } catch {
+      return undefined;
+    }
+  };
