@@ -31,6 +31,8 @@ export interface SourceDescription {
   readonly typesWithTies: readonly string[];
   /** Whether a rule has `order` without `scope`. */
   readonly hasUnscopedOrder?: boolean;
+  /** Whether the handler of such a rule visibly calls `alsoOnce`. A call in another function is not seen. */
+  readonly usesDefaultScope?: boolean;
   /** Whether its batch entries have no ID, and it does not say what equal entries mean. */
   readonly hasAmbiguousEntries?: boolean;
   /** Whether a handler commits to PostgreSQL. */
@@ -82,6 +84,7 @@ export const describeSources = (sources: Sources): readonly SourceDescription[] 
 
 function describeSource(source: Source): SourceDescription {
   const { name, provider, onFailure, quietAfter, reconcileEvery, rules } = source;
+  const unscoped = [...rules.values()].filter(({ order }) => order !== undefined && order.scope === undefined);
   const forwardings = [...rules.values()].flatMap(({ handle }) => forwardingOf(handle) ?? []);
   return {
     name,
@@ -98,7 +101,8 @@ function describeSource(source: Source): SourceDescription {
     typesWithTies: [...rules].flatMap(([type, { order }]) =>
       order !== undefined && order.tie !== 'apply' && hasWholeSeconds(order.sequence, provider) ? [type] : [],
     ),
-    hasUnscopedOrder: [...rules.values()].some(({ order }) => order !== undefined && order.scope === undefined),
+    hasUnscopedOrder: unscoped.length > 0,
+    usesDefaultScope: unscoped.some(({ handle }) => String(handle).includes('alsoOnce')),
     hasAmbiguousEntries: provider.parkEqualEntries === true && provider.id.length === 0,
     usesSql: [...rules.values()].some(({ handle }) => isSqlHandler(handle)),
     ...(forwardings.length > 0 && {

@@ -8,14 +8,7 @@ import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts
  * @param keepsData whether the data outlive the stack: real events are due there.
  */
 export function warnOfSources(scope: Construct, sources: readonly SourceDescription[], keepsData: boolean): void {
-  const unscoped = sources.filter(({ hasUnscopedOrder }) => hasUnscopedOrder).map(({ name }) => `"${name}"`);
-  if (unscoped.length > 1) {
-    Annotations.of(scope).addWarningV2(
-      'oncehook:default-scope',
-      `Sources ${unscoped.join(', ')} have order without scope. Set the same order.scope on sources that update the ` +
-        'same resources, and different ones on unrelated sources. Until then, events can be delayed or applied out of order.',
-    );
-  }
+  warnOfDefaultScope(scope, sources);
   for (const { name, provider, onFailure, typesWithTies, hasAmbiguousEntries, forwards } of sources) {
     if (forwards?.isLoopback === true) {
       Annotations.of(scope).addWarningV2(
@@ -52,4 +45,16 @@ export function warnOfSources(scope: Construct, sources: readonly SourceDescript
       );
     }
   }
+}
+
+/** Only handlers that call `alsoOnce` use the default scope. Unless that is certain, a warning must not fail `--strict`. */
+function warnOfDefaultScope(scope: Construct, sources: readonly SourceDescription[]): void {
+  const unscoped = sources.filter(({ hasUnscopedOrder }) => hasUnscopedOrder);
+  if (unscoped.length < 2) return;
+  const message =
+    `Sources ${unscoped.map(({ name }) => `"${name}"`).join(', ')} have order without scope. If their handlers call ` +
+    'alsoOnce, events can be delayed or applied out of order. Set the same order.scope on sources that update the same ' +
+    'resources, and different ones on unrelated sources.';
+  if (unscoped.filter(({ usesDefaultScope }) => usesDefaultScope).length < 2) Annotations.of(scope).addInfo(message);
+  else Annotations.of(scope).addWarningV2('oncehook:default-scope', message);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../lambda/authoring/define-sources.ts';
-import type { OrderRule, WebhookEvent } from '../../lambda/core/handler/handler.ts';
+import type { Handler, OrderRule, WebhookEvent, Work } from '../../lambda/core/handler/handler.ts';
 import type { EventTime } from '../../lambda/providers/engine/preset.ts';
 import { hmac } from '../../lambda/providers/hmac.ts';
 import { stripe } from '../../lambda/providers/stripe.ts';
@@ -39,6 +39,24 @@ describe('a source that leaves retries to its provider', () => {
   });
 });
 
+describe('two sources with order and no scope', () => {
+  const order = { resource: () => 'r', sequence: () => 1 };
+  const sources = (handle: Handler) => {
+    const source = { provider: aPreset(), on: { thing: { order, handle } } };
+    return defineSources({ shop: source, repo: source });
+  };
+
+  it('get a warning if their handlers call alsoOnce', () => {
+    expect(warningsOf(sources(async (_event, work) => work.alsoOnce('name')))).toEqual([
+      expect.stringContaining('"shop", "repo" have order without scope'),
+    ]);
+  });
+
+  it('pass cdk synth --strict otherwise', () => {
+    expect(warningsOf(sources(async () => {}))).toEqual([]);
+  });
+});
+
 describe('a source that takes test events alone', () => {
   const sources = (mode: 'test' | 'live' | 'both') =>
     defineSources({ stripe: { provider: stripe({ mode }), on: { thing: async () => {} } } });
@@ -70,7 +88,12 @@ it.each([
 ])('warns only if two sources have unscoped order: %j', (options, warnings) => {
   const source = (more: object) => ({
     provider: aPreset(),
-    on: { changed: { handle: async () => {}, order: { resource: () => 'a', sequence: () => 1, ...more } } },
+    on: {
+      changed: {
+        handle: async (_event: unknown, work: Work) => work.alsoOnce('name'),
+        order: { resource: () => 'a', sequence: () => 1, ...more },
+      },
+    },
   });
 
   expect(warningsOf(defineSources({ eu: source({}), us: source(options) }))).toEqual(warnings);
