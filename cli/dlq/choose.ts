@@ -119,7 +119,9 @@ const isNamed = (deadLetter: DeadLetter, id: string): boolean =>
 /** Matches an event ID or a part of one, which other events may share. A type can be a part, but names no event. */
 const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
   withNextPart(deadLetter.identity).startsWith(withNextPart(id)) ||
-  (deadLetter.kind === 'event' && !deadLetter.types.includes(id) && hasIdPart(deadLetter.envelope.eventId, id));
+  (deadLetter.kind === 'event' &&
+    (deadLetter.envelope.eventId === id ||
+      (!deadLetter.types.includes(id) && hasIdPart(deadLetter.envelope.eventId, id))));
 
 export const noSuchMessage = (id: string): UserError =>
   new UserError(

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { describePossibleMistake } from '../../lambda/core/pasted-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
@@ -112,6 +113,9 @@ async function readNew({ source, format, verbatim, terminal }: SecretRequest): P
   const secret = await readSecret(terminal, `Secret for ${source}`, verbatim === true ? undefined : format);
   const expected = format ?? ANY_SECRET;
   requireUsable(expected, secret, verbatim === true);
+  const doubt = verbatim === true ? undefined : describePossibleMistake(secret);
+  if (doubt !== undefined)
+    terminal.note(`warning: The secret ${doubt}. All of it is stored. If that is wrong, set the secret again.`);
   if (examineSecret(expected, secret) === 'too_short') {
     terminal.note(
       `warning: The secret is shorter than ${expected.minKeyBytes} bytes. Replace it with a longer one if you can.`,

@@ -1,5 +1,5 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
-import { ASSIGNMENT, describePasteMistake } from '../../lambda/core/pasted-value.ts';
+import { ASSIGNMENT, describeClearMistake } from '../../lambda/core/pasted-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
@@ -60,7 +60,7 @@ export function requireUsable(format: SecretFormat, secret: string, isVerbatim: 
 
 /** Why a usable secret is weak, or probably not the provider's. Completes "The secret …". */
 export function describeMistake(format: SecretFormat, secret: string): string | undefined {
-  const mistake = describePasteMistake(secret);
+  const mistake = describeClearMistake(secret);
   if (mistake !== undefined) return mistake;
   if (examineSecret(format, secret) === 'too_short') return `is shorter than ${format.minKeyBytes} bytes`;
   return hasShape(format, secret) ? undefined : `has the wrong format: expected ${format.shape?.description}`;

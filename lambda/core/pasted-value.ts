@@ -5,7 +5,7 @@ export const QUOTED = /^["'`“”‘’„](.*)["'`“”‘’]$/su;
 
 /** A line of a .env, YAML or JSON file. A trailing `=` is base64 padding, unless it follows an upper-case variable name. */
 export const ASSIGNMENT =
-  /^\s*(?:(?:#\s*)?(?:export\s+|set\s+|\$env:)?"?[A-Za-z_][\w.-]*"?(?:\s*=\s*[^=\s]|: )|[A-Z]+(?:_[A-Z0-9]+)+=$)/;
+  /^\s*(?:(?:#\s*)?(?:export\s+|set\s+|\$env:)?"?([A-Za-z_][\w.-]*)"?(?:\s*=\s*[^=\s]|: )|([A-Z]+(?:_[A-Z0-9]+)+)=$)/;
 
 /** Names what seems to have been copied by accident, or returns `undefined`. */
 export function residueOf(text: string): string | undefined {
@@ -15,10 +15,21 @@ export function residueOf(text: string): string | undefined {
 }
 
 /** Why a secret was probably pasted wrongly. Completes "The secret …". */
-export function describePasteMistake(secret: string): string | undefined {
+export const describePasteMistake = (secret: string): string | undefined =>
+  describePossibleMistake(secret) ?? describeClearMistake(secret);
+
+/** The mistakes that a correct secret can also show, such as a generated one with `=` or ` #` in it. */
+export function describePossibleMistake(secret: string): string | undefined {
   if (/^\s*\{\s*".*\}\s*$/s.test(secret)) return 'is a JSON object instead of a plaintext value';
   if (ASSIGNMENT.test(secret)) return 'looks like a variable assignment (NAME=value)';
-  if (/\s#/.test(secret)) return 'seems to end with a comment (# …)';
+  return /\s#/.test(secret) ? 'seems to end with a comment (# …)' : undefined;
+}
+
+/** The mistakes that are certain enough to reject a secret. */
+export function describeClearMistake(secret: string): string | undefined {
+  const [, name = '', nameWithoutValue] = ASSIGNMENT.exec(secret) ?? [];
+  const isVariable = /^[A-Z][A-Z0-9]*_[A-Z0-9_]+$/.test(name) || /secret|token|password|key$/i.test(name);
+  if (isVariable || nameWithoutValue !== undefined) return describePossibleMistake(secret);
   if (/[•●…]|\*{4}/.test(secret)) return 'looks masked or truncated';
   const residue = residueOf(secret);
   return residue === undefined ? undefined : `has ${residue}`;

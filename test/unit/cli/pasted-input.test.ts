@@ -44,7 +44,7 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     ['github', `"secret": "${SECRET}",`, 'variable assignment'],
     ['github', `WEBHOOK_SECRET: ${SECRET}`, 'variable assignment'],
     ['github', 'GITHUB_WEBHOOK_SECRET=', 'variable assignment'],
-    ['github', `${SECRET} # prod`, 'comment'],
+    ['stripe', `${SECRET} # prod`, 'wrong format'],
     ['github', 'abcdefgh1234', '--verbatim'],
     ['github', `${SECRET} `, 'whitespace'],
     ['github', `"${SECRET}"`, 'quotes'],
@@ -68,6 +68,16 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     expect(stored(source)).toBe(secret);
     expect(output).toMatch(/warning: .*shorter than/);
     expect((await run(['doctor', '--no-probes'])).output).toContain(`warn  secret of ${source}`);
+  });
+
+  it.each([
+    ['tR4k=9vLm2QzX8pWc1NsY7', 'variable assignment'],
+    ['9vLm2QzX8p #Wc1NsY7tR4k', 'comment'],
+  ])('stores the generated secret %j with a warning', async (secret, doubt) => {
+    const { code, output } = await run(['secret', verb, 'github'], secret);
+
+    expect([code, stored('github')]).toEqual([0, secret]);
+    expect(output).toMatch(new RegExp(`warning: .*${doubt}`));
   });
 
   it("removes the version that precedes Supabase's secrets", async () => {

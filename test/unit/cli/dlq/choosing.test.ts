@@ -67,6 +67,15 @@ describe('an event id that two sources have', () => {
   });
 });
 
+it('redrives an event whose whole ID equals its type', async () => {
+  dlq().put(parked('slip.credited'));
+  dlq().put(parked('ev-1|slip.credited'));
+
+  await run('redrive', '--id', 'slip.credited');
+
+  expect(all()).toEqual(['message-2']);
+});
+
 describe('an id of several parts', () => {
   const ORDER = 'ev-1|orders/paid|gid://shopify/Order/6200000000123';
 
