@@ -46,6 +46,15 @@ it('compiles and synthesizes the programs of earlier releases on the packed pack
   expect(stackOf(project.folder, 'bin/app.ts')).toContain('route ANY /webhooks/usage');
 });
 
+it('compiles and passes the programs that were written against 0daabcc', () => {
+  using project = createOutsideProject(root);
+  cpSync(join(import.meta.dirname, 'fixtures/0daabcc/project'), project.folder, { recursive: true });
+  cpSync(join(import.meta.dirname, 'programs/behavior.ts'), join(project.folder, 'test/behavior.test.ts'));
+
+  expect(typecheck(project.folder)).toMatchObject({ status: 0, stdout: '' });
+  expect(node(project.folder, '--test')).toMatchObject({ status: 0, stdout: expect.stringContaining('pass 7') });
+});
+
 describe.each(readdirSync(join(import.meta.dirname, 'fixtures')))('release %s', (release) => {
   const fixtures = join(import.meta.dirname, 'fixtures', release);
   const recorded = (name: string) =>
