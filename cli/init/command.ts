@@ -30,6 +30,7 @@ export function addInitCommand(program: Command, context: Context, end: (code: E
             : 'Created a project that forwards Stripe events to your route. To test it:',
         );
         for (const line of nextSteps(folder, template)) context.terminal.print(line);
+        for (const note of template.notes ?? []) context.terminal.note(`note: ${note}`);
         if (!process.features.typescript) {
           context.terminal.note(
             `The project needs Node 22.18 or later, but this is ${process.version}. Upgrade Node first.`,

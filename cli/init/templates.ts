@@ -4,6 +4,10 @@ export interface Template {
   readonly folder: string;
   /** Rewrites the text of each file. */
   readonly customize?: (text: string) => string;
+  /** Keys of the `secrets` prop that need a value in the emulator. They are written empty to its secrets file. */
+  readonly localSecrets?: readonly string[];
+  /** Warnings about the options that were given. */
+  readonly notes?: readonly string[];
   /** Printed after the project is created. */
   readonly deploySteps?: readonly string[];
 }

@@ -48,6 +48,11 @@ export function createProject(
     const target = join(folder, pathOf(name));
     if (!existsSync(target) || !readFileSync(target).equals(bytes)) contents.set(target, bytes);
   }
+  const secretsFile = join(folder, '.oncehook/secrets.json');
+  if (template.localSecrets !== undefined && !existsSync(secretsFile)) {
+    const empty = Object.fromEntries(template.localSecrets.map((key) => [key, '']));
+    contents.set(secretsFile, `${JSON.stringify(empty, undefined, 2)}\n`);
+  }
   requireAbsent([...contents.keys()]);
 
   for (const [target, path] of files) {
@@ -58,7 +63,7 @@ export function createProject(
   }
   for (const [target, content] of contents) {
     mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, content, { flag: 'wx' });
+    writeFileSync(target, content, { flag: 'wx', ...(target === secretsFile && { mode: 0o600 }) });
   }
 }
 

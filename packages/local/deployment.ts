@@ -8,6 +8,7 @@ import type { HttpFront } from './http/http-front.ts';
 import type { Authorizer } from './iam/iam.ts';
 import type { EventSources } from './mappings/event-sources.ts';
 import type { ObjectStore } from './s3/object-store.ts';
+import { DEFAULT_SECRETS_FILE } from './secrets/read-secret-values.ts';
 import type { SecretStore } from './secrets/secret-store.ts';
 import { readSigningSecrets, type SigningSecrets, seedSigningSecrets } from './secrets/signing-secrets.ts';
 import { seedUserSecrets } from './secrets/user-secrets.ts';
@@ -133,7 +134,7 @@ export function createDeployment({
       const missing = seedUserSecrets(secrets, { made, asked: names.secrets, roles: spec.roles, values: secretValues });
       for (const key of missing) {
         onWarning(
-          `secret ${key} has no local value. If a handler needs it, put {"${key}": "…"} in a file and pass --secrets FILE.`,
+          `secret ${key} has no local value. If your code needs it, put {"${key}": "…"} in ${DEFAULT_SECRETS_FILE}, or the file of --secrets, and restart.`,
         );
       }
       seedSigningSecrets(secrets, names.signingSecretId, receiver.sources);

@@ -13,7 +13,11 @@ export function sendHint(sources: readonly Described[]): string {
   // A project from `init --forward` has only a wildcard.
   const takesInvoices = provider === 'stripe' && types.some((key) => matchesType(key, 'invoice.paid'));
   const type = types.find((key) => !key.includes('*')) ?? (takesInvoices ? 'invoice.paid' : '<event type>');
-  return `In another terminal, send one event twice and see it applied once:\n\n  npx oncehook send ${name} ${type} --times 2`;
+  const isQueued = decodeSource(source.snapshot ?? '')?.process === 'queued';
+  const outcome = isQueued
+    ? '. Both are queued, and this log shows that only one is processed'
+    : ' and see it applied once';
+  return `In another terminal, send one event twice${outcome}:\n\n  npx oncehook send ${name} ${type} --times 2`;
 }
 
 function isSignable({ snapshot = '' }: Described): boolean {

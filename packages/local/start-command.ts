@@ -1,8 +1,9 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Notice } from './follow-changes.ts';
 import type { LocalAwsOptions } from './local-aws-options.ts';
-import { readSecretValues } from './secrets/read-secret-values.ts';
+import { DEFAULT_SECRETS_FILE, readSecretValues } from './secrets/read-secret-values.ts';
 import { attributeType, type TableKeys } from './template/table-specs.ts';
 
 /** The parsed flags of `oncehook start`. */
@@ -46,7 +47,10 @@ export const buildStartCommand = (name = 'npx oncehook start'): Command =>
       'key schema of an imported table: orders=customerId,placedAt:N; repeatable',
       parseTable,
     )
-    .option('--secrets <file>', 'JSON file with values for the keys of the secrets prop')
+    .option(
+      '--secrets <file>',
+      `JSON file with values for the keys of the secrets prop (default: ${DEFAULT_SECRETS_FILE})`,
+    )
     .option('-c, --context <key=value>', 'CDK context value; repeatable', parseContext)
     .option('--no-console', 'do not serve the web console')
     .addOption(new Option('--dynamodb-endpoint <url>', 'deprecated: use --dynamodb').env('ONCEHOOK_DYNAMODB_ENDPOINT'))
@@ -73,6 +77,7 @@ export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void)
     warn('--dynamodb-endpoint and ONCEHOOK_DYNAMODB_ENDPOINT are deprecated. Use --dynamodb or ONCEHOOK_DYNAMODB.');
   }
   const dynamodbEndpoint = flags.dynamodb ?? flags.dynamodbEndpoint;
+  const secretsFile = flags.secrets ?? (existsSync(DEFAULT_SECRETS_FILE) ? DEFAULT_SECRETS_FILE : undefined);
   return {
     port: flags.port,
     watch: true,
@@ -82,7 +87,7 @@ export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void)
     ...(flags.receiver !== undefined && { receiver: flags.receiver }),
     ...(flags.sources !== undefined && { sourcesFile: resolve(flags.sources) }),
     ...(flags.table !== undefined && { tables: flags.table }),
-    ...(flags.secrets !== undefined && { secrets: readSecretValues(flags.secrets) }),
+    ...(secretsFile !== undefined && { secrets: readSecretValues(secretsFile) }),
     ...(flags.context !== undefined && { context: flags.context }),
     ...(flags.data !== undefined && { dataDirectory: resolve(flags.data) }),
     ...(dynamodbEndpoint !== undefined && { dynamodbEndpoint }),

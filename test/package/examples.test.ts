@@ -1,7 +1,6 @@
 import {
   appendFileSync,
   cpSync,
-  mkdirSync,
   mkdtempSync,
   readFileSync,
   realpathSync,
@@ -79,7 +78,14 @@ describe.each(PROJECTS)('the moved $name project', ({ name, stack }) => {
   it('has a live stage whose alarms notify alarmEmail, and the output that its README names', async () => {
     const context = JSON.stringify({ stage: 'live', alarmEmail: 'on-call@example.com' });
 
-    await run(`CDK_VALIDATION=false CDK_OUTDIR=../live CDK_CONTEXT_JSON='${context}' node bin/app.ts`, name);
+    const synthesize = `CDK_VALIDATION=false CDK_OUTDIR=../live CDK_CONTEXT_JSON='${context}' node bin/app.ts`;
+    if (name === 'forward') {
+      expect(await run(`${synthesize} 2>&1 || true`, name)).toContain('Set the live URL');
+      const entry = read(name, 'lambda/webhooks.ts').replace("live: ''", "live: 'https://shop.example.com/live'");
+      writeFileSync(join(folder, name, 'lambda/webhooks.ts'), entry);
+    }
+
+    await run(synthesize, name);
 
     const template = read('live', `${stack}-live.template.json`);
     expect(template).toContain('"Endpoint": "on-call@example.com"');
@@ -149,9 +155,8 @@ describe('npm start without an account', () => {
       .replace('http://localhost:3000', url)
       .replaceAll('https://shop.example.com', `${url}/deployed`);
     writeFileSync(join(folder, 'forward/lambda/webhooks.ts'), entry);
-    mkdirSync(join(folder, 'forward/.oncehook'));
-    addFile('forward/.oncehook/secrets.json', JSON.stringify({ app: secret }));
-    await using emulator = await start('forward', '--secrets .oncehook/secrets.json');
+    writeFileSync(join(folder, 'forward/.oncehook/secrets.json'), JSON.stringify({ app: secret }));
+    await using emulator = await start('forward');
 
     await run('npx oncehook send stripe invoice.paid --times 2', 'forward');
 

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import type { SessionCredentials } from '../gateway/callers.ts';
 import type { FunctionSpec } from './function-spec.ts';
 
@@ -9,7 +10,7 @@ export interface Surroundings {
 }
 
 /**
- * The environment of an instance as Lambda makes it. Of this process it inherits `PATH` alone.
+ * The environment of an instance as Lambda makes it. Of this process it inherits only `PATH` and `NODE_EXTRA_CA_CERTS`.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html
  */
@@ -19,8 +20,11 @@ export function buildFunctionEnvironment(
   instance: { readonly runtimeApi: string; readonly logStream: string; readonly credentials: SessionCredentials },
 ): Readonly<Record<string, string>> {
   const endpoints = Object.entries(around.endpoints).map(([service, url]) => [ENDPOINT_VARIABLES[service] ?? '', url]);
+  const certificates = process.env['NODE_EXTRA_CA_CERTS'] ?? '';
   return {
     ...spec.environment,
+    // Lets `forward` trust a development certificate. An instance runs in another folder.
+    ...(certificates !== '' && { NODE_EXTRA_CA_CERTS: resolve(certificates) }),
     ...Object.fromEntries(endpoints.filter(([variable]) => variable !== '')),
     ...(spec.logLevel === undefined ? {} : { AWS_LAMBDA_LOG_LEVEL: spec.logLevel }),
     AWS_REGION: around.region,

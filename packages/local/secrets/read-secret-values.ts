@@ -6,6 +6,9 @@ import { isRecord } from '../../../lambda/providers/engine/body-path.ts';
 /** Room for 16 secrets of the largest size that Secrets Manager allows. */
 const MAX_BYTES = 1024 * 1024;
 
+/** The file that `oncehook start` reads without `--secrets`, if it exists. */
+export const DEFAULT_SECRETS_FILE = '.oncehook/secrets.json';
+
 const EXPECTED = 'expected JSON such as {"mail": "…"}';
 
 /**

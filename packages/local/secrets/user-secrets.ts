@@ -30,7 +30,8 @@ export function seedUserSecrets(store: SecretStore, { made, asked, roles, values
       store.create(id, arn);
     }
     const value = values[key];
-    if (value !== undefined) store.put(id, value);
+    // Secrets Manager has no empty secrets, and `init` writes empty placeholders.
+    if (value !== undefined && value !== '') store.put(id, value);
   }
   return Object.entries(asked).flatMap(([key, id]) => (store.find(id)?.versions.length === 0 ? [key] : []));
 }

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { decodeTextFile } from '../../../lambda/core/encoding/text-file.ts';
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import { isNestedStack, listOf, nestedStackName, parseTemplate, recordOf, type Template } from './template.ts';
 
@@ -83,7 +84,7 @@ async function readMetadata(
 /** Reads a file of the app's. @throws UserError in one line when it is not there, or not whole. */
 export async function readJson(file: string): Promise<Readonly<Record<string, unknown>>> {
   try {
-    return recordOf(JSON.parse(await readFile(file, 'utf8')));
+    return recordOf(JSON.parse(decodeTextFile(await readFile(file))));
   } catch (error) {
     throw new UserError(`${file} cannot be read: ${oneLine(error)}`);
   }

@@ -17,6 +17,13 @@ describe("the emulator's banner", () => {
     expect(hintFor(sources)).toContain('npx oncehook send billing invoice.paid --times 2');
   });
 
+  it('says that the duplicate appears in the log if the source is queued', () => {
+    expect(hintFor(defineSources({ billing: { provider: stripe(), process: 'queued', on } }))).toContain(
+      'Both are queued',
+    );
+    expect(hintFor(defineSources({ billing: { provider: stripe(), on } }))).toContain('see it applied once');
+  });
+
   it('suggests testReceiver if there is none', () => {
     expect(hintFor(defineSources(unsignable))).toContain('testReceiver');
   });

@@ -21,8 +21,27 @@ describe('init --forward', () => {
 
     const { routes, output } = await init('--forward', url);
 
-    expect(routes).toEqual({ local: `http://localhost:3000${path}`, test: url, live: url });
-    expect(output).toMatch(/npm install.*webhooks\/test\/app.*cdk deploy.*secret set.*second endpoint/s);
+    expect(routes).toEqual({ local: `http://localhost:3000${path}`, test: url, live: '' });
+    expect(output).toMatch(/npm install.*webhooks\/test\/app.*cdk deploy.*secret set.*doctor.*quota.*second endpoint/s);
+  });
+
+  it.each(['URL\u200b', '\ufeffURL\u00a0', 'URL”', '“URL”', '<URL>', '"URL\u200b" ', 'URL\r\n'])(
+    'removes what was pasted around %j',
+    async (pasted) => {
+      const url = 'https://shop.example.com/hook';
+
+      const { routes } = await init('--forward', pasted.replace('URL', url));
+
+      expect(routes).toMatchObject({ local: 'http://localhost:3000/hook', test: url });
+    },
+  );
+
+  it('points to headers if the URL has a query, without printing it', async () => {
+    const { output } = await init('--forward', 'https://shop.example.com/hook?x-vercel-protection-bypass=hunter2');
+
+    expect(output).toContain('`headers`');
+    expect(output).not.toContain('hunter2');
+    expect((await init('--forward', 'https://shop.example.com/hook')).output).not.toContain('`headers`');
   });
 
   it('keeps the port of a local URL, and says to replace it before deploying', async () => {
@@ -35,6 +54,9 @@ describe('init --forward', () => {
   it.each([
     [[''], 'full URL'],
     [['localhost:3000/hook'], 'full URL'],
+    [['https://shop.example.com/api/\u200bhunter2'], 'U+200B'],
+    [['https://shop.example.com/hook\u00a0(staging)'], 'U+00A0'],
+    [['https://shop.example.com/ho…'], 'U+2026'],
     [['http://shop.example.com/hook'], 'https://'],
     [['https://10.0.0.1/hook'], 'allowPrivateNetwork'],
     [['https://ada:hunter2@shop.example.com/'], 'without credentials'],

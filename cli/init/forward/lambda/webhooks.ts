@@ -4,7 +4,7 @@ import { defineSources, forward, type Sources, stripe } from 'oncehook';
 const ROUTES = {
   local: 'http://localhost:3000/api/stripe',
   test: 'https://app.example.com/api/stripe',
-  live: 'https://app.example.com/api/stripe',
+  live: '', // Your production route.
 };
 
 const stage = process.env['STAGE'] === 'live' ? 'live' : 'test';
@@ -15,4 +15,7 @@ export const forwardTo = (url: string): Sources =>
     stripe: { provider: stripe({ mode: stage }), on: { '*': forward(url, { secret: 'app' }) } },
   });
 
-export const sources = forwardTo(ROUTES[process.env['ONCEHOOK_LOCAL'] === 'true' ? 'local' : stage]);
+const route = ROUTES[process.env['ONCEHOOK_LOCAL'] === 'true' ? 'local' : stage];
+if (route === '') throw new Error(`Set the ${stage} URL in lambda/webhooks.ts.`);
+
+export const sources = forwardTo(route);

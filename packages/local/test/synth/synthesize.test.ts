@@ -44,6 +44,16 @@ it('an app is built and run by the shell with its context, what was looked up an
   expect(stack?.template.stackName).toBe('toys-vpc1-red-us-east-1');
 });
 
+it('cdk.json and cdk.context.json may start with a byte order mark', async () => {
+  write('app.cjs', APP);
+  write('cdk.json', `\uFEFF${JSON.stringify({ app: 'node app.cjs', context: { shop: 'toys' } })}`);
+  write('cdk.context.json', '\uFEFF{"vpc":"vpc1"}');
+
+  const [stack] = await run();
+
+  expect(stack?.template.stackName).toBe('toys-vpc1-red-us-east-1');
+});
+
 it.each([
   ['without a cdk.json', {}, /^there is no cdk\.json in .*: run this command in the folder of your CDK app$/],
   ['with a comma too many', { 'cdk.json': '{ "app": "true", }' }, /cdk\.json cannot be read: /],

@@ -7,6 +7,7 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  statSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -43,6 +44,26 @@ function install(spec: string): string {
 
 const vendored = (name: string) => join(folder, `mine/vendor/${name}-1.2.3.tgz`);
 const packedFiles = (name: string) => execFileSync('tar', ['-tzf', vendored(name)], { encoding: 'utf8' });
+
+describe("a template's local secrets", () => {
+  const template = { folder: 'cli/init/project', localSecrets: ['app'] };
+  const file = () => join(folder, 'mine/.oncehook/secrets.json');
+
+  it('get a file that only its owner can read', () => {
+    createProject(join(folder, 'mine'), root, '1.2.3', template);
+
+    expect(JSON.parse(readFileSync(file(), 'utf8'))).toEqual({ app: '' });
+    expect(statSync(file()).mode & 0o077).toBe(0);
+  });
+
+  it('keep an existing file', () => {
+    write('mine/.oncehook/secrets.json', '{"app":"mine"}');
+
+    createProject(join(folder, 'mine'), root, '1.2.3', template);
+
+    expect(readFileSync(file(), 'utf8')).toBe('{"app":"mine"}');
+  });
+});
 
 describe('a new project', () => {
   it('has the tree of this repository, with one source, one handler and one test', () => {

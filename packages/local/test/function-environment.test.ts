@@ -1,0 +1,21 @@
+import { resolve } from 'node:path';
+import { afterEach, expect, it, vi } from 'vitest';
+import { buildFunctionEnvironment } from '../functions/function-environment.ts';
+import type { FunctionSpec } from '../functions/function-spec.ts';
+
+afterEach(() => void vi.unstubAllEnvs());
+
+const environment = () =>
+  buildFunctionEnvironment(
+    { environment: {} } as FunctionSpec,
+    { region: 'us-east-1', endpoints: {} },
+    { runtimeApi: '', logStream: '', credentials: { accessKeyId: 'a', secretAccessKey: 's', sessionToken: 't' } },
+  );
+
+it('a function inherits NODE_EXTRA_CA_CERTS as an absolute path, and only if it is set', () => {
+  vi.stubEnv('NODE_EXTRA_CA_CERTS', undefined);
+  expect(environment()).not.toHaveProperty('NODE_EXTRA_CA_CERTS');
+
+  vi.stubEnv('NODE_EXTRA_CA_CERTS', 'certificates/root.pem');
+  expect(environment()).toHaveProperty('NODE_EXTRA_CA_CERTS', resolve('certificates/root.pem'));
+});
