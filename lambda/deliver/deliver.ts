@@ -1,12 +1,12 @@
 /**
- * Deliver: a message of the outbox queue, to every target that wants it.
+ * Delivers outbox messages to every target that subscribes to their topic.
  *
- * There are two hops, so that a target that is slow or down repeats nothing at the others. A message of the outbox
- * queue is split into one message a target, on the deliveries queue, and is done when SQS has them all. There each is
- * posted, and tried again, on its own.
+ * Delivery takes two hops, so that retries for a slow or unavailable target repeat nothing at the others. First, a
+ * message from the outbox queue is split into one message per target on the deliveries queue, and is deleted once SQS
+ * has accepted all of them. Each of those is then posted and retried independently.
  *
- * A crash between the two repeats a split, and one between a target's answer and the deletion repeats a request. Both
- * have the same Idempotency-Key as before, by which the target knows a copy.
+ * A crash before the first deletion repeats the split, and a crash between a target's response and the second deletion
+ * repeats the request. Both keep the same `Idempotency-Key`, by which the target recognizes the duplicate.
  */
 
 import { createCircuitBreaker } from '../core/circuit-breaker.ts';
@@ -23,7 +23,9 @@ export type Deliver = (message: QueueMessage, invocation: Invocation) => Promise
 /** An unresponsive target is skipped for this many timeouts, so it takes at most a quarter of an instance's time. */
 const SKIPPED_TIMEOUTS = 3;
 
-/** What is kept here without being hidden comes again when its queue's time-out ends, and SQS parks it at last. */
+/**
+ * A message that is kept without a delay returns after the queue's visibility timeout, until SQS moves it to the DLQ.
+ */
 export function createDeliver(deps: DeliverDeps): Deliver {
   const breakers = new Map(
     deps.targets.map(({ name, timeout }) => [
@@ -32,7 +34,7 @@ export function createDeliver(deps: DeliverDeps): Deliver {
     ]),
   );
   return async (message, invocation) => {
-    // There would be no time to hear the answer.
+    // There is no time left to wait for a response.
     if (invocation.signal.aborted) return 'keep';
 
     const sent = readOutboxMessage(message);

@@ -7,7 +7,7 @@ import type { Chance, Clock, DeliverTelemetry, HttpPost } from '../core/ports.ts
 export interface DeliverDeps {
   readonly targets: readonly Target[];
   readonly deliveries: DeliveriesQueue;
-  /** Of the deliveries queue. */
+  /** Changes the visibility of messages in the deliveries queue. */
   readonly visibility: MessageVisibility;
   readonly secrets: SigningSecrets;
   readonly post: HttpPost;

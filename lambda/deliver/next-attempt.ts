@@ -1,26 +1,26 @@
 import { fullJitter } from '../core/backoff.ts';
 import { type DurationMs, type EpochMs, hours, milliseconds, seconds } from '../core/time.ts';
 
-/** The limit of the first wait: a target that was restarted is back by then. */
+/** The upper limit of the first delay. It is long enough for a target to restart. */
 const FIRST_WAIT = seconds(10);
 
 const LONGEST_WAIT = hours(1);
 
-/** The longest for which a target is left alone because it asked for it: SQS hides a message for no longer. */
+/** The longest `Retry-After` that is honored, because SQS cannot hide a message for longer. */
 const LONGEST_ASKED = hours(12);
 
 /**
- * So often a target may ask for more than {@link LONGEST_WAIT}. Were it always heard, it could put a message off until
- * the queue's 14 days are over, and nothing would be left of it.
+ * The number of attempts for which a `Retry-After` above {@link LONGEST_WAIT} is honored. Without this limit, a target
+ * could delay a message until SQS deleted it after 14 days.
  */
 const PATIENT_ATTEMPTS = 6;
 
 /**
- * How long a message rests after an attempt that failed: full jitter, doubling, an hour at most; and no less than what
- * the target asked for.
+ * Returns the delay after a failed attempt: exponential backoff with full jitter, capped at an hour, but not less than
+ * the target's `Retry-After`.
  *
  * @param attempt Counts from 1.
- * @param asked By `Retry-After`.
+ * @param asked The delay from `Retry-After`.
  * @param random From 0 to below 1.
  */
 export function waitBeforeNext(attempt: number, asked: DurationMs | undefined, random: number): DurationMs {
@@ -31,14 +31,15 @@ export function waitBeforeNext(attempt: number, asked: DurationMs | undefined, r
 }
 
 /**
- * The wait that a `Retry-After` asks for, in seconds or by a date; `undefined` when it does not say.
+ * Parses a `Retry-After` header, given in seconds or as a date. Returns `undefined` if it is missing or invalid.
  *
  * @see https://www.rfc-editor.org/rfc/rfc9110#section-10.2.3
  */
 export function readRetryAfter(value: string | undefined, now: EpochMs): DurationMs | undefined {
   if (value === undefined) return undefined;
   if (/^\d{1,9}$/.test(value)) return seconds(Number(value));
-  // Of the three forms of a date, the only one that may be sent; Date.parse takes much that is none.
+  // HTTP allows senders only this one of its three date formats. Date.parse alone accepts many texts that are not
+  // dates.
   const at = /^[A-Z][a-z]{2}, \d{2} [A-Z][a-z]{2} \d{4} \d{2}:\d{2}:\d{2} GMT$/.test(value)
     ? Date.parse(value)
     : Number.NaN;

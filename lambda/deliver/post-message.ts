@@ -71,14 +71,17 @@ export async function postMessage(
   return keep(answer.kind === 'answered' ? readRetryAfter(answer.retryAfter, now) : undefined);
 }
 
-/** Those of a target that got its secret a moment ago are not in the cache. */
+/** Reads a target's secrets, and refreshes the cache if it has none: the secret may have just been set. */
 async function secretsOf({ secrets }: DeliverDeps, target: string): Promise<SecretAnswer> {
   const name = secretNameOf(target);
   const known = await secrets.secretsOf(name, 'start');
   return known.kind === 'found' ? known : secrets.secretsOf(name, 'mismatch');
 }
 
-/** All or none: with one left out, a target that knows that one alone would refuse, and nobody would know why. */
+/**
+ * One invalid secret stops signing. If it were skipped, a target that knows only that secret would reject every
+ * request, with no visible cause.
+ */
 function usable(answer: SecretAnswer): SecretAnswer {
   if (answer.kind === 'none' || answer.secrets.every(isSigningSecret)) return answer;
   return { kind: 'none', reason: 'a secret is not whsec_ and base64' };

@@ -6,19 +6,19 @@ import { standardWebhooksScheme, WHSEC } from '../providers/engine/standard-webh
 
 const scheme = standardWebhooksScheme('webhook', WHSEC);
 
-/** The header with the signatures. */
 const SIGNATURE = 'webhook-signature';
 
 export const isSigningSecret = (secret: string): boolean => decodeSecret(scheme.secret, secret) !== undefined;
 
 /**
- * The headers of a request, signed as Standard Webhooks 1.0.0 says: one signature a secret, the current first, so that
- * a target may take up a new secret when it likes.
+ * Returns the request headers, signed according to Standard Webhooks 1.0.0. There is one signature per secret, the
+ * current one first, so that a target can switch to a new secret at any time.
  *
- * `idempotency-key` is the outbox id, and `webhook-id` too. An id with characters that a header has no room for is
- * replaced by its SHA-256 in hex; so is, as the `webhook-id` alone, one with a full stop, which separates what is signed.
+ * `idempotency-key` and `webhook-id` both hold the outbox ID. An ID with characters that are invalid in a header is
+ * replaced by its hex SHA-256. `webhook-id` is also hashed if the ID contains a period, which separates the signed
+ * fields.
  *
- * @param secrets Each of them {@link isSigningSecret}.
+ * @param secrets Each must pass {@link isSigningSecret}.
  * @see https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
  */
 export function signRequest(

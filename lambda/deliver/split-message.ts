@@ -2,7 +2,10 @@ import type { OutboxMessage } from '../core/outbox/outbox-row.ts';
 import type { MessageFate } from '../core/queue/queue-message.ts';
 import type { DeliverDeps } from './deps.ts';
 
-/** Sends one message a target that wants it. The message is done when the queue has all of them. */
+/**
+ * Queues one copy of the message for each target that subscribes to its topic. It is done once SQS has accepted all of
+ * them.
+ */
 export async function splitMessage(
   { targets, deliveries, telemetry }: DeliverDeps,
   message: OutboxMessage,

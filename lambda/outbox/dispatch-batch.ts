@@ -1,9 +1,9 @@
 /**
- * Dispatch: the stream rings when a commit has written a message, and the message is sent.
+ * Sends the outbox messages that the table's stream reports.
  *
- * The stream is a doorbell and not the store. A record that cannot be read or sent is no reason to
- * hold up the shard: its row stays, and the sweep finds it. Only when a row cannot be settled, because
- * DynamoDB does not answer, does Lambda get the record again.
+ * The stream is only a notification; the table is the source of truth. A record that cannot be read or sent does not
+ * block the shard, because its row stays and the sweep finds it. Lambda retries a record only if its row could not be
+ * updated or deleted.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-ddb-batchfailurereporting.html
  */
@@ -14,13 +14,13 @@ import { plus } from '../core/time.ts';
 import type { BatchResponse } from '../work/work-through.ts';
 import { type SendDeps, sendPending } from './send-pending.ts';
 
-/** One record of the stream, read. */
+/** A decoded stream record. */
 export interface StreamRecord {
   readonly sequenceNumber: string;
   readonly row: OutboxRow;
 }
 
-/** Below this the rest goes back to Lambda: a time-out would bring back the whole batch. */
+/** With less time left, the remaining records are returned to Lambda. A timeout would retry the whole batch. */
 const TIME_TO_ANSWER_MS = 3000;
 
 export async function dispatchBatch(
@@ -28,7 +28,7 @@ export async function dispatchBatch(
   records: readonly StreamRecord[],
   invocation: Pick<Invocation, 'endsAt'>,
 ): Promise<BatchResponse> {
-  /** Not settled yet, in the order of the stream, with their sequence numbers. */
+  /** The messages that are not settled yet, in stream order, with their sequence numbers. */
   const pending = new Map(records.flatMap((record) => readable(deps, record)));
   try {
     for await (const settled of sendPending(deps, [...pending.keys()], plus(invocation.endsAt, -TIME_TO_ANSWER_MS))) {
@@ -37,7 +37,7 @@ export async function dispatchBatch(
   } catch (error) {
     deps.telemetry.warn('messages of the stream could not be settled', { error: nameOf(error) });
   }
-  // Lambda comes again from the lowest number on; '' brings back the whole batch, should the number be missing.
+  // Lambda retries from the lowest reported sequence number. A missing number is '', which retries the whole batch.
   const [first] = pending.values();
   return { batchItemFailures: first === undefined ? [] : [{ itemIdentifier: first }] };
 }

@@ -3,8 +3,8 @@ import { decodeOutboxRow } from '../core/outbox/outbox-row.ts';
 import type { StreamRecord } from './dispatch-batch.ts';
 
 /**
- * The records of a stream event that have a new image. The mapping's filter lets through fresh rows
- * alone; a record without an image is a removal, and there is nothing to send.
+ * Returns the stream records that have a new image. The mapping's filter passes only new rows, and a record without an
+ * image is a deletion, which has nothing to send.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-ddb.html
  */
@@ -22,6 +22,6 @@ export function readRecords(event: unknown): readonly StreamRecord[] {
 const at = (value: unknown, name: string): unknown =>
   typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined;
 
-/** A stream's image is an item but for bytes, which come as base64; an outbox row has none. */
+/** A stream image differs from an item only in binary values, which are base64. Outbox rows have none. */
 const toItem = (image: object): Item =>
   Object.fromEntries(Object.entries(image).map(([name, value]) => [name, value as AttributeValue]));

@@ -1,15 +1,16 @@
 /**
- * Sends messages that no queue has yet, and settles each one's row.
+ * Sends pending outbox messages to SQS, and then deletes or updates each one's row.
  *
- * A row goes when the queue has its message, and not before. Between the two a crash leaves a row
- * whose message was sent: it is sent again, with the same id, by which consumers know it. What cannot be sent is
- * noted on its row and left to the sweep, so that one bad message never holds up the others.
+ * A row is deleted only after SQS has accepted its message. A crash between the two sends the message again with the
+ * same ID, by which consumers deduplicate it. A failure is recorded on the row and left to the sweep, so that one bad
+ * message never blocks the others.
  *
- * Of a group in a FIFO queue the others wait behind it, as far as they are in hand here, and are due when it is. More is
- * no promise: the stream may tell of a later message first, and of one that comes while another waits it sends at once.
+ * With a FIFO queue, the later messages of a failed message's group in the same call are postponed until its retry.
+ * Order is not guaranteed beyond that: the stream may report a later message first, and a message that arrives while
+ * another waits is sent at once.
  *
- * Every write has the condition `createdAtMs = :seen`: an operator's replay of the event may have
- * written the row anew meanwhile, and that one has to be sent too.
+ * Every write has the condition `createdAtMs = :seen`. An operator's replay of the event may have rewritten the row
+ * meanwhile, and the new message must be sent too.
  */
 
 import type { OutboxStore } from '../adapters/dynamodb/outbox-store.ts';
@@ -30,16 +31,16 @@ export interface SendDeps {
 }
 
 /**
- * Sends in the order of the commits, and yields what is settled, a batch at a time. Nothing is begun after `until`.
+ * Sends messages in commit order, and yields each settled batch. No batch starts after `until`.
  *
- * @throws what the store throws; messages after that point were not looked at.
+ * @throws The store's errors. Later messages are then left untouched.
  */
 export async function* sendPending(
   deps: SendDeps,
   messages: readonly PendingMessage[],
   until: EpochMs,
 ): AsyncGenerator<readonly PendingMessage[], void, undefined> {
-  /** Groups of which a message has to be sent again, and when. */
+  /** The FIFO groups that have a failed message, with the time of its retry. */
   const held = new Map<string | undefined, EpochMs>();
   for (const batch of deps.queue.toBatches(messages.toSorted(byCommit))) {
     if (deps.clock.now() > until) return;
@@ -64,18 +65,18 @@ const isWithheld = ({ id, topic }: PendingMessage): boolean => isSyntheticMessag
 
 const UNMENTIONED: SendResult = { kind: 'not-sent', reason: 'not mentioned in the answer' };
 
-/** By the time of the commit, and within one by number. */
+/** Sorts by commit time, and within a commit by message number. */
 const byCommit = (one: PendingMessage, other: PendingMessage): number =>
   one.createdAt - other.createdAt || numberOfMessage(one.id) - numberOfMessage(other.id);
 
 const FIRST_WAIT = seconds(5);
 const LONGEST_WAIT = hours(1);
 
-/** How long to wait after the given number of failed sendings: doubling, an hour at most. */
+/** The delay after this many failed sends. It doubles, up to an hour. */
 const waitAfter = (attempts: number): DurationMs =>
   milliseconds(Math.min(LONGEST_WAIT, FIRST_WAIT * 2 ** (attempts - 1)));
 
-/** @returns when the message is due again, if it is tried again at all. */
+/** @returns The time of the message's retry, if it has one. */
 async function settle(deps: SendDeps, message: PendingMessage, result: SendResult): Promise<EpochMs | undefined> {
   const now = deps.clock.now();
   switch (result.kind) {

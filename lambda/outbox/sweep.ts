@@ -1,9 +1,9 @@
 /**
- * Sweep: what no queue has after a while is sent, whether or not the stream rang.
+ * Sends overdue outbox messages, whether or not the stream reported them.
  *
- * The outbox table is the only authority on what has to be sent, and it is almost empty, so it is read as a
- * whole. A row that cannot be sent gets a later due time or is set aside, so the next run comes past it. A run that is
- * cut short by its time has settled every row it came to; the next begins anew a minute later.
+ * The outbox table is the only source of truth for unsent messages. It is normally almost empty, so the sweep scans all
+ * of it. A row that cannot be sent gets a later due time or is marked as stuck, so it does not block the next run. A
+ * run that runs out of time has settled every row that it reached, and the next one starts a minute later.
  */
 
 import type { OutboxRow, PendingMessage } from '../core/outbox/outbox-row.ts';
@@ -12,18 +12,18 @@ import { between, type DurationMs, type EpochMs, milliseconds, plus } from '../c
 import { type SendDeps, sendPending } from './send-pending.ts';
 
 export interface SweepDeps extends SendDeps {
-  /** For so long a message is left to the stream. */
+  /** How long a message is left to the stream before the sweep sends it. */
   readonly after: DurationMs;
 }
 
-/** Below this a run ends: what is left waits for the next. */
+/** With less time left, the run ends and leaves the remaining rows to the next one. */
 const TIME_TO_END_MS = 5000;
 
-/** Pages of 1 MB that a run holds at once: more messages than it has the time to send, and little of its memory. */
+/** The 1 MB pages that a run holds at once: more messages than it has time to send, and a small part of its memory. */
 const PAGES_IN_HAND = 16;
 
 export interface Swept {
-  /** Messages that were due and are settled, one way or the other. */
+  /** The number of due messages that were sent, postponed or marked as stuck. */
   readonly due: number;
   /** `false` when time ran out before the last row. */
   readonly complete: boolean;
@@ -56,7 +56,7 @@ export async function sweep(deps: SweepDeps, invocation: Pick<Invocation, 'endsA
   return { due, complete };
 }
 
-/** The table has its rows in no order, so those that should have one are read before the first is sent. */
+/** Groups pages, because a scan is unordered and messages can be sorted only among those that were read together. */
 async function* handfuls(
   pages: AsyncIterable<readonly OutboxRow[]>,
 ): AsyncGenerator<readonly OutboxRow[], void, undefined> {

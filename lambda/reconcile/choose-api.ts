@@ -7,7 +7,7 @@ import { api as stripe } from '../providers/apis/stripe.ts';
 import type { ProviderApi } from '../providers/engine/provider-api.ts';
 import { endpointFinder, type FindEndpoints } from './endpoint.ts';
 
-/** By the name of the preset. */
+/** Keyed by preset name. */
 const APIS: Readonly<Record<string, ProviderApi>> = { github, paypal, stripe };
 
 export const knownApis: readonly ProviderApi[] = Object.values(APIS);
@@ -23,8 +23,10 @@ export interface ChosenApi {
 }
 
 /**
+ * Selects and configures the provider's API for a source.
+ *
  * @param overrides Command-line values, which take precedence over the source's options.
- * @throws UserError where a source cannot be reconciled, or not for so long.
+ * @throws UserError if the source cannot be reconciled, or `last` exceeds the provider's retention.
  */
 export function chooseApi(
   source: Source,
@@ -77,7 +79,7 @@ function apiOf({ name, provider, id }: Source, last: DurationMs): ProviderApi {
   return api;
 }
 
-/** @throws UserError for one that a key must not be sent to. */
+/** @throws UserError for a URL to which the API key cannot be sent safely. */
 function apiUrl(api: ProviderApi, { provider }: Source, wanted: string | undefined): string {
   if (wanted === undefined) return provider.testMode === true ? api.url.test : api.url.live;
   const isSafe = /^(https:\/\/|http:\/\/(127\.0\.0\.1|localhost)(:\d+)?(\/|$))/.test(wanted);

@@ -59,7 +59,7 @@ export function fateOfRow(listed: ListedRow, now: EpochMs): Fate {
   }
 }
 
-/** Where else an event without an inbox record may be. */
+/** The other places that may hold an event without an inbox record. */
 export interface OtherPlaces {
   readonly window: DedupWindow | undefined;
   /** The depth of the events queue before the first inbox read. */

@@ -13,7 +13,7 @@ import { nameAt } from '../providers/engine/read-answer.ts';
 export interface ProviderClient {
   /** @throws UserError when the request fails or is denied. */
   get(path: string): Promise<ApiPage>;
-  /** @throws UserError when the key may not ask for it, or the API does not know the request. */
+  /** @throws UserError if the API key lacks the permission, or the API does not recognize the request. */
   resend(request: ResendRequest): Promise<ResendEnding>;
 }
 
@@ -28,7 +28,7 @@ export type ResendEnding =
 
 export interface ProviderAccess {
   readonly api: ProviderApi;
-  /** Where the API is, without a slash at the end. */
+  /** The API's base URL, without a trailing slash. */
   readonly url: string;
   readonly key: string;
 }
@@ -47,7 +47,7 @@ const LONGEST_WAIT = seconds(120);
 
 type Answered = Extract<HttpAnswer, { kind: 'answered' }>;
 
-/** @throws UserError for what can be no key, and when it is not exchanged for a token. */
+/** @throws UserError if the API key has invalid characters, or cannot be exchanged for a token. */
 export async function openProvider(
   transport: ProviderTransport,
   { api, url, key }: ProviderAccess,
@@ -55,7 +55,7 @@ export async function openProvider(
   const { clock } = transport;
   const get = followingRedirects(transport.get);
   const post = followingRedirects(transport.post);
-  // The error of a header that cannot be sent would show it.
+  // Node.js would include the key in its error for an invalid header.
   if (!/^[\x21-\x7e]+$/.test(key))
     throw new UserError('The API key contains spaces or non-ASCII characters. Copy it again.');
   // Node requires no user agent, but GitHub does: https://docs.github.com/en/rest/using-the-rest-api/getting-started-with-the-rest-api
@@ -93,7 +93,7 @@ export async function openProvider(
     throw new UserError(`The ${api.title} API is unavailable: ${reason}. Try again later.`);
   }
 
-  /** Waits where the provider asks for it. @throws UserError when that is too long. */
+  /** Waits and retries after a rate limit. @throws UserError if the wait is too long. */
   async function withinRateLimit(send: () => Promise<HttpAnswer>): Promise<HttpAnswer> {
     for (let n = 1; ; n += 1) {
       const answer = await send();
@@ -132,7 +132,7 @@ export async function openProvider(
   };
 }
 
-/** A renamed GitHub repository takes one. */
+/** A renamed GitHub repository needs one redirect. */
 const MAX_REDIRECTS = 3;
 
 /** Follows redirects within the same origin, keeping the method. */
@@ -154,13 +154,14 @@ const followingRedirects =
 
 const isSuccess = ({ status }: Answered): boolean => status >= 200 && status <= 299;
 
-/** A text of JSON, or an integer that JavaScript would round. */
+/** Matches a JSON string, or an integer that JavaScript would round. */
 const TEXT_OR_LARGE_INTEGER = /"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+])-?\d{16,}(?![\d.eE])/g;
 
 /**
- * Large integers become texts: they are names, and the command line also runs on Node 20, whose `JSON.parse` rounds them.
+ * Parses JSON, and returns large integers as strings. They are IDs, and the CLI also runs on Node.js 20, whose
+ * `JSON.parse` rounds them.
  *
- * @returns `undefined` for text that is no JSON, such as half of it.
+ * @returns `undefined` for invalid or truncated JSON.
  */
 function readJson(text: string): unknown {
   try {
@@ -173,7 +174,7 @@ function readJson(text: string): unknown {
 /**
  * The wait before retrying a rate-limited request: `retry-after`, or until GitHub's limit resets.
  *
- * @returns `undefined` where nothing asks to wait.
+ * @returns `undefined` if the response is not a rate limit.
  * @see https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api
  * @see https://docs.stripe.com/rate-limits
  */
@@ -193,7 +194,7 @@ function errorOf({ title, permissions }: ProviderApi, { status, text }: Answered
     case 401:
       return new UserError(`${title} rejected the API key (401). Check that it is complete and has not expired.`);
     case 403: {
-      // Stripe names it: https://github.com/stripe/stripe-cli/pull/2017
+      // Stripe's error names the missing permission: https://github.com/stripe/stripe-cli/pull/2017
       const [, right] = /'([a-z_]{1,60}_(?:read|write))'/.exec(text) ?? [];
       const missing = right === undefined ? '' : `: ${right}`;
       return new UserError(`The ${title} API key lacks a permission (403)${missing}. It needs ${permissions}.`);

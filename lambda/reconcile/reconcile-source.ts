@@ -23,7 +23,7 @@ export interface ReconcileSourceDeps extends ProviderTransport, Pick<ReconcileDe
   readonly sources: Sources;
   readonly apiKeys: ApiKeys;
   readonly window: DedupWindow;
-  /** About how many messages the events DLQ has. */
+  /** The approximate number of messages in the events DLQ. */
   readonly depthOfDlq: () => Promise<number>;
   /** The base of the webhook URLs, without a trailing slash. */
   readonly webhooksUrl: string;
@@ -68,7 +68,9 @@ async function compare(deps: ReconcileSourceDeps, name: string, interruption: Ab
   return reconciled;
 }
 
-/** An event that is kept for a handler to come has no row. The DLQ may have it, unless it is empty. */
+/**
+ * An event that is kept until it has a handler has no inbox row. It is assumed to be in the DLQ, unless that is empty.
+ */
 function guessReason(source: Source, depthOfDlq: () => Promise<number>): OtherPlaces['reasonInDlq'] {
   let depth: Promise<number> | undefined;
   return async (event) => {

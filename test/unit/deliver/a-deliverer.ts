@@ -39,7 +39,7 @@ export const anInvocation = (signal = new AbortController().signal): Invocation 
   signal,
 });
 
-/** The deliverer, with everything outside of it under the test's control. */
+/** The delivery function, with all its dependencies under the test's control. */
 export function aDeliverer(targets: readonly Target[] = [aTarget()]) {
   const clock = createManualClock();
   const sent: (readonly AddressedMessage[])[] = [];

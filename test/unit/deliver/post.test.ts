@@ -81,7 +81,7 @@ describe('a message for a target', () => {
 });
 
 describe('the signature', () => {
-  /** At the present, because the verifier reads the wall clock. */
+  /** Signs at the current time, because the verifier reads the wall clock. */
   async function signed(secrets: readonly string[], attributes = {}, body = '{"amount":5}') {
     const { deliver, posts, controls, clock, asked } = aDeliverer();
     clock.set(epochMs(Date.now()));
@@ -124,7 +124,7 @@ describe('the signature', () => {
 
   it.each([
     ['shop#e1#1', 'shop#e1#1', 'shop#e1#1'],
-    // A full stop separates what is signed.
+    // A period separates the signed fields.
     ['shop#e.1#1', 'shop#e.1#1', sha256Hex('shop#e.1#1')],
     ['shop#e 1#1', sha256Hex('shop#e 1#1'), sha256Hex('shop#e 1#1')],
     ['shop#é#1', sha256Hex('shop#é#1'), sha256Hex('shop#é#1')],

@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 afterAll(() => sqs?.stop());
 
-/** A deliveries queue with its DLQ, and a deliverer of which targets answer as `status` says. */
+/** A deliveries queue with its DLQ, and a delivery function whose targets respond with `status`. */
 async function aStage(isFifo: boolean, status: (url: string) => number) {
   const ending = `${randomUUID()}${isFifo ? '.fifo' : ''}`;
   const [name, dlqName] = [`deliveries-${ending}`, `dlq-${ending}`];
@@ -29,7 +29,7 @@ async function aStage(isFifo: boolean, status: (url: string) => number) {
     aTarget(),
     aTarget({ name: 'mail', url: 'https://mail.example.com/' }),
   ]);
-  // Back at once, every time.
+  // Removes the backoff, so a failed message is visible again at once.
   controls.random = 0;
   const url = sqs.server.urlOf(name);
   const deliver = createDeliver({
@@ -44,7 +44,7 @@ async function aStage(isFifo: boolean, status: (url: string) => number) {
   return {
     posts,
     split: (message: QueueMessage) => deliver(message, anInvocation()),
-    /** Does with one message what Lambda does, if there is one. */
+    /** Receives and processes one message as Lambda would, if there is one. */
     async turn() {
       const message = await receive(url);
       if (message === undefined) return;

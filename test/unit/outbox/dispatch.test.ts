@@ -25,7 +25,7 @@ const send = async (deps: SendDeps, messages: readonly PendingMessage[]): Promis
   for await (const settled of sendPending(deps, messages, invocation.endsAt)) count += settled.length;
   return count;
 };
-/** The queue refuses the first message that it gets, and no other. */
+/** Makes the queue reject the first message that it gets, and accept the others. */
 const refuseFirst = (controls: ReturnType<typeof createOutbox>['controls'], Code: string): void => {
   const accept = controls.answer;
   controls.answer = ({ Entries = [] }) => {
