@@ -13,7 +13,7 @@ const toBilling = (attributes: Readonly<Record<string, string>> = {}, receives =
 const answered = (status: number, retryAfter?: string): PostAnswer => ({ kind: 'answered', status, retryAfter });
 
 describe('a message for a target', () => {
-  it('is posted to its URL as it is, and is done when the target says so', async () => {
+  it("is posted unchanged to the target's URL, and deleted after a 200", async () => {
     const { deliver, posts, hidden, sent } = aDeliverer([aTarget({ name: 'mail' }), aTarget()]);
 
     expect(await deliver(toBilling(), anInvocation())).toBe('done');
@@ -28,7 +28,7 @@ describe('a message for a target', () => {
     expect([hidden, sent]).toEqual([[], []]);
   });
 
-  it('tells of each attempt, and of no URL, payload or header', async () => {
+  it('is logged for each attempt, without its URL, payload or headers', async () => {
     const { deliver, told } = aDeliverer();
 
     await deliver(toBilling({}, 3), anInvocation());
@@ -54,7 +54,7 @@ describe('a message for a target', () => {
     [400, 'keep'],
     [410, 'keep'],
     [500, 'keep'],
-  ])('that is answered %d is %s', async (status, fate) => {
+  ])('that gets status %d ends as %s', async (status, fate) => {
     const { deliver, controls, hidden } = aDeliverer();
     controls.answer = answered(status);
 
@@ -62,7 +62,7 @@ describe('a message for a target', () => {
     expect(hidden).toHaveLength(fate === 'keep' ? 1 : 0);
   });
 
-  it('that is not answered is tried again', async () => {
+  it('that gets no response is retried', async () => {
     const { deliver, controls, hidden } = aDeliverer();
     controls.answer = { kind: 'no-answer', reason: 'TIMEOUT' };
 
@@ -70,7 +70,7 @@ describe('a message for a target', () => {
     expect(hidden).toEqual([5000]);
   });
 
-  it('for a target that is no longer in the settings stays, and is called nowhere', async () => {
+  it('that was removed from the settings is kept, and no request is sent', async () => {
     const { deliver, posts, told, hidden } = aDeliverer([aTarget({ name: 'mail' })]);
 
     expect(await deliver(toBilling(), anInvocation())).toBe('keep');
@@ -92,7 +92,7 @@ describe('the signature', () => {
   const verify = (secret: string, { body, headers }: Awaited<ReturnType<typeof signed>>) =>
     new Webhook(secret).verify(body, headers);
 
-  it('is one that the official library verifies, with the secret of the target', async () => {
+  it("passes the official library's verification with the target's secret", async () => {
     const request = await signed([SECRET]);
 
     expect(verify(SECRET, request)).toEqual({ amount: 5 });
@@ -100,7 +100,7 @@ describe('the signature', () => {
     expect(request.headers['webhook-id']).toBe('shop#e1#1');
   });
 
-  it('is made with every secret, the current first, so that either is enough', async () => {
+  it('is made with each secret, the current one first, so that either verifies', async () => {
     const request = await signed([SECRET, OLD_SECRET]);
 
     expect(verify(SECRET, request)).toEqual({ amount: 5 });
@@ -110,13 +110,13 @@ describe('the signature', () => {
     expect(current).toMatch(/^v1,/);
   });
 
-  it('is over the bytes of the payload, whatever characters it has', async () => {
+  it("covers the payload's exact bytes, including non-ASCII text and large integers", async () => {
     expect(verify(SECRET, await signed([SECRET], {}, '{"name":"Zoë 🧾","n":12345678901234567890}'))).toMatchObject({
       name: 'Zoë 🧾',
     });
   });
 
-  it('does not pass with another secret', async () => {
+  it('fails verification with another secret', async () => {
     const request = await signed([SECRET]);
 
     expect(() => verify(OLD_SECRET, request)).toThrow();
@@ -129,7 +129,7 @@ describe('the signature', () => {
     ['shop#e 1#1', sha256Hex('shop#e 1#1'), sha256Hex('shop#e 1#1')],
     ['shop#é#1', sha256Hex('shop#é#1'), sha256Hex('shop#é#1')],
     ['shop#e\r\nx: y#1', sha256Hex('shop#e\r\nx: y#1'), sha256Hex('shop#e\r\nx: y#1')],
-  ])('names the message %j by what fits a header', async (id, key, webhookId) => {
+  ])('uses header-safe IDs for the message %j', async (id, key, webhookId) => {
     const request = await signed([SECRET], { id });
 
     expect(request.headers['idempotency-key']).toBe(key);
@@ -146,7 +146,7 @@ describe('a message that cannot be signed', () => {
       { kind: 'found', secrets: [SECRET, 'whsec_%%%'] } as const,
       'a secret is not whsec_ and base64',
     ],
-  ])('waits and is not sent, when %s', async (_why, answer, reason) => {
+  ])('is kept and not sent when %s', async (_why, answer, reason) => {
     const { deliver, posts, told, hidden, controls } = aDeliverer();
     controls.secrets = () => answer;
 
@@ -158,7 +158,7 @@ describe('a message that cannot be signed', () => {
     ]);
   });
 
-  it('is sent as soon as there is a secret, also one that is not in the cache', async () => {
+  it('is sent as soon as a secret exists, even if the cache lacks it', async () => {
     const { deliver, posts, asked, controls } = aDeliverer();
     controls.secrets = (_name, after) =>
       after === 'start' ? { kind: 'none', reason: 'no entry' } : { kind: 'found', secrets: [SECRET] };
@@ -184,7 +184,7 @@ describe('the wait after a failed attempt', () => {
     [9, 2560],
     [10, 3600],
     [57, 3600],
-  ])('is below a limit that doubles, up to an hour: after attempt %d, %d s', async (attempt, limit) => {
+  ])('has a limit that doubles up to an hour: after attempt %d it is %d s', async (attempt, limit) => {
     expect(await waitOf(attempt, 0)).toBe(0);
     expect(await waitOf(attempt, 0.5)).toBe(limit * 500);
   });
@@ -201,18 +201,18 @@ describe('the wait after a failed attempt', () => {
     ['1.5', 0],
     ['2026-12-01', 0],
     ['', 0],
-  ])('is what the target asks for, 12 h at most: %s', async (retryAfter, wait) => {
+  ])('follows Retry-After, up to 12 hours: %s', async (retryAfter, wait) => {
     expect(await waitOf(1, 0, retryAfter)).toBe(wait);
   });
 
-  it('is never less than the back-off', async () => {
+  it('is never shorter than the backoff', async () => {
     expect(await waitOf(5, 0.5, '1')).toBe(80_000);
   });
 
   it.each([
     [6, 43_200_000],
     [7, 3_600_000],
-  ])('is what the target asks for six times, and then an hour at most: attempt %d', async (attempt, wait) => {
+  ])('follows a long Retry-After six times, and is then at most an hour: attempt %d', async (attempt, wait) => {
     expect(await waitOf(attempt, 0, '43200')).toBe(wait);
   });
 });

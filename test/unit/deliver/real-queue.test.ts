@@ -79,7 +79,7 @@ async function receive(url: string): Promise<QueueMessage | undefined> {
 }
 
 describe.each([false, true])('a target that is down, with outboxFifo %j', (isFifo) => {
-  it('has its message in the DLQ after the last attempt, and it is repeated nowhere else', async () => {
+  it('gets its message moved to the DLQ after the last attempt, without repeats at other targets', async () => {
     const { split, turn, parked, posts } = await aStage(isFifo, (url) => (url.includes('mail') ? 200 : 503));
 
     await split(aMessage({ group: 'acct-1' }));
@@ -107,7 +107,7 @@ describe.each([false, true])('a target that is down, with outboxFifo %j', (isFif
 });
 
 describe('a FIFO group', () => {
-  it('keeps its order at a target that was down, and goes on at the others', async () => {
+  it('keeps its order at a target that was down, and does not delay other targets', async () => {
     let failures = 0;
     const { split, turn, posts } = await aStage(true, (url) => {
       if (url.includes('mail') || failures === MAX_RECEIVES - 1) return 200;

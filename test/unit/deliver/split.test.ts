@@ -7,7 +7,7 @@ const receipts = aTarget({ name: 'mail', topics: ['receipt.requested'] });
 const refunds = aTarget({ name: 'bank', topics: ['refund.requested'] });
 
 describe('a message of the outbox queue', () => {
-  it('becomes one for each target that wants its topic, and is done', async () => {
+  it('is split into one message per target that subscribes to its topic, and deleted', async () => {
     const { deliver, sent, posts } = aDeliverer([everything, receipts, refunds]);
 
     expect(await deliver(aMessage({ group: 'acct-1' }), anInvocation())).toBe('done');
@@ -22,7 +22,7 @@ describe('a message of the outbox queue', () => {
     expect(posts).toEqual([]);
   });
 
-  it('that no target wants is done, and said to be', async () => {
+  it('without a subscribed target is deleted and logged', async () => {
     const { deliver, sent, told } = aDeliverer([refunds]);
 
     expect(await deliver(aMessage(), anInvocation())).toBe('done');
@@ -31,7 +31,7 @@ describe('a message of the outbox queue', () => {
     expect(told).toEqual([{ unwanted: 'shop#e1#1', topic: 'receipt.requested' }]);
   });
 
-  it('stays until the queue has the one for each target, and is split again as before', async () => {
+  it("is kept if SQS rejects one target's message, and its retry splits it identically", async () => {
     const { deliver, sent, told, controls } = aDeliverer([everything, receipts]);
     controls.send = () => [{ kind: 'sent' }, { kind: 'not-sent', reason: 'InternalError' }];
 
@@ -50,14 +50,14 @@ describe('a message of the outbox queue', () => {
     ]);
   });
 
-  it('stays when the queue says nothing of it', async () => {
+  it('is kept if the SQS response does not mention it', async () => {
     const { deliver, controls } = aDeliverer();
     controls.send = () => [];
 
     expect(await deliver(aMessage(), anInvocation())).toBe('keep');
   });
 
-  it('stays alone: the others of its batch are done', async () => {
+  it('that fails does not fail the rest of its batch', async () => {
     const { deliver, controls } = aDeliverer();
     controls.send = ([message]) =>
       message?.id === 'shop#e2#1' ? [{ kind: 'not-sent', reason: 'InternalError' }] : [{ kind: 'sent' }];
@@ -68,7 +68,7 @@ describe('a message of the outbox queue', () => {
     expect(answer).toEqual({ batchItemFailures: [{ itemIdentifier: 'm-2' }] });
   });
 
-  it('holds back those that come after it in its FIFO group', async () => {
+  it('that fails blocks later messages of its FIFO group', async () => {
     const { deliver, sent, controls } = aDeliverer();
     controls.send = () => [{ kind: 'not-sent', reason: 'InternalError' }];
     const batch = [1, 2].map((n) => aMessage({ id: `shop#e${n}#1` }, { messageId: `m-${n}`, groupId: 'g' }));
@@ -79,14 +79,14 @@ describe('a message of the outbox queue', () => {
     expect(sent).toHaveLength(1);
   });
 
-  it('waits for another invocation when this one is about to end', async () => {
+  it('is left to a later invocation when this one is about to time out', async () => {
     const { deliver, sent } = aDeliverer();
 
     expect(await deliver(aMessage(), anInvocation(AbortSignal.abort()))).toBe('keep');
     expect(sent).toEqual([]);
   });
 
-  it.each(['id', 'topic'])('without its %s is not an outbox message, and is left for the DLQ', async (missing) => {
+  it.each(['id', 'topic'])('without its %s attribute is kept until SQS moves it to the DLQ', async (missing) => {
     const { deliver, sent, told } = aDeliverer();
     const { [missing]: _gone, ...attributes } = aMessage().attributes;
 

@@ -38,7 +38,7 @@ const refuseFirst = (controls: ReturnType<typeof createOutbox>['controls'], Code
 };
 
 describe('pending messages', () => {
-  it('are sent with their id, topic, group and time, and their rows go', async () => {
+  it('are sent with their ID, topic, group and time, and their rows are deleted', async () => {
     const message = aMessage({ group: 'acct-1' });
     const { stage, deps, clock, batches, told } = await make([message]);
     clock.advance(40);
@@ -70,7 +70,7 @@ describe('pending messages', () => {
   it.each([
     [10, 1],
     [11, 2],
-  ])('go ten at a time: %d in %d batches', async (count, batchCount) => {
+  ])('are sent ten at a time: %d messages in %d batches', async (count, batchCount) => {
     const messages = many(count);
     const { stage, deps, batches } = await make(messages);
 
@@ -80,7 +80,7 @@ describe('pending messages', () => {
     expect(await stage.items('outbox')).toEqual([]);
   });
 
-  it('go in as many batches as their bytes need', async () => {
+  it('are split into batches by size', async () => {
     const messages = many(4, { payload: JSON.stringify('x'.repeat(300_000)) });
     const { deps, batches } = await make(messages);
 
@@ -89,7 +89,7 @@ describe('pending messages', () => {
     expect(batches.map(({ Entries }) => Entries?.length)).toEqual([3, 1]);
   });
 
-  it('that the queue did not take stay, each for its own reason, and the others go', async () => {
+  it('that SQS rejected keep their rows, each with its reason, while the others are deleted', async () => {
     const messages = many(5);
     const { stage, deps, controls, told } = await make(messages);
     controls.answer = () => ({
@@ -114,7 +114,7 @@ describe('pending messages', () => {
     expect(told.filter((line) => JSON.stringify(line).includes('"sent"'))).toHaveLength(2);
   });
 
-  it('wait longer after every failure, an hour at most, and are stuck after twenty', async () => {
+  it('back off up to an hour, and are marked as stuck after twenty failures', async () => {
     const { stage, deps, controls } = await make([aMessage()]);
     controls.answer = () => lostAnswer();
     const waits: number[] = [];
@@ -130,7 +130,7 @@ describe('pending messages', () => {
     expect(waits.at(-1)).toBe(3_600_000);
   });
 
-  it('that no batch holds are stuck at once, and hold up nobody', async () => {
+  it('that are too large for any batch are marked as stuck at once, and block no others', async () => {
     const messages = [
       aMessage({ id: 's#big#1', payload: JSON.stringify('x'.repeat(1_100_000)) }),
       aMessage({ id: 's#small#1' }),
@@ -146,7 +146,7 @@ describe('pending messages', () => {
     expect(await stage.items('outbox')).toMatchObject([{ id: 's#big#1', state: 'stuck' }]);
   });
 
-  it('whose row was written anew meanwhile stay pending', async () => {
+  it('stay pending if their row was rewritten meanwhile', async () => {
     const { stage, deps } = await make([aMessage({ createdAt: plus(T0, 999) })]);
 
     await send(deps, [aMessage()]);
@@ -154,7 +154,7 @@ describe('pending messages', () => {
     expect(await stage.items('outbox')).toMatchObject([{ createdAtMs: T0 + 999, state: 'new' }]);
   });
 
-  it('whose row was written anew meanwhile are not put off', async () => {
+  it('are not postponed if their row was rewritten meanwhile', async () => {
     const { stage, deps, controls } = await make([aMessage({ createdAt: plus(T0, 999) })]);
     controls.answer = () => lostAnswer();
 
@@ -163,7 +163,7 @@ describe('pending messages', () => {
     expect(await stage.items('outbox')).toMatchObject([{ state: 'new', attempts: 0 }]);
   });
 
-  it('keep to the characters that SQS takes', async () => {
+  it('escape the characters that SQS rejects', async () => {
     const message = aMessage({ payload: JSON.stringify('a\ufffeb\uffffc') });
     const { deps, batches } = await make([message]);
 
@@ -174,7 +174,7 @@ describe('pending messages', () => {
     expect(JSON.parse(body)).toBe('a\ufffeb\uffffc');
   });
 
-  it('have ids of the kind that a FIFO queue takes, the same at every sending', async () => {
+  it('get valid FIFO group and deduplication IDs, which are the same on every send', async () => {
     const message = aMessage({ group: 'ä'.repeat(200) });
     const { deps, batches } = await make([message], true);
 
@@ -195,7 +195,7 @@ describe('messages of a group, for a FIFO queue', () => {
   const versions = (count: number): readonly PendingMessage[] =>
     Array.from({ length: count }, (_, n) => aMessage({ id: `s#e${n}#1`, group, createdAt: plus(T0, n) }));
 
-  it('go by the time of their commit, and those of one commit by number', async () => {
+  it('are sent in commit order, and within a commit by number', async () => {
     const commits = [aMessage({ id: 's#b#1', group }), aMessage({ id: 's#a#1', group, createdAt: plus(T0, 1) })];
     const numbered = [2, 10].map((n) => aMessage({ id: `s#c#${n}`, group, createdAt: plus(T0, 2) }));
     const messages = [...commits, ...numbered];
@@ -206,7 +206,7 @@ describe('messages of a group, for a FIFO queue', () => {
     expect(ids()).toEqual(['s#b#1', 's#a#1', 's#c#2', 's#c#10']);
   });
 
-  it('wait behind one that the queue did not take, and go after it', async () => {
+  it('wait for an earlier message that SQS rejected, and are sent after it', async () => {
     const messages = [...versions(12), aMessage({ id: 's#other#1', group: 'slip-2' }), aMessage({ id: 's#none#1' })];
     const { stage, deps, clock, controls, taken } = await make(messages, true);
     refuseFirst(controls, 'InternalError');
@@ -224,7 +224,7 @@ describe('messages of a group, for a FIFO queue', () => {
     expect(taken().slice(2)).toEqual(versions(12).map(({ id }) => id));
   });
 
-  it('do not wait behind one that nobody will send again', async () => {
+  it('do not wait for an earlier message that is stuck', async () => {
     const [first, second] = [aMessage({ id: 's#a#1', group }), aMessage({ id: 's#a#2', group })];
     const { deps, controls, taken } = await make([first, second], true);
     refuseFirst(controls, 'InvalidMessageContents');
@@ -237,7 +237,7 @@ describe('messages of a group, for a FIFO queue', () => {
   it.each([
     ['of no group', undefined, true],
     ['on a queue that keeps no order', group, false],
-  ])('%s share a batch and wait for nobody', async (_, of, isFifo) => {
+  ])('%s share a batch and do not wait for a failed message', async (_, of, isFifo) => {
     const messages = many(11, { group: of });
     const { deps, batches, controls, taken } = await make(messages, isFifo);
     refuseFirst(controls, 'InternalError');
@@ -258,7 +258,7 @@ describe('a batch of the stream', () => {
     expect(await stage.items('outbox')).toEqual([]);
   });
 
-  it('is done although a record cannot be read: its row is the sweep’s', async () => {
+  it('succeeds with an unreadable record, whose row is left to the sweep', async () => {
     const good = aMessage();
     const { deps, told, ids } = await make([good]);
     const odd: StreamRecord = {
@@ -273,7 +273,7 @@ describe('a batch of the stream', () => {
     );
   });
 
-  it('is done although the queue takes nothing: the rows are the sweep’s', async () => {
+  it('succeeds when SQS rejects every message, and leaves the rows to the sweep', async () => {
     const messages = many(3);
     const { stage, deps, controls } = await make(messages);
     controls.answer = () => sdkError('QueueDoesNotExist');
@@ -282,7 +282,7 @@ describe('a batch of the stream', () => {
     expect((await stage.items('outbox')).map(({ state }) => state)).toEqual(['retry', 'retry', 'retry']);
   });
 
-  it('comes again from the first record whose row could not be settled', async () => {
+  it('is retried from the first record whose row could not be deleted', async () => {
     const messages = many(25);
     const { stage, deps } = await make(messages);
     stage.intercept(({ n, name }) =>
@@ -294,7 +294,7 @@ describe('a batch of the stream', () => {
     });
   });
 
-  it('gives back what its time does not reach', async () => {
+  it('returns its records to Lambda when too little time is left', async () => {
     const messages = many(12);
     const { deps, batches } = await make(messages);
 
@@ -304,7 +304,7 @@ describe('a batch of the stream', () => {
     expect(batches).toEqual([]);
   });
 
-  it('may come twice: the messages have the same ids', async () => {
+  it('sends the same message IDs when it is delivered twice', async () => {
     const messages = many(2);
     const { deps, ids } = await make(messages);
 
@@ -335,7 +335,7 @@ describe('a record of the stream', () => {
     ]);
   });
 
-  it('of a removal is nothing to send', () => {
+  it('for a deletion yields no message', () => {
     expect(
       readRecords({ Records: [{ eventName: 'REMOVE', dynamodb: { SequenceNumber: '1', OldImage: image } }] }),
     ).toEqual([]);
@@ -346,13 +346,13 @@ describe('a record of the stream', () => {
     { createdAtMs: { N: '-9007199254740998.25' } },
     { state: { S: 'odd' } },
     { attempts: { S: '0' } },
-  ])('with %j stands between two good ones and stops neither', (odd) => {
+  ])('with %j is unreadable, and does not affect the records around it', (odd) => {
     const kinds = readRecords(event(image, { ...image, ...odd }, image)).map(({ row }) => row.kind);
 
     expect(kinds).toEqual(['pending', 'unreadable', 'pending']);
   });
 
-  it.each([{}, null, { Records: 'x' }])('does not come in %j', (odd) => {
+  it.each([{}, null, { Records: 'x' }])('cannot be read from %j, which throws', (odd) => {
     expect(() => readRecords(odd)).toThrow(TypeError);
   });
 });

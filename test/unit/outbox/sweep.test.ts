@@ -39,7 +39,7 @@ describe('a sweep', () => {
     expect(await stage.items('outbox')).toEqual([]);
   });
 
-  it('sends the messages of a group by the time of their commits, however the table has them', async () => {
+  it("sends a group's messages in commit order, whatever the scan order", async () => {
     const overOnePage = JSON.stringify('x'.repeat(100_000));
     const shuffled = Array.from({ length: 25 }, (_, n) => (n * 7) % 25).map((n) =>
       aMessage({ id: `s#e${n}#1`, group: 'slip-1', createdAt: plus(T0, n), payload: overOnePage }),
@@ -52,7 +52,7 @@ describe('a sweep', () => {
     expect(taken()).toEqual(Array.from({ length: 25 }, (_, n) => `s#e${n}#1`));
   });
 
-  it('comes past a message that cannot be sent', async () => {
+  it('postpones a message that cannot be sent, and sends the others', async () => {
     const { stage, deps, clock, controls, ids } = await make([
       aMessage({ id: 's#bad#1' }),
       aMessage({ id: 's#good#1' }),
@@ -85,7 +85,7 @@ describe('a sweep', () => {
     expect(told).toEqual([{ oldest: 0, stuck: 1 }]);
   });
 
-  it('sets a row aside that nobody can read, once', async () => {
+  it('marks an unreadable row as stuck, and warns once', async () => {
     const { stage, deps, told } = await make([]);
     await stage.put('outbox', { id: 's#odd#1', state: 'new', topic: 't' });
 
@@ -97,7 +97,7 @@ describe('a sweep', () => {
     expect(told.at(-1)).toEqual({ oldest: 0, stuck: 1 });
   });
 
-  it('ends in time, and says that there was more', async () => {
+  it('stops before its timeout and reports that it is incomplete', async () => {
     const { deps } = await make([aMessage()]);
 
     expect(await sweep(deps, { endsAt: plus(T0, 4999) })).toMatchObject({ complete: false });
