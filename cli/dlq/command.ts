@@ -52,6 +52,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
     .description('Moves messages from a dead-letter queue back to their original queue.')
     .option('--process-expired', 'include messages older than the dedup window (may apply them twice)')
     .option('--process-ambiguous', 'include events parked as ambiguous-id (may apply them twice)')
+    .option('--process-unconfirmed', 'include events parked as unconfirmed (may apply them twice)')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', REDRIVE_HELP)
     .action(async (options: RedriveOptions) => end(await redrive(options, context)));
@@ -100,9 +101,10 @@ Examples:
   npx oncehook dlq show 'stripe#evt_1PqZ#1' --queue outbox --json`;
 
 const REDRIVE_HELP = `
-Redriven events go through the inbox, so one that was applied in the meantime is a duplicate. Unreadable, expired
-and ambiguous messages are skipped. An ambiguous event may have been applied under an earlier release's event ID:
-check your data, then discard it or add --process-ambiguous. It is safe to interrupt and rerun the command.
+Redriven events go through the inbox, so one that was applied in the meantime is a duplicate. Unreadable, expired,
+ambiguous and unconfirmed messages are skipped. An ambiguous event may have been applied under an earlier release's
+event ID, and an unconfirmed one by a route without db.route. Check your data, then discard the event, or add
+--process-ambiguous or --process-unconfirmed. It is safe to interrupt and rerun the command.
 
 Exit codes:
   0  success

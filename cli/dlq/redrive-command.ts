@@ -18,6 +18,7 @@ const SUMMARIES: Readonly<Record<RedriveEnding['kind'], string>> = {
   redriven: 'redriven',
   expired: 'skipped as possibly older than the dedup window (see --process-expired)',
   ambiguous: 'skipped as possibly applied under an earlier event ID (see --process-ambiguous)',
+  unconfirmed: 'skipped as possibly applied by a route without db.route (see --process-unconfirmed)',
   recent: 'skipped as just parked (review them, then redrive with --id or --because)',
   discarded: 'skipped as discarded (delete with dlq discard)',
   unreadable: 'skipped as unreadable',
@@ -37,6 +38,10 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
   if (options.processExpired === true || options.processAmbiguous === true) {
     const question =
       'Expired or ambiguous messages may have been applied before and would be applied again. Redrive them?';
+    await confirm(terminal, question, options.yes === true);
+  }
+  if (options.processUnconfirmed === true) {
+    const question = 'An unconfirmed event that a route without db.route applied would be applied again. Redrive them?';
     await confirm(terminal, question, options.yes === true);
   }
 

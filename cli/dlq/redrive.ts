@@ -31,6 +31,8 @@ export type RedriveEnding =
   | { readonly kind: 'expired' }
   /** It may have been applied under an earlier ID rule. */
   | { readonly kind: 'ambiguous' }
+  /** A route without `db.route` may have applied it. */
+  | { readonly kind: 'unconfirmed' }
   /** It was parked during this run, so the operator's override does not cover it. */
   | { readonly kind: 'recent' }
   /** A leftover message of a discarded event. */
@@ -43,6 +45,7 @@ export type RedriveEnding =
 export interface RedriveOverrides {
   readonly processExpired?: boolean | undefined;
   readonly processAmbiguous?: boolean | undefined;
+  readonly processUnconfirmed?: boolean | undefined;
 }
 
 export interface RedriveWish extends DlqChoice, RedriveOverrides {}
@@ -98,8 +101,10 @@ export async function redriveDeadLetters(deps: RedriveDeps, held: HeldMessages, 
   }
 }
 
-const isOverridden = ({ reason }: Readable, { processExpired, processAmbiguous }: RedriveOverrides): boolean =>
-  (reason === 'expired' && processExpired === true) || (reason === 'ambiguous-id' && processAmbiguous === true);
+const isOverridden = ({ reason }: Readable, wish: RedriveOverrides): boolean =>
+  (reason === 'expired' && wish.processExpired === true) ||
+  (reason === 'ambiguous-id' && wish.processAmbiguous === true) ||
+  (reason === 'unconfirmed' && wish.processUnconfirmed === true);
 
 async function sendMessage(
   { queue }: RedriveDeps,
@@ -128,10 +133,12 @@ async function sendEvent(
 
   const isAmbiguous = reason === 'ambiguous-id';
   if (isAmbiguous && wish.processAmbiguous !== true) return { kind: 'ambiguous' };
+  const isUnconfirmed = reason === 'unconfirmed';
+  if (isUnconfirmed && wish.processUnconfirmed !== true) return { kind: 'unconfirmed' };
   const isExpired = reason === 'expired' || (await isForgotten(deps, envelope, record?.rowKey ?? identity));
   if (isExpired && wish.processExpired !== true) return { kind: 'expired' };
 
-  const forced = isExpired || isAmbiguous;
+  const forced = isExpired || isAmbiguous || isUnconfirmed;
   const outgoing = toOutgoing(deadLetter, forced);
   const restored = stored === undefined ? undefined : await history?.toMessage(asRedrive(envelope, forced));
   await queue.send({ ...outgoing, body: restored ?? outgoing.body });
@@ -219,6 +226,8 @@ export function describeEnding(ending: RedriveEnding): string {
       return 'skipped: it may be older than the dedup window';
     case 'ambiguous':
       return 'skipped: it may have been applied under its earlier event ID';
+    case 'unconfirmed':
+      return 'skipped: a route without db.route may have applied it';
     case 'recent':
       return 'skipped: it was just parked and needs its own decision';
     case 'discarded':

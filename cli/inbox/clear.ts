@@ -50,10 +50,10 @@ export function consequencesOf(record: InboxRecord, hasOrder = false): readonly 
 /** What applying the event after clearing it will do, one sentence each. */
 export function effectsOfRerun({ row, processedAt }: InboxRecord, hasOrder: boolean): readonly string[] {
   if (row.store !== undefined && !hasCapability(row.store, 'findsCommits')) {
-    const effect = isFinished(row)
-      ? 'The route gets a new Idempotency-Key, and db.route runs it again.'
-      : 'The application may have applied it. Only db.route prevents a second effect, and only for 30 days.';
-    return [...statusConsequence(row, processedAt, hasOrder), ...(row.status === 'cleared' ? [] : [effect])];
+    return [
+      ...statusConsequence(row, processedAt, hasOrder),
+      ...(row.status === 'cleared' ? [] : [effectOnRoute(row)]),
+    ];
   }
   const steps = finishedSteps(row.steps).map(([name]) => name);
   return [
@@ -66,6 +66,15 @@ export function effectsOfRerun({ row, processedAt }: InboxRecord, hasOrder: bool
       ? 'Every step runs again, with the same idempotency key.'
       : `These completed steps run again, with the same idempotency keys: ${printable(steps.join(', '))}`,
   ];
+}
+
+function effectOnRoute(row: InboxRow): string {
+  if (isFinished(row)) return 'The route gets a new Idempotency-Key, and db.route runs it again.';
+  if (row.unconfirmed !== undefined)
+    return 'The event is unconfirmed, so it will be parked again. To send it, use: oncehook dlq redrive --process-unconfirmed';
+  return row.isUnsent === true
+    ? 'The event has never been sent to the route.'
+    : 'The application may have applied it. Only db.route prevents a second effect, and only for 30 days.';
 }
 
 /** What replaying an ordered event does. */

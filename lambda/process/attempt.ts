@@ -96,7 +96,11 @@ async function runOnce(store: Store, attempt: Running, previous: Rerun | undefin
   const stale = input.order === undefined ? undefined : await store.checkOrder?.(run);
   if (stale !== undefined) return { verdict: stale };
 
+  const { isUnsent } = attempt.claim;
+  // Cleared first, because a run that throws may have sent the event.
+  attempt.claim = { ...attempt.claim, isUnsent: false };
   const result = await store.runOnce(run);
+  if (result.isUnsent === true) attempt.claim = { ...attempt.claim, isUnsent };
   if (result.leavesLock === true) attempt.claim = { ...attempt.claim, lock: undefined };
   return result;
 }
@@ -117,6 +121,7 @@ async function check(store: Store, attempt: Attempt): Promise<Verdict | undefine
     const error = new Error('too little time was left after the claim');
     return { kind: 'withdraw', error, outcome: { kind: 'too-little-time' } };
   }
+  if (claim.unconfirmed !== undefined) return { kind: 'park', reason: 'unconfirmed', error: claim.unconfirmed };
   if (claim.store !== undefined && claim.store !== store.name && ambiguity === undefined) {
     const message = capabilitiesOf(claim.store).changedStoreAdvice;
     return { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message } };

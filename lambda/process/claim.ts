@@ -27,6 +27,7 @@ import { type ClaimDecision, decideClaim, type QueuedCopy } from '../core/inbox/
 import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import { generationOf } from '../core/inbox/generation.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
+import { hasCapability } from '../core/inbox/store-capabilities.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, epochMs, milliseconds, plus } from '../core/time.ts';
 import { SHORT_WAIT } from './contention.ts';
@@ -90,6 +91,7 @@ export async function claim(
     generation: wishes.store === undefined ? undefined : now,
     store: wishes.store,
     redrivenAt: wishes.copy?.isRedrive === true ? wishes.copy.sentAt : undefined,
+    resendsUnconfirmed: wishes.copy?.resendsUnconfirmed,
   };
   const unproven = !wishes.ignoreAge && mayBeForgotten(event, now, deps.window);
   const giveUpAt = Math.min(
@@ -159,14 +161,15 @@ async function act(
       return afterWrite(
         wanted,
         await send(() => inbox.takeOver(wanted, seen, decision)),
-        seen.status === 'claimed' ? 'lapsed' : 'existing',
+        seen.status === 'claimed' ? 'lapsed' : seen.isUnsent === true ? 'unsent' : 'existing',
       );
     default:
       return assertNever(decision);
   }
 }
 
-type RowOrigin = 'new' | 'existing' | 'lapsed';
+/** `unsent` is an existing row whose event has never been sent to its route. */
+type RowOrigin = 'new' | 'existing' | 'unsent' | 'lapsed';
 
 function afterWrite(wanted: WantedClaim, answer: WriteAnswer, origin: RowOrigin): Step {
   switch (answer.kind) {
@@ -202,6 +205,10 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     store: row.store,
     topics: row.topics,
     ambiguity: row.ambiguity,
+    unconfirmed: row.unconfirmed,
+    // A store that can find its commits needs no such record.
+    isUnsent:
+      (origin === 'new' || origin === 'unsent') && row.store !== undefined && !hasCapability(row.store, 'findsCommits'),
     wasCleared: row.wasCleared,
     orderWaitUntil: row.orderWaitUntil,
     clears: row.clears,

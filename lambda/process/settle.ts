@@ -61,8 +61,11 @@ async function endClaim(attempt: Attempt, verdict: FinalVerdict): Promise<EventO
       return endClaim(attempt, { kind: 'park', reason: 'expired', error: TWIN_FORGOTTEN });
     case 'unavailable':
       return postpone(attempt, verdict.error);
-    case 'park':
-      return park(deps, claim, context, invocation, verdict.reason, verdict.error);
+    case 'park': {
+      const { reason, error } = verdict;
+      const parked = reason === 'unconfirmed' ? { ...claim, unconfirmed: error } : claim;
+      return park(deps, parked, context, invocation, reason, error);
+    }
     case 'withdraw':
       await withdraw(deps, claim, invocation, verdict.error);
       return verdict.outcome;
@@ -97,7 +100,10 @@ async function postpone(attempt: Attempt, error: unknown): Promise<EventOutcome>
   const { deps, claim, context } = attempt;
   const seconds = uncountedSeconds(deps, context, { kind: 'unavailable' });
   const failure = { kind: 'retry-later', error, seconds } as const;
-  return endClaim(attempt, wouldPark(deps, claim, context, failure) ? possiblyApplied(attempt, error) : failure);
+  if (!wouldPark(deps, claim, context, failure)) return endClaim(attempt, failure);
+  return claim.isUnsent === true
+    ? endClaim(attempt, { kind: 'park', reason: 'not-sent', error: describeFailure(error, deps.mapStack) })
+    : endClaim(attempt, possiblyApplied(attempt, error));
 }
 
 /** The verdict for an event that must be parked although its store may hold its commit. */

@@ -183,10 +183,11 @@ const contextOf = (deps: WorkDeps, source: Source, envelope: Envelope, message: 
   park: (reason, lastError) => park(deps, envelope, reason, lastError),
 });
 
-function copyOf({ parked, itemIndex, receivedAt }: Envelope, { sentAt }: QueueMessage): EventContext['copy'] {
+function copyOf({ parked, force, itemIndex, receivedAt }: Envelope, { sentAt }: QueueMessage): EventContext['copy'] {
   const isRedrive = parked !== undefined;
   if (itemIndex === 'all' && !isRedrive) return redeliveredCopy(receivedAt);
-  return sentAt === undefined ? undefined : { sentAt, isRedrive };
+  const resendsUnconfirmed = force === true && parked?.reason === 'unconfirmed';
+  return sentAt === undefined ? undefined : { sentAt, isRedrive, resendsUnconfirmed };
 }
 
 /** Whatever is dropped at the door, this was acknowledged: that it grew old in our queue is no reason to lose it. */

@@ -22,3 +22,6 @@ export async function startRoute(respond: Respond = (response) => response.end()
   const port = await listenOnLoopback(server, 0);
   return { server, requests, url: `http://127.0.0.1:${port}/${randomUUID()}`, close: () => closeServer(server) };
 }
+
+/** Whether a request is the probe of `exactlyOnce` or `doctor --deep`. */
+export const isProbe = ({ body }: Pick<RouteRequest, 'body'>): boolean => body.toString() === '{"oncehook":"probe"}';

@@ -54,7 +54,7 @@ export const SEARCH = v.pipe(
   v.check(({ from = 0, to = Infinity }) => from <= to, 'From must be earlier than To'),
 );
 
-export const REDRIVE = v.strictObject({ keys, processExpired: flag, processAmbiguous: flag });
+export const REDRIVE = v.strictObject({ keys, processExpired: flag, processAmbiguous: flag, processUnconfirmed: flag });
 
 export const DISCARD = v.strictObject({ keys, by: words, reason: words, possiblyApplied: flag });
 

@@ -73,10 +73,16 @@ export function buildTakeOver(
   const setsStore = wanted.store !== undefined;
   if (setsStore) sets.push('#store = :store');
   const removesStore = store === undefined && seen.store !== undefined;
+  const removes = [
+    ...(setsStore ? ['expiresAt'] : []),
+    ...(removesStore ? ['#store'] : []),
+    // One decision allows one more unconfirmed response, even if SQS delivers the redrive's message again.
+    ...(isRedrive && wanted.resendsUnconfirmed === true ? ['unconfirmed'] : []),
+  ];
   return {
     TableName: table,
     Key: encodeItem({ id: seen.key }),
-    UpdateExpression: `SET ${sets.join(', ')}${setsStore ? ' REMOVE expiresAt' : ''}${removesStore ? ' REMOVE #store' : ''}`,
+    UpdateExpression: `SET ${sets.join(', ')}${removes.length === 0 ? '' : ` REMOVE ${removes.join(', ')}`}`,
     ConditionExpression: 'claimToken = :old AND #status = :seen',
     ExpressionAttributeNames: { '#status': 'status', ...(setsStore || removesStore ? { '#store': 'store' } : {}) },
     ExpressionAttributeValues: encodeItem({
@@ -148,6 +154,8 @@ export const buildRelease = (
   Key: encodeItem({ id: claim.event.key }),
   UpdateExpression:
     'SET #status = :status, attempts = :attempts, failures = :failures, lastError = :error, attention = :attention' +
+    (claim.unconfirmed === undefined ? '' : ', unconfirmed = :unconfirmed') +
+    (claim.isUnsent === true ? ', unsentBy = :mine' : '') +
     `${claim.ambiguity === undefined ? ' REMOVE ambiguity,' : ', ambiguity = :ambiguity REMOVE'} leaseUntilMs, expiresAt`,
   ConditionExpression: STILL_MINE,
   ExpressionAttributeNames: { '#status': 'status' },
@@ -163,6 +171,7 @@ export const buildRelease = (
       ...(counts.retryUntil !== undefined && status === 'failed' && { retryUntil: toIso(counts.retryUntil) }),
     },
     ...(claim.ambiguity === undefined ? {} : { ':ambiguity': { ...claim.ambiguity } }),
+    ...(claim.unconfirmed === undefined ? {} : { ':unconfirmed': { ...claim.unconfirmed } }),
     ':attention': attentionOf(status, claim.event.key),
   }),
   ...RETURN_OLD,
@@ -208,6 +217,7 @@ function finish(
 ): Update {
   const sets = ['#status = :status', 'processedAt = :at'];
   const removes = ['leaseUntilMs', 'steps', 'lastError', 'ambiguity', 'attention', 'redrivenAtMs', 'heldSequence'];
+  if (claim.store !== undefined) removes.push('unsentBy');
   if (expiresAt === undefined) removes.push('expiresAt');
   else sets.push('expiresAt = :expiresAt');
   if (result !== undefined) sets.push('#result = :result');

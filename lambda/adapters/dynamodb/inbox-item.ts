@@ -108,6 +108,9 @@ export function decodeRow(item: WireItem): InboxRow {
     markerOf: optional(row, 'markerOf', text),
     topics: Array.isArray(row['topics']) ? row['topics'].map(String) : undefined,
     ambiguity: ambiguityOf(row),
+    unconfirmed: failureOf(row['unconfirmed']).lastError,
+    // Any later claim, also by an earlier release, changes the token, and may have sent the event.
+    isUnsent: row['unsentBy'] === row['claimToken'] ? true : undefined,
     clears: clearsOf(row['history']),
     wasCleared: status === 'cleared' || row['history'] !== undefined ? true : undefined,
   };

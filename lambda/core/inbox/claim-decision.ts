@@ -27,6 +27,8 @@ export interface QueuedCopy {
   readonly sentAt: EpochMs;
   /** Somebody put it back to work after it was parked. The message says so itself. */
   readonly isRedrive: boolean;
+  /** An operator redrove it with `--process-unconfirmed`. Other overrides do not cover an unconfirmed event. */
+  readonly resendsUnconfirmed?: boolean;
 }
 
 /** @param copy Absent for a delivery. */

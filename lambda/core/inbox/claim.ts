@@ -35,7 +35,7 @@ export interface Claim extends RetryTimes {
   readonly ambiguity?: FailureSummary | undefined;
   /** Set if a route may have applied the event without confirming it. It is then parked without another request. */
   readonly unconfirmed?: FailureSummary | undefined;
-  /** Set while it is certain that no attempt, including this one, has passed the event to its store. */
+  /** Set while it is certain that no attempt, including this one, has sent the event to its route. */
   readonly isUnsent?: boolean | undefined;
   /** The topics of the messages that the event committed before it was replayed. */
   readonly topics?: readonly string[] | undefined;
@@ -53,6 +53,8 @@ export interface WantedClaim {
   readonly expiresAt: EpochSeconds | undefined;
   /** When the redrive was sent that it is for. */
   readonly redrivenAt: EpochMs | undefined;
+  /** See `QueuedCopy.resendsUnconfirmed`. */
+  readonly resendsUnconfirmed?: boolean | undefined;
   /** The generation of a new row. Set together with `store`. */
   readonly generation?: number | undefined;
   /** The handler's store, unless it is DynamoDB. */

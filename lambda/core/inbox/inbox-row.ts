@@ -56,6 +56,10 @@ export interface InboxRow extends RetryTimes {
   readonly topics?: readonly string[] | undefined;
   /** Why the event needs an operator's decision before it is applied. */
   readonly ambiguity?: FailureSummary | undefined;
+  /** Why a route may have applied the event. It stays until a redrive with `--process-unconfirmed` claims the row. */
+  readonly unconfirmed?: FailureSummary | undefined;
+  /** Set if the last claim was released before any request had carried the event to its route. */
+  readonly isUnsent?: true | undefined;
   /** Until when the event waits for a twin in the default scope; see `process/check-order.ts`. */
   readonly orderWaitUntil?: EpochMs | undefined;
   /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */

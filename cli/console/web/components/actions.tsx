@@ -38,6 +38,12 @@ const DECISIONS = [
     label: 'Include events with an ambiguous ID. I have checked that they are not duplicates.',
   },
   {
+    kind: 'redrive',
+    reason: 'unconfirmed',
+    name: 'processUnconfirmed',
+    label: 'Include unconfirmed events. I have checked that no route without db.route applied them.',
+  },
+  {
     kind: 'discard',
     reason: 'possibly-applied',
     name: 'possiblyApplied',
