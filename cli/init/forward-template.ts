@@ -26,6 +26,7 @@ export function forwardTemplate(text: string): Template {
     folder: 'cli/init/forward',
     customize: (file) => file.replace(PLACEHOLDERS, (found) => literal(found.includes('localhost') ? local : url.href)),
     localSecrets: ['app'],
+    suppliesPostgres: true,
     notes: url.search === '' ? [] : [QUERY_NOTE],
     deploySteps: [
       isLocal

@@ -6,6 +6,8 @@ export interface Template {
   readonly customize?: (text: string) => string;
   /** Keys of the `secrets` prop that need a value in the emulator. They are written empty to its secrets file. */
   readonly localSecrets?: readonly string[];
+  /** Whether `vendor/` also gets `oncehook-postgres`, for the user's application to install. */
+  readonly suppliesPostgres?: boolean;
   /** Warnings about the options that were given. */
   readonly notes?: readonly string[];
   /** Printed after the project is created. */

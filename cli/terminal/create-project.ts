@@ -40,7 +40,7 @@ export function createProject(
   }
   requireAbsent([...files.keys()].toSorted());
 
-  const tarballs = packPackages(root, version);
+  const tarballs = packPackages(root, version, template.suppliesPostgres);
   const pathOf = (name: PackageName): string => `vendor/${tarballName(name, version)}`;
   const specOf = (name: PackageName): string | undefined => (tarballs.has(name) ? `file:${pathOf(name)}` : undefined);
   const contents = new Map<string, string | Uint8Array>();

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { readJson } from './read-json.ts';
 
-export type PackageName = 'oncehook' | 'oncehook-local';
+export type PackageName = 'oncehook' | 'oncehook-local' | 'oncehook-postgres';
 
 /** The emulator's executable, in a git install. Other installs get it from the `oncehook-local` package. */
 export function embeddedEmulator(root: string): string | undefined {
@@ -21,7 +21,7 @@ function installedSpec(root: string): string | undefined {
   return typeof spec === 'string' ? spec : undefined;
 }
 
-/** The path of a package's tarball, if Oncehook was installed from one. The two tarballs share a folder. */
+/** The path of a package's tarball, if Oncehook was installed from one. The tarballs share a folder. */
 export function tarballOf(name: PackageName, root: string): string | undefined {
   const [, file] = /^file:(.*\.tgz)$/.exec(installedSpec(root) ?? '') ?? [];
   if (file === undefined) return undefined;

@@ -14,12 +14,17 @@ export const tarballName = (name: PackageName, version: string): string => `${na
 
 /**
  * Returns the tarballs of this copy of Oncehook, without using a registry. A git install embeds the emulator, so it has
- * only one.
+ * none for `oncehook-local`.
  *
  * @throws UserError if the emulator's package cannot be found, or if npm fails.
  */
-export function packPackages(root: string, version: string): ReadonlyMap<PackageName, Uint8Array> {
+export function packPackages(
+  root: string,
+  version: string,
+  withPostgres = false,
+): ReadonlyMap<PackageName, Uint8Array> {
   const names: PackageName[] = embeddedEmulator(root) === undefined ? ['oncehook', 'oncehook-local'] : ['oncehook'];
+  if (withPostgres) names.push('oncehook-postgres');
   const read = existsSync(join(root, 'scripts/build-package.ts')) ? fromClone : fromInstallation;
   return new Map(names.map((name) => [name, read(name, root, version)]));
 }
@@ -43,7 +48,11 @@ function fromInstallation(name: PackageName, root: string, version: string): Uin
   if (installedFrom !== undefined && existsSync(installedFrom)) return readFileSync(installedFrom);
 
   const file = tarballName(name, version);
-  const folders = name === 'oncehook' ? [root] : [resolve(root, '..', name), resolve('node_modules', name)];
+  const folders = {
+    oncehook: [root],
+    'oncehook-local': [resolve(root, '..', name), resolve('node_modules', name)],
+    'oncehook-postgres': [join(root, 'dist', name)],
+  }[name];
   const installed = folders.find((folder) => {
     const manifest = join(folder, 'package.json');
     return existsSync(manifest) && valueAt(readJson(manifest), ['version']) === version;

@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { TEMPLATES } from '../../../../cli/init/templates.ts';
 import { createProject } from '../../../../cli/terminal/create-project.ts';
 
 const repository = resolve(import.meta.dirname, '../../../..');
@@ -103,6 +104,18 @@ describe('a new project', () => {
 
     expect(packedFiles('oncehook')).toContain('package/cli/init/project/npmrc');
     expect(packedFiles('oncehook-local')).toBe('package/package.json\n');
+  });
+
+  it('supplies oncehook-postgres from the installed package only if the template needs it, and does not depend on it', () => {
+    const manifest = '{"name":"oncehook-postgres","version":"1.2.3"}';
+    write('npx/node_modules/oncehook/dist/oncehook-postgres/package.json', manifest);
+
+    createProject(join(folder, 'basic'), root, '1.2.3');
+    createProject(join(folder, 'mine'), root, '1.2.3', { ...TEMPLATES.basic, suppliesPostgres: true });
+
+    expect(packedFiles('oncehook-postgres')).toBe('package/package.json\n');
+    expect(JSON.stringify(manifestOf(join(folder, 'mine')))).not.toContain('oncehook-postgres');
+    expect(globSync('basic/vendor/*postgres*', { cwd: folder })).toEqual([]);
   });
 
   it('is not created without an emulator of the same version', () => {
