@@ -114,7 +114,7 @@ function withRemedy(message: string): string {
 /** SQL parameters are payload data. Drizzle appends them, Prisma prints its arguments, and PostgreSQL quotes bad input. */
 function withoutSqlParameters(error: Error): string {
   const isPrisma = String(error.name).startsWith('PrismaClient');
-  const message = isPrisma ? (error.message.trim().split('\n').at(-1) ?? '') : error.message;
+  const message = isPrisma ? reasonInPrisma(error.message) : error.message;
   // SQLSTATE class 22 is "data exception".
   const isDataException = 'code' in error && /^22\w{3}$/.test(String(error.code));
   // Prisma omits the SQLSTATE from the errors that it translates, so any of them may be one.
@@ -123,6 +123,18 @@ function withoutSqlParameters(error: Error): string {
     isDataException || mayBeDataException || /invalid input (syntax|value)|is out of range for|Code: `22/.test(message);
   const query = message.replace(/\nparams: .*/s, '');
   return quotesInput ? query.replace(/".*"/s, '"…"') : query;
+}
+
+/**
+ * Prisma's reason follows its arguments. The default engine of versions 5 and 6 adds PostgreSQL's detail, which quotes the
+ * row, and prints unknown errors as a Rust structure.
+ */
+function reasonInPrisma(message: string): string {
+  const lines = message.replace(/\n(DETAIL|HINT): .*/s, '').trim();
+  const reason = lines.slice(lines.lastIndexOf('\n') + 1);
+  const [, code, quoted] = /PostgresError \{ code: "(\w{5})", message: "((?:[^"\\]|\\.)*)"/.exec(reason) ?? [];
+  if (quoted !== undefined) return `Code: \`${code}\`. Message: \`${quoted.replace(/\\(["\\])/g, '$1')}\``;
+  return message.includes('Code: `23505`. Message: `Key (') ? 'Code: `23505`. Unique constraint failed' : reason;
 }
 
 /** Only errors are followed: any other `cause` may be a response or a payload. */
