@@ -46,7 +46,7 @@ export function serverErrorInPrisma({ name, message, code, errorCode, meta }: Pr
   const text = String(message).trim();
   const mapped = SQL_STATES.get(code ?? errorCode);
   if (mapped !== undefined) return { code: mapped, message: text.slice(text.lastIndexOf('\n') + 1) };
-  if (typeof meta?.code === 'string' && /^\w{5}$/.test(meta.code)) {
+  if (code === 'P2010' && typeof meta?.code === 'string' && /^\w{5}$/.test(meta.code)) {
     // Prisma 5 replaces the message of a unique violation with its detail, which quotes the row.
     return { code: meta.code, message: firstLine(String(meta.message)).replace(/\)=\(.*/, ')') };
   }

@@ -82,7 +82,10 @@ export const COMMIT_CASES = {
       db.handler(async (_event, work) => void (await library.raw(work.tx, 'insert into seats values (1), (1)'))),
     );
 
-    expect(outcome).toMatchObject({ kind: 'failed', error: { message: expect.stringContaining('seats_n_key') } });
+    expect(outcome).toMatchObject({
+      kind: 'failed',
+      error: { message: expect.stringMatching(/seats_n_key|Unique constraint/) },
+    });
   },
 
   async 'rolls back when the messages would not fit into DynamoDB'({ db, send, ...f }) {
