@@ -50,6 +50,28 @@ export interface QueueDepths {
   readonly deadLetters: number;
 }
 
+/** The waiting events of one source. */
+export interface SourceBacklog {
+  readonly source: string;
+  readonly count: number;
+  /** Whether more events may wait than were counted. */
+  readonly isCapped: boolean;
+  /** Whether only some of the events were read, so that an older event or a later error may exist. */
+  readonly isSampled: boolean;
+  /** When the oldest was received, or queued again by an operator. `null` if none of the sample was still waiting. */
+  readonly oldestAt: string | null;
+  readonly latestError: (Failure & { readonly at: string; readonly eventId: string }) | null;
+}
+
+/** What waits now. Sources without waiting events are left out. */
+export interface Backlog {
+  readonly sources: readonly SourceBacklog[];
+  /** Whether an index had more entries than were read. They can belong to any source. */
+  readonly isCapped: boolean;
+  /** Without history, an event before its first attempt is known only as one of these messages. Otherwise `null`. */
+  readonly queuedMessages: number | null;
+}
+
 export interface EventKey {
   readonly source: string;
   readonly eventId: string;
@@ -81,6 +103,33 @@ export interface EventPage {
   readonly cursor: string | undefined;
 }
 
+/** The result of one request to a route, without its body. */
+export interface ResponseFacts {
+  /** The key of its body in `api/responses`. */
+  readonly at: string;
+  /** `null` if no response arrived. */
+  readonly status: number | null;
+  readonly durationMs: number;
+  readonly contentType: string | null;
+  readonly requestId: string | null;
+  readonly hasBody: boolean;
+}
+
+/** Something that happened to an event. */
+export interface TimelineEntry {
+  readonly at: string;
+  /** `received`, `duplicate`, `failed`, `processed`, `superseded`, an operator's action, or `responded` if only the response is known. */
+  readonly kind: string;
+  readonly attempt?: number;
+  readonly error?: Failure;
+  readonly response?: ResponseFacts;
+  /** Who took an action, and why. */
+  readonly by?: string;
+  readonly reason?: string;
+  /** The status that a clear replaced. */
+  readonly was?: string;
+}
+
 export interface EventDetails extends EventRow {
   readonly retryUntil?: string | undefined;
   readonly processedAt: string | null;
@@ -89,13 +138,10 @@ export interface EventDetails extends EventRow {
   readonly expiresAt: string | null;
   /** JSON text, because the browser would round large integers when parsing it. */
   readonly result: string | null;
-  readonly failures: readonly { readonly at: string; readonly attempt: number; readonly error: Failure }[];
-  readonly actions: readonly {
-    readonly action: string;
-    readonly at: string;
-    readonly by: string;
-    readonly reason: string;
-  }[];
+  /** Oldest first. */
+  readonly timeline: readonly TimelineEntry[];
+  readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
+  readonly isForwarded: boolean;
 }
 
 /** Response header of `api/payload`: the event's zero-based position in its batch. */

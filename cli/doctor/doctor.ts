@@ -12,7 +12,7 @@ import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTable
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
 import { recentStart } from './recent-period.ts';
 import { checkSignatures } from './signature-check.ts';
-import { checkBodyMismatches, checkConcurrency } from './traffic-checks.ts';
+import { checkBodyMismatches, checkConcurrency, checkEventWarnings } from './traffic-checks.ts';
 import { checkWaiting } from './waiting-check.ts';
 
 export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'>, Pick<Context, 'loadSources'> {
@@ -59,6 +59,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   yield await look('dedup window', async () => checkWindow(await deployment.inspection(), sources), warn);
   yield await look('Lambda concurrency', (check) => checkConcurrency(check, deployment), warn);
   yield await look('body mismatches', (check) => checkBodyMismatches(check, deployment, clock.now()), warn);
+  yield await look('event warnings', (check) => checkEventWarnings(check, deployment, clock.now()), warn);
   if (!options.probes) return;
 
   const probe = { ...deps, webhooksUrl: deployment.webhooksUrl };

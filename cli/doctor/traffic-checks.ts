@@ -1,4 +1,4 @@
-import { METRICS } from '../../lambda/contract.ts';
+import { METRICS, type MetricName } from '../../lambda/contract.ts';
 import { days, type EpochMs, plus } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { type Finding, ok, warn } from './check.ts';
@@ -38,26 +38,44 @@ export async function checkConcurrency(
   ];
 }
 
-/** Long enough for a weekly run to see every mismatch. */
-const MISMATCH_DAYS = 7;
+/** Long enough for a weekly run to see everything. */
+const LOOKBACK_DAYS = 7;
+
+type Counted = Pick<Deployment, 'metrics' | 'sourceNames'>;
+
+/** The sources with a non-zero count, such as `stripe: 3, github: 1`. Empty if there are none. */
+async function countBySource(deployment: Counted, name: MetricName, now: EpochMs): Promise<string> {
+  const metrics = await deployment.metrics();
+  const period = { from: plus(now, -days(LOOKBACK_DAYS)), to: now, stepSeconds: 3600 };
+  const found: string[] = [];
+  for (const source of deployment.sourceNames) {
+    const [points = []] = await metrics.read([{ name, statistic: 'Sum' }], source, period);
+    const count = points.reduce((sum, each) => sum + each, 0);
+    if (count > 0) found.push(`${source}: ${count}`);
+  }
+  return found.join(', ');
+}
 
 /** A duplicate with a different body is either a changed retry or a second event that was dropped. */
 export async function checkBodyMismatches(
   check: string,
-  deployment: Pick<Deployment, 'metrics' | 'sourceNames'>,
+  deployment: Counted,
   now: EpochMs,
 ): Promise<readonly Finding[]> {
-  const metrics = await deployment.metrics();
-  const period = { from: plus(now, -days(MISMATCH_DAYS)), to: now, stepSeconds: 3600 };
-  const found: string[] = [];
-  for (const source of deployment.sourceNames) {
-    const [points = []] = await metrics.read([{ name: METRICS.bodyMismatch, statistic: 'Sum' }], source, period);
-    const count = points.reduce((sum, each) => sum + each, 0);
-    if (count > 0) found.push(`${source}: ${count}`);
-  }
-  if (found.length === 0) return [ok(check, `none in ${MISMATCH_DAYS} days`)];
+  const found = await countBySource(deployment, METRICS.bodyMismatch, now);
+  if (found === '') return [ok(check, `none in ${LOOKBACK_DAYS} days`)];
   const advice = `Two events may share an ID. Search the logs for ${METRICS.bodyMismatch} and compare them at the provider.`;
-  return [
-    warn(check, `duplicates had a different body in the last ${MISMATCH_DAYS} days (${found.join(', ')}). ${advice}`),
-  ];
+  return [warn(check, `duplicates had a different body in the last ${LOOKBACK_DAYS} days (${found}). ${advice}`)];
+}
+
+/** An event with a warning counts as processed, so no other check or alarm shows it. */
+export async function checkEventWarnings(
+  check: string,
+  deployment: Counted,
+  now: EpochMs,
+): Promise<readonly Finding[]> {
+  const found = await countBySource(deployment, METRICS.eventWarnings, now);
+  if (found === '') return [ok(check, `none in ${LOOKBACK_DAYS} days`)];
+  const advice = `Search the logs for ${METRICS.eventWarnings} to find their IDs. For advice, run: oncehook events show ID`;
+  return [warn(check, `events were processed with warnings in the last ${LOOKBACK_DAYS} days (${found}). ${advice}`)];
 }

@@ -2,16 +2,10 @@ import { METRICS } from '../../lambda/contract.ts';
 import { DATABASE_UNAVAILABLE } from '../../lambda/core/handler/sql-handler.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import type { Backlog, SourceBacklog } from '../console/api.ts';
 import type { EventServices } from '../events/event-services.ts';
 import { type KnownEvent, summaryOf } from '../events/event-summary.ts';
-import {
-  type Backlog,
-  describeLatestError,
-  describeWait,
-  readBacklog,
-  type SourceBacklog,
-  waitingSince,
-} from '../events/waiting.ts';
+import { describeLatestError, describeWait, readBacklog, waitingSince } from '../events/waiting.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
 import { plural } from '../printable.ts';
 import { type Finding, fail, ok, warn } from './check.ts';

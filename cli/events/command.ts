@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
 import { wholeNumber, withPlaceOptions } from '../options.ts';
 import { statusOption, withFilterOptions } from './filter-options.ts';
@@ -41,12 +41,20 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
 
-  forOne('show')
-    .summary("show an event's status, failed attempts or payload")
-    .description("Shows an event's status, tags, result and failed attempts.")
+  withPlaceOptions(events.command('show'), 'print one JSON object')
+    .summary("show an event's status, attempts or payload")
+    .description("Shows an event's status, result and warnings, and each known delivery, attempt and application.")
+    .usage('[options] [source] <id>')
+    .argument('<source>', 'source name, which can be omitted')
+    .argument('[id]', 'event ID')
     .option('--body', 'print only the payload')
+    .addOption(
+      new Option('--responses', "also print the first 1 KB of each of the route's responses").conflicts('body'),
+    )
     .addHelpText('after', SHOW_HELP)
-    .action(async (source: string, id: string, options: ShowOptions) => end(await show(source, id, options, context)));
+    .action(async (first: string, id: string | undefined, options: ShowOptions) =>
+      end(await show(id === undefined ? undefined : first, id ?? first, options, context)),
+    );
 
   forOne('export')
     .summary('save an event as a test fixture')
@@ -75,7 +83,9 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
 
   withDecision(forMany('erase').addOption(statusOption()))
     .summary('delete payloads, errors and tags from history')
-    .description('Permanently deletes the payload, errors and tags of one event, or of all that match the filters.')
+    .description(
+      'Permanently deletes the payload, errors, responses and tags of one event, or of all that match the filters.',
+    )
     .argument('[source]', 'source name')
     .argument('[id]', 'event ID')
     .option('--whole-batch', 'also erase the other events that arrived in the same batch')
@@ -105,10 +115,13 @@ Examples:
   npx oncehook events list --tag cus_7
   npx oncehook events list --source stripe --type 'invoice.*' --status failed --last 24h`;
 
-const SHOW_HELP = `${EXIT_CODES}
+const SHOW_HELP = `
+--body and --responses need the policy in the stack output HistoryPayloadPolicyArn.
+${EXIT_CODES}
 
 Examples:
-  npx oncehook events show stripe evt_1PqZ
+  npx oncehook events show evt_1PqZ
+  npx oncehook events show evt_1PqZ --responses
   npx oncehook events show stripe evt_1PqZ --body --stack Webhooks`;
 
 const EXPORT_HELP = `${EXIT_CODES}

@@ -1,9 +1,13 @@
+import { adviceFor } from '../../lambda/core/event-warning.ts';
 import type { HistoryRecord, OperatorDecision } from '../../lambda/core/history/history-record.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
-import { INBOX_STATUSES, type InboxRow } from '../../lambda/core/inbox/inbox-row.ts';
+import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
-import { epochMs, toIso } from '../../lambda/core/time.ts';
+import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
+import type { TimelineEntry } from '../console/api.ts';
 import { type Supersession, supersessionsOf } from '../sequence/report.ts';
+import { timelineOf } from './timeline.ts';
 
 /** The inbox's statuses, and those that only history knows. An `archived` event no longer has an inbox row. */
 export const EVENT_STATUSES = [...INBOX_STATUSES, 'queued', 'ignored', 'expired', 'discarded', 'archived'] as const;
@@ -48,6 +52,22 @@ export interface EventDetail extends EventSummary {
   readonly failures: readonly { readonly at: string; readonly attempt: number; readonly error: FailureSummary }[];
   /** Oldest first. */
   readonly actions: readonly OperatorAction[];
+  /** Deliveries, attempts, every application and operator actions, oldest first. */
+  readonly timeline: readonly TimelineEntry[];
+  /** The warnings of the attempt that processed the event. */
+  readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
+  /** Whether the event was sent to a route instead of a handler. */
+  readonly isForwarded: boolean;
+  /** The facts that only the inbox row has. `null` without a row. */
+  readonly inbox: {
+    readonly status: InboxStatus;
+    readonly failedAttempts: number;
+    readonly leaseUntil: string | null;
+    readonly steps: readonly { readonly name: string; readonly finishedAt: string }[];
+    readonly bodyHash: string;
+    /** The end of the dedup window. */
+    readonly expiresAt: string | null;
+  } | null;
   /** When the history record expires, or without one the inbox row. */
   readonly expiresAt: string | null;
 }
@@ -57,6 +77,8 @@ interface OperatorAction {
   readonly at: string;
   readonly by: string;
   readonly reason: string;
+  /** The status that a clear replaced. */
+  readonly was?: InboxStatus;
 }
 
 /** Splits an inbox key. A source name has no `#`. */
@@ -102,23 +124,46 @@ export function summaryOf(event: KnownEvent): EventSummary {
 export function detailOf(event: KnownEvent): EventDetail {
   const { record, inbox } = event;
   const { expiresAt } = record === undefined ? inbox.row : record;
-  const failures = record?.failures?.map((failure) => ({ ...failure, at: toIso(failure.at) })) ?? lastFailureOf(inbox);
+  const summary = summaryOf(event);
+  const failures = failuresOf(event);
   const actions: readonly OperatorAction[] = [
-    ...(inbox?.history ?? []).map(({ at, by, reason }) => ({ action: 'cleared' as const, at, by, reason })),
+    ...(inbox?.history ?? []).map(({ at, by, reason, was }) => ({ action: 'cleared' as const, at, by, reason, was })),
     ...actionOf('discarded', record?.discarded),
     ...actionOf('erased', record?.erased),
   ];
   return {
-    ...summaryOf(event),
+    ...summary,
     processedAt: inbox?.processedAt ?? null,
     retryUntil: retryUntilOf(statusOf(event), inbox?.row),
     supersededBy: supersessionsOf(inbox),
     appliedAs: inbox?.row.appliedAs ?? null,
     result: inbox?.result ?? null,
-    failures: record?.erased === undefined ? failures : [],
+    failures,
     actions: actions.toSorted((a, b) => a.at.localeCompare(b.at)),
-    expiresAt: expiresAt === undefined ? null : toIso(epochMs(expiresAt * 1000)),
+    timeline: timelineOf(event, { ...summary, failures, actions }),
+    warnings: (inbox?.warnings ?? []).map((warning) => ({ warning, advice: adviceFor(warning) })),
+    isForwarded: inbox === undefined ? record?.responses !== undefined : inbox.row.store === 'forward',
+    inbox: inbox === undefined ? null : rowFactsOf(inbox.row),
+    expiresAt: expiryOf(expiresAt),
   };
+}
+
+const expiryOf = (at: EpochSeconds | undefined): string | null => (at === undefined ? null : toIso(epochMs(at * 1000)));
+
+const rowFactsOf = ({ status, failures, leaseUntil, steps, bodyHash, expiresAt }: InboxRow): EventDetail['inbox'] => ({
+  status,
+  failedAttempts: failures,
+  leaseUntil: leaseUntil === undefined ? null : toIso(leaseUntil),
+  steps: finishedSteps(steps).map(([name, { finishedAt }]) => ({ name, finishedAt })),
+  bodyHash,
+  expiresAt: expiryOf(expiresAt),
+});
+
+/** The inbox can have a later error than history, whose write follows the row's and may be queued. */
+function failuresOf({ record, inbox }: KnownEvent): EventDetail['failures'] {
+  if (record?.erased !== undefined) return [];
+  const recorded = (record?.failures ?? []).map((failure) => ({ ...failure, at: toIso(failure.at) }));
+  return [...recorded, ...lastFailureOf(inbox).filter(({ at }) => at > (recorded.at(-1)?.at ?? ''))];
 }
 
 /** When the retries of an event in this status end, if a time limit applies. */

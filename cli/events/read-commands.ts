@@ -10,7 +10,7 @@ import { detailOf } from './event-summary.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
 import { listEvents } from './list-events.ts';
 import { asJsonLine, countOf, detailAsLines, EVENTS_HEADER, summaryAsLine } from './report.ts';
-import { payloadOf, requireEvent, requireStored } from './show-event.ts';
+import { payloadOf, readResponseBodies, requireEvent, requireEventOfAnySource, requireStored } from './show-event.ts';
 
 export interface ListOptions extends FilterOptions {
   readonly limit: number;
@@ -36,12 +36,21 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
 
 export interface ShowOptions extends PlaceOptions {
   readonly body?: true;
+  readonly responses?: true;
 }
 
-export async function show(source: string, id: string, options: ShowOptions, context: Context): Promise<ExitCode> {
+/** @param source `undefined` searches every source. */
+export async function show(
+  source: string | undefined,
+  id: string,
+  options: ShowOptions,
+  context: Context,
+): Promise<ExitCode> {
   const { terminal, clock } = context;
   const services = await openEventServices(await openPlace(options, context), clock);
-  const event = await requireEvent(services, source, id);
+  const event = await (source === undefined
+    ? requireEventOfAnySource(services, id)
+    : requireEvent(services, source, id));
   if (options.body === true) {
     const { bytes, itemIndex } = await payloadOf(await requireStored(services, event));
     if (typeof itemIndex === 'number') terminal.note(`The event is entry ${itemIndex} of this batch, counting from 0.`);
@@ -49,7 +58,9 @@ export async function show(source: string, id: string, options: ShowOptions, con
     return EXIT.done;
   }
   const detail = detailOf(event);
-  for (const line of options.json === true ? [asJsonLine(detail)] : detailAsLines(detail)) terminal.print(line);
+  const responseBodies = options.responses === true ? await readResponseBodies(services, event) : undefined;
+  if (options.json === true) terminal.print(asJsonLine({ ...detail, responseBodies }));
+  else for (const line of detailAsLines(detail, responseBodies)) terminal.print(line);
   if (services.history === undefined) terminal.note(HISTORY_IS_OFF);
   return EXIT.done;
 }

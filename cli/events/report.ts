@@ -1,7 +1,10 @@
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
+import type { TimelineEntry } from '../console/api.ts';
+import { userFrames } from '../inbox/report.ts';
 import { printable, shellWord } from '../printable.ts';
 import { describeSupersession } from '../sequence/report.ts';
+import { describeResponse } from './describe-response.ts';
 import type { EventDetail, EventSummary } from './event-summary.ts';
 
 export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  event`;
@@ -30,29 +33,58 @@ export function summaryAsLine(event: EventSummary): string {
 
 type Line = readonly [label: string, value: string | null];
 
-export function detailAsLines(event: EventDetail): readonly string[] {
+/** @param bodies The start of each response body, by the time of its response. */
+export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string, string>> = {}): readonly string[] {
+  const { inbox, timeline } = event;
+  const applications = timeline.filter(({ kind }) => kind === 'processed').length;
+  const lastFailure = timeline.findLast(({ error }) => error !== undefined);
+  const hasBodies = timeline.some(({ response }) => response?.hasBody === true && bodies[response.at] === undefined);
   const lines: readonly Line[] = [
     ['status', event.parkReason === null ? event.status : `${event.status} (${event.parkReason})`],
+    ['inbox', inbox === null || inbox.status === event.status ? null : inbox.status],
     ...event.supersededBy.map((each): Line => ['because', describeSupersession(each)]),
     ['applied as', event.appliedAs?.replace('#', ' ') ?? null],
+    ['applied', applications > 1 ? `${applications} times` : null],
+    ...event.warnings.map(({ warning, advice }): Line => ['warning', `${warning}: ${advice}`]),
     ['type', event.type],
-    ['received', event.receivedAt],
-    ['processed', event.processedAt],
     ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],
     ['result', event.result === null ? null : stringifyJson(event.result)],
-    ['attempts', String(event.attempts)],
+    ['attempts', inbox === null ? '0' : `${event.attempts} started, ${inbox.failedAttempts} failed`],
+    ['claimed', inbox === null || inbox.leaseUntil === null ? null : `until ${inbox.leaseUntil}`],
     ['retried', event.retryUntil === undefined ? null : `until ${event.retryUntil}`],
-    ...event.failures.flatMap(({ at, attempt, error }): Line[] => [
-      [`attempt ${attempt}`, `${at}  ${error.name}: ${error.message}`],
-      ['', error.location === undefined ? null : `at ${error.location}`],
-      ...(error.causes ?? []).map(({ name, message }): Line => ['', `caused by ${name}: ${message}`]),
-    ]),
-    ...event.actions.map(({ action, at, by, reason }): Line => [action, `${at} by ${by}: ${reason}`]),
+    ...timeline.flatMap((entry) => entryAsLines(entry, entry === lastFailure, bodies)),
+    ...(inbox?.steps ?? []).map(({ name, finishedAt }): Line => ['step done', `${name} (${finishedAt})`]),
+    ['responses', hasBodies ? 'stored (print them with --responses)' : null],
     ['payload', event.payload === 'stored' ? 'stored (print it with --body)' : event.payload],
+    ['sha256', inbox?.bodyHash ?? null],
+    ['dedup ends', inbox?.expiresAt ?? null],
     ['expires', event.expiresAt ?? 'not in this status'],
   ];
   return [
     nameOf(event),
-    ...lines.flatMap(([label, value]) => (value === null ? [] : [`  ${label.padEnd(10)}  ${printable(value)}`])),
+    ...lines.flatMap(([label, value]) => {
+      if (value === null) return [];
+      return `  ${label.padEnd(10)}  ${label === BODY_LABEL ? escapeControls(value) : printable(value)}`;
+    }),
+  ];
+}
+
+/** A body is escaped instead of shortened, and stays on one line, so that it cannot pass for other lines. */
+const BODY_LABEL = '  body';
+
+function entryAsLines(
+  { at, kind, attempt, error, response, by, reason, was }: TimelineEntry,
+  showsStack: boolean,
+  bodies: Readonly<Record<string, string>>,
+): readonly Line[] {
+  const failure = error === undefined ? '' : `  ${error.name}: ${error.message}`;
+  const decision = by === undefined ? '' : ` by ${by}${was === undefined ? '' : `, was ${was}`}: ${reason}`;
+  return [
+    [kind === 'failed' || kind === 'responded' ? `attempt ${attempt}` : kind, `${at}${failure}${decision}`],
+    ['', error?.location === undefined ? null : `at ${error.location}`],
+    ...(showsStack ? userFrames(error?.stack) : []).map((frame, n): Line => [n === 0 ? '  stack' : '', frame]),
+    ...(error?.causes ?? []).map(({ name, message }): Line => ['', `caused by ${name}: ${message}`]),
+    ['  response', response === undefined ? null : describeResponse(response)],
+    [BODY_LABEL, response === undefined ? null : (bodies[response.at] ?? null)],
   ];
 }

@@ -1,6 +1,7 @@
 import { hasExpired } from '../../lambda/core/history/history-record.ts';
 import { inboxEventId, inboxKey, MAX_EVENT_ID_BYTES } from '../../lambda/core/inbox/inbox-key.ts';
 import { unpackBody } from '../../lambda/core/queue/envelope.ts';
+import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { inflate } from '../../lambda/receive/inflate.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
@@ -10,7 +11,8 @@ import { pastedIdAdvice } from '../pasted-text.ts';
 import { printable } from '../printable.ts';
 import { type EventServices, requireHistory } from './event-services.ts';
 import { detailOf, type EventDetail, type KnownEvent, summaryOf } from './event-summary.ts';
-import { findByIdPart } from './find-by-id-part.ts';
+import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
+import { nameOf } from './report.ts';
 
 export interface EventPayload extends Pick<StoredEvent, 'headers'> {
   /** The uncompressed body of the whole delivery, or the payload that its verifier decoded. */
@@ -59,6 +61,45 @@ export async function requireEvent(services: EventServices, source: string, even
   throw notFound(
     `It was never received or has expired. Look for its exact ID with: oncehook events list --source ${source}`,
   );
+}
+
+/** Like {@link requireEvent}, in every source. */
+export async function requireEventOfAnySource(services: EventServices, eventId: string): Promise<KnownEvent> {
+  const findAll = async (ids: PartMatches['ids']): Promise<readonly KnownEvent[]> =>
+    (await Promise.all(ids.map((id) => findEvent(services, id.source, id.eventId))))
+      .filter((each) => each !== undefined)
+      .filter((each) => summaryOf(each).type !== eventId);
+  const { sourceNames } = services.deployment;
+  const notFound = (hint: string) => new UserError(`Event "${printable(eventId)}" was not found. ${hint}`);
+
+  let events = await findAll(sourceNames.map((source) => ({ source, eventId })));
+  if (events.length === 0) {
+    if (sourceNames.includes(eventId)) throw new UserError(`${eventId} is a source. Add the event's ID after it.`);
+    const advice = pastedIdAdvice(eventId);
+    if (advice !== undefined) throw notFound(advice);
+    const { ids, isComplete } = await findByIdPart(services, eventId, { fallsBackToInbox: true });
+    if (!isComplete) throw notFound('The search was too large to finish. Pass its source and its full ID.');
+    events = await findAll(ids);
+  }
+  const [event, ...others] = events;
+  if (event === undefined) throw notFound('It was never received or has expired. IDs are case-sensitive.');
+  if (others.length === 0) return event;
+  const names = events.map((each) => nameOf(summaryOf(each))).join(', ');
+  throw new UserError(`Several events match: ${names}. Pass the source and the ID.`);
+}
+
+/**
+ * The start of each response body as text, by the ISO time of its response. Invalid UTF-8 becomes U+FFFD.
+ *
+ * @throws UserError without the payload permission.
+ */
+export async function readResponseBodies(
+  { history }: EventServices,
+  event: KnownEvent | undefined,
+): Promise<Readonly<Record<string, string>>> {
+  if (history === undefined || event?.record?.responses === undefined) return {};
+  const bodies = await history.readResponseBodies(event.record.key);
+  return Object.fromEntries([...bodies].map(([at, bytes]) => [toIso(at), Buffer.from(bytes).toString()]));
 }
 
 /** Everything known about an event, except its payload. */

@@ -6,35 +6,13 @@
 import { HISTORY } from '../../lambda/contract.ts';
 import { partitionsOf } from '../../lambda/core/history/timeline.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
-import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { epochMs, toIso } from '../../lambda/core/time.ts';
+import type { Backlog, SourceBacklog } from '../console/api.ts';
 import { describeAge } from '../describe-age.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
 import { plural, printable } from '../printable.ts';
 import type { EventServices } from './event-services.ts';
 import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
-
-/** The waiting events of one source. Times are ISO 8601 in UTC. */
-export interface SourceBacklog {
-  readonly source: string;
-  readonly count: number;
-  /** Whether more events may wait than were counted. */
-  readonly isCapped: boolean;
-  /** Whether only some of the events were read, so that an older event or a later error may exist. */
-  readonly isSampled: boolean;
-  /** When the oldest was received, or queued again by an operator. `null` if none of the sample was still waiting. */
-  readonly oldestAt: string | null;
-  readonly latestError: (FailureSummary & { readonly at: string; readonly eventId: string }) | null;
-}
-
-/** What waits now. Sources without waiting events are left out. */
-export interface Backlog {
-  readonly sources: readonly SourceBacklog[];
-  /** Whether an index had more entries than were read. They can belong to any source. */
-  readonly isCapped: boolean;
-  /** Without history, an event before its first attempt is known only as one of these messages. Otherwise `null`. */
-  readonly queuedMessages: number | null;
-}
 
 /** One response of a keys-only index. With eight shards, the count is exact up to about 7,500 failed events. */
 const KEYS_PER_PARTITION = 1000;

@@ -43,9 +43,7 @@ export function rowAsText({ row, processedAt, result, lastError, history, confli
     ['retried until', retryUntilOf(row.status, row)],
     ['last error', lastError === undefined ? undefined : `${lastError.name}: ${lastError.message} (${lastError.at})`],
     ['location', lastError?.location],
-    ...(lastError?.stack ?? [])
-      .filter((frame) => !INTERNAL_FRAME.test(frame))
-      .map((frame, n) => [n === 0 ? 'stack' : '', frame] as const),
+    ...userFrames(lastError?.stack).map((frame, n) => [n === 0 ? 'stack' : '', frame] as const),
     ...(lastError?.causes ?? []).map(({ name, message }) => ['caused by', `${name}: ${message}`] as const),
     ...finishedSteps(row.steps).map(([name, step]) => ['step done', `${name} (${step.finishedAt})`] as const),
     ...history.map(({ at, by, reason, was }) => ['cleared', `${at} by ${by}, was ${was}: ${reason}`] as const),
@@ -80,5 +78,6 @@ export const listedAsJson = (listed: ListedRow) =>
 const expiry = (at: EpochSeconds | undefined): string | undefined =>
   at === undefined ? undefined : toIso(epochMs(at * 1000));
 
-/** Stack frames of Oncehook and Node.js, which only `--json` shows. */
-const INTERNAL_FRAME = /node_modules\/oncehook\/|\bnode:/;
+/** Omits the stack frames of Oncehook and Node.js, which only `--json` shows. */
+export const userFrames = (stack: readonly string[] = []): readonly string[] =>
+  stack.filter((frame) => !/node_modules\/oncehook\/|\bnode:/.test(frame));

@@ -1,5 +1,6 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
-import { type Backlog, describeLatestError, describeWait } from '../events/waiting.ts';
+import type { Backlog } from '../console/api.ts';
+import { describeLatestError, describeWait } from '../events/waiting.ts';
 import { plural } from '../printable.ts';
 import { metricValue, type Stat, type Stats } from './stats.ts';
 

@@ -9,10 +9,12 @@ import { openEventServices } from '../../events/event-services.ts';
 import { EVENT_STATUSES } from '../../events/event-summary.ts';
 import { listParked } from '../../events/list-events.ts';
 import { discardEvents, redriveEvents } from '../../events/resolve-parked.ts';
-import { readPayload, showEvent } from '../../events/show-event.ts';
+import { findEvent, readPayload, readResponseBodies, showEvent } from '../../events/show-event.ts';
+import { readBacklog } from '../../events/waiting.ts';
 import {
   type ActionResult,
   BATCH_INDEX_HEADER,
+  type Backlog,
   type EmulatorState,
   type EventDetails,
   type ParkedEvents,
@@ -152,6 +154,12 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
       ...(typeof payload.itemIndex === 'number' && { [BATCH_INDEX_HEADER]: String(payload.itemIndex) }),
     });
   });
+  app.get('/responses', async (c) => {
+    const { source, eventId } = parse(EVENT, c.req.query());
+    const opened = await services();
+    return c.json(await readResponseBodies(opened, await findEvent(opened, source, eventId)));
+  });
+  app.get('/waiting', async (c) => c.json<Backlog>((await readBacklog(await services())).backlog));
   app.get('/parked', async (c) => c.json<ParkedEvents>(await listParked(await services())));
   app.post('/redrive', async (c) => {
     const { keys, ...options } = await parseBody(REDRIVE, c.req);

@@ -11,8 +11,12 @@ export interface ErrorGroup {
   readonly varies: boolean;
 }
 
-/** Words with a digit are usually IDs or amounts, which would give each event a group of its own. */
-const mask = (message: string): string => message.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? '…' : word));
+/** A 422 and a 500 need different decisions, so they must not share a Discard button. */
+const HTTP_STATUS = /^[1-5]\d\d$/;
+
+/** Other words with a digit are usually IDs or amounts, which would give each event a group of its own. */
+const mask = (message: string): string =>
+  message.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '…' : word));
 
 /** Groups events by error, source line and park reason, the largest group first. */
 export function groupByError(events: readonly EventRow[]): readonly ErrorGroup[] {

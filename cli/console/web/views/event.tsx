@@ -8,7 +8,8 @@ import { Payload } from '../components/payload.tsx';
 import { HistoryOff, Loaded } from '../components/states.tsx';
 import { Timeline } from '../components/timeline.tsx';
 import { CopyButton, Status, Tags, Time } from '../components/values.tsx';
-import { PARK_REASONS, STATUS_MEANINGS } from '../explanations.ts';
+import { describeStatus } from '../describe-status.ts';
+import { PARK_REASONS } from '../explanations.ts';
 import { visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { href, type ViewProps } from '../route.ts';
@@ -35,7 +36,7 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
         }
         actions={isParked && <ActionButtons session={session} events={[data]} onChoose={setAction} />}
       >
-        {data === undefined ? visible(eventId ?? '') : STATUS_MEANINGS[data.status]}
+        {data === undefined ? visible(eventId ?? '') : describeStatus(data)}
       </PageHeading>
       {isParked && !session.canWrite && <ReadOnlyNotice />}
       {!session.hasHistory && <HistoryOff />}
@@ -44,6 +45,7 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
           <div class="with-sidebar" key={event.key}>
             <Facts event={event} />
             <div class="column">
+              <Warnings event={event} />
               <Superseded event={event} />
               <Timeline event={event} />
               {event.result !== null && (
@@ -63,6 +65,25 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
         )}
       </Loaded>
       {action !== undefined && <ActionDialog {...action} session={session} onClose={closeDialog} />}
+    </>
+  );
+}
+
+function Warnings({ event: { timeline, warnings } }: { readonly event: EventDetails }): VNode {
+  const applications = timeline.filter(({ kind }) => kind === 'processed').length;
+  return (
+    <>
+      {applications > 1 && (
+        <p class="notice warning">
+          <strong>Processed {applications} times.</strong> An operator cleared or replayed this event after it had been
+          processed.
+        </p>
+      )}
+      {warnings.map(({ warning, advice }) => (
+        <p class="notice warning" key={warning}>
+          <strong>Warning: {visible(warning)}.</strong> {advice}
+        </p>
+      ))}
     </>
   );
 }

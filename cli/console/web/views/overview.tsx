@@ -4,6 +4,7 @@ import { Chart, sum } from '../components/chart.tsx';
 import { Card, PageHeading } from '../components/layout.tsx';
 import { Loaded } from '../components/states.tsx';
 import { CopyButton, Figure, Time } from '../components/values.tsx';
+import { Waiting } from '../components/waiting.tsx';
 import { plural } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { href, type ViewProps } from '../route.ts';
@@ -36,6 +37,7 @@ export function Overview({ session, query }: ViewProps): VNode {
           : 'Traffic by source. CloudWatch metrics can lag by a few minutes.'}
       </PageHeading>
       {!session.isLocal && <Alarms />}
+      <Waiting refreshMs={refreshMs} />
       <Loaded resource={traffic}>{() => <Totals sources={sources} />}</Loaded>
       <Loaded resource={queues}>
         {({ deadLetters }) =>

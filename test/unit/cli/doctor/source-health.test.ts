@@ -158,3 +158,12 @@ it('counts queued events before their first attempt, but not duplicates, and war
   h.clock.advance(15 * MINUTE);
   expect(await finding()).toMatchObject({ verdict: 'warn', detail: '2 events waiting, the oldest for 15 minutes' });
 });
+
+it('warns about events that were processed with warnings', async () => {
+  const scene = await anOperatorOfADeployment();
+  scene.points.set('EventWarnings', [1, 2]);
+  const operator = scene.operate();
+
+  expect(await operator.run('doctor', '--no-probes')).toBe(0);
+  expect(operator.printed).toContainEqual(expect.stringMatching(/^warn {2}event warnings: .*stripe: 3.*events show/));
+});

@@ -1,0 +1,37 @@
+import type { EventDetails } from '../api.ts';
+
+const MEANINGS: Readonly<Record<string, string>> = {
+  processed: 'The handler ran and its writes are committed.',
+  superseded: 'Skipped, because a newer or equivalent event came first.',
+  claimed: 'An attempt is running, or ended without releasing its lease.',
+  failed: 'The last attempt did not finish the event.',
+  parked: 'Automatic retries have ended. Fix the cause, then redrive the event.',
+  cleared: 'An operator cleared this event so that it can be applied again.',
+  queued: 'Queued for the worker function.',
+  ignored: 'No handler matched. After adding one, apply it with oncehook events backfill.',
+  expired: 'Not applied, because it may be older than the dedup window.',
+  discarded: 'An operator discarded this event.',
+  archived: 'The inbox record has expired. Only the history remains.',
+};
+
+/** Park reasons after which a redrive could apply the event twice. */
+const UNCERTAIN = ['unconfirmed', 'possibly-applied', 'ambiguous-id', 'expired'];
+
+/** Says what Oncehook observed. For a forwarded event that is a response, which alone proves no write. */
+export function describeStatus(event: EventDetails): string | undefined {
+  const { status, parkReason, isForwarded, result, timeline } = event;
+  if (parkReason !== null && UNCERTAIN.includes(parkReason))
+    return 'The event may already have been applied. Check your data, then redrive or discard it.';
+  if (status !== 'processed' || !isForwarded) return MEANINGS[status];
+
+  const { status: code, guarantee, alreadyApplied } = Object(JSON.parse(result ?? '{}'));
+  // The row still names the route after a replay to a handler that replaced it.
+  if (guarantee === undefined) return MEANINGS[status];
+  const responded = `The route responded with ${code}`;
+  if (alreadyApplied === true) return `${responded}. db.route already had the event, and did not run the route again.`;
+  if (guarantee === 'exactly-once') return `${responded}, and db.route confirmed that its transaction committed.`;
+  const { contentType } = timeline.findLast(({ kind }) => kind === 'processed')?.response ?? {};
+  return contentType?.startsWith('text/html') === true
+    ? `${responded} and an HTML content type, which a catch-all or sign-in page would also do. Check its body below.`
+    : `${responded}. Without db.route, Oncehook cannot confirm that it applied the event.`;
+}

@@ -1,0 +1,73 @@
+/** Merges what the inbox and history know about an event into one list. The CLI and the console both show it. */
+import { isSuccess, type RecordedResponse } from '../../lambda/core/history/route-response.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { seconds, toIso } from '../../lambda/core/time.ts';
+import type { ResponseFacts, TimelineEntry } from '../console/api.ts';
+import type { EventDetail, KnownEvent } from './event-summary.ts';
+
+/** History dates a response when the attempt has ended, which can be a few write retries after the processed mark. */
+const MARK_TO_RECORD = seconds(30);
+
+/** Oldest first. It starts with the first delivery. */
+export function timelineOf(
+  { record, inbox }: KnownEvent,
+  { receivedAt, failures, actions }: Pick<EventDetail, 'receivedAt' | 'failures' | 'actions'>,
+): readonly TimelineEntry[] {
+  const unmatched = new Set(record?.responses);
+  function take(matches: (response: RecordedResponse) => boolean): Pick<TimelineEntry, 'attempt' | 'response'> {
+    const found = [...unmatched].find(matches);
+    if (found === undefined) return {};
+    unmatched.delete(found);
+    return { attempt: found.attempt, response: factsOf(found) };
+  }
+
+  const failed = failures.map(
+    (failure): TimelineEntry => ({ ...failure, kind: 'failed', ...take(({ at }) => toIso(at) === failure.at) }),
+  );
+  const finished = finishesOf(inbox).map((entry): TimelineEntry => {
+    const markedAt = Date.parse(entry.at);
+    const isOwn = (each: RecordedResponse) =>
+      isSuccess(each) && each.at >= markedAt && each.at < markedAt + MARK_TO_RECORD;
+    return entry.kind === 'processed' ? { ...take(isOwn), ...entry } : entry;
+  });
+  // Their failure was displaced by later ones, or their inbox row has expired.
+  const responded = [...unmatched].map(
+    (each): TimelineEntry => ({
+      at: toIso(each.at),
+      kind: 'responded',
+      attempt: each.attempt,
+      response: factsOf(each),
+    }),
+  );
+  // Concurrent deliveries can be recorded in any order.
+  const [first = receivedAt, ...later] = [receivedAt, ...(record?.redeliveredAt ?? []).map(toIso)].sort();
+  const entries: readonly TimelineEntry[] = [
+    ...later.map((at) => ({ at, kind: 'duplicate' as const })),
+    ...failed,
+    ...responded,
+    ...finished,
+    ...actions.map(({ action, ...entry }) => ({ ...entry, kind: action })),
+  ];
+  return [{ at: first, kind: 'received' }, ...entries.toSorted((a, b) => a.at.localeCompare(b.at))];
+}
+
+/** Each time that the event was finished. A clear removes that from the row, and keeps it in the row's history. */
+function finishesOf(inbox: InboxRecord | undefined): readonly TimelineEntry[] {
+  if (inbox === undefined) return [];
+  const { row, processedAt, history } = inbox;
+  const finish = (status: string, at: string | undefined): TimelineEntry[] =>
+    at !== undefined && (status === 'processed' || status === 'superseded') ? [{ at, kind: status }] : [];
+  return [
+    ...history.flatMap((entry) => finish(entry.was, entry.processedAt)),
+    ...finish(row.status, processedAt).map((entry) => ({ ...entry, attempt: row.attempts })),
+  ];
+}
+
+const factsOf = ({ at, status, duration, contentType, requestId, slot }: RecordedResponse): ResponseFacts => ({
+  at: toIso(at),
+  status: status ?? null,
+  durationMs: duration,
+  contentType: contentType ?? null,
+  requestId: requestId ?? null,
+  hasBody: slot !== undefined,
+});

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { aForwardingHistory } from '../unit/history/a-forwarding-history.ts';
+import { isHistoryCall } from '../unit/history/a-history.ts';
+import { aStack } from './a-stack.ts';
+import { resourcesOf } from './template.ts';
+
+it("denies a response's body to the operator policy, and names the payload policy", async () => {
+  const resources = JSON.stringify(resourcesOf(aStack({ context: { history: true } }).template));
+  const allowed: string[] = JSON.parse(/"dynamodb:Attributes":(\[.*?\])/.exec(resources)?.[1] ?? '');
+  const h = await aForwardingHistory((response) => response.writeHead(500).end('canary'));
+  h.stage.intercept((call) => {
+    const { ProjectionExpression, ExpressionAttributeNames = {} } = Object(call.input);
+    const isAllowed =
+      ProjectionExpression !== undefined &&
+      Object.values<string>(ExpressionAttributeNames).every((name) => allowed.includes(name));
+    const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });
+    return isHistoryCall(call) && !isAllowed ? { before: denied } : undefined;
+  });
+
+  const metadata = await h.run('events show e1 --json');
+  const bodies = await h.run('events show e1 --responses');
+
+  expect(metadata.printed.join()).toContain('"status":500');
+  expect(bodies).toMatchObject({ code: 1, notes: expect.stringContaining('HistoryPayloadPolicyArn') });
+  expect(JSON.stringify([metadata, bodies])).not.toContain('canary');
+});
