@@ -72,6 +72,7 @@ describe.each(PROJECTS)('the moved $name project', ({ name, stack }) => {
 
     expect(packages['node_modules/oncehook'].resolved).toMatch(/^file:vendor\//);
     expect(packages['node_modules/oncehook-local'].resolved).toMatch(/^file:vendor\//);
+    expect((await run('ls vendor', name)).includes('oncehook-postgres-')).toBe(name === 'forward');
     expect(await run('npm test', name)).toMatch(/pass [1-9]|Tests +\d+ passed/);
   });
 
