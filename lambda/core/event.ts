@@ -34,6 +34,8 @@ export interface InboundEvent {
   readonly bodyHash: string;
   /** `Content-Encoding` of the raw bytes. */
   readonly contentEncoding?: string | undefined;
+  /** From `hashQuery`. Absent if the request had no query. */
+  readonly queryHash?: string | undefined;
   /**
    * Place in its delivery, from 0; absent when the delivery is the event. `all` is the delivery of a list itself, to be
    * taken apart into its events.

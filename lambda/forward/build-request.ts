@@ -20,7 +20,7 @@ export interface Route extends Pick<ForwardSettings, 'signature'> {
   /** As the user wrote it, because some schemes sign it. */
   readonly url: string;
   readonly scheme: ForwardScheme;
-  readonly provider?: Pick<AnyPreset, 'otherSignatures' | 'retryHeaders'>;
+  readonly provider: Pick<AnyPreset, 'otherSignatures' | 'retryHeaders'>;
   readonly secret: string;
   readonly headers: Headers;
 }
@@ -44,10 +44,10 @@ export async function buildRequest(
     url,
   };
   const signed = signRequest(scheme, secret, delivery);
-  const otherSchemes = route.signature === 'provider' ? (route.provider?.otherSignatures ?? []) : [];
+  const otherSchemes = route.signature === 'provider' ? (route.provider.otherSignatures ?? []) : [];
   const headers = asBytes({
     'user-agent': 'oncehook',
-    // Test deliveries have no content type, and body parsers skip a request without one.
+    // Body parsers skip a request without a content type.
     ...(/[{[]/.test(String.fromCharCode(content.body[0] ?? 0)) && { 'content-type': 'application/json' }),
     ...content.headers,
     ...Object.fromEntries(otherSchemes.flatMap((other) => Object.entries(signDelivery(other, secret, delivery)))),
@@ -83,7 +83,7 @@ async function contentOf(event: InboundEvent, { signature, provider }: Route): P
 }
 
 /** The provider's retries were attempts to reach Oncehook. A route that skips retries would lose an event it never applied. */
-const asFirstAttempt = (headers: Headers, { retryHeaders = {} }: Route['provider'] = {}): Headers =>
+const asFirstAttempt = (headers: Headers, { retryHeaders = {} }: Route['provider']): Headers =>
   Object.fromEntries(
     Object.entries(headers).flatMap(([name, received]) => {
       const value = Object.hasOwn(retryHeaders, name) ? retryHeaders[name] : received;
@@ -99,5 +99,5 @@ async function plainBodyOf({ rawBody, contentEncoding }: InboundEvent): Promise<
 }
 
 /** Node.js sends one byte per character of a header, and rejects characters beyond Latin-1. */
-const asBytes = (headers: Headers): Headers =>
+export const asBytes = (headers: Headers): Headers =>
   Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, Buffer.from(value).toString('latin1')]));

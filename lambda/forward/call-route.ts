@@ -1,3 +1,4 @@
+import { hashQuery } from '../core/forward/query-hash.ts';
 import { isReplay, RECORD_LIFE } from '../core/forward/record-life.ts';
 import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
@@ -9,8 +10,6 @@ import { mayStillRun, verdictOf } from './response-verdict.ts';
 import { stateOf } from './route-state.ts';
 import { summarizeResponse } from './summarize-response.ts';
 import { CONNECT_SECONDS, type ForwardDeps, resolveTarget, type Target } from './target.ts';
-
-export type { ForwardDeps, Target };
 
 /** Reserved at the end of the invocation for recording the result. */
 const FINISH_SECONDS = 1;
@@ -56,7 +55,6 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   };
   const response = await deps.post({
     ...(await buildRequest(route, claim.event, attempt, now)),
-    url: href,
     timeout,
     connectTimeout: seconds(CONNECT_SECONDS),
     wantsDetails: true,
@@ -68,6 +66,8 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const verdict = verdictOf(response, { ...names, exactlyOnce, now: deps.wallClock.now(), random: chance.random() });
   if (verdict.kind === 'applied' && markOf(response) === undefined && state.hasSentMark())
     run.warnings.add('mark-missing');
+  const { queryHash } = claim.event;
+  if (queryHash !== undefined && queryHash !== hashQuery(new URL(href).search)) run.warnings.add('query-dropped');
   const isUnsent = response.kind === 'no-answer' && response.isUnsent === true;
   // A reset connection fails fast and can be specific to one request, so it does not affect other events.
   const isDown = response.kind === 'no-answer' && (isUnsent || response.reason !== 'ECONNRESET');

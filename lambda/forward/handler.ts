@@ -5,11 +5,11 @@ import type { Handler, SourceRule } from '../core/handler/handler.ts';
 import { Permanent } from '../core/handler/handler-errors.ts';
 import { hours } from '../core/time.ts';
 import type { Store } from '../process/store.ts';
-import type { ForwardDeps, Target } from './call-route.ts';
 import { chooseScheme, isReservedHeader } from './choose-scheme.ts';
 import { parseDestination } from './destination.ts';
 import { createForwardStore } from './forward-store.ts';
 import type { ForwardSettings } from './options.ts';
+import type { ForwardDeps, Target } from './target.ts';
 
 /** Remote APIs that the route calls commonly forget an idempotency key after 24 hours. */
 const RETRY_HOURS = 20;
@@ -27,8 +27,7 @@ export function createForwardHandler(deps: ForwardDeps, url: Target['url'], sett
     bind(rule, provider) {
       const scheme = chooseScheme(provider, settings.signature);
       if ('obstacle' in scheme) return rule;
-      const target = { ...settings, url, scheme: scheme as Target['scheme'], provider };
-      const handle = handlerWith(forwarding, createForwardStore(deps, target));
+      const handle = handlerWith(forwarding, createForwardStore(deps, { ...settings, url, scheme, provider }));
       return { ...rule, handle, isForwarded: true, retryFor: rule.retryFor ?? hours(RETRY_HOURS) };
     },
   };

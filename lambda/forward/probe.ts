@@ -3,6 +3,7 @@ import { FORWARD_HEADER, probeAttempt, signForwardHeader } from '../core/forward
 import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
 import type { PostAnswer } from '../core/ports.ts';
 import { type DurationMs, plus, seconds } from '../core/time.ts';
+import { asBytes } from './build-request.ts';
 import { explainProbeFailure, forwardFailed, type RouteNames } from './explain-failure.ts';
 import { markOf } from './response-origin.ts';
 import { CONNECT_SECONDS, type ForwardDeps, type ResolvedTarget } from './target.ts';
@@ -22,7 +23,7 @@ export function sendProbe(
   const headers = {
     'user-agent': 'oncehook',
     'content-type': 'application/json',
-    ...Object.fromEntries(Object.entries(route.headers).map(([n, v]) => [n, Buffer.from(v).toString('latin1')])),
+    ...asBytes(route.headers),
     [FORWARD_HEADER]: signForwardHeader(attempt, { headers: {}, body }, route.secret),
   };
   return deps.post({

@@ -1,7 +1,6 @@
 /** A forwarding rule's settings, and their values at the time of a request. */
 import { describePasteMistake } from '../core/pasted-value.ts';
 import type { Clock, HttpPost } from '../core/ports.ts';
-import type { Scheme } from '../providers/engine/scheme.ts';
 import { decodeSecret } from '../providers/engine/secret-key.ts';
 import type { Route } from './build-request.ts';
 import { parseDestination } from './destination.ts';
@@ -17,9 +16,8 @@ export interface ForwardDeps {
 }
 
 /** Where and how one rule forwards its events. */
-export interface Target extends ForwardSettings {
+export interface Target extends ForwardSettings, Pick<Route, 'scheme' | 'provider'> {
   readonly url: string | (() => string | undefined);
-  readonly scheme: Scheme;
 }
 
 /** Allows one retransmitted SYN. */

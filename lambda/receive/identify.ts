@@ -45,7 +45,7 @@ export type Identified =
 /** What all events of a delivery have in common. */
 type Delivery = Pick<
   InboundEvent,
-  'source' | 'rawBody' | 'packedBody' | 'bodyHash' | 'contentEncoding' | 'headers' | 'receivedAt'
+  'source' | 'rawBody' | 'packedBody' | 'bodyHash' | 'contentEncoding' | 'queryHash' | 'headers' | 'receivedAt'
 >;
 
 /** What is known about a delivery besides its bytes. */
@@ -57,6 +57,8 @@ export interface IdentifyOptions {
   readonly signedHash?: string | undefined;
   /** The payload that the verifier decoded, as JSON. */
   readonly decoded?: Uint8Array | undefined;
+  /** See {@link InboundEvent.queryHash}. */
+  readonly queryHash?: string | undefined;
   /** See {@link IdContext.isUpgrade}. */
   readonly isUpgrade?: boolean;
 }
@@ -70,7 +72,7 @@ export function identify(
 ): Identified {
   const { provider } = source;
   const { headers: allHeaders, body: rawBody, receivedAt } = request;
-  const { decoded } = options;
+  const { decoded, queryHash } = options;
   const repeated = repeatedHeader(provider, allHeaders);
   const parsed: ParsedBody =
     repeated === undefined
@@ -91,6 +93,7 @@ export function identify(
     contentEncoding,
     headers,
     receivedAt,
+    ...(queryHash !== undefined && { queryHash }),
     ...(decoded !== undefined && { packedBody: Buffer.concat([rawBody, decoded]) }),
   };
   // The wrapper around a decoded payload may be unsigned, or signed again for a retry.

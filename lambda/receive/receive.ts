@@ -6,6 +6,7 @@
 import type { Sources } from '../authoring/define-sources.ts';
 import { DOCTOR_HEADER } from '../contract.ts';
 import type { InboundEvent, InboundRequest } from '../core/event.ts';
+import { hashQuery } from '../core/forward/query-hash.ts';
 import type { DeliveryOutcome, Rejection } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
@@ -68,7 +69,8 @@ export function createReceive(deps: ReceiveDeps): Receive {
       if (handshake !== undefined) return handshake.kind === 'rejected' ? reject(handshake.rejection) : handshake;
     }
 
-    const identified = identify(source, request, inflated.bytes, { ...verified, decoded });
+    const queryHash = hashQuery(request.query);
+    const identified = identify(source, request, inflated.bytes, { ...verified, decoded, queryHash });
     if (identified.kind !== 'identified') return reject(identified);
 
     const { successStatus, successBody, emptyAnswers: isEmpty = false } = source.provider;

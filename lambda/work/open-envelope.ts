@@ -121,12 +121,12 @@ function identifyAgain(
   { rawBody, plainBytes, decoded }: Delivery,
   isUpgrade = false,
 ): Opened {
-  const { headers, contentEncoding, receivedAt } = envelope;
+  const { headers, contentEncoding, queryHash, receivedAt } = envelope;
   const encoding: Readonly<Record<string, string>> =
     contentEncoding === undefined ? {} : { 'content-encoding': contentEncoding };
   const request = { headers: { ...headers, ...encoding }, body: rawBody, receivedAt };
   const signedHash = hashesUrl(source) ? /^body_([0-9a-f]{64})/.exec(envelope.eventId)?.[1] : undefined;
-  const identified = identify(source, request, plainBytes, { signedHash, isUpgrade, decoded });
+  const identified = identify(source, request, plainBytes, { signedHash, isUpgrade, decoded, queryHash });
   return identified.kind === 'identified' ? identified : { kind: 'malformed' };
 }
 

@@ -36,6 +36,7 @@ export function encodeEnvelope(envelope: Envelope): string {
     ...(parked === undefined ? {} : { reason: parked.reason, lastError: parked.lastError }),
     itemIndex: envelope.itemIndex,
     contentEncoding: envelope.contentEncoding,
+    queryHash: envelope.queryHash,
     headers: envelope.headers,
     ...(body.kind === 'inline'
       ? { body: Buffer.from(body.bytes).toString('base64') }
@@ -60,6 +61,7 @@ export function decodeEnvelope(text: string): Envelope {
     receivedAt: timeIn(fields, 'receivedAtMs'),
     occurredAt: optional(fields, 'eventTimeMs', timeIn),
     contentEncoding: optional(fields, 'contentEncoding', textIn),
+    queryHash: optional(fields, 'queryHash', textIn),
     itemIndex: optional(fields, 'itemIndex', placeIn),
     headers: headersIn(fields),
     body: bodyIn(fields),

@@ -64,8 +64,10 @@ export interface TestSendOptions {
   readonly type?: string;
   /** The event ID, for providers that send it in a header. @default a new ID for each call */
   readonly id?: string;
-  /** Additional request headers. */
+  /** Request headers. They replace the sample values of those that the provider always sends. */
   readonly headers?: Readonly<Record<string, string>>;
+  /** The query string of the provider's request, without the question mark. */
+  readonly query?: string;
 }
 
 /** The outcome of one pass of an event or consumed message through the pipeline. */

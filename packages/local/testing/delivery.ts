@@ -58,6 +58,7 @@ export function buildRequest(
     version: '2.0',
     requestContext: { http: { method: 'POST' } },
     pathParameters: { source: name },
+    rawQueryString: options.query ?? '',
     headers: {
       ...identity,
       ...(type !== undefined && typeHeaders(provider, type, jsonBody(bytes))),

@@ -33,6 +33,7 @@ const SEND_OPTIONS = options({
   type: v.optional(v.string()),
   id: v.optional(v.string()),
   headers: v.optional(v.record(v.string(), v.string())),
+  query: v.optional(v.string()),
 });
 
 const SCHEDULE_OPTIONS = options({
