@@ -10,5 +10,8 @@ export type { PrepareWork, SqlConsumerWork, SqlPhases, SqlWork } from './postgre
 export { toJsonb } from './postgres/jsonb.ts';
 export { nestInterceptor } from './postgres/route/node/nest-interceptor.ts';
 export type { RouteOptions } from './postgres/route/options.ts';
+export { afterCommit } from './postgres/transaction/after-commit.ts';
 export type { Database, SqlQuery, SqlRow, TransactionOptions } from './postgres/transaction/database.ts';
+export { outsideTransaction } from './postgres/transaction/outside-transaction.ts';
 export { schemaSql } from './postgres/transaction/schema.ts';
+export type { SqlWarning } from './postgres/transaction/warnings.ts';

@@ -3,7 +3,7 @@ import { type ConsumedMessage, type Consumer, type ConsumerOptions, onceConsumer
 import type { Handler, HandlerAnswer, JsonValue, WebhookEvent } from '../core/handler/handler.ts';
 import { Permanent } from '../core/handler/handler-errors.ts';
 import type { Hooks } from '../core/handler/hooks.ts';
-import { choiceOf, optional, readOptions, textOf, withDefault } from '../core/options.ts';
+import { anyThat, choiceOf, optional, readOptions, textOf, withDefault } from '../core/options.ts';
 import { UserError } from '../core/user-error.ts';
 import { createHealthCheck } from './handler/health.ts';
 import { createPostgresStore } from './handler/postgres-store.ts';
@@ -16,6 +16,7 @@ import { createRoute } from './route/route.ts';
 import { createConnection } from './transaction/connection.ts';
 import type { Database } from './transaction/database.ts';
 import { DEFAULT_SCHEMA } from './transaction/schema.ts';
+import { SQL_WARNINGS, type SqlWarning } from './transaction/warnings.ts';
 
 /** Options of {@link postgres}. */
 export interface PostgresOptions {
@@ -29,6 +30,11 @@ export interface PostgresOptions {
    * @default the database's `default_transaction_isolation`
    */
   readonly isolation?: 'read committed' | 'repeatable read' | 'serializable';
+  /**
+   * Warnings that you have reviewed. They are neither logged nor stored with events. No warning changes an outcome.
+   * @default []
+   */
+  readonly ignoreWarnings?: readonly SqlWarning[];
 }
 
 /** Creates handlers and consumers that commit to one PostgreSQL database. `Tx` is the type of `work.tx`. */
@@ -92,6 +98,14 @@ const OPTIONS = {
     DEFAULT_SCHEMA,
   ),
   isolation: optional(choiceOf('read committed', 'repeatable read', 'serializable')),
+  ignoreWarnings: withDefault(
+    anyThat(
+      `a list of ${SQL_WARNINGS.join(', ')}`,
+      (given): given is readonly SqlWarning[] =>
+        Array.isArray(given) && given.every((word) => SQL_WARNINGS.includes(word)),
+    ),
+    [],
+  ),
 };
 
 /**

@@ -65,7 +65,7 @@ function trackSession(session: object, track: Track): void {
     const prepared = prepare();
     for (const method of ['execute', 'all']) {
       intercept(prepared, method, async (send: () => Promise<unknown>) => {
-        const result = await track(send);
+        const result = await track(send, String(memberAt(query, 'sql')));
         if (memberAt(query, 'sql') === 'commit') requireCommitted(result);
         return result;
       });

@@ -36,14 +36,14 @@ export function fromKysely<Tx extends KyselyTransaction>(db: KyselyDatabase<Tx>,
   watchPool(pool);
   return {
     async transaction(run, { setup }) {
-      const { track } = joinScope(pool, 'getExecutor' in db, db);
+      const { trackUnlessOwn } = joinScope(pool, 'getExecutor' in db, db);
       await db.transaction().execute(async (tx) => {
         // Plugins would rename the columns of Oncehook's results or parse their JSON.
         const plain = tx.withoutPlugins();
         const query: SqlQuery = async (sql, values = []) =>
           (await plain.executeQuery(encodeQuery(sql, values))).rows as readonly SqlRow[];
         for (const statement of setup) await query(statement);
-        trackExecutor(executorOf(tx), track);
+        trackExecutor(executorOf(tx), trackUnlessOwn);
         await run(tx, query);
       });
     },
@@ -57,7 +57,9 @@ function executorOf(db: object): unknown {
 
 /** Every query of a transaction goes through its executor, or through a copy with other plugins. */
 function trackExecutor(executor: unknown, track: Track): unknown {
-  intercept(executor, 'executeQuery', async (send: () => Promise<unknown>) => track(send));
+  intercept(executor, 'executeQuery', async (send: () => Promise<unknown>, [query]) =>
+    track(send, String(memberAt(query, 'sql'))),
+  );
   for (const method of ['withPlugin', 'withPlugins', 'withPluginAtFront', 'withoutPlugins'])
     intercept(executor, method, (copy) => trackExecutor(copy(), track));
   return executor;

@@ -6,11 +6,10 @@
  */
 import { deferred } from '../../core/deferred.ts';
 import { namedError } from '../transaction/errors.ts';
-import { handlerScope, type Scope } from '../transaction/scope.ts';
+import { OUTSIDE_WAIT_MS, outsideBlocked } from '../transaction/outside-transaction.ts';
+import { currentOutside, handlerScope, type Outside, type Scope } from '../transaction/scope.ts';
+import { OUTSIDE_QUERY_WARNING } from '../transaction/warnings.ts';
 import { intercept, isFirstWatch } from './intercept.ts';
-
-const OUTSIDE_QUERY_WARNING =
-  "A query ran outside the event's transaction, so a retry can repeat its writes. Wrap the shared client in ambient(), and use only the wrapped client.";
 
 /** A handler that runs no statement for this long is taken to be waiting for the held query. */
 const DEADLOCK_MS = 2000;
@@ -27,14 +26,62 @@ export function sendOutside(
   onDeadlock: (error: Error) => unknown = (error) => Promise.reject(error),
 ): unknown {
   const scope = handlerScope();
-  if (scope?.phase !== 'handler' || !scope.clients.has(client)) return send();
-  scope.warn(OUTSIDE_QUERY_WARNING);
-  if (!isSingleConnection) return send();
+  if (scope?.phase !== 'handler') return send();
+  const outside = currentOutside();
+  if (outside !== undefined) return watchQuery(outside, send());
+  const isShared = scope.clients.has(client);
+  // A test database stands in for the client that the transaction would share.
+  if (isShared || scope.effects?.isTest) scope.warn(OUTSIDE_QUERY_WARNING);
+  if (!isShared || !isSingleConnection) return send();
   const error = namedError(
     'QueryOutsideTransaction',
     'The handler queried through the pool while its transaction held the only connection. Use work.tx, or wrap the shared client in ambient().',
   );
   return waitForHandler(scope).then((hasEnded) => (hasEnded ? send() : onDeadlock(error)));
+}
+
+function watchQuery({ waits }: Outside, sent: unknown): unknown {
+  const wait = { isRunning: () => true };
+  const end = () => waits.delete(wait);
+  waits.add(wait);
+  Promise.resolve(sent).then(end, end);
+  return sent;
+}
+
+/** A connection of a `pg` pool. */
+export interface PooledClient {
+  readonly readyForQuery?: boolean;
+  release(destroy?: unknown): void;
+}
+
+/** Limits the wait of `outsideTransaction` for a connection. One that arrives too late is returned unused. */
+export function connectOutside(outside: Outside, connecting: Promise<PooledClient>): Promise<PooledClient> {
+  const connected = deferred<PooledClient>();
+  let isOverdue = false;
+  const timer = setTimeout(() => {
+    isOverdue = true;
+    const error = outsideBlocked(
+      'outsideTransaction() waited two seconds for a connection. Each running event holds one, so the pool needs more connections than there are events at once.',
+    );
+    outside.fail(error);
+    connected.reject(error);
+  }, OUTSIDE_WAIT_MS);
+  const onConnected = (client: PooledClient): void => {
+    if (isOverdue) {
+      client.release();
+      return;
+    }
+    const wait = { isRunning: () => client.readyForQuery === false };
+    outside.waits.add(wait);
+    // The pool assigns a new `release` at each checkout.
+    intercept(client, 'release', (release) => {
+      outside.waits.delete(wait);
+      return release();
+    });
+    connected.resolve(client);
+  };
+  void connecting.then(onConnected, connected.reject).finally(() => clearTimeout(timer));
+  return connected.promise;
 }
 
 function waitForHandler({ statements, handlerEnded }: Scope): Promise<boolean> {

@@ -1,9 +1,11 @@
+import { AsyncResource } from 'node:async_hooks';
 import { deferred } from '../../core/deferred.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlRow } from '../transaction/database.ts';
 import { requireCommitted } from '../transaction/errors.ts';
 import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
+import { memberAt } from './intercept.ts';
 import { requireClient } from './require-client.ts';
 import { watchPool } from './watch-pool.ts';
 
@@ -32,10 +34,10 @@ export function fromPg<Client extends PgClient>(pool: PgPool<Client>): Database<
   watchPool(pool);
   return {
     async transaction(run, { setup }) {
-      const { track } = joinScope(pool);
+      const { trackUnlessOwn } = joinScope(pool);
       const client = await pool.connect();
       let isBroken = false;
-      const query = (...args: unknown[]) => sendTracked(client, args, track);
+      const query = (...args: unknown[]) => sendTracked(client, args, trackUnlessOwn);
       const tx = new Proxy(client, { get: (target, name) => (name === 'query' ? query : Reflect.get(target, name)) });
       try {
         await client.query(['begin', ...setup].join('; '));
@@ -55,17 +57,26 @@ export function fromPg<Client extends PgClient>(pool: PgPool<Client>): Database<
 
 /** Tracks each form of `query`: with a promise, with a callback, and with a cursor or stream, whose end is not seen. */
 function sendTracked(client: PgClient, args: readonly unknown[], track: Track): unknown {
+  const [config] = args;
   const callback = args.at(-1);
-  let returned: unknown;
-  const tracked = track(() => {
-    const done = deferred<unknown>();
-    const onResult = (...result: unknown[]): void => {
-      done.resolve(undefined);
-      if (typeof callback === 'function') callback(...result);
-    };
-    returned = Reflect.apply(client.query, client, typeof callback === 'function' ? args.with(-1, onResult) : args);
-    // A cursor ignores the callback.
-    return typeof callback === 'function' && returned === undefined ? done.promise : Promise.resolve(returned);
+  const sql = String(memberAt(config, 'text') ?? config);
+  const send = (given: readonly unknown[]): unknown => Reflect.apply(client.query, client, given);
+  if (typeof memberAt(config, 'submit') === 'function') {
+    void track(() => Promise.resolve(void send(args)));
+    return config;
+  }
+  if (typeof callback !== 'function') return track(() => Promise.resolve(send(args)), sql);
+  const done = deferred<void>();
+  // pg calls back in the context that opened the socket, where the callback's queries would pass for Oncehook's own.
+  const onResult = AsyncResource.bind((error: unknown, ...results: unknown[]): void => {
+    if (error) done.reject(error);
+    else done.resolve();
+    callback(error, ...results);
   });
-  return 'then' in Object(returned) ? tracked : returned;
+  const sendWithCallback = (): Promise<void> => {
+    send(args.with(-1, onResult));
+    return done.promise;
+  };
+  // The callback receives the error.
+  return void track(sendWithCallback, sql).catch(() => {});
 }

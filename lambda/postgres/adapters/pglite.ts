@@ -28,7 +28,9 @@ export function fromPglite<Tx extends PgliteTransaction>(pglite: PgliteDatabase<
       const { trackUnlessOwn } = joinScope(pglite);
       await pglite.transaction(async (tx) => {
         for (const method of ['query', 'exec', 'sql'])
-          intercept(tx, method, async (send: () => Promise<unknown>) => trackUnlessOwn(send));
+          intercept(tx, method, async (send: () => Promise<unknown>, [sql]) =>
+            trackUnlessOwn(send, [sql].flat().join('$1')),
+          );
         const query: SqlQuery = async (text, values = []) => (await tx.query(text, [...values])).rows;
         for (const statement of setup) await query(statement);
         await run(tx, query);

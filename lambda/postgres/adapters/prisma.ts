@@ -1,7 +1,7 @@
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
 import { requireCommittedStatus } from '../transaction/errors.ts';
-import { joinScope } from '../transaction/scope.ts';
+import { currentOutside, joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, isFirstWatch, memberAt } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
@@ -62,6 +62,14 @@ async function verifyCommit(prisma: object, transactionId: unknown): Promise<voi
 /** Every extension of a client inherits from the original. */
 const originalOf = (prisma: object): unknown => memberAt(prisma, '_originalClient') ?? prisma;
 
+/** The text of a raw query, which is a `Sql` object or an array that starts with it. For a model, only the verb. */
+export function sqlOf(operation: { readonly args?: unknown }): string {
+  const { args } = operation;
+  if (memberAt(operation, 'model') === undefined) return String(memberAt(args, 'text') ?? memberAt(args, '0') ?? '');
+  const action = String(memberAt(operation, 'action') ?? memberAt(operation, 'operation'));
+  return /^(create|update|upsert|delete)/.test(action) ? 'update' : 'select';
+}
+
 interface Operation {
   readonly args: unknown;
   query(args: unknown): Promise<unknown>;
@@ -70,8 +78,10 @@ interface Operation {
 function withTracking<Tx>(prisma: PrismaDatabase<Tx>, track: Track): PrismaDatabase<Tx> {
   if (!('$extends' in prisma) || typeof prisma.$extends !== 'function') return prisma;
   // `args` is a deep copy that has lost its prototypes, and with them any `toJSON` method.
-  const $allOperations = (operation: Operation) =>
-    track(async () => await operation.query(memberAt(operation, '__internalParams', 'args') ?? operation.args));
+  const $allOperations = (operation: Operation) => {
+    const args = memberAt(operation, '__internalParams', 'args') ?? operation.args;
+    return track(async () => await operation.query(args), sqlOf({ ...operation, args }));
+  };
   return prisma.$extends({ name: 'oncehook', query: { $allOperations } });
 }
 
@@ -90,7 +100,9 @@ function watchPrisma(prisma: object, engine: object): void {
   if (hasRustEngine(prisma)) surfaceCommitErrors(engine);
   const isSingle = hasOneConnection(prisma);
   intercept(originalOf(prisma), '_executeRequest', (send, [request]) =>
-    memberAt(request, 'transaction', 'kind') === 'itx' ? send() : sendOutside(engine, isSingle, send),
+    memberAt(request, 'transaction', 'kind') === 'itx' && currentOutside() === undefined
+      ? send()
+      : sendOutside(engine, isSingle, send),
   );
   intercept(engine, 'transaction', (send, [action, , options]) =>
     action === 'start' && memberAt(options, 'newTxId') === undefined ? sendOutside(engine, isSingle, send) : send(),

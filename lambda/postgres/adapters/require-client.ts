@@ -1,5 +1,6 @@
 /** The errors for clients that Oncehook does not support. They never quote the value, which may be a database URL. */
 import { UserError } from '../../core/user-error.ts';
+import { markAdapted } from '../transaction/ambient-registry.ts';
 import { memberAt } from './intercept.ts';
 
 /** The error for a client of a database other than PostgreSQL. */
@@ -34,9 +35,10 @@ export function unsupportedClient(client: unknown, usage: string): UserError {
   return new UserError(typeof name === 'string' && name !== 'Object' ? `${usage} (received ${name})` : usage);
 }
 
-/** @throws UserError unless `client` has `member`. */
+/** Accepts the client of a new adapter. @throws UserError unless `client` has `member`. */
 export function requireClient(client: unknown, member: string, usage: string): void {
   if (typeof client !== 'object' || client === null || !(member in client)) throw unsupportedClient(client, usage);
+  markAdapted(client);
 }
 
 /** @throws UserError if `className`, the name of a library's dialect class, belongs to another database. */

@@ -1,9 +1,9 @@
 import { UserError } from '../../core/user-error.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import { LONGEST_CONNECT_MS } from '../transaction/availability.ts';
-import { ownScope, type Scope } from '../transaction/scope.ts';
+import { currentOutside, handlerScope, ownScope, runAs, type Scope } from '../transaction/scope.ts';
 import { intercept, isFirstWatch, memberAt } from './intercept.ts';
-import { sendOutside } from './outside-query.ts';
+import { connectOutside, type PooledClient, sendOutside } from './outside-query.ts';
 
 interface Emitter {
   prependListener(event: string, listener: (value: Emitter) => void): unknown;
@@ -52,6 +52,18 @@ export function watchPool(pool: unknown): boolean {
   requireUrl(memberAt(pool, 'options'));
   if (!isFirstWatch(pool)) return true;
   intercept(pool, 'connect', (connect, [callback]) => {
+    const outside = handlerScope()?.phase === 'handler' ? currentOutside() : undefined;
+    if (outside !== undefined) {
+      const connecting = connectOutside(
+        outside,
+        runAs({}, (): Promise<PooledClient> => Object(pool).connect()),
+      );
+      if (typeof callback !== 'function') return connecting;
+      return void connecting.then(
+        (client) => callback(undefined, client, client.release),
+        (error) => callback(error, undefined, ignore),
+      );
+    }
     const isSingle = memberAt(pool, 'options', 'max') === 1;
     if (typeof callback === 'function') return sendOutside(pool, isSingle, connect, (error) => callback(error));
     const scope = ownScope();

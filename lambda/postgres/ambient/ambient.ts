@@ -1,6 +1,8 @@
 import { unsupportedClient } from '../adapters/require-client.ts';
 import { type AmbientRunner, registry } from '../transaction/ambient-registry.ts';
-import { type Library, runAmbient, storage } from './context.ts';
+import { currentOutside, handlerScope } from '../transaction/scope.ts';
+import { OUTSIDE_QUERY_WARNING } from '../transaction/warnings.ts';
+import { type Context, type Library, runAmbient, storage } from './context.ts';
 import { DRIZZLE } from './drizzle.ts';
 import { KYSELY } from './kysely.ts';
 import { PG } from './pg.ts';
@@ -28,11 +30,7 @@ function register(client: object): object {
       'ambient() takes a pg Pool, a Drizzle database, a Prisma client or a Kysely instance',
     );
   }
-  const wrapper = library.wrap(client, () => {
-    const context = storage().getStore();
-    if (context?.transaction.library !== library.name) return undefined;
-    return context.transaction.client === client || context.transaction.isTestDatabase ? context : undefined;
-  });
+  const wrapper = library.wrap(client, () => contextFor(library, client));
   const runner: AmbientRunner = {
     isTransaction: library.isTransaction,
     run: (transaction, handler) => runAmbient(library, transaction, handler),
@@ -40,4 +38,19 @@ function register(client: object): object {
   for (const key of [client, wrapper]) registry().clients.set(key, { client, wrapper, runner });
   registry().runners.set(library.name, runner);
   return wrapper;
+}
+
+/** Returns the caller's context if `client` joins its transaction. Warns if it misses one, or would in production. */
+function contextFor(library: Library, client: object): Context | undefined {
+  const scope = handlerScope();
+  if (scope === undefined || currentOutside() !== undefined) return undefined;
+  const context = storage().getStore();
+  const transaction = context?.transaction.library === library.name ? context.transaction : undefined;
+  if (transaction?.client === client) return context;
+  const isReplaced = transaction?.isTestDatabase === true;
+  // A Drizzle database on an ambient pool leaves the decision to that pool.
+  const isOnAmbientPool = (pool: unknown) => registry().clients.get(Object(pool))?.wrapper === Object(pool);
+  const joins = isReplaced ? registry().adapted?.has(client) : isOnAmbientPool(Reflect.get(client, '$client'));
+  if (!joins && scope.phase === 'handler') scope.warn(OUTSIDE_QUERY_WARNING);
+  return isReplaced ? context : undefined;
 }

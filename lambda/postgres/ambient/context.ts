@@ -2,8 +2,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import timers from 'node:timers/promises';
 import type { Joinable } from '../transaction/ambient-registry.ts';
+import { identifyError } from '../transaction/caught-errors.ts';
 import { namedError } from '../transaction/errors.ts';
-import { commandOf, statementsOf } from './commands.ts';
+import { handlerScope } from '../transaction/scope.ts';
+import { commandOf, statementsOf } from '../transaction/sql-text.ts';
+import { DRIFT, watchDrift } from './drift.ts';
 import { admittedQueryLost, createSavepoints, type Level, rolledBack, type Savepoints } from './savepoints.ts';
 
 // Captured at import, before a user's test can install fake timers.
@@ -11,7 +14,13 @@ const { setImmediate: nextTurn } = timers;
 
 /** A level of a handler's transaction. */
 export interface Context<Tx = unknown> {
-  readonly transaction: Joinable & { readonly tx: Tx; readonly library: string; readonly savepoints: Savepoints };
+  readonly transaction: Joinable & {
+    readonly tx: Tx;
+    readonly library: string;
+    readonly savepoints: Savepoints;
+    /** Absent in a transaction of release 0.2.0, which can share a process with this one. */
+    readonly checkDrift?: (level: Level, sql: string, isAlone: boolean) => void;
+  };
   readonly level: Level;
 }
 
@@ -29,8 +38,13 @@ export interface Library<Client extends object = object, Tx = unknown> {
 /** One query, which can be sent in the transaction. `sql` is absent where the library generates it later. */
 export interface Query<Tx, Result> {
   readonly sql?: string;
+  /** Set for a query of the shared client that the library itself made part of the caller's nested transaction. */
+  readonly isInTransaction?: boolean;
   inside(tx: Tx): PromiseLike<Result>;
 }
+
+/** A query whose SQL is known. */
+export type TextQuery<Tx, Result> = Query<Tx, Result> & { readonly sql: string };
 
 const KEY: unique symbol = Symbol.for('oncehook.ambientContext');
 
@@ -47,8 +61,28 @@ export async function runAmbient<T>(
   joinable: Joinable,
   handler: (tx: unknown) => Promise<T>,
 ): Promise<T> {
-  const savepoints = createSavepoints(joinable.query, library.name !== 'pg');
-  const context = { transaction: { ...joinable, library: library.name, savepoints }, level: savepoints.root };
+  const effects = handlerScope()?.effects;
+  const hasCallbacks = library.name !== 'pg';
+  const onDrift = (message: string): void => effects?.warn('changed-semantics', message);
+  const savepoints = createSavepoints(joinable.query, hasCallbacks, onDrift);
+  const driftOf = watchDrift();
+  const checkDrift = (level: Level, sql: string, isAlone: boolean): void => {
+    const message = driftOf(level, sql, isAlone);
+    if (message !== undefined) onDrift(message);
+  };
+  const context = {
+    transaction: { ...joinable, library: library.name, savepoints, checkDrift },
+    level: savepoints.root,
+  };
+  if (effects !== undefined) {
+    effects.onCallback = (callback) => {
+      // With pg, nothing ties the caller to a transaction that it began, so the open one is taken to be its own.
+      const level = hasCallbacks ? storage().getStore()?.level : savepoints.innermost();
+      onRollback(level, () => {
+        callback.isDropped = true;
+      });
+    };
+  }
   // After a timeout, the handler is still running.
   void joinable.committed.then((isCommitted) => isCommitted || savepoints.fail(rolledBack()));
   try {
@@ -59,6 +93,14 @@ export async function runAmbient<T>(
     return value;
   } catch (error) {
     throw savepoints.fail(error);
+  }
+}
+
+/** Calls `listener` if `level`, or a nested transaction around it, is or will be rolled back. */
+function onRollback(level: Level | undefined, listener: () => void): void {
+  for (let at = level; at?.parent !== undefined; at = at.parent) {
+    if (at.isRolledBack) listener();
+    else at.rollbackListeners?.push(listener);
   }
 }
 
@@ -76,9 +118,15 @@ export async function dispatch<Tx, T>(
   const { transaction } = context;
   const level = openLevel(context.level);
   if (level !== undefined) return inside({ transaction, level });
-  if (!(await transaction.committed)) throw rolledBack();
+  // Reported before the commit, so that the warning can still reach the event.
   transaction.onLateQuery();
-  return outside();
+  if (!(await transaction.committed)) throw rolledBack();
+  try {
+    return await outside();
+  } catch (error) {
+    handlerScope()?.warn(`A query failed with ${identifyError(error)} after the event had committed without it.`);
+    throw error;
+  }
 }
 
 /** Sends a query of an ambient client. */
@@ -86,8 +134,22 @@ export const sendAmbient = <Tx, T>(
   context: Context<Tx> | undefined,
   query: Query<Tx, T>,
   outside: () => T | PromiseLike<T>,
-): Promise<T> =>
-  dispatch(context, (at) => at.transaction.savepoints.runAlone(at.level, () => send(at, query)), outside);
+): Promise<T> => dispatch(context, (at) => sendAlone(at, query), outside);
+
+/** On a pool, this query would commit at once, even in the callback of a transaction that then rolls back. */
+function sendAlone<Tx, T>(context: Context<Tx>, query: Query<Tx, T>): Promise<T> {
+  const effects = handlerScope()?.effects;
+  const isAlone = query.isInTransaction !== true;
+  const sendAndWatch = async (): Promise<T> => {
+    const writes = effects?.writes();
+    const result = await send(context, query, isAlone);
+    if (isAlone && effects?.writes() !== writes) {
+      onRollback(context.level, () => effects?.warn('changed-semantics', DRIFT.undone));
+    }
+    return result;
+  };
+  return context.transaction.savepoints.runAlone(context.level, sendAndWatch, query.sql);
+}
 
 /** Sends a query of the transaction object that is bound to `context`. */
 export async function sendBound<Tx, T>(context: Context<Tx>, query: Query<Tx, T>): Promise<T> {
@@ -132,7 +194,11 @@ export async function nest<Tx, T>(
 }
 
 /** Refuses SQL that would end the event's transaction. */
-function send<Tx, T>({ transaction, level }: Context<Tx>, { sql = '', inside }: Query<Tx, T>): PromiseLike<T> {
+function send<Tx, T>(
+  { transaction, level }: Context<Tx>,
+  { sql = '', inside }: Query<Tx, T>,
+  isAlone = false,
+): PromiseLike<T> {
   const { savepoints, tx } = transaction;
   for (const command of statementsOf(sql).map(commandOf)) {
     if (command === 'ROLLBACK TO' && level.hasAdmitted) throw savepoints.fail(admittedQueryLost());
@@ -144,5 +210,6 @@ function send<Tx, T>({ transaction, level }: Context<Tx>, { sql = '', inside }: 
       );
     }
   }
+  transaction.checkDrift?.(level, sql, isAlone);
   return inside(tx);
 }

@@ -2,7 +2,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { UserError } from '../../core/user-error.ts';
 import { memberAt } from '../adapters/intercept.ts';
-import { type Context, dispatch, type Library, type Query, sendAmbient, sendBound } from './context.ts';
+import { type Context, dispatch, type Library, sendAmbient, sendBound, type TextQuery } from './context.ts';
 import { createSession } from './session.ts';
 
 interface Client {
@@ -25,6 +25,7 @@ export const PG: Library<Pool, Client> = {
         refusePrisma(args[0]);
         const context = current();
         if (context === undefined) return pool.query(...args.map(keepContext));
+        refuseCursor(context, args[0]);
         return callQuery(args.map(dropCallback), (query) => sendAmbient(context, query, () => query.inside(pool)));
       },
       connect(callback?: (error: unknown, client?: Client, release?: Client['release']) => void) {
@@ -69,6 +70,16 @@ const dropCallback = (arg: unknown): unknown =>
 
 const isCursor = (config: unknown): boolean => typeof memberAt(config, 'submit') === 'function';
 
+/** Also fails the event, because code that catches the error would commit without work that succeeds on a pool. */
+function refuseCursor({ transaction }: Context<Client>, config: unknown): void {
+  if (!isCursor(config)) return;
+  const error = new UserError(
+    "An ambient pool cannot run cursors or streams in an event's transaction. Use a plain query, or outsideTransaction().",
+  );
+  transaction.savepoints.fail(error);
+  throw error;
+}
+
 function checkOut(pool: Pool, context: Context<Client>): Client {
   const session = createSession<Client, unknown>(context, (command) => ({
     command,
@@ -84,6 +95,7 @@ function checkOut(pool: Pool, context: Context<Client>): Client {
     escapeLiteral: memberAt(context.transaction.tx, 'escapeLiteral'),
     query(...args: unknown[]) {
       refusePrisma(args[0]);
+      refuseCursor(context, args[0]);
       return callQuery(args, (query) => session.send(query, () => connect().then(query.inside)));
     },
     release(destroy?: unknown) {
@@ -101,12 +113,10 @@ function checkOut(pool: Pool, context: Context<Client>): Client {
 /** Accepts both the promise form and the callback form of `query`. */
 function callQuery(
   args: readonly unknown[],
-  send: (query: Required<Query<Pick<Client, 'query'>, unknown>>) => Promise<unknown>,
+  send: (query: TextQuery<Pick<Client, 'query'>, unknown>) => Promise<unknown>,
 ): Promise<unknown> {
   const [config] = args;
-  if (isCursor(config)) {
-    throw new UserError("An ambient pool cannot run cursors or streams in an event's transaction. Use a plain query.");
-  }
+
   const callback = args.find((arg) => typeof arg === 'function');
   const sent = send({
     sql: String(memberAt(config, 'text') ?? config),

@@ -5,7 +5,8 @@
 
 import { UserError } from '../../core/user-error.ts';
 import { memberAt } from '../adapters/intercept.ts';
-import { handlerScope } from '../transaction/scope.ts';
+import { sqlOf } from '../adapters/prisma.ts';
+import { currentOutside, handlerScope } from '../transaction/scope.ts';
 import {
   type Context,
   dispatch,
@@ -47,7 +48,7 @@ export const PRISMA: Library<Prisma, Prisma> = {
       throw new UserError(`ambient() does not support Prisma ${version}. Use a version from 5.11 to 7.10.`);
     }
     return redirect(prisma, {
-      isInEvent: () => current() !== undefined,
+      isInEvent: () => currentOutside() !== undefined || current() !== undefined,
       send: (query, outside) => sendAmbient(current(), query, outside),
       transaction: (client, input, options) =>
         dispatch(
@@ -89,10 +90,6 @@ const runNested = (prisma: Prisma, context: Context<Prisma>, input: Input, optio
     return results;
   });
 
-/** The text of a raw query, which is a `Sql` object or an array that starts with the text. */
-const rawSqlOf = ({ model, args }: Operation): string =>
-  model === undefined ? String(memberAt(args, 'text') ?? memberAt(args, '0') ?? '') : '';
-
 /** Copies `prisma`, with its extensions, so that its operations go to `target`. */
 function redirect(prisma: Prisma, target: Target): Prisma {
   const copy = prisma.$extends({});
@@ -101,13 +98,14 @@ function redirect(prisma: Prisma, target: Target): Prisma {
     const outside = () => prisma._executeRequest(operation);
     // It is part of an array transaction on the unwrapped client.
     if (operation.transaction?.kind === 'batch') return outside();
+    const sql = sqlOf(operation);
     const inside = (tx: Prisma) => {
       const send = async () =>
         await tx._createPrismaPromise((transaction) => tx._executeRequest({ ...operation, transaction }));
       // The adapter tracks statements in a query extension, which this call is already past.
-      return handlerScope()?.statements.track(send) ?? send();
+      return handlerScope()?.statements.track(send, sql) ?? send();
     };
-    return target.send({ sql: rawSqlOf(operation), inside }, outside);
+    return target.send({ sql, inside, isInTransaction: operation.transaction !== undefined }, outside);
   };
   // Extension methods reach other models through `$parent`, which would be the unwrapped client.
   let parent: Prisma | undefined;

@@ -9,10 +9,14 @@
  * has been idle for a while, the query is admitted into it. If it then rolls back, the whole transaction fails, because
  * the query's caller was told that it succeeded. Row locks do not stop an admitted query, so work that the nested
  * transaction cannot have started waits much longer.
+ *
+ * A query costs two round trips: its savepoint and itself. The savepoints of consecutive queries are left on the stack
+ * and released together, because not every driver can send a release and the next savepoint as one string.
  */
 import { memberAt } from '../adapters/intercept.ts';
 import type { SqlQuery } from '../transaction/database.ts';
 import { isAborted, isConflict, isLockTimeout, namedError, sqlStateOf } from '../transaction/errors.ts';
+import { DRIFT } from './drift.ts';
 
 /** The transaction itself, or a nested transaction in it. */
 export interface Level {
@@ -21,15 +25,20 @@ export interface Level {
   isOpen: boolean;
   /** Whether it holds queries of an outer level. */
   hasAdmitted: boolean;
+  isRolledBack: boolean;
+  /** Called when it rolls back. Absent in a level of release 0.2.0, which can share a process with this one. */
+  readonly rollbackListeners?: (() => void)[];
 }
 
 /** The levels of one transaction. Each method waits for its turn on the connection. */
 export interface Savepoints {
   readonly root: Level;
+  /** The level whose savepoint was set last. */
+  innermost(): Level;
   /** Runs a query of the level's own transaction object. Its failure aborts the level. */
   runIn<T>(level: Level, send: () => PromiseLike<T>): Promise<T>;
   /** Runs a query in its own savepoint. */
-  runAlone<T>(level: Level, send: () => PromiseLike<T>): Promise<T>;
+  runAlone<T>(level: Level, send: () => PromiseLike<T>, sql?: string): Promise<T>;
   /** Starts a nested transaction. `modes` may name an isolation level and `read only`. */
   begin(level: Level, modes: string): Promise<Level>;
   /** Ends a nested transaction. As in PostgreSQL, committing an aborted one rolls it back. A rollback never rejects. */
@@ -59,13 +68,37 @@ interface Turn {
 /** PostgreSQL resolves a repeated name to the innermost savepoint. */
 const SAVEPOINT = 'savepoint oncehook';
 
+/** The savepoints of single queries. Releasing the first of a run releases those that follow it. */
+const FIRST_QUERY = 'savepoint oncehook_first';
+const NEXT_QUERY = 'savepoint oncehook_next';
+
+/** An open savepoint can hold an entry in the server's lock table, which has 64 for each connection by default. */
+const MAX_UNRELEASED = 16;
+
+/** Statements that succeed on a pool: VACUUM and the like, a procedure's COMMIT, a new enum value, ALTER after a write. */
+const CAUSED_BY_TRANSACTION = ['25001', '2D000', '55P04', '55006'];
+
+const createLevel = (parent?: Level): Level => ({
+  parent,
+  isOpen: true,
+  hasAdmitted: false,
+  isRolledBack: false,
+  rollbackListeners: [],
+});
+
 /**
  * Creates the levels of a transaction whose statements `query` runs.
  *
  * @param hasCallbacks Whether transactions run in callbacks, so that one which another starts has that one's level.
+ * @param onDrift Receives the log message for an admitted query.
  */
-export function createSavepoints(query: SqlQuery, hasCallbacks: boolean): Savepoints {
-  const root: Level = { parent: undefined, isOpen: true, hasAdmitted: false };
+export function createSavepoints(
+  query: SqlQuery,
+  hasCallbacks: boolean,
+  onDrift: (message: string) => void,
+): Savepoints {
+  const root = createLevel();
+  let unreleased = 0;
   const waiting: Turn[] = [];
   let innermost = root;
   let beginning = 0;
@@ -92,6 +125,7 @@ export function createSavepoints(query: SqlQuery, hasCallbacks: boolean): Savepo
     clearTimeout(idleTimer);
     idleTimer = undefined;
     for (let level = innermost; level !== next.level && level.parent; level = level.parent) level.hasAdmitted = true;
+    if (next.level !== innermost) onDrift(DRIFT.admitted);
     waiting.splice(waiting.indexOf(next), 1);
     isBusy = true;
     next.start();
@@ -128,13 +162,31 @@ export function createSavepoints(query: SqlQuery, hasCallbacks: boolean): Savepo
     return query(text).catch((error) => Promise.reject(isAborted(error) ? error : fail(error)));
   };
 
-  async function rollBack(): Promise<void> {
+  async function rollBack(savepoint: string): Promise<void> {
     try {
-      await control(`rollback to ${SAVEPOINT}`);
-      await control(`release ${SAVEPOINT}`);
+      await control(`rollback to ${savepoint}`);
+      if (savepoint === SAVEPOINT) await control(`release ${savepoint}`);
     } catch (error) {
       fail(error);
     }
+  }
+
+  /** Precedes anything that may set or end another savepoint. */
+  async function releaseQueries(): Promise<void> {
+    if (unreleased === 0) return;
+    unreleased = 0;
+    await control(`release ${FIRST_QUERY}`);
+  }
+
+  async function runAlone<T>(send: () => PromiseLike<T>, sql: string): Promise<T> {
+    if (unreleased >= MAX_UNRELEASED) await releaseQueries();
+    const savepoint = unreleased === 0 ? FIRST_QUERY : NEXT_QUERY;
+    await control(savepoint);
+    unreleased += 1;
+    const result = await execute(send).catch((error) => rollBack(savepoint).then(() => Promise.reject(error)));
+    // `SET TRANSACTION READ ONLY` must end with its query.
+    if (/read[\s_]+only/i.test(sql)) await releaseQueries();
+    return result;
   }
 
   async function execute<T>(send: () => PromiseLike<T>): Promise<T> {
@@ -145,7 +197,9 @@ export function createSavepoints(query: SqlQuery, hasCallbacks: boolean): Savepo
       // The enclosing transaction causes these errors, so code that catches one must not commit without its write.
       if (isConflict(error) || isLockTimeout(error)) fail(error);
       const setsIsolation = sqlStateOf(error) === '25001' && /ISOLATION/.test(`${error} ${memberAt(error, 'cause')}`);
-      throw setsIsolation ? fail(isolationMismatch('another')) : error;
+      if (setsIsolation) throw fail(isolationMismatch('another'));
+      if (CAUSED_BY_TRANSACTION.includes(sqlStateOf(error))) fail(error);
+      throw error;
     }
   }
 
@@ -157,39 +211,39 @@ export function createSavepoints(query: SqlQuery, hasCallbacks: boolean): Savepo
   }
 
   async function enter(modes: string): Promise<Level> {
+    await releaseQueries();
     await requireIsolation(modes);
     await control(SAVEPOINT);
     // PostgreSQL restores the access mode when the savepoint ends.
     if (/read\s+only/i.test(modes)) await control('set transaction read only');
     // At a deeper level, waiting work can belong to an enclosing nested transaction.
     if (innermost === root) for (const turn of waiting) if (turn.kind === 'work') turn.kind = 'unrelated';
-    innermost = { parent: innermost, isOpen: true, hasAdmitted: false };
+    innermost = createLevel(innermost);
     return innermost;
   }
 
   async function leave(level: Level, command: EndCommand): Promise<EndCommand> {
     innermost = level.parent ?? root;
+    // The savepoints of its queries end with it.
+    unreleased = 0;
     try {
       if (command === 'COMMIT') return await control(`release ${SAVEPOINT}`).then(() => command);
     } catch (error) {
       if (!isAborted(error)) throw error;
     }
     if (level.hasAdmitted) throw fail(admittedQueryLost());
-    await rollBack();
+    level.isRolledBack = true;
+    for (const listener of level.rollbackListeners ?? []) listener();
+    await rollBack(SAVEPOINT);
     return 'ROLLBACK';
   }
 
   return {
     root,
     fail,
-    runIn: (level, send) => inTurn(level, () => execute(send)),
-    runAlone: (level, send) =>
-      inTurn(level, async () => {
-        await control(SAVEPOINT);
-        const result = await execute(send).catch((error) => rollBack().then(() => Promise.reject(error)));
-        await control(`release ${SAVEPOINT}`);
-        return result;
-      }),
+    innermost: () => innermost,
+    runIn: (level, send) => inTurn(level, () => releaseQueries().then(() => execute(send))),
+    runAlone: (level, send, sql = '') => inTurn(level, () => runAlone(send, sql)),
     begin(level, modes) {
       beginning += 1;
       return inTurn(level, () => enter(modes), hasCallbacks ? 'unrelated' : 'work').finally(() => {

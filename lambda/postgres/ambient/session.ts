@@ -1,5 +1,5 @@
-import { commandOf, statementsOf } from './commands.ts';
-import { type Context, dispatch, type Query, sendAmbient, sendBound } from './context.ts';
+import { commandOf, statementsOf } from '../transaction/sql-text.ts';
+import { type Context, dispatch, sendAmbient, sendBound, type TextQuery } from './context.ts';
 import type { Level } from './savepoints.ts';
 
 /** Stands in for a connection that a handler checks out. `BEGIN`, `COMMIT` and `ROLLBACK` become a nested transaction. */
@@ -7,7 +7,7 @@ export interface Session<Tx, Result> {
   /** Follows the session into and out of its nested transaction. */
   readonly context: Context<Tx>;
   /** @param outside Sends the query on a real connection, after the event has committed. */
-  send(query: Required<Query<Tx, Result>>, outside: () => Promise<Result>): Promise<Result>;
+  send(query: TextQuery<Tx, Result>, outside: () => Promise<Result>): Promise<Result>;
   /** Waits for the session's queries, and rolls back a transaction that was left open. */
   release(): Promise<void>;
 }

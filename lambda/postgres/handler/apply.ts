@@ -5,6 +5,7 @@ import type { Steps } from '../../process/steps.ts';
 import { createUnitOfWork, encodeResult, type UnitOfWork } from '../../process/unit-of-work.ts';
 import { type Rerun, staleEpoch, type Verdict } from '../../process/verdict.ts';
 import { transactOnce } from '../transaction/retry.ts';
+import type { Observer } from '../transaction/warnings.ts';
 import { checkChange, checkRecord, type SqlAttempt } from './guards.ts';
 import { encodeOutput } from './output.ts';
 import type { SqlWork } from './types.ts';
@@ -32,42 +33,45 @@ export async function applyInTransaction(
 ): Promise<Verdict | Rerun | undefined> {
   const { deps, claim, invocation, deadline } = attempt;
   const { source, eventId } = claim.event;
-  const onOutsideQuery = (warning: string) => deps.telemetry.warn(warning, { source, eventId });
-  const ended = await transactOnce<Verdict | Rerun>(
-    { ...deps, onOutsideQuery },
-    deadline,
-    async ({ store, runHandler }) => {
-      const { order, alsoOnce: preparedName } = phase.unit;
-      const known = { order, alsoOnce: preparedName, isEarly: true };
-      const before = (await checkRecord(attempt, store)) ?? (await checkChange(attempt, store, known));
-      if (before !== undefined) return { end: 'rollback', value: before };
-      const newer = claim.lock && (await store.advanceEpoch(claim.lock.key, claim.lock.epoch));
-      if (newer !== undefined) return { end: 'rollback', value: staleEpoch(newer, phase.steps.recorded()) };
-
-      // The unit of work of `prepare` is closed.
-      const unit = createUnitOfWork(claim, invocation, phase.steps, { ...deps, order });
-      if (phase.name !== undefined) unit.work.alsoOnce(phase.name);
-      const returned = await runHandler(async (tx) => {
-        try {
-          return await phase.run(buildSqlWork(unit.work, tx, claim.event.source === OUTBOX_SOURCE));
-        } finally {
-          onName(unit.alsoOnce);
-          await unit.close();
-        }
-      });
-      const { alsoOnce, messages } = unit;
-      const isNewName = alsoOnce !== undefined && preparedName === undefined;
-      const output = { result: encodeResult(returned), messages, alsoOnce };
-      // This statement fails in an aborted transaction. COMMIT would not: it rolls back and reports no error.
-      const isComplete = await store.completeRecord(attempt.record, encodeOutput(output));
-      if (!isComplete)
-        throw new Permanent('The handler rolled back work.tx. Throw an error instead; Oncehook ends the transaction.');
-      // The early check lets a replayed tie run, in case it is a twin.
-      const after =
-        isNewName || claim.wasCleared === true ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
-      if (after !== undefined) return { end: 'rollback', value: after };
-      return { end: 'commit', value: { kind: 'applied', output } };
+  const observer: Observer = {
+    warn(warning, message) {
+      attempt.warnings.add(warning);
+      deps.telemetry.warn(message, { source, eventId, warning });
     },
-  );
+    followsRollback: () => false,
+    onRollback() {},
+  };
+  const ended = await transactOnce<Verdict | Rerun>({ ...deps, observer }, deadline, async ({ store, runHandler }) => {
+    const { order, alsoOnce: preparedName } = phase.unit;
+    const known = { order, alsoOnce: preparedName, isEarly: true };
+    const before = (await checkRecord(attempt, store)) ?? (await checkChange(attempt, store, known));
+    if (before !== undefined) return { end: 'rollback', value: before };
+    const newer = claim.lock && (await store.advanceEpoch(claim.lock.key, claim.lock.epoch));
+    if (newer !== undefined) return { end: 'rollback', value: staleEpoch(newer, phase.steps.recorded()) };
+
+    // The unit of work of `prepare` is closed.
+    const unit = createUnitOfWork(claim, invocation, phase.steps, { ...deps, order });
+    if (phase.name !== undefined) unit.work.alsoOnce(phase.name);
+    const returned = await runHandler(async (tx) => {
+      try {
+        return await phase.run(buildSqlWork(unit.work, tx, claim.event.source === OUTBOX_SOURCE));
+      } finally {
+        onName(unit.alsoOnce);
+        await unit.close();
+      }
+    });
+    const { alsoOnce, messages } = unit;
+    const isNewName = alsoOnce !== undefined && preparedName === undefined;
+    const output = { result: encodeResult(returned), messages, alsoOnce };
+    // This statement fails in an aborted transaction. COMMIT would not: it rolls back and reports no error.
+    const isComplete = await store.completeRecord(attempt.record, encodeOutput(output, attempt.warnings));
+    if (!isComplete)
+      throw new Permanent('The handler rolled back work.tx. Throw an error instead; Oncehook ends the transaction.');
+    // The early check lets a replayed tie run, in case it is a twin.
+    const after =
+      isNewName || claim.wasCleared === true ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
+    if (after !== undefined) return { end: 'rollback', value: after };
+    return { end: 'commit', value: { kind: 'applied', output } };
+  });
   return ended?.value;
 }

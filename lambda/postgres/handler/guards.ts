@@ -45,7 +45,10 @@ export const inspect = (attempt: SqlAttempt, change: Change = {}): Promise<Verdi
   }));
 
 /** Inserts the event's record, or returns the verdict of the one that exists. */
-export async function checkRecord({ deps, record }: SqlAttempt, store: SqlStore): Promise<Verdict | undefined> {
+export async function checkRecord(
+  { deps, record, warnings }: SqlAttempt,
+  store: SqlStore,
+): Promise<Verdict | undefined> {
   const found = await store.insertRecord(record, expiryOf(deps.clock.now(), deps.window));
   if (found === undefined) return undefined;
   if (found.generation > record.generation) {
@@ -53,7 +56,11 @@ export async function checkRecord({ deps, record }: SqlAttempt, store: SqlStore)
     const message = 'PostgreSQL has a newer record of this event. Give each receiver its own schema.';
     return { kind: 'unavailable', error: namedError('NewerRecord', message) };
   }
-  if (found.output !== undefined) return { kind: 'applied', output: decodeOutput(found.output) };
+  if (found.output !== undefined) {
+    const { warnings: stored = [], ...output } = decodeOutput(found.output);
+    for (const warning of stored) warnings.add(warning);
+    return { kind: 'applied', output };
+  }
   const message =
     "The handler ran COMMIT on work.tx and did not finish. Undo its writes, delete the event's row from oncehook_events, then redrive.";
   return possiblyApplied({ deps }, new Error(message));

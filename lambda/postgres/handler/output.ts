@@ -9,12 +9,13 @@ import { invalidWork } from '../../process/writes.ts';
 export const MAX_MESSAGES_BYTES = 3_500_000;
 
 /** @throws OncehookError `INVALID_WORK` for messages that DynamoDB would reject after PostgreSQL has committed. */
-export function encodeOutput({ result, messages, alsoOnce }: Output): string {
+export function encodeOutput({ result, messages, alsoOnce }: Output, warnings: ReadonlySet<string>): string {
   const bytes = messages.reduce((sum, message) => sum + largestRowBytes(message), 0);
   if (bytes > MAX_MESSAGES_BYTES) {
     throw invalidWork(`work.emit: the messages total ${bytes} bytes; the limit per event is ${MAX_MESSAGES_BYTES}`);
   }
-  return JSON.stringify({ result, messages, alsoOnce }, function (this: Record<string, unknown>, key, value: unknown) {
+  const stored = { result, messages, alsoOnce, warnings: warnings.size === 0 ? undefined : [...warnings] };
+  return JSON.stringify(stored, function (this: Record<string, unknown>, key, value: unknown) {
     // `value` has already been through Buffer's toJSON.
     const original = this[key];
     return original instanceof Uint8Array ? { base64: Buffer.from(original).toString('base64') } : value;
@@ -22,5 +23,5 @@ export function encodeOutput({ result, messages, alsoOnce }: Output): string {
 }
 
 /** A user's field named `base64` is not mistaken for bytes: in an attribute value it holds an object, never a string. */
-export const decodeOutput = (text: string): Output =>
+export const decodeOutput = (text: string): Output & { readonly warnings?: readonly string[] } =>
   JSON.parse(text, (_key, value) => (typeof value?.base64 === 'string' ? Buffer.from(value.base64, 'base64') : value));

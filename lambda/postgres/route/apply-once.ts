@@ -12,6 +12,8 @@ import { minGapToReplace } from '../../core/forward/record-life.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
 import { PRUNE_BATCH } from '../transaction/tables.ts';
+import { warningsIn } from '../transaction/warnings.ts';
+import type { RouteReport } from './report.ts';
 import { misconfigured, type RouteLog, respond } from './responses.ts';
 
 /** What a route needs from its process. */
@@ -19,8 +21,15 @@ export interface RouteDeps extends TransactionDeps {
   readonly log: RouteLog;
 }
 
-/** Identifies the records that routes may prune. It is a valid output for a SQL handler that takes over the rule. */
-const ROUTE_OUTPUT = '{"messages":[],"route":1}';
+/** Identifies the records that routes may prune. */
+const OUTPUT_PREFIX = '{"messages":[],"route":1';
+
+/** Keeps the warnings, in case the response is lost. It is a valid output for a SQL handler that takes over the rule. */
+const encodeOutput = (warnings: ReadonlySet<string>): string =>
+  `${OUTPUT_PREFIX}${warnings.size === 0 ? '' : `,"warnings":${JSON.stringify([...warnings])}`}}`;
+
+const EARLY_RESPONSE_WARNING =
+  'The route responded with 202, so its writes so far were committed although it may still be working. Respond only when the work is done.';
 
 /**
  * Runs the route in a transaction, unless the event is already recorded.
@@ -28,7 +37,7 @@ const ROUTE_OUTPUT = '{"messages":[],"route":1}';
  * @throws the route's response if it is not a 2xx, which stops the route's remaining queries like any other error.
  */
 export function applyOnce(
-  deps: RouteDeps,
+  deps: RouteDeps & { readonly observer: RouteReport },
   attempt: ForwardedAttempt,
   shouldPrune: boolean,
   run: () => Promise<Response>,
@@ -42,23 +51,25 @@ export function applyOnce(
     const response = await transaction.runHandler(async () => {
       const returned = await run();
       if (!returned.ok) throw respond({ kind: 'rolled-back' }, returned);
+      if (returned.status === 202) transaction.warn('early-response', EARLY_RESPONSE_WARNING);
       return respond({ kind: 'applied' }, returned);
     });
-    if (await transaction.store.completeRecord(attempt, ROUTE_OUTPUT)) return { end: 'commit', value: response };
+    const output = encodeOutput(deps.observer.warnings);
+    if (await transaction.store.completeRecord(attempt, output)) return { end: 'commit', value: response };
     return { end: 'rollback', value: misconfigured(deps.log, 'incomplete-record') };
   });
 }
 
 /** Inserts the record and advances the epoch. Returns a response if the route must not run. */
 async function admit(
-  { log, clock }: RouteDeps,
+  { log, clock, observer }: RouteDeps & { readonly observer: RouteReport },
   { store, isAmbient }: OpenTransaction,
   attempt: ForwardedAttempt,
   shouldPrune: boolean,
 ): Promise<Response | undefined> {
   if (!isAmbient) return misconfigured(log, 'not-ambient');
   const prune = {
-    output: ROUTE_OUTPUT,
+    output: OUTPUT_PREFIX,
     expiredBy: toEpochSeconds(epochMs(clock.now() - CLOCK_SKEW)),
     limit: PRUNE_BATCH,
   };
@@ -71,7 +82,9 @@ async function admit(
   if (record !== undefined) {
     // A newer record proves an ordinary event, but not that a replay ran.
     if (minGap === undefined && record.generation > attempt.generation) return misconfigured(log, 'newer-record');
-    return record.output === undefined ? misconfigured(log, 'incomplete-record') : respond({ kind: 'already-applied' });
+    if (record.output === undefined) return misconfigured(log, 'incomplete-record');
+    for (const warning of warningsIn(record.output)) observer.warnings.add(warning);
+    return respond({ kind: 'already-applied' });
   }
   const epoch = attempt.lock && (await store.advanceEpoch(attempt.lock.key, attempt.lock.epoch));
   return epoch === undefined ? undefined : respond({ kind: 'lower-epoch', epoch });

@@ -5,9 +5,9 @@
 
 import { verifyForwardHeader } from '../../core/forward/forward-header.ts';
 import { between, milliseconds, seconds } from '../../core/time.ts';
-import { LATE_QUERY_WARNING } from '../transaction/body.ts';
 import { applyOnce, type RouteDeps } from './apply-once.ts';
 import type { RouteSettings } from './options.ts';
+import { createReporter } from './report.ts';
 import { misconfigured, respond, respondToError } from './responses.ts';
 import { releaseSlot, takeSlot } from './slots.ts';
 
@@ -36,13 +36,7 @@ export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteP
   const { secret, allowDirect, maxConcurrency } = settings;
   const { log, clock } = deps;
   let transactions = 0;
-  let hasLateQueries = false;
-  const onOutsideQuery = (warning: string): void => {
-    // Work after the response is often deliberate, so it is not logged for every event.
-    if (warning === LATE_QUERY_WARNING && hasLateQueries) return;
-    hasLateQueries ||= warning === LATE_QUERY_WARNING;
-    log.warn(`Oncehook db.route: ${warning}`);
-  };
+  const startReport = createReporter(log);
 
   return async (call) => {
     if (secret.length === 0) return misconfigured(log, 'no-secret');
@@ -61,12 +55,12 @@ export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteP
     if (!(await takeSlot(maxConcurrency, wait))) return respond({ kind: 'busy' });
     const shouldPrune = transactions % REQUESTS_PER_PRUNE === 0;
     transactions += 1;
+    const observer = startReport(verdict.attempt);
     try {
-      return await applyOnce({ ...deps, onOutsideQuery }, verdict.attempt, shouldPrune, call.run);
+      return observer.addTo(await applyOnce({ ...deps, observer }, verdict.attempt, shouldPrune, call.run));
     } catch (error) {
-      return error instanceof Response && !error.ok
-        ? respond({ kind: 'rolled-back' }, error)
-        : respondToError(log, error);
+      const isResponse = error instanceof Response && !error.ok;
+      return observer.addTo(isResponse ? respond({ kind: 'rolled-back' }, error) : respondToError(log, error));
     } finally {
       releaseSlot();
     }

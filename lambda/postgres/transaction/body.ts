@@ -7,6 +7,7 @@
 import { findAmbient } from './ambient-registry.ts';
 import type { Connection } from './connection.ts';
 import type { SqlQuery } from './database.ts';
+import { createEffects } from './effects.ts';
 import {
   isAborted,
   isConflict,
@@ -18,12 +19,15 @@ import {
 } from './errors.ts';
 import { runAs, type Scope } from './scope.ts';
 import { createSqlStore, type SqlStore } from './tables.ts';
+import { LATE_QUERY_WARNING, type Warn } from './warnings.ts';
 
 /** What the body of a transaction works with. */
 export interface OpenTransaction {
   readonly store: SqlStore;
   /** Whether an ambient client joins the transaction during `runHandler`. */
   readonly isAmbient: boolean;
+  /** Raises a warning, unless it is ignored. */
+  readonly warn: Warn;
   /** Runs user code with the library's transaction object. A timeout in here is the handler's failure. */
   runHandler<T>(run: (tx: unknown) => Promise<T>): Promise<T>;
 }
@@ -40,10 +44,6 @@ export type Body<T> = (transaction: OpenTransaction) => Promise<Ending<T>>;
 /** Thrown to rerun a transaction whose handler changed the role, this time restoring it. */
 export const ROLE_CHANGED: Error = new Error('the handler changed the role');
 
-/** The warning for an ambient query that starts after its handler has returned. */
-export const LATE_QUERY_WARNING =
-  "A query ran after the event's transaction had committed, so it is not retried if it fails or the process stops. Await the work that must not be lost, instead of leaving it to after(), waitUntil() or an unawaited promise.";
-
 const READ_ONLY = '25006';
 const NO_PRIVILEGE = '42501';
 
@@ -51,6 +51,9 @@ const NO_PRIVILEGE = '42501';
 export interface Run {
   readonly connection: Connection;
   readonly scope: Scope;
+  readonly warn: Warn;
+  /** Whether an earlier run of the handler wrote, and was rolled back. */
+  readonly followsRollback: boolean;
   /** @throws once the deadline has passed. */
   requireLease(): void;
   /** Closes the connection and drops the pool, so that the next transaction connects again. */
@@ -63,7 +66,7 @@ export interface Run {
  * @returns the body's ending, and the transaction's ID if its commit must be verified.
  */
 export async function runBody<T>(
-  { connection, scope, requireLease, reconnect }: Run,
+  { connection, scope, warn, followsRollback, requireLease, reconnect }: Run,
   tx: unknown,
   send: SqlQuery,
   body: Body<T>,
@@ -99,6 +102,8 @@ export async function runBody<T>(
   const select = async (expression: string) => (await ownQuery(`select ${expression} as value`))[0]?.['value'];
 
   const isTestDatabase = connection.availability() === undefined;
+  const effects = createEffects(query, warn, isTestDatabase);
+  scope.effects = effects;
   const runAmbient = findAmbient({
     tx,
     query,
@@ -111,6 +116,7 @@ export async function runBody<T>(
   const runHandler: OpenTransaction['runHandler'] = async (handler) => {
     if (!scope.isTracked) transactionId = await select('txid_current()::text');
     const role = restoresRole ? await select("current_setting('role')") : undefined;
+    if (runAmbient !== undefined) await connection.revealAdaptedClient();
     requireLease();
     scope.enter('handler');
     const value = await runAs({ handler: scope }, () => runAmbient?.(handler) ?? handler(tx))
@@ -120,11 +126,17 @@ export async function runBody<T>(
     scope.enter('store');
     if (role !== undefined) await ownQuery("select set_config('role', $1, true)", [role]);
     followsHandler = true;
-    return value;
+    const fault = effects.judge(followsRollback);
+    if (fault === undefined) return value;
+    // A lost connection or an aborted transaction is the better explanation.
+    await select("''");
+    throw fault;
   };
 
+  let isCommitting = false;
   try {
     const ending = await body({
+      warn,
       store: createSqlStore(ownQuery, connection.schema),
       isAmbient: runAmbient !== undefined,
       runHandler,
@@ -133,11 +145,14 @@ export async function runBody<T>(
     await statements.seal();
     // Any statement fails in an aborted transaction. COMMIT does not, and Prisma hides its result.
     if (followsHandler && statements.lastError() !== undefined) await select("''");
+    await effects.locks.beforeCommit().catch((error) => Promise.reject(translate(error)));
     // Once the lease is over, the event may have been parked as not applied, or its record pruned.
     requireLease();
+    isCommitting = true;
     return { ...ending, transactionId };
   } finally {
     await statements.close();
+    if (!isCommitting) await effects.locks.beforeRollback().catch(reconnect);
   }
 }
 

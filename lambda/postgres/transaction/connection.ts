@@ -2,6 +2,7 @@ import { UserError } from '../../core/user-error.ts';
 import { type Availability, createAvailability } from './availability.ts';
 import type { Database } from './database.ts';
 import { buildSchemaStatements, quoteSchema } from './schema.ts';
+import type { SqlWarning } from './warnings.ts';
 
 /** The user's database, opened on first use and kept for the life of the function instance. */
 export interface Connection {
@@ -9,6 +10,7 @@ export interface Connection {
   readonly schema: string;
   /** Set once a handler has switched to a role that cannot use Oncehook's tables. Costs two statements per run. */
   restoresRole: boolean;
+  readonly ignoreWarnings: readonly SqlWarning[];
   /** Absent for a test database, which has no connection limit and is never skipped. */
   availability(): Availability | undefined;
   open(): Promise<Database<unknown>>;
@@ -20,6 +22,18 @@ export interface Connection {
   /** The statements that follow `BEGIN`. */
   setup(timeoutMs: number): readonly string[];
   override(database: Database<unknown>): Promise<() => void>;
+  /**
+   * With a test database, creates the real adapter without using it. That shows which ambient client would join the
+   * transaction in production, so that a test reports the others. Never rejects.
+   */
+  revealAdaptedClient(): Promise<unknown> | undefined;
+}
+
+/** The validated options of `postgres()`. */
+interface ConnectionOptions {
+  readonly schema: string;
+  readonly isolation: string | undefined;
+  readonly ignoreWarnings?: readonly SqlWarning[];
 }
 
 /** Generous, because PGlite starts during its first transaction. */
@@ -28,15 +42,25 @@ const DDL_TIMEOUT_MS = 60_000;
 /** Creates the connection state behind one `postgres()` call. */
 export function createConnection(
   connect: () => Database<unknown> | Promise<Database<unknown>>,
-  { schema, isolation }: { readonly schema: string; readonly isolation: string | undefined },
+  { schema, isolation, ignoreWarnings = [] }: ConnectionOptions,
 ): Connection {
   let opened: Promise<Database<unknown>> | undefined;
   let testDatabase: Promise<Database<unknown>> | undefined;
+  let revealed: Promise<unknown> | undefined;
   const availability = createAvailability();
   const level = isolation === undefined ? [] : [`set transaction isolation level ${isolation}`];
   return {
     schema: quoteSchema(schema),
     restoresRole: false,
+    ignoreWarnings,
+    revealAdaptedClient() {
+      // It fails if it needs a secret that the test lacks, which shows that it creates a client of its own.
+      if (testDatabase !== undefined)
+        revealed ??= Promise.resolve()
+          .then(connect)
+          .catch(() => {});
+      return revealed;
+    },
     availability: () => (testDatabase === undefined ? availability : undefined),
     open() {
       if (testDatabase !== undefined) return testDatabase;

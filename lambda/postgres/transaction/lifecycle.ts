@@ -5,17 +5,19 @@
 import { deferred } from '../../core/deferred.ts';
 import type { Clock } from '../../core/ports.ts';
 import { between, type EpochMs } from '../../core/time.ts';
+import { runCallbacks } from './after-commit.ts';
 import { type Body, runBody } from './body.ts';
 import type { Connection } from './connection.ts';
 import type { Database, SqlQuery } from './database.ts';
 import { isConflict, isLockTimeout, namedError, toCommitError, toUnavailable, transactionAborted } from './errors.ts';
 import { createScope, runAs } from './scope.ts';
+import type { Observer, Warn } from './warnings.ts';
 
 export interface RunDeps {
   readonly connection: Connection;
   readonly clock: Clock;
-  /** Called when a handler's query runs outside the transaction, once for each kind of warning. */
-  readonly onOutsideQuery?: (warning: string) => void;
+  /** Absent for a transaction that runs no handler. */
+  readonly observer?: Observer;
 }
 
 /** Lambda's longest timeout. Under a debugger the deadline can be beyond the range of timers and server settings. */
@@ -36,13 +38,19 @@ const handlerTimeout = (): Error =>
  * @returns `not-begun`, with the driver's error, if connecting or `BEGIN` failed before the deadline.
  */
 export async function runTransaction<T>(
-  { connection, clock, onOutsideQuery }: RunDeps,
+  { connection, clock, observer }: RunDeps,
   deadline: EpochMs,
   body: Body<T>,
 ): Promise<{ readonly kind: 'done'; readonly value: T } | { readonly kind: 'not-begun'; readonly error: unknown }> {
   const timeoutMs = Math.min(MAX_TIMEOUT_MS, Math.floor(between(clock.now(), deadline)));
   if (timeoutMs <= 0) throw handlerTimeout();
-  const scope = createScope(onOutsideQuery);
+  const scope = createScope();
+  const logged = new Set<string>();
+  const warn: Warn = (warning, message) => {
+    if (!logged.has(message) && !connection.ignoreWarnings.includes(warning)) observer?.warn(warning, message);
+    logged.add(message);
+  };
+  const followsRollback = observer?.followsRollback() ?? false;
   const opened = connection.open();
   const requireLease = (): void => {
     if (scope.phase === 'ended' || clock.now() >= deadline) throw handlerTimeout();
@@ -70,7 +78,12 @@ export async function runTransaction<T>(
     if (scope.phase === 'ended') throw ROLLBACK;
     scope.enter('store');
     try {
-      seen.ending = await runBody({ connection, scope, requireLease, reconnect }, tx, query, body);
+      seen.ending = await runBody(
+        { connection, scope, warn, followsRollback, requireLease, reconnect },
+        tx,
+        query,
+        body,
+      );
     } catch (error) {
       seen.failure = { error };
     }
@@ -101,8 +114,12 @@ export async function runTransaction<T>(
     throw seen.ending === undefined ? toUnavailable(error) : toCommitError(error);
   } finally {
     scope.end(isCommitted);
+    if (!isCommitted && (scope.effects?.writes() ?? 0) > 0) observer?.onRollback();
     wait?.end();
     clearTimeout(timer);
+  }
+  if (isCommitted && scope.effects !== undefined) {
+    await runCallbacks(scope.effects, Math.min(MAX_TIMEOUT_MS, Math.max(0, between(clock.now(), deadline))));
   }
   if (seen.ending === undefined) throw toUnavailable(new Error('the adapter did not run the transaction'));
   return { kind: 'done', value: seen.ending.value };

@@ -29,6 +29,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Deferred, deferred } from '../../core/deferred.ts';
 import { unwrap } from './ambient-registry.ts';
+import type { Effects } from './effects.ts';
 import { createStatements, type Statements, type Track } from './statement-tracker.ts';
 
 /** One run of a transaction. */
@@ -49,15 +50,16 @@ export interface Scope {
   readonly committed: Deferred<boolean>;
   /** The client that was passed to the adapter, unwrapped if it is ambient. */
   adapted: object | undefined;
-  /** Reports a query of the handler that is not part of the transaction. A repeated warning is dropped. */
-  warn(warning: string): void;
+  /** Set once the transaction has begun. Release 0.2.0, which can share a process with this one, never sets it. */
+  effects: Effects | undefined;
+  /** Reports a query of the handler that is not part of the transaction. */
+  warn(message: string): void;
   /** Closes the transaction's connection, unless it is back in its pool. */
   disconnect: (() => void) | undefined;
 }
 
 /** Creates the scope of a transaction that has not begun. */
-export function createScope(onOutsideQuery?: (warning: string) => void): Scope {
-  const warned = new Set<string>();
+export function createScope(): Scope {
   let phase: Scope['phase'] = 'begin';
   return {
     get phase() {
@@ -78,15 +80,23 @@ export function createScope(onOutsideQuery?: (warning: string) => void): Scope {
     handlerEnded: deferred(),
     committed: deferred(),
     adapted: undefined,
-    warn(warning) {
-      if (!warned.has(warning)) onOutsideQuery?.(warning);
-      warned.add(warning);
+    effects: undefined,
+    warn(message) {
+      this.effects?.warn('outside-query', message);
     },
     disconnect: undefined,
   };
 }
 
-type Caller = { readonly own?: Scope; readonly handler?: Scope };
+/** One call of `outsideTransaction`. */
+export interface Outside {
+  /** Its connections or queries, any of which may be waiting for a lock while it is running. */
+  readonly waits: Set<{ isRunning(): boolean }>;
+  /** Rejects the call, without waiting for its function. */
+  fail(error: Error): void;
+}
+
+type Caller = { readonly own?: Scope; readonly handler?: Scope; readonly outside?: Outside };
 
 /** Global, because Next.js can load this module twice for one cached client. */
 const KEY: unique symbol = Symbol.for('oncehook.sqlScope');
@@ -103,23 +113,26 @@ export const ownScope = (): Scope | undefined => storage.getStore()?.own;
 /** The transaction whose handler started the current call. It may have ended. */
 export const handlerScope = (): Scope | undefined => storage.getStore()?.handler;
 
+/** The call of `outsideTransaction` that started the current call. */
+export const currentOutside = (): Outside | undefined => storage.getStore()?.outside;
+
 /**
  * Registers an adapter's client with the transaction that is about to begin.
  *
- * @returns `track`, which the adapter wraps around each statement of the handler, and `trackUnlessOwn`, for a library
- * that sends Oncehook's statements the same way.
+ * @returns `trackUnlessOwn`, which the adapter wraps around each statement. It leaves out those of Oncehook, and those of
+ * a user's wrapper around the adapter, which may follow the handler.
  */
 export function joinScope(
   client: unknown,
   isTracked = true,
   adapted: object = Object(client),
-): { readonly track: Track; readonly trackUnlessOwn: Track } {
+): { readonly trackUnlessOwn: Track } {
   const scope = ownScope() ?? createScope();
   scope.clients.add(unwrap(Object(client)));
   scope.adapted = adapted;
   scope.isTracked = isTracked;
   // A user's wrapper may call the adapter again after a failed COMMIT.
-  scope.statements = createStatements();
+  scope.statements = createStatements((send, sql = '') => scope.effects?.watch(send, sql) ?? send());
   const { track } = scope.statements;
-  return { track, trackUnlessOwn: (send) => (ownScope() === scope ? send() : track(send)) };
+  return { trackUnlessOwn: (send, sql) => (ownScope() === scope ? send() : track(send, sql)) };
 }

@@ -11,8 +11,8 @@ import { isAborted, namedError, sqlStateOf } from './errors.ts';
 // Captured at import, before a user's test can install fake timers.
 const { setImmediate: nextTurn } = timers;
 
-/** Sends one statement of the handler. */
-export type Track = <T>(send: () => Promise<T>) => Promise<T>;
+/** Sends one statement of the handler. `sql` is its text, or only its verb if the library generates the text later. */
+export type Track = <T>(send: () => Promise<T>, sql?: string) => Promise<T>;
 
 /** The handler's statements in one transaction. */
 export interface Statements {
@@ -30,8 +30,8 @@ export interface Statements {
   close(): Promise<void>;
 }
 
-/** Creates the tracker for one transaction. */
-export function createStatements(): Statements {
+/** Creates the tracker for one transaction. It sends each statement through `watch`. */
+export function createStatements(watch: Track = (send) => send()): Statements {
   const running = new Set<Promise<void>>();
   // `returning` lasts until the next turn of the event loop, because a library may start a statement asynchronously.
   let state: 'open' | 'returning' | 'returned' | 'closed' = 'open';
@@ -54,11 +54,11 @@ export function createStatements(): Statements {
   };
   return {
     lastError: () => lastError,
-    track(send) {
+    track(send, sql) {
       if (state === 'closed') throw new Error(`work.tx was used after its transaction ended. ${AWAIT_ADVICE}`);
       // Created here, so that its stack points to the query.
       if (state === 'returned') unawaited ??= namedError('UnawaitedQuery', UNAWAITED);
-      const sent = send();
+      const sent = watch(send, sql);
       const onSettled = (): void => {
         running.delete(settled);
         settledCount += 1;

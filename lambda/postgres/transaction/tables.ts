@@ -24,7 +24,7 @@ export interface StoredRecord {
   readonly output: string | undefined;
 }
 
-/** Selects the oldest records that have this output and have expired, also on the server's clock. */
+/** Selects the oldest records whose output starts with `output` and that have expired, also on the server's clock. */
 export interface ExpiredRecords {
   readonly output: string;
   readonly expiredBy: EpochSeconds;
@@ -92,7 +92,7 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
   // Part of the first statement, so that the check costs no round trip.
   const version = `array(select version from ${schema}.oncehook_versions)::text as versions`;
   const withPruning = `with pruned as (delete from ${events} where key = any(array(
-    select key from ${events} where key <> $1 and output = $4 and expires_at < least(now(), to_timestamp($5::float8))
+    select key from ${events} where key <> $1 and starts_with(output, $4) and expires_at < least(now(), to_timestamp($5::float8))
     order by expires_at limit $6::bigint for update skip locked
   ))) `;
   return {

@@ -80,11 +80,14 @@ it('parks an event whose SQL handler is called from a DynamoDB handler', async (
 it('stores messages up to the limit and not one byte more', () => {
   const empty = { id: 'a#b#1', topic: 't', group: undefined, payload: '' };
   const encode = (bytes: number) => () =>
-    encodeOutput({
-      result: undefined,
-      alsoOnce: undefined,
-      messages: [{ ...empty, payload: '1'.repeat(bytes - largestRowBytes(empty)) }],
-    });
+    encodeOutput(
+      {
+        result: undefined,
+        alsoOnce: undefined,
+        messages: [{ ...empty, payload: '1'.repeat(bytes - largestRowBytes(empty)) }],
+      },
+      new Set(),
+    );
 
   expect(encode(MAX_MESSAGES_BYTES)).not.toThrow();
   expect(encode(MAX_MESSAGES_BYTES + 1)).toThrow('limit per event');

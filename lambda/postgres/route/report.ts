@@ -1,0 +1,38 @@
+/** Collects what a route did that the event should know, for the application's log and the response's headers. */
+import type { ForwardedAttempt } from '../../core/forward/forward-header.ts';
+import { encodeRouteWarnings, ROUTE_WARNINGS_HEADER } from '../../core/forward/route-warnings.ts';
+import { LATE_QUERY_WARNING, type Observer } from '../transaction/warnings.ts';
+import type { RouteLog } from './responses.ts';
+
+/** The report on one request. */
+export interface RouteReport extends Observer {
+  readonly warnings: Set<string>;
+  /** Adds the report to a response of `respond`, whose headers can be changed. */
+  addTo(response: Response): Response;
+}
+
+/** Returns the function that starts the report on each request to one route. */
+export function createReporter(log: RouteLog): (attempt: ForwardedAttempt) => RouteReport {
+  let hasLateQueries = false;
+  return (_attempt) => {
+    const warnings = new Set<string>();
+    return {
+      warnings,
+      warn(warning, message) {
+        warnings.add(warning);
+        // Work after the response is often deliberate, so it is not logged for every event.
+        if (message === LATE_QUERY_WARNING && hasLateQueries) return;
+        hasLateQueries ||= message === LATE_QUERY_WARNING;
+        log.warn(`Oncehook db.route: ${warning}: ${message}`);
+      },
+      followsRollback: () => false,
+      onRollback() {},
+      addTo(response) {
+        // The route may return another service's response, headers included.
+        response.headers.delete(ROUTE_WARNINGS_HEADER);
+        if (warnings.size > 0) response.headers.set(ROUTE_WARNINGS_HEADER, encodeRouteWarnings(warnings));
+        return response;
+      },
+    };
+  };
+}

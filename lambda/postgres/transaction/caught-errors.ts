@@ -1,0 +1,51 @@
+/**
+ * Decides what a failed statement means for an event whose handler then succeeded, and so must have caught the error.
+ *
+ * A savepoint makes committing possible after any error. It is right only if the error was about the handler's data:
+ * after a fault of the server, a catch-all would turn a write that a retry could make into one that is lost.
+ */
+import { isAborted, sqlStateOf } from './errors.ts';
+
+/** Data exceptions, constraint violations and PL/pgSQL's `RAISE`. */
+const DATA = /^(22|23|P0)/;
+
+/** Connection, resource, operator, system and internal errors. */
+const SERVER_FAULT = /^(08|53|57|58|XX)/;
+
+const QUERY_CANCELED = '57014';
+
+/**
+ * Prisma's codes for invalid values, violated constraints and missing records.
+ * @see https://www.prisma.io/docs/orm/reference/error-reference#error-codes
+ */
+const PRISMA_DATA = /^P20(0\d|1[1-9]|2[0359]|33)$/;
+
+/** A missing table or column. */
+const PRISMA_SCHEMA = /^P202[12]$/;
+
+/** What a caught error does to the event. */
+export type CaughtVerdict = 'commit' | 'warn' | 'roll-back';
+
+/** @param hasOwnTimeout Whether the handler set `statement_timeout`, and so expects statements to be canceled. */
+export function judgeCaught(error: unknown, hasOwnTimeout: boolean): CaughtVerdict {
+  const state = sqlStateOf(error);
+  // An aborted transaction repeats an earlier error, which was judged then.
+  if (DATA.test(state) || isAborted(error)) return 'commit';
+  if (state === QUERY_CANCELED && hasOwnTimeout) return 'warn';
+  if (state !== '') return SERVER_FAULT.test(state) ? 'roll-back' : 'warn';
+
+  const { name, code, cause, clientVersion } = Object(error);
+  if (clientVersion !== undefined) {
+    if (PRISMA_DATA.test(code) || name === 'PrismaClientValidationError') return 'commit';
+    return PRISMA_SCHEMA.test(code) ? 'warn' : 'roll-back';
+  }
+  // A driver throws this for a value that it cannot serialize, before it sends anything.
+  return name === 'TypeError' || Object(cause).name === 'TypeError' ? 'commit' : 'warn';
+}
+
+/** Identifies an error for the log without its message, which can quote data. */
+export function identifyError(error: unknown): string {
+  const state = sqlStateOf(error);
+  const { name = 'an unknown error', code } = Object(error);
+  return state === '' ? String(/^P\d{4}$/.test(code) ? code : name) : `SQLSTATE ${state}`;
+}

@@ -1,0 +1,100 @@
+/** Watches a handler's statements on any adapter, for what its transaction does to their meaning. */
+import { type AdvisoryLocks, createAdvisoryLocks } from './advisory-locks.ts';
+import { identifyError, judgeCaught } from './caught-errors.ts';
+import type { SqlQuery } from './database.ts';
+import { namedError } from './errors.ts';
+import { isWrite, localSettingsOf, statementsOf } from './sql-text.ts';
+import type { Warn } from './warnings.ts';
+
+/** A function that was passed to `afterCommit`. */
+export interface Callback {
+  readonly run: () => unknown;
+  /** Set when the nested transaction in which it was registered rolls back. */
+  isDropped: boolean;
+}
+
+/** What the handler has done in one transaction. */
+export interface Effects {
+  readonly warn: Warn;
+  /** Runs one of Oncehook's own statements in the transaction. */
+  readonly query: SqlQuery;
+  /** Whether the transaction is on a database that a test put in place of the real one. */
+  readonly isTest: boolean;
+  readonly locks: AdvisoryLocks;
+  /** In the order of registration. */
+  readonly callbacks: Callback[];
+  /** Set by an ambient client, whose nested transactions do not send savepoints through `watch`. */
+  onCallback: ((callback: Callback) => void) | undefined;
+  /** How many of the handler's queries have written. */
+  writes(): number;
+  /** Sends one query of the handler. */
+  watch<T>(send: () => Promise<T>, sql: string): Promise<T>;
+  /** Call when the handler has succeeded. Raises its warnings, and returns an error if it must not commit. */
+  judge(followsRollback: boolean): Error | undefined;
+}
+
+const WROTE_NOTHING_WARNING =
+  "An earlier attempt's writes were rolled back, and this one wrote nothing. If a duplicate check outside PostgreSQL skipped the event, set its marker in afterCommit().";
+
+/** Creates the record for a transaction that has begun. */
+export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Effects {
+  const locks = createAdvisoryLocks(query, warn);
+  const callbacks: Callback[] = [];
+  // The handler's own savepoints, each with the number of callbacks that preceded it.
+  const savepoints: { readonly name: string; readonly callbacks: number }[] = [];
+  const caught: { warn?: string; 'roll-back'?: string; commit?: string } = {};
+  let hasOwnTimeout = false;
+  let writes = 0;
+
+  const followSavepoints = (sql: string): void => {
+    const [, command, name = ''] = /^\s*(savepoint|release|rollback\b.*?\bto)\b.*?(\w+)\W*$/s.exec(sql) ?? [];
+    if (command === 'savepoint') savepoints.push({ name, callbacks: callbacks.length });
+    if (command === 'savepoint' || command === undefined) return;
+    const index = savepoints.findLastIndex((savepoint) => savepoint.name === name);
+    if (index < 0) return;
+    if (command !== 'release') callbacks.splice(savepoints[index]?.callbacks ?? 0);
+    savepoints.splice(command === 'release' ? index : index + 1);
+  };
+
+  return {
+    warn,
+    query,
+    isTest,
+    locks,
+    callbacks,
+    onCallback: undefined,
+    writes: () => writes,
+    watch(send, sql) {
+      const statements = statementsOf(sql);
+      hasOwnTimeout ||= setsTimeout(sql, statements);
+      const sent = locks.beforeSend(statements)?.then(send) ?? send();
+      sent.then(
+        () => {
+          if (statements.some(isWrite)) writes += 1;
+          // The original text, because a savepoint's name may be quoted.
+          if (statements.length === 1) followSavepoints(sql.toLowerCase());
+        },
+        (error) => {
+          caught[judgeCaught(error, hasOwnTimeout)] ??= identifyError(error);
+        },
+      );
+      return sent;
+    },
+    judge(followsRollback) {
+      if (caught['roll-back'] !== undefined) {
+        const message = `The code caught ${caught['roll-back']}, a failure of the database that a retry may not repeat. The transaction was rolled back, so that the failed query's write is not lost.`;
+        return namedError('CaughtDatabaseError', message);
+      }
+      if (caught.warn !== undefined) {
+        warn('caught-error', `The code caught ${caught.warn} and continued, so that query's write may be missing.`);
+      }
+      if (followsRollback && writes === 0) warn('retry-wrote-nothing', WROTE_NOTHING_WARNING);
+      return undefined;
+    },
+  };
+}
+
+/** The name in `set_config($1, …)` cannot be seen, so it may be the timeout. */
+const setsTimeout = (sql: string, statements: readonly string[]): boolean =>
+  statements.some((statement) => /^set\b|\bset_config\b/.test(statement)) &&
+  (/statement_timeout/i.test(sql) || localSettingsOf(sql).includes('$'));
