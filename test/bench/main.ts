@@ -13,6 +13,7 @@ import { startAwsStub } from './aws-stub.ts';
 import { measureBaseline } from './baseline.ts';
 import { measureColdStarts } from './cold-starts.ts';
 import { SECRET } from './events.ts';
+import { measureForwardOrder } from './forward-order.ts';
 import { LENGTHS, measureLongLists } from './long-lists.ts';
 import { measureOneAccount } from './one-account.ts';
 import { measureOneKey } from './one-key.ts';
@@ -118,6 +119,12 @@ for (const [count, requests, time] of [
   row('requests per event', requests, onlyOurs(requestsPerEvent.toFixed(1)));
   row('time ÷ serial time', time, onlyOurs(timesSerial.toFixed(1)));
 }
+
+row(
+  'requests to DynamoDB for a forwarded event: plain / with `order` / with a scope',
+  '2 / ≤ 5 / ≤ 5',
+  onlyOurs((await measureForwardOrder()).join(' / ')),
+);
 
 const { guarded, conditional } = await measureReadThenWrite(READERS);
 const times = `${guarded.seconds.toFixed(1)} s ÷ ${conditional.seconds.toFixed(1)} s`;

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { hours, seconds } from '../../../lambda/core/time.ts';
+import { hours, milliseconds, seconds } from '../../../lambda/core/time.ts';
+import { mayStillRun } from '../../../lambda/forward/response-verdict.ts';
 import { type Hooks, svix } from '../../../lambda/oncehook.ts';
 import type { Respond } from '../../support/route-server.ts';
 import { aForwarder, attemptOf, failing } from './a-forwarder.ts';
@@ -186,4 +187,17 @@ describe('with serialize', () => {
 
     expect(requests).toHaveLength(isHeld ? 1 : 2);
   });
+});
+
+it.each([
+  [502, 999, {}, false],
+  [502, 1000, {}, true],
+  [503, 999, {}, false],
+  [503, 30_000, {}, true],
+  [503, 30_000, marked('busy'), false],
+  [500, 30_000, {}, false],
+])('after a %i that took %i ms with %j, the route may still be running: %s', (status, ms, headers, expected) => {
+  const response = { kind: 'answered', status, retryAfter: undefined, headers, duration: milliseconds(ms) } as const;
+
+  expect(mayStillRun(response)).toBe(expected);
 });

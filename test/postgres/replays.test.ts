@@ -1,0 +1,199 @@
+/** Which forwarded requests replace the record of `db.route`. */
+import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
+import { Pool } from 'pg';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { days } from '../../lambda/core/time.ts';
+import { defineSources, type EventRule, forward, hmac } from '../../lambda/oncehook.ts';
+import * as currentPostgres from '../../lambda/postgres.ts';
+import { testReceiver } from '../../packages/local/testing.ts';
+import { forwardAsPrevious, previousPostgres } from '../compat/peers/previous-release.ts';
+import { startRoute } from '../support/route-server.ts';
+import { aHistory } from '../unit/history/a-history.ts';
+import { SHOP } from '../unit/receive/a-receiver.ts';
+import { anApplication } from './ambient/application.ts';
+import { PG } from './ambient/clients.ts';
+import { useServers } from './support/conformance.ts';
+import { resetDatabase, runSql } from './support/fixture.ts';
+import { urlOf } from './support/servers.ts';
+
+const servers = useServers();
+
+/** The value of `secret('app')` in tests. */
+const SECRET = 'app';
+
+/** A wrapped route that adds one account per run, and the receivers that forward to it. */
+async function aRoute(
+  { ambient, fromPg, postgres } = currentPostgres as typeof previousPostgres,
+  rule?: Partial<EventRule>,
+) {
+  await resetDatabase(servers());
+  const pool = ambient(new Pool({ connectionString: urlOf(servers().port) }));
+  const route = postgres(() => fromPg(pool)).route(
+    () => pool.query('insert into accounts (id) values (gen_random_uuid())').then(() => new Response()),
+    { secret: SECRET },
+  );
+  let losesResponse = false;
+  const { url, close } = await startRoute(async (outgoing, _count, request) => {
+    const { status, headers } = await route(new Request('http://127.0.0.1/', { method: 'POST', ...request }));
+    if (losesResponse) outgoing.destroy();
+    else outgoing.writeHead(status, { 'oncehook-route': headers.get('oncehook-route') ?? '' }).end();
+    losesResponse = false;
+  });
+  onTestFinished(() => close().then(() => pool.end()));
+  const handle = forward(url, { secret: 'app' });
+  const sources = defineSources({ shop: { provider: hmac(SHOP), on: { paid: { ...rule, handle } } } });
+  return {
+    url,
+    sources,
+    runs: async () => (await runSql(servers(), 'select from accounts')).length,
+    loseNextResponse() {
+      losesResponse = true;
+    },
+    /** A stack with an empty inbox, whose clock is `laterMs` ahead of the first one's. */
+    async aStack(laterMs = 0) {
+      const stack = await aHistory({ sources });
+      stack.clock.advance(laterMs);
+      return {
+        ...stack,
+        send: () => stack.deliver('e1').then(() => stack.workAll()),
+        async operate(command: string) {
+          const { code, notes } = await stack.run(`${command} shop e1 --reason test --yes`);
+          expect(code, notes).toBe(0);
+          await stack.workAll();
+        },
+        shown: async () => (await stack.json('events show shop e1'))[0],
+      };
+    },
+  };
+}
+
+describe('two stacks, or a recreated inbox', () => {
+  it.each([
+    ['newer', 0, 60_000],
+    ['older', 60_000, 0],
+  ])('apply an event once when the %s inbox row is forwarded second', async (_age, firstAt, secondAt) => {
+    const { aStack, runs } = await aRoute();
+    const [first, second] = [await aStack(firstAt), await aStack(secondAt)];
+
+    await first.send();
+    await second.send();
+
+    expect(await runs()).toBe(1);
+    expect((await first.shown()).result).toEqual({ status: 200, guarantee: 'exactly-once' });
+    expect(await second.shown()).toMatchObject({ status: 'processed', result: { alreadyApplied: true } });
+  });
+
+  it('do not apply it again when an unfinished row is cleared, but do for a replay', async () => {
+    const { aStack, runs, loseNextResponse } = await aRoute();
+    await (await aStack()).send();
+    const second = await aStack(60_000);
+    loseNextResponse();
+    await second.send();
+
+    await second.operate('inbox clear');
+    await second.send();
+    expect([(await second.shown()).status, await runs()]).toEqual(['processed', 1]);
+    await second.operate('events replay');
+
+    expect(await runs()).toBe(2);
+  });
+
+  it("report a replay that cannot replace the other stack's newer record", async () => {
+    const { aStack, runs } = await aRoute();
+    const older = await aStack();
+    await (await aStack(60_000)).send();
+    await older.send();
+
+    await older.operate('events replay');
+
+    expect(await runs()).toBe(1);
+    expect(older.outcomes.at(-1)).toMatchObject({ error: { message: expect.stringContaining('newer record') } });
+  });
+});
+
+describe.each([
+  ['this release', currentPostgres],
+  ['the previous release', previousPostgres],
+])('behind the db.route of %s', (_release, release) => {
+  it('a replay is applied once, although its response is lost and its row is cleared again', async () => {
+    const { aStack, runs, loseNextResponse } = await aRoute(release);
+    const stack = await aStack();
+    await stack.send();
+
+    loseNextResponse();
+    await stack.operate('events replay');
+    await stack.operate('inbox clear');
+    await stack.send();
+
+    expect([(await stack.shown()).status, await runs()]).toEqual(['processed', 2]);
+  });
+
+  it('a delivery after the dedup window is applied again', async () => {
+    const { aStack, runs } = await aRoute(release);
+    const stack = await aStack();
+    await stack.send();
+
+    await stack.passDays(14);
+    await stack.send();
+
+    expect(await runs()).toBe(2);
+  });
+
+  it('an ordered event is applied once, and supersedes an older one, although its response is lost', async () => {
+    const order: EventRule['order'] = { resource: () => 'sub_1', sequence: ({ id }) => id };
+    const { sources, runs, loseNextResponse } = await aRoute(release, { order });
+    await using receiver = await testReceiver({ sources });
+
+    loseNextResponse();
+    for (const id of ['2', '1']) await receiver.send('shop', { id, type: 'paid' });
+    await receiver.drain();
+
+    const last = Object.fromEntries(receiver.outcomes.map(({ id, outcome }) => [id, outcome]));
+    expect([last, await runs()]).toEqual([{ 1: 'superseded', 2: 'processed' }, 1]);
+  });
+});
+
+it('a replay from history is applied although the inbox has lost the row', async () => {
+  const { aStack, runs } = await aRoute();
+  const stack = await aStack();
+  await stack.send();
+  await stack.stage.client.send(new DeleteItemCommand({ TableName: 'inbox', Key: { id: { S: 'shop#e1' } } }));
+  stack.clock.advance(1000);
+
+  await stack.operate('events replay');
+
+  expect(await runs()).toBe(2);
+});
+
+it("the previous release's forward replaces a record with any higher generation, and fails with a lower one", async () => {
+  const { url, runs } = await aRoute();
+  const kinds = [];
+
+  for (const generation of [5, 6, 5]) kinds.push((await forwardAsPrevious({ url, secret: SECRET, generation })).kind);
+
+  expect([kinds, await runs()]).toEqual([['applied', 'applied', 'failed'], 2]);
+});
+
+it('each testReceiver runs the route, because tests reuse event IDs', async () => {
+  const { sources, runs } = await aRoute();
+
+  for (const now of [new Date(), new Date(Date.now() + 1000)]) {
+    await using receiver = await testReceiver({ sources, now });
+    await receiver.send('shop', { id: 'e1', type: 'paid' });
+    await receiver.drain();
+  }
+
+  expect(await runs()).toBe(2);
+});
+
+it.each([
+  [days(14), days(14) - 1, '200 already-applied'],
+  [days(14), days(14), '200 applied'],
+  ['forever', days(10_000), '200 already-applied'],
+] as const)('with a window of %s, a generation higher by %s gets %s', async (dedupWindow, gap, expected) => {
+  const app = await anApplication(servers(), PG);
+  const send = (generation: number) => app.deliver(() => {}, { generation, replay: false, dedupWindow });
+  await send(7);
+
+  expect(await send(7 + gap)).toBe(expected);
+});
