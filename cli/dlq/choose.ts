@@ -138,6 +138,7 @@ export const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
   'max-attempts': true,
   'no-handler': true,
   'not-sent': true,
+  operator: true,
   permanent: true,
   'possibly-applied': true,
   receives: true,

@@ -44,6 +44,8 @@ export type ParkReason =
   | 'unconfirmed'
   /** It waited for its route for 24 hours, or a longer `retryFor`, and no request ever carried it. */
   | 'not-sent'
+  /** An operator ran `events park`. */
+  | 'operator'
   /** No source of that name is defined any more. */
   | 'unknown-source'
   /** None of its types has a handler, and it was queued all the same: it had one then, or such events are kept. */
@@ -56,7 +58,12 @@ export type ParkReason =
 export type EventOutcome =
   | { readonly kind: 'processed'; readonly attempt: number; readonly warnings?: readonly string[] }
   /** Finished before, or by a running copy while this one waited. */
-  | { readonly kind: 'duplicate'; readonly bodyMismatch: boolean }
+  | {
+      readonly kind: 'duplicate';
+      readonly bodyMismatch: boolean;
+      /** Not a second delivery: an operator's action finished the event before its own message returned. */
+      readonly isLeftover?: true;
+    }
   | { readonly kind: 'superseded'; readonly attempt: number }
   /** No handler for this type. */
   | { readonly kind: 'ignored' }
@@ -90,6 +97,8 @@ export type EventOutcome =
       readonly retryAfter?: DurationMs | undefined;
       /** The end of the `retryFor` period. */
       readonly retryUntil?: EpochMs | undefined;
+      /** The delay that the inbox row announces, for a message that waits in place. */
+      readonly delay?: DurationMs | undefined;
     }
   | {
       readonly kind: 'retry-later';
@@ -98,6 +107,8 @@ export type EventOutcome =
       readonly error: FailureSummary;
       /** Set once an outage or contention has delayed the event for long enough to raise an alarm. */
       readonly isStalled?: true;
+      /** Set if an extra attempt gave way to another event, so that its message returns. */
+      readonly isContended?: true;
     }
   | { readonly kind: 'too-little-time' }
   /** DynamoDB did not do its part, or the deployment is wrong; `reason` is an error code. */

@@ -10,6 +10,7 @@ import type { InboundEvent } from '../core/event.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import { summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
+import type { Envelope } from '../core/queue/envelope.ts';
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 import { seconds } from '../core/time.ts';
 import type { Environment } from '../environment.ts';
@@ -17,6 +18,7 @@ import type { HistoryParts } from '../function-parts.ts';
 import { cleanUp } from '../history/clean-up.ts';
 import { omitDiscarded } from '../history/discarded-entries.ts';
 import { createDurableWrite, WRITES_AT_ONCE } from '../history/durable-writes.ts';
+import { loadEnvelope } from '../history/load-envelope.ts';
 import { createRecorder, type Recorder } from '../history/recorder.ts';
 import { createWriteChange } from '../history/write-change.ts';
 
@@ -24,6 +26,7 @@ export interface History extends Recorder {
   /** Performs the writes in a message of the history queue. */
   writeQueued(message: QueueMessage): Promise<MessageFate>;
   omitDiscarded(entries: readonly InboundEvent[]): Promise<readonly InboundEvent[]>;
+  load(key: string): Promise<Envelope | undefined>;
   cleanUp(invocation: Invocation): Promise<void>;
 }
 
@@ -86,6 +89,7 @@ function connect(
       }
     },
     omitDiscarded: (entries) => omitDiscarded({ table, inbox, clock }, entries),
+    load: (key) => loadEnvelope(table, historyBodies, key),
     cleanUp: (invocation) => cleanUp({ table, historyBodies, clock, onOverdue: history.onOverdue }, invocation),
   };
 }

@@ -5,11 +5,13 @@ import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import { HISTORY } from '../contract.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
+import { isRetryMessage } from '../core/queue/retry-message.ts';
 import type { Environment } from '../environment.ts';
 import type { Serve, WorkParts } from '../function-parts.ts';
+import { createExtraAttempt } from '../work/extra-attempt.ts';
 import { createOpenEnvelope } from '../work/open-envelope.ts';
 import { readMessages } from '../work/read-messages.ts';
-import { createWork } from '../work/work.ts';
+import { createWork, type WorkDeps } from '../work/work.ts';
 import { type BatchResponse, workThrough } from '../work/work-through.ts';
 import { createApply } from './apply.ts';
 import { createHistory } from './history.ts';
@@ -21,7 +23,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
   const history = createHistory(config, parts, 'work');
   // No caller waits for a response, so the worker does not wait for a concurrent attempt: SQS redelivers the message.
   const apply = createApply({ ...config, joinMs: 0 }, parts);
-  const work = createWork({
+  const deps: WorkDeps = {
     sources,
     telemetry,
     clock,
@@ -35,7 +37,11 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     processEvent: history?.wrap(apply) ?? apply,
     omitDiscarded: history?.omitDiscarded,
     ...(history !== undefined && { onEndings: history.onEndings, onUnclaimed: history.onUnclaimed }),
-  });
+  };
+  const work = createWork(deps);
+  // An event from history has its body inline, which may be too large for a dead letter.
+  const deadLetters = createDeadLetters(retries.sqs, config.eventsDlqUrl, parts.bodies);
+  const extraAttempt = createExtraAttempt({ ...deps, deadLetters, load: history?.load });
   return retries.during(async (event: unknown, invocation) => {
     if (history !== undefined && isDeepStrictEqual(event, HISTORY.cleanupEvent)) {
       await history.cleanUp(invocation);
@@ -44,7 +50,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     return workThrough(readMessages(event), (message) =>
       history !== undefined && isHistoryMessage(message.body)
         ? history.writeQueued(message)
-        : work(message, invocation),
+        : (isRetryMessage(message.body) ? extraAttempt : work)(message, invocation),
     );
   });
 }

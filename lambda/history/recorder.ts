@@ -72,12 +72,14 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       const source = sources.get(event.source);
       if (source === undefined || source.history === false) return processEvent(event, context, invocation);
 
-      let mayBeRetained = Promise.resolve(isWorker);
+      // An extra attempt's message does not keep the event, so it never makes the record `queued`.
+      const isQueued = isWorker && context.caller.kind !== 'extra';
+      let mayBeRetained = Promise.resolve(isQueued);
       let rowKey: string | undefined;
       const onClaimed = async (claim: Claim): Promise<void> => {
         // After a claim under an earlier ID, a second claim only closes the row under the current one.
         if (claim.event.key !== event.key) rowKey = claim.event.key;
-        const change = changeOf(source, event, isWorker ? 'queued' : 'accepted');
+        const change = changeOf(source, event, isQueued ? 'queued' : 'accepted');
         // An earlier attempt's write may still be queued, so the record alone does not settle it.
         const isRetry = claim.attempts > 1 || claim.lastError !== undefined;
         mayBeRetained = write([{ ...change, rowKey, claimedHash: event.bodyHash }]).then(
@@ -98,7 +100,7 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       };
 
       const outcome = await processEvent(event, { ...context, onClaimed, onResponse, park }, invocation);
-      const state = stateAfter(outcome, isWorker, await mayBeRetained);
+      const state = stateAfter(outcome, isQueued, await mayBeRetained);
       if (state === undefined) return outcome;
       const change = changeOf(source, event, state, outcome);
       await write([{ ...change, response: response === undefined ? undefined : { ...response, at: change.at } }]);

@@ -23,7 +23,7 @@ import type { InboxStore, WriteAnswer } from '../adapters/dynamodb/inbox-store.t
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { AttemptCounts, Claim, WantedClaim } from '../core/inbox/claim.ts';
-import { type ClaimDecision, decideClaim, type QueuedCopy } from '../core/inbox/claim-decision.ts';
+import { allowsExtraAttempt, type ClaimDecision, decideClaim, type QueuedCopy } from '../core/inbox/claim-decision.ts';
 import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import { generationOf } from '../core/inbox/generation.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
@@ -66,6 +66,8 @@ export interface ClaimWishes {
   /** The name of a store other than DynamoDB. Its unfinished row never expires, because it holds the generation. */
   readonly store?: string | undefined;
   readonly copy: QueuedCopy | undefined;
+  /** Whether this is the extra attempt of `events retry`. Any row but a failed one gives `claim-lost`. */
+  readonly isExtra?: boolean;
   /** Whether the delivery is queued if the inbox is unavailable, so that the claim need not wait long. */
   readonly canQueue?: boolean;
   /** How long the provider waits for an answer. A claim that is not answered may take a third of it. */
@@ -90,6 +92,7 @@ export async function claim(
     expiresAt: wishes.store === undefined ? expiryOf(now, deps.window) : undefined,
     generation: wishes.store === undefined ? undefined : now,
     store: wishes.store,
+    isExtra: wishes.isExtra,
     redrivenAt: wishes.copy?.isRedrive === true ? wishes.copy.sentAt : undefined,
     resendsUnconfirmed: wishes.copy?.resendsUnconfirmed,
   };
@@ -100,8 +103,9 @@ export async function claim(
     now + (wishes.deadline ?? Number.POSITIVE_INFINITY) / 3,
   );
   const send: Send = (write) => retryWrite(deps, { endsAt: epochMs(giveUpAt) }, write);
-  let seen = unproven ? await deps.inbox.read(event.key) : undefined;
+  let seen = unproven || wishes.isExtra === true ? await deps.inbox.read(event.key) : undefined;
   for (let round = 0; round <= MAX_ROUNDS; round += 1) {
+    if (wishes.isExtra === true && !allowsExtraAttempt(seen, wanted.token)) break;
     // No row, and it would not be there any more if the event had been applied: somebody must decide.
     if (seen === undefined && unproven) return { kind: 'expired' };
 
@@ -198,6 +202,8 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     // A redrive or replay resets the counts, which restarts the retry period.
     failingSince: row.failures > 0 ? row.failingSince : undefined,
     retryUntil: row.retryUntil,
+    // An extra attempt leaves the schedule as it is.
+    nextAttemptAt: wanted.isExtra === true ? row.nextAttemptAt : undefined,
     receivedAt: row.receivedAt,
     steps: row.steps,
     generation: generationOf(row),

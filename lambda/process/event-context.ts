@@ -17,6 +17,8 @@ export type Caller =
   | { readonly kind: 'provider' }
   /** The worker, whose message returns. `receives` includes this one. */
   | { readonly kind: 'worker'; readonly receives: number }
+  /** The worker, for `events retry`. The attempt is not counted, and the event's own message keeps the schedule. */
+  | { readonly kind: 'extra' }
   /** A consumer, whose message returns. `leaseUntil` is the end of any claim that this invocation makes. */
   | { readonly kind: 'consumer'; readonly receives: number; readonly leaseUntil: EpochMs };
 

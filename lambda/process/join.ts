@@ -49,6 +49,7 @@ export async function claimOrJoin(
     ignoreAge: context.olderThanWindow === 'process',
     store: context.rule === undefined ? undefined : storeOf(context.rule.handle)?.name,
     copy: context.copy,
+    isExtra: caller.kind === 'extra',
     canQueue: caller.kind === 'receiver',
     deadline: context.deadline,
     // What killed one process may kill this one too, and then nobody would be left to say so. An event whose attempts

@@ -77,7 +77,7 @@ async function withClaim(
         claimed.fromLapsed,
       );
     case 'duplicate':
-      return duplicate(deps, event, claimed.row);
+      return duplicate(job, event, claimed.row);
     case 'in-progress':
       return { kind: 'in-progress', retryAfterSeconds: secondsLeft(deps.clock.now(), claimed.leaseUntil) };
     case 'expired':
@@ -113,7 +113,7 @@ async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutco
     case 'ambiguous':
       return apply(job, event, { ambiguity: ambiguousWith(verdict.row) });
     case 'duplicate':
-      return verdict.hasOwnRow ? closeOwnRow(verdict.row.key) : duplicate(deps, event, verdict.row);
+      return verdict.hasOwnRow ? closeOwnRow(verdict.row.key) : duplicate(job, event, verdict.row);
     case 'continue': {
       const outcome = await apply(job, underEarlierId(event, verdict.row));
       const isFinished = outcome.kind === 'processed' || outcome.kind === 'duplicate' || outcome.kind === 'superseded';
@@ -125,7 +125,11 @@ async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutco
   }
 }
 
-function duplicate(deps: ProcessDeps, event: InboundEvent, row: InboxRow): EventOutcome {
+function duplicate({ deps, context }: Job, event: InboundEvent, row: InboxRow): EventOutcome {
+  const operatorActed = (row.wasRetried ?? row.wasCleared ?? row.operatorPark) !== undefined;
+  if (operatorActed && context.caller.kind === 'worker' && event.receivedAt === row.receivedAt)
+    return { kind: 'duplicate', bodyMismatch: false, isLeftover: true };
+
   const bodyMismatch = row.bodyHash !== event.bodyHash;
   if (bodyMismatch) {
     deps.telemetry.warn('a duplicate has a different body and was not applied', {

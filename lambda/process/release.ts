@@ -19,7 +19,7 @@ import { describeFailure, type MapStack } from '../core/failure.ts';
 import type { AttemptCounts, Claim } from '../core/inbox/claim.ts';
 import { type EventOutcome, type FailureSummary, type ParkReason, summarise } from '../core/outcome.ts';
 import type { Invocation, Telemetry } from '../core/ports.ts';
-import { plus } from '../core/time.ts';
+import { type DurationMs, plus, seconds } from '../core/time.ts';
 import type { ClaimDeps } from './claim.ts';
 import type { EventContext } from './event-context.ts';
 import { type RetryCause, retryDelay, uncountedSeconds } from './retry-delay.ts';
@@ -51,10 +51,13 @@ export async function releaseClaim(
   if (reason !== undefined) return park(deps, claim, context, invocation, reason, error);
 
   const waiting = waitingOutcome(claim, failure, error, counts);
-  const isQueued = await queue(deps, claim, context, waiting);
+  const delay = retryDelay(deps, context, waiting);
+  const isQueued = await queue(deps, claim, context, waiting, delay);
+  const hasMessage = context.caller.kind === 'worker' || context.caller.kind === 'consumer';
+  const stored = isQueued || hasMessage ? { ...counts, nextAttemptAt: plus(deps.clock.now(), delay) } : counts;
   let answer: FencedAnswer;
   try {
-    answer = await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, counts));
+    answer = await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, stored));
   } catch (lost) {
     // The lease will end the claim. The attempt's error was not stored, so it is logged.
     warnOfLoss(deps, claim, error, 'the claim could not be released after a failed attempt');
@@ -63,7 +66,8 @@ export async function releaseClaim(
   }
   if (answer === 'committed') return { kind: 'processed', attempt: claim.attempts };
   if (isQueued) return { kind: 'queued', because: waiting.kind, attempt: claim.attempts, error };
-  return answer === 'claim-lost' ? { kind: 'claim-lost' } : waiting;
+  if (answer === 'claim-lost') return { kind: 'claim-lost' };
+  return hasMessage && waiting.kind === 'failed' ? { ...waiting, delay } : waiting;
 }
 
 type WaitingOutcome = Extract<RetryCause, { kind: 'failed' | 'retry-later' }>;
@@ -153,22 +157,29 @@ export function usedUp(claim: Claim): readonly [ParkReason, FailureSummary] {
     : ['max-attempts', claim.lastError ?? { name: 'AttemptsUsedUp', message: `all ${made} attempts failed` }];
 }
 
+/** SQS delays a new message by at most 15 minutes. The worker waits out the rest of `notBefore`. */
+const LONGEST_SEND_DELAY = seconds(900);
+
 /** Returns whether the event was queued. If not, the sender must retry. */
 async function queue(
   deps: ReleaseDeps,
   claim: Claim,
   context: EventContext,
   waiting: WaitingOutcome,
+  delay: DurationMs,
 ): Promise<boolean> {
   const { caller } = context;
   if (caller.kind !== 'receiver') return false;
-  const delay = retryDelay(deps, context, waiting);
   const now = deps.clock.now();
   const notBefore = plus(now, delay);
   try {
     if (waiting.kind === 'retry-later')
       await caller.queue(delay, { notBefore, postponedSince: context.postponedSince ?? now });
-    else await caller.queue(delay, waiting.retryAfter === undefined ? undefined : { notBefore });
+    else
+      await caller.queue(
+        delay,
+        waiting.retryAfter === undefined && delay <= LONGEST_SEND_DELAY ? undefined : { notBefore },
+      );
     return true;
   } catch (error) {
     if (!isOncehookError(error)) throw error;

@@ -34,6 +34,7 @@ export function retryDelay(
   { caller, rule }: Pick<EventContext, 'caller' | 'rule'>,
   cause: RetryCause,
 ): DurationMs {
+  if (cause.kind === 'failed' && cause.delay !== undefined) return cause.delay;
   const delay = paced(waitFor(deps, caller, cause), caller, cause, rule?.retryFor);
   return cause.kind === 'failed' ? delayWithin(delay, deps.clock.now(), cause.retryUntil) : delay;
 }
@@ -57,7 +58,8 @@ function waitFor(deps: RetryDelayDeps, caller: Caller, cause: RetryCause): Durat
   switch (cause.kind) {
     case 'failed': {
       const attempt = cause.attempt > 0 ? cause.attempt : receives;
-      return attempt === undefined ? SOON : milliseconds(Math.max(backOff(attempt), cause.retryAfter ?? 0));
+      if (attempt === undefined) return SOON;
+      return milliseconds(Math.max(backOff(attempt), withJitter(cause.retryAfter ?? milliseconds(0), deps.chance)));
     }
     case 'retry-later':
     case 'not-postponed':
@@ -76,6 +78,18 @@ function waitFor(deps: RetryDelayDeps, caller: Caller, cause: RetryCause): Durat
     default:
       return assertNever(cause);
   }
+}
+
+/** The jitter after `Retry-After` is up to a quarter of the wait, within these limits. */
+const MIN_SPREAD = seconds(10);
+const MAX_SPREAD = seconds(300);
+
+/** Spreads the events that a route told to return at the same time. */
+function withJitter(retryAfter: DurationMs, chance: RetryDelayDeps['chance']): number {
+  if (retryAfter === 0) return 0;
+  const spread = Math.min(MAX_SPREAD, Math.max(MIN_SPREAD, retryAfter / 4));
+  // Uniform, and zero for the fixed 0.5 of `testReceiver`, so that users' tests see exactly the requested wait.
+  return retryAfter + Math.floor(spread * Math.abs(2 * chance.random() - 1));
 }
 
 /** Lengthens the delay of a message that waits in place, so that its receives last until the event's time limits. */

@@ -12,7 +12,7 @@ import { type EpochMs, epochMs, plus, seconds } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
 import type { Failure } from './verdict.ts';
 
-type Context = Pick<EventContext, 'rule' | 'postponedSince'>;
+type Context = Pick<EventContext, 'rule' | 'postponedSince' | 'caller'>;
 
 /** The consequences of one failure. */
 export interface RetryDecision {
@@ -24,16 +24,17 @@ export interface RetryDecision {
 /** Whether the claim with these counts may run the handler. */
 export const hasAttemptLeft = (
   { attempts, failures }: AttemptCounts,
-  { rule }: Context,
+  { rule, caller }: Context,
   maxAttempts: number,
-): boolean => attempts - (rule?.retryFor === undefined ? 0 : failures) <= maxAttempts;
+): boolean => caller.kind === 'extra' || attempts - (rule?.retryFor === undefined ? 0 : failures) <= maxAttempts;
 
 /** The counts as they were before this attempt. */
-export const uncounted = ({ attempts, failures, failingSince, retryUntil }: Claim): AttemptCounts => ({
+export const uncounted = ({ attempts, failures, failingSince, retryUntil, nextAttemptAt }: Claim): AttemptCounts => ({
   attempts: attempts - 1,
   failures,
   failingSince,
   retryUntil,
+  nextAttemptAt,
 });
 
 /** The counts with this attempt as a failure, which starts the retry period if it is the first. */
@@ -52,6 +53,9 @@ export function decideRetry(
   now: EpochMs,
   maxAttempts: number,
 ): RetryDecision {
+  // The limits are left to the scheduled attempts.
+  if (context.caller.kind === 'extra' && failure.kind !== 'permanent')
+    return { counts: uncounted(claim), parkReason: undefined };
   const counts = countedAsFailure(claim, context, now);
   const { retryUntil } = counts;
   const hasEnded = retryUntil !== undefined && now >= retryUntil;

@@ -20,18 +20,22 @@ export async function settle(attempt: Attempt, verdict: FinalVerdict): Promise<E
   await attempt.invocation.checkpoint?.(verdict.kind === 'committed' ? 'after-commit' : 'settle', attempt.claim.event);
   // The claim comes first, so that a slow lock row cannot use up the time to keep the event.
   const outcome = await endClaim(attempt, verdict).finally(() => releaseLock(attempt));
+  if (outcome.kind === 'retry-later' && attempt.context.caller.kind === 'extra' && isContention(verdict))
+    return { ...outcome, isContended: true };
   return outcome.kind === 'retry-later' && isStalled(attempt, verdict, outcome.error.name)
     ? { ...outcome, isStalled: true }
     : outcome;
 }
+
+/** Whether the attempt gave way to another event, at a lock, an item or a route. */
+const isContention = (verdict: FinalVerdict): boolean => verdict.kind === 'retry-later' && !isRetryLater(verdict.error);
 
 /** Longer than a burst of contention, and early enough for an alarm within half an hour. */
 const STALLED_SECONDS = 600;
 
 /** Each wait sends a new message, so the alarm on the queue's age cannot detect an event that keeps waiting. */
 function isStalled(attempt: Attempt, verdict: FinalVerdict, cause: string): boolean {
-  const isUnplanned =
-    verdict.kind === 'unavailable' || (verdict.kind === 'retry-later' && !isRetryLater(verdict.error));
+  const isUnplanned = verdict.kind === 'unavailable' || isContention(verdict);
   if (!isUnplanned || waitedSeconds(attempt) < STALLED_SECONDS) return false;
   // The earlier waits may have had another cause, and an unreachable database has its own alarm.
   return cause === attempt.claim.lastError?.name && cause !== DATABASE_UNAVAILABLE;

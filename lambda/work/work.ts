@@ -187,7 +187,7 @@ function copyOf({ parked, force, itemIndex, receivedAt }: Envelope, { sentAt }: 
   const isRedrive = parked !== undefined;
   if (itemIndex === 'all' && !isRedrive) return redeliveredCopy(receivedAt);
   const resendsUnconfirmed = force === true && parked?.reason === 'unconfirmed';
-  return sentAt === undefined ? undefined : { sentAt, isRedrive, resendsUnconfirmed };
+  return sentAt === undefined ? undefined : { sentAt, isRedrive, receivedAt, resendsUnconfirmed };
 }
 
 /** Whatever is dropped at the door, this was acknowledged: that it grew old in our queue is no reason to lose it. */

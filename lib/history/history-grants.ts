@@ -40,7 +40,7 @@ export function historyGrants({
     work: [
       allow([...record, 'dynamodb:DeleteItem'], table.tableArn),
       query([HISTORY.timeIndex, HISTORY.bodyIndex]),
-      allow(['s3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
+      allow(['s3:GetObject', 's3:PutObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
       putBodies(),
       allow(
         [
@@ -56,7 +56,8 @@ export function historyGrants({
     reconcile: [withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem'])],
     operator: [
       withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem', 'dynamodb:UpdateItem']),
-      query(HISTORY_INDEXES),
+      // The indexes have only keys. Naming all seven would use a quarter of a managed policy's size.
+      query(['*']),
     ],
     payloads: [
       allow(['dynamodb:GetItem', 'dynamodb:UpdateItem'], table.tableArn),

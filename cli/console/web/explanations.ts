@@ -1,18 +1,5 @@
-export const STATUS_MEANINGS: Readonly<Record<string, string>> = {
-  processed: 'The handler ran and its writes are committed.',
-  superseded: 'Not applied, because a newer or equivalent event was applied first.',
-  claimed: 'An attempt is running, or ended without releasing its lease.',
-  failed: 'The last attempt failed. The event will be retried.',
-  parked: 'Automatic retries have ended. Fix the cause, then redrive the event.',
-  cleared: 'An operator cleared this event so that it can be applied again.',
-  queued: 'Queued for the worker function.',
-  ignored: 'No handler matched. After adding one, apply it with oncehook events backfill.',
-  expired: 'Not applied, because it may be older than the dedup window.',
-  discarded: 'An operator discarded this event.',
-  archived: 'The inbox record has expired. Only the history remains.',
-};
-
 export const PARK_REASONS: Readonly<Record<string, string>> = {
+  operator: 'Parked by an operator',
   'max-attempts': 'Reached the maximum number of attempts',
   'retry-period-ended': 'Still failing when retryFor ended',
   crashes: 'The function repeatedly crashed or timed out',

@@ -66,6 +66,7 @@ export function buildTakeOver(
   ];
   const isRedrive = isNewRedrive(seen, wanted.redrivenAt);
   if (isRedrive) sets.push('redrivenAtMs = :redrivenAt');
+  if (wanted.isExtra === true) sets.push('wasRetried = :wasRetried');
   const expires = seen.expiresAt !== undefined && wanted.expiresAt !== undefined;
   if (expires) sets.push('expiresAt = :expiresAt');
   // A handler adopts another store's event only if it was not applied, or an operator cleared it.
@@ -96,6 +97,7 @@ export function buildTakeOver(
       ':old': seen.claimToken,
       ':seen': seen.status,
       ...(isRedrive ? { ':redrivenAt': wanted.redrivenAt } : {}),
+      ...(wanted.isExtra === true ? { ':wasRetried': true } : {}),
       ...(expires ? { ':expiresAt': wanted.expiresAt } : {}),
       ...(setsStore ? { ':store': store } : {}),
     }),
@@ -169,6 +171,7 @@ export const buildRelease = (
       at: toIso(at),
       ...(counts.failingSince !== undefined && { failingSince: toIso(counts.failingSince) }),
       ...(counts.retryUntil !== undefined && status === 'failed' && { retryUntil: toIso(counts.retryUntil) }),
+      ...(counts.nextAttemptAt !== undefined && status === 'failed' && { nextAttemptAt: toIso(counts.nextAttemptAt) }),
     },
     ...(claim.ambiguity === undefined ? {} : { ':ambiguity': { ...claim.ambiguity } }),
     ...(claim.unconfirmed === undefined ? {} : { ':unconfirmed': { ...claim.unconfirmed } }),

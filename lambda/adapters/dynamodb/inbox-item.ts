@@ -111,6 +111,8 @@ export function decodeRow(item: WireItem): InboxRow {
     unconfirmed: failureOf(row['unconfirmed']).lastError,
     // Any later claim, also by an earlier release, changes the token, and may have sent the event.
     isUnsent: row['unsentBy'] === row['claimToken'] ? true : undefined,
+    wasRetried: row['wasRetried'] === true ? true : undefined,
+    operatorPark: operatorParkOf(row),
     clears: clearsOf(row['history']),
     wasCleared: status === 'cleared' || row['history'] !== undefined ? true : undefined,
   };
@@ -139,6 +141,7 @@ function failureOf(value: unknown): Pick<InboxRow, 'failedAt' | 'lastError' | ke
     failedAt: timeIn('at'),
     failingSince: timeIn('failingSince'),
     retryUntil: timeIn('retryUntil'),
+    nextAttemptAt: timeIn('nextAttemptAt'),
     lastError: decodeFailure(value),
   };
 }
@@ -147,6 +150,18 @@ function failureOf(value: unknown): Pick<InboxRow, 'failedAt' | 'lastError' | ke
 function ambiguityOf(row: Fields): InboxRow['ambiguity'] {
   const { lastError } = failureOf(row['ambiguity'] ?? row['lastError']);
   return lastError?.name === AMBIGUOUS_ID ? lastError : undefined;
+}
+
+/** Parking keeps the claim token and every claim replaces it, so an equal token shows that no attempt has followed. */
+function operatorParkOf(row: Fields): InboxRow['operatorPark'] {
+  if (row['operatorPark'] === undefined) return undefined;
+  const park: Fields = Object(row['operatorPark']);
+  return {
+    at: instant(park, 'at'),
+    by: text(park, 'by'),
+    reason: String(park['reason'] ?? ''),
+    isCurrent: row['status'] === 'parked' && park['claimToken'] === row['claimToken'],
+  };
 }
 
 /** An entry without a readable time is omitted. */

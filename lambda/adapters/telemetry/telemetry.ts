@@ -107,6 +107,7 @@ function metricsOf(outcome: EventOutcome): readonly MetricName[] {
     case 'processed':
       return outcome.warnings === undefined ? [METRICS.processed] : [METRICS.processed, METRICS.eventWarnings];
     case 'duplicate':
+      if (outcome.isLeftover === true) return [];
       return outcome.bodyMismatch ? [METRICS.duplicates, METRICS.bodyMismatch] : [METRICS.duplicates];
     case 'superseded':
       return [METRICS.superseded];

@@ -27,6 +27,8 @@ export interface QueuedCopy {
   readonly sentAt: EpochMs;
   /** Somebody put it back to work after it was parked. The message says so itself. */
   readonly isRedrive: boolean;
+  /** When the delivery that it carries was received. Unlike `sentAt`, it stays the same when the copy is postponed. */
+  readonly receivedAt?: EpochMs | undefined;
   /** An operator redrove it with `--process-unconfirmed`. Other overrides do not cover an unconfirmed event. */
   readonly resendsUnconfirmed?: boolean;
 }
@@ -79,9 +81,22 @@ const CLOCK_DIFFERENCE = seconds(10);
  * an attempt: the last one once more, and not all of them.
  */
 function decideParked(row: InboxRow, copy: QueuedCopy | undefined): ClaimDecision {
+  if (copy !== undefined && row.operatorPark?.isCurrent === true)
+    return liftsOperatorPark(row, row.operatorPark.at, copy) ? ANEW : { kind: 'already-parked' };
   if (copy === undefined || copy.isRedrive || row.failedAt === undefined) return ANEW;
   const later = copy.sentAt - row.failedAt;
   if (later < -CLOCK_DIFFERENCE) return { kind: 'already-parked' };
   if (later > CLOCK_DIFFERENCE) return ANEW;
   return { kind: 'take-over', attempts: row.attempts, failures: Math.min(row.failures, row.attempts - 1) };
 }
+
+/**
+ * The message that holds an event's schedule is still queued when an operator parks it, and may be an earlier redrive. A
+ * redrive without an attempt so far always counts, because it may have consumed the operator's dead letter.
+ */
+const liftsOperatorPark = (row: InboxRow, parkedAt: EpochMs, copy: QueuedCopy): boolean =>
+  copy.isRedrive ? isNewRedrive(row, copy.sentAt) : (copy.receivedAt ?? 0) > parkedAt;
+
+/** An extra attempt claims only a failed row, so it cannot repeat an applied event or restart a parked one. */
+export const allowsExtraAttempt = (row: InboxRow | undefined, token: string): boolean =>
+  row?.status === 'failed' || (row?.status === 'claimed' && row.claimToken === token);

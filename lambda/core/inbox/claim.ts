@@ -55,6 +55,8 @@ export interface WantedClaim {
   readonly redrivenAt: EpochMs | undefined;
   /** See `QueuedCopy.resendsUnconfirmed`. */
   readonly resendsUnconfirmed?: boolean | undefined;
+  /** Whether the claim is for the extra attempt of `events retry`. */
+  readonly isExtra?: boolean | undefined;
   /** The generation of a new row. Set together with `store`. */
   readonly generation?: number | undefined;
   /** The handler's store, unless it is DynamoDB. */

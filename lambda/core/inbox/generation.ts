@@ -17,8 +17,12 @@ export const generationOf = (row: Row): number => row.generation ?? row.received
 /** The generation to store when clearing a row. An unfinished row keeps its own: its SQL commit may have happened. */
 export const generationAfterClear = (row: Row): number => generationOf(row) + (isFinished(row) ? 1 : 0);
 
-/** Whether another store may have applied an unfinished event. A store that finds commits was asked before parking. */
+/** Whether another store may have applied an unfinished event. A store that finds commits was asked before an attempt parked it. */
 export const isPossiblyApplied = (row: Row): boolean =>
   row.store !== undefined &&
   !isFinished(row) &&
-  (!hasCapability(row.store, 'findsCommits') || row.status !== 'parked' || row.lastError?.name === POSSIBLY_APPLIED);
+  row.isUnsent !== true &&
+  (!hasCapability(row.store, 'findsCommits') ||
+    row.status !== 'parked' ||
+    row.operatorPark?.isCurrent === true ||
+    row.lastError?.name === POSSIBLY_APPLIED);

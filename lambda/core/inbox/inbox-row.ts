@@ -18,6 +18,17 @@ export interface RetryTimes {
   readonly failingSince?: EpochMs | undefined;
   /** When `retryFor`, or the limit on uncounted waits, ends. It is for display, and is recalculated at each failure. */
   readonly retryUntil?: EpochMs | undefined;
+  /** When the scheduled retry is due. It is for display, and absent if the provider retries or no retry was scheduled. */
+  readonly nextAttemptAt?: EpochMs | undefined;
+}
+
+/** The latest `events park` of an event. */
+export interface OperatorPark {
+  readonly at: EpochMs;
+  readonly by: string;
+  readonly reason: string;
+  /** False once an attempt or a replay has followed it. */
+  readonly isCurrent: boolean;
 }
 
 /** One row of the inbox, read. */
@@ -64,6 +75,9 @@ export interface InboxRow extends RetryTimes {
   readonly orderWaitUntil?: EpochMs | undefined;
   /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */
   readonly heldSequence?: string | undefined;
+  /** Set if `events retry` has ever claimed the row. */
+  readonly wasRetried?: true | undefined;
+  readonly operatorPark?: OperatorPark | undefined;
   /** Set if an operator has ever cleared the row. */
   readonly wasCleared?: true | undefined;
   /** Each time that an operator cleared the row, oldest first. `wasFinished` makes the clear a replay. */

@@ -22,12 +22,14 @@ const note: Handler<never> = async (event, work) => {
 const plain = { header: 'x-signature', id: '$.id', type: '$.type', redelivers: true } as const;
 const sources = defineSources({
   queued: { provider: hmac({ ...plain, headers: ['x-shop'] }), on: { note }, process: 'queued' },
+  inline: { provider: hmac(plain), on: { note } },
   batch: { provider: hmac({ ...plain, batch: '$' }), on: { note } },
   dropping: { provider: hmac(plain), on: { note }, process: 'queued', olderThanWindow: 'drop' },
   timed: { provider: hmac({ ...plain, eventTime: { from: '$.at', unit: 's' } }), on: { note }, process: 'queued' },
 });
 const secrets = {
   queued: ['test-secret-1'],
+  inline: ['test-secret-1'],
   batch: ['test-secret-1'],
   timed: ['test-secret-1'],
   dropping: ['test-secret-1'],

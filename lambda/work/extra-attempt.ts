@@ -1,0 +1,91 @@
+/**
+ * The extra attempt that `events retry` asks for.
+ *
+ * Its message does not keep the event: the event's own message, or its provider, still holds the schedule. So it can be
+ * deleted after any outcome, and any number of them add no schedule. The attempt claims only a failed row, and is not counted.
+ *
+ * After a crash the message returns, finds a row that is not failed, and is deleted. The scheduled attempt takes over
+ * the lapsed claim, which counts as a crash like any other.
+ */
+import { type EventOutcome, summarise } from '../core/outcome.ts';
+import type { Invocation } from '../core/ports.ts';
+import type { Envelope } from '../core/queue/envelope.ts';
+import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import { decodeRetryMessage } from '../core/queue/retry-message.ts';
+import { between } from '../core/time.ts';
+import type { EventContext } from '../process/event-context.ts';
+import { reportOutcomes } from '../process/hooks.ts';
+import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
+import { ruleFor } from '../process/rule-for.ts';
+import type { Work, WorkDeps } from './work.ts';
+
+export interface ExtraAttemptDeps extends WorkDeps {
+  /** Reads an event from history. Absent when history is off. */
+  readonly load: ((key: string) => Promise<Envelope | undefined>) | undefined;
+}
+
+/** A message that was obstructed this often is deleted, far below the receives at which SQS would dead-letter it. */
+const MAX_RECEIVES = 10;
+
+export const createExtraAttempt =
+  (deps: ExtraAttemptDeps): Work =>
+  async (message, invocation) => {
+    const outcome = await attempt(deps, message, invocation).catch((error): EventOutcome => {
+      const { name } = summarise(error);
+      deps.telemetry.warn('an extra attempt could not start', { messageId: message.messageId, errorName: name });
+      return { kind: 'store-down', reason: name };
+    });
+    return endMessage(deps, message, obstacleIn(outcome));
+  };
+
+/** @returns `undefined` if there was nothing to attempt. */
+async function attempt(
+  deps: ExtraAttemptDeps,
+  message: QueueMessage,
+  invocation: Invocation,
+): Promise<EventOutcome | undefined> {
+  const startedAt = deps.clock.now();
+  const key = decodeRetryMessage(message.body);
+  const stored = key === undefined ? undefined : await deps.load?.(key);
+  const source = stored === undefined ? undefined : deps.sources.get(stored.source);
+  if (stored === undefined || source === undefined) return undefined;
+  const envelope = await deps.open.upgrade(source, stored);
+  const opened = await deps.open(source, envelope);
+  if (opened.kind !== 'event') return undefined;
+
+  const context: EventContext = {
+    rule: ruleFor(source, envelope),
+    caller: { kind: 'extra' },
+    deadline: undefined,
+    // A failed row proves that the event was not applied, whatever its age.
+    olderThanWindow: 'process',
+    copy: undefined,
+    postponedSince: undefined,
+    park: (reason, lastError) => deps.deadLetters.send({ ...envelope, parked: { reason, lastError } }),
+  };
+  const outcome = await deps.processEvent(opened.event, context, invocation);
+  if (NOT_WAITING.has(outcome.kind)) return undefined;
+  const named = { source: source.name, eventId: envelope.eventId, type: envelope.types[0], secretIndex: undefined };
+  deps.telemetry.eventEnded(named, outcome, between(startedAt, deps.clock.now()));
+  await reportOutcomes(deps, source.onOutcome, [{ event: envelope, outcome }], invocation);
+  return outcome;
+}
+
+/** These say nothing about a delivery, so they are neither logged nor counted. */
+const NOT_WAITING = new Set<EventOutcome['kind']>(['claim-lost', 'in-progress', 'duplicate', 'ignored']);
+
+/** What kept the event from getting its attempt, if it will pass soon. */
+function obstacleIn(outcome: EventOutcome | undefined): RetryCause | undefined {
+  if (outcome?.kind === 'store-down' || outcome?.kind === 'too-little-time') return outcome;
+  return outcome?.kind === 'retry-later' && outcome.isContended === true ? outcome : undefined;
+}
+
+async function endMessage(
+  deps: ExtraAttemptDeps,
+  message: QueueMessage,
+  obstacle: RetryCause | undefined,
+): Promise<MessageFate> {
+  if (obstacle === undefined || message.receives >= MAX_RECEIVES) return 'done';
+  await deps.visibility.hide(message, retryDelay(deps, { rule: undefined, caller: { kind: 'extra' } }, obstacle));
+  return 'keep';
+}

@@ -1,0 +1,68 @@
+import { describe, expect, it } from 'vitest';
+import { createInboxStore } from '../../../lambda/adapters/dynamodb/inbox-store.ts';
+import { epochMs, plus, seconds } from '../../../lambda/core/time.ts';
+import { RetryLater } from '../../../lambda/oncehook.ts';
+import { retryDelay } from '../../../lambda/process/retry-delay.ts';
+import { TABLES } from '../../support/config.ts';
+import { EVENTS, type Receiver } from '../../support/receiver.ts';
+import { boom, event, make, send } from './a-worker.ts';
+
+const nextAttemptOf = async ({ stage }: Receiver, key: string) =>
+  (await createInboxStore(stage.client, TABLES).read(key))?.nextAttemptAt;
+const dueAt = ({ queues }: Receiver) => queues.messages(EVENTS)[0]?.visibleAt;
+
+describe("the next attempt's time on the inbox row", () => {
+  it.each([
+    ['a failure', boom],
+    ['RetryLater', () => new RetryLater(90, 'not yet')],
+  ])("is when the worker's message returns after %s", async (_, error) => {
+    const receiver = await make(error);
+    await send(receiver);
+
+    await receiver.work();
+
+    expect(dueAt(receiver)).toBeGreaterThan(receiver.clock.now());
+    expect(await nextAttemptOf(receiver, 'queued#e1')).toBe(dueAt(receiver));
+  });
+
+  it('is when the queued copy is due after an inline failure', async () => {
+    const receiver = await make(boom);
+
+    await receiver.sendSigned('inline', { body: event('e1') });
+
+    expect(dueAt(receiver)).toBeGreaterThan(receiver.clock.now());
+    expect(await nextAttemptOf(receiver, 'inline#e1')).toBe(dueAt(receiver));
+  });
+});
+
+describe('the delay after Retry-After', () => {
+  const now = epochMs(1_700_000_000_000);
+  const delays = (asked: number, more = {}): number[] =>
+    Array.from({ length: 120 }, (_, n) =>
+      retryDelay(
+        { clock: { now: () => now }, chance: { random: () => (n + 0.25) / 120 }, retryAfterSeconds: 0 },
+        { rule: undefined, caller: { kind: 'worker', receives: 1 } },
+        { kind: 'failed', attempt: 1, error: { name: 'Error', message: '' }, retryAfter: seconds(asked), ...more },
+      ),
+    );
+
+  it.each([
+    [1, 10],
+    [600, 150],
+    [3600, 300],
+  ])('of %i seconds spreads the events over the following %i seconds', (asked, spread) => {
+    const late = delays(asked).map((delay) => delay / 1000 - asked);
+
+    expect(Math.min(...late)).toBeGreaterThanOrEqual(0);
+    expect(Math.max(...late)).toBeCloseTo(spread, -1);
+    expect(late.filter((each) => each < spread / 4)).toHaveLength(30);
+  });
+
+  it('adds nothing without the header', () => {
+    expect(new Set(delays(0))).toEqual(new Set([0]));
+  });
+
+  it('ends with the retry period', () => {
+    expect(new Set(delays(600, { retryUntil: plus(now, 5000) }))).toEqual(new Set([5000]));
+  });
+});
