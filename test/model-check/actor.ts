@@ -14,6 +14,8 @@ export interface Hands extends World {
   readonly dynamodb: never;
   readonly sqs: never;
   readonly bodies: BodyStore;
+  /** Makes a request to another service. `apply` is its effect on the world. */
+  ask<Response>(action: string, about: string, apply: () => Response): Promise<Response>;
   /** An invocation that Lambda ends after so long. */
   invoke(ms: number): Invocation;
   /** Ends the process; what comes after it never runs. */
@@ -148,6 +150,7 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
         }) as ReturnType<BodyStore['put']>,
       get: ({ key }) => ask('GetObject', key, () => world.state.bodies.get(key)) as ReturnType<BodyStore['get']>,
     },
+    ask: ask as Hands['ask'],
     invoke(ms) {
       actor.endsAt = world.state.now + ms;
       return { endsAt: epochMs(world.state.now + aheadMs + ms), signal: NEVER_ABORTED };

@@ -1,4 +1,5 @@
 /** Who acts in the histories: the functions as Lambda runs them, and what AWS, senders and operators do around them. */
+
 import { DeleteItemCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
 import { createOperatorOutbox } from '../../cli/aws/operator-outbox.ts';
@@ -11,6 +12,7 @@ import { redriveAll } from '../../cli/outbox/redrive.ts';
 import { MAX_ATTEMPTS } from '../../lambda/consume/consume.ts';
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { days, toEpochSeconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { createConsumeFunction } from '../../lambda/entry/consume-function.ts';
@@ -161,6 +163,21 @@ export const lateWorker: Role = {
     return worker.act(hands);
   },
 };
+
+/** Starts once another attempt has ended, waits out its lease, and gets the message of `eventId` before any other. */
+export const workerAfterLease = (eventId: string): Role => ({
+  name: 'later work',
+  canBegin: ({ state }) =>
+    [...(state.tables[config.inboxTable]?.values() ?? [])].some(({ status }) => status?.S !== 'claimed'),
+  act(hands) {
+    change(hands, { now: hands.state.now + WORK_MS + 2000 });
+    const received = receive(hands, config.eventsQueueUrl, 10, WORK_HIDDEN_MS);
+    const chosen = received.filter(({ body }) => decodeEnvelope(body).eventId === eventId);
+    return deliverMessages(hands, config.eventsQueueUrl, chosen, (event) =>
+      createWorkFunction(config, partsOf(hands))(event, hands.invoke(WORK_MS)),
+    );
+  },
+});
 
 /** SQS gives out a message a second time while somebody has it. */
 export const secondWorker: Role = {

@@ -34,11 +34,11 @@ export function createDynamoDB(world: World, onWrite: OnWrite): (action: string,
     GetItem: getItem.bind(undefined, tables),
     Scan: scan.bind(undefined, tables),
     TransactWriteItems(input: Parameters<typeof transactWriteItems>[1]) {
-      const { ClientRequestToken: token = '' } = input;
+      const { ClientRequestToken: token } = input;
       // No history here lasts until DynamoDB forgets a token, but for those that wait for another reason.
-      if (world.state.tokens.has(token)) return {};
+      if (token !== undefined && world.state.tokens.has(token)) return {};
       transactWriteItems(tables, input);
-      change(world, { tokens: new Set([...world.state.tokens, token]) });
+      if (token !== undefined) change(world, { tokens: new Set([...world.state.tokens, token]) });
       return {};
     },
   };

@@ -76,6 +76,9 @@ const BY_ACTION: Readonly<Record<string, readonly Fault[]>> = {
   ChangeMessageVisibilityBatch: ['refused', 'killed before'],
   PutObject: OF_DELETIONS,
   GetObject: OF_READS,
+  // A plain route cannot reject a request that arrives after its lock's lease, and the manual says so.
+  Post: [...OF_DELETIONS, 'frozen after'],
+  PostToWrapped: [...OF_DELETIONS, 'frozen after', 'frozen before', 'late'],
 };
 
 /** What can happen to a request, `none` first. */

@@ -77,6 +77,7 @@ const at =
 const claims: IsMeant = (write) => at('inbox', 'Put')(write) && !markers(write);
 const takesOver = at('inbox', 'Update', ':mine');
 const steps = at('inbox', 'Update', '#step');
+const holds = at('inbox', 'Update', 'SET heldSequence');
 const clears = at('inbox', 'Update', ':cleared');
 const advances = at('sequences', 'Update');
 const locks = at('sequences', 'Update', 'SET lockToken');
@@ -93,6 +94,7 @@ const [PARKED, STUMBLED, CLEARED, VERSIONS] = [
   'two versions of one thing',
 ];
 
+const FORWARDED = 'a late version for a plain route';
 const SERIALIZED = 'two serialized events';
 
 /** Removes the condition of a lock's release, either within the commit or outside it. */
@@ -131,6 +133,9 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'order: or the first': guard(permission('attribute_not_exists(lastSequence)', advances), VERSIONS, 'none', 'I4'),
   'order: or the same event': guard(permission('(lastSequence = :sequence AND eventId = :eventId)', advances), 'a cleared version', 'none', 'I4'),
   'order: shared between twins': guard(condition('lastSequence < :sequence', shares), 'ordered twins from two sources', 'none', 'order'),
+  'forwarded order: newer than the last': guard(condition('lastSequence < :sequence', advances), FORWARDED, 'none', 'order'),
+  'forwarded order: still my claim': guard(condition(TOKEN, holds), FORWARDED, 'frozen before', 'I3'),
+  'forwarded order: still claimed': guard(condition(STATUS, holds), FORWARDED, 'late', 'I3'),
   'lock: nobody holds it': guard(condition('attribute_not_exists(lockToken)', locks), SERIALIZED, 'none', 'exclusion'),
   'lock: or its holder crashed': guard(permission('leaseUntilMs <= :now', locks), SERIALIZED, 'killed after', 'I4'),
   'lock: or this attempt holds it': guard(permission('lockToken = :mine', locks), 'a store with a higher epoch', 'none', 'I4'),

@@ -1,4 +1,5 @@
 /** What the events of the histories do. Their ids are the accounts that are credited, so the books say what was applied. */
+
 import { defineSources } from '../../lambda/authoring/define-sources.ts';
 import { onceConsumer } from '../../lambda/authoring/once-consumer.ts';
 import type { Handler, Work } from '../../lambda/core/handler/handler.ts';
@@ -8,6 +9,7 @@ import type { Store } from '../../lambda/process/store.ts';
 import { staleEpoch } from '../../lambda/process/verdict.ts';
 import { TABLES } from '../support/config.ts';
 import { acting } from './actor.ts';
+import { FORWARD_STORES } from './forwarding.ts';
 import { booked } from './judges.ts';
 
 export const SECRET = 'a secret of the schedules';
@@ -58,7 +60,13 @@ const aheadOfLock: Store = {
     (run.claim.lock?.epoch ?? 0) > HIGH_EPOCH ? dynamoDbStore.runOnce(run) : { verdict: staleEpoch(HIGH_EPOCH, {}) },
 };
 
+const forwarded = Object.entries(FORWARD_STORES).map(([type, oncehookStore]) => [
+  type,
+  { order, handle: Object.assign(async () => {}, { oncehookStore }) },
+]);
+
 const on = {
+  ...Object.fromEntries(forwarded),
   sync: { serialize, handle: sync },
   'sync ahead': { serialize, handle: Object.assign(sync.bind(undefined), { oncehookStore: aheadOfLock }) },
   credit,

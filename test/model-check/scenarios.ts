@@ -22,8 +22,10 @@ import {
   stuck,
   sweeperOf,
   worker,
+  workerAfterLease,
 } from './cast.ts';
 import type { Scenario } from './explore.ts';
+import { savedInOrder } from './forwarding.ts';
 import { earlierSources } from './handlers.ts';
 import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, total } from './judges.ts';
 import { EMPTY } from './state.ts';
@@ -73,6 +75,16 @@ const [oldRelease, newRelease] = [
 const WINDOW = days(config.dedupWindowDays);
 const settled = (role: Role): readonly Role[] => [role, dispatcherOf(config), consumerOf(config)];
 
+/** Two workers forward two versions of one resource, which are queued newest first. */
+const forwardedVersions = (route: string, name = 'two versions', second = worker): Scenario =>
+  scenario(`${name} for a ${route} route`, 1, [worker, second], savedInOrder('v2'), {
+    before: ['v2', 'v1'].map((id) => send(route, id, 'queued')),
+  });
+
+/** The older version is forwarded after the newer one's lock has lapsed, and before its retry. */
+export const lateVersion = (route: string): Scenario =>
+  forwardedVersions(route, 'a late version', workerAfterLease('v1'));
+
 export const SCENARIOS: readonly Scenario[] = [
   scenario('two deliveries', 1, [one, one]),
   scenario('three deliveries', 1, [one, one, one]),
@@ -85,6 +97,10 @@ export const SCENARIOS: readonly Scenario[] = [
   scenario('a step before a failure', 1, [stepping, stepping]),
   scenario('two events of one change', 1, [snapshot, thin], oneOf('e1', 'e2')),
   scenario('two versions of one thing', 1, [older, newer], newest('v2', 'v1', 'v2')),
+  forwardedVersions('plain'),
+  forwardedVersions('wrapped'),
+  lateVersion('plain'),
+  lateVersion('wrapped'),
   scenario('ordered twins from two sources', 0, twinVersions, newest('v2', 'v1', 'v2'), related),
   scenario('two serialized events', 1, [send('sync'), send('sync', 'e2')], total('lost update', 2, 'counter')),
   scenario(

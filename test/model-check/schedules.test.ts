@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { explore, wander } from './explore.ts';
 import { eachWrite, GUARDS, type Write } from './guards.ts';
-import { CROWD, SCENARIOS } from './scenarios.ts';
+import { CROWD, lateVersion, SCENARIOS } from './scenarios.ts';
 
 /** Histories of one scenario that are played here; `npm run schedules` plays them all. */
 const MOST_PLAYED = 800;
@@ -57,6 +57,19 @@ describe('every schedule', () => {
       const { found } = await explore({ ...scenario, without, faults: fault === 'none' ? 0 : 1, kinds: [fault] });
 
       expect(found?.problems.join()).toContain(expected);
+    },
+  );
+
+  it.each(['plain', 'wrapped'])(
+    'overwrites newer state at a %s route if the sequence advances after the request and a response is lost',
+    async (route) => {
+      const scenario = lateVersion(`${route}, advancing late`);
+
+      const withoutFault = await explore({ ...scenario, faults: 0 });
+      const { found } = await explore({ ...scenario, kinds: ['unanswered'] });
+
+      expect(withoutFault.found).toBeUndefined();
+      expect(found?.problems.join()).toContain('order: the route saved v2,v1');
     },
   );
 

@@ -38,6 +38,8 @@ export interface State {
   readonly sentIds: ReadonlyMap<string, number>;
   readonly bodies: ReadonlyMap<string, Uint8Array>;
   readonly owed: readonly Owed[];
+  /** The forwarded events that a route has saved, in that order, each with the epoch of its lock. */
+  readonly saved: readonly { readonly key: string; readonly epoch: number }[];
   /** Counts messages and records, for their names. */
   readonly named: number;
   /** Whether the cause of failures was mended. */
@@ -54,6 +56,7 @@ export const EMPTY: State = {
   sentIds: new Map(),
   bodies: new Map(),
   owed: [],
+  saved: [],
   named: 0,
   isMended: false,
 };

@@ -1,0 +1,90 @@
+/** Ordered forwarding rules, and the routes that they call. The real store runs; only HTTP is replaced. */
+
+import { FORWARD_HEADER } from '../../lambda/core/forward/forward-header.ts';
+import { ROUTE_MARK_HEADER } from '../../lambda/core/forward/route-mark.ts';
+import { storeOf } from '../../lambda/core/handler/store-of.ts';
+import type { HttpPost, PostAnswer, PostRequest } from '../../lambda/core/ports.ts';
+import { advanceOrder } from '../../lambda/forward/advance-order.ts';
+import { createForwardHandler } from '../../lambda/forward/handler.ts';
+import { readForwardOptions } from '../../lambda/forward/options.ts';
+import { defineSources, stripe } from '../../lambda/oncehook.ts';
+import { findOutOfOrder } from '../../lambda/process/dynamodb-order.ts';
+import type { Store } from '../../lambda/process/store.ts';
+import { acting } from './actor.ts';
+import { change, type State, type World } from './state.ts';
+
+type Received = State['saved'][number];
+
+const receivedIn = ({ headers }: PostRequest): Received =>
+  JSON.parse(Buffer.from(headers[FORWARD_HEADER]?.split('.')[1] ?? '', 'base64url').toString());
+
+/** Saves every request's state. */
+function plainRoute(world: World, received: Received): PostAnswer {
+  change(world, { saved: [...world.state.saved, received] });
+  return { kind: 'answered', status: 200, retryAfter: undefined };
+}
+
+/** Like `db.route`, it skips an event that it has recorded, and rejects a lock epoch that is not the highest. */
+function wrappedRoute(world: World, received: Received): PostAnswer {
+  const { saved } = world.state;
+  const epoch = saved.at(-1)?.epoch ?? 0;
+  const marked = (status: number, mark: string): PostAnswer => ({
+    kind: 'answered',
+    status,
+    retryAfter: undefined,
+    headers: { [ROUTE_MARK_HEADER]: `v1 ${mark}` },
+  });
+  if (saved.some(({ key }) => key === received.key)) return marked(200, 'already-applied');
+  if (received.epoch <= epoch) return marked(409, `lower-epoch ${epoch}`);
+  plainRoute(world, received);
+  return marked(200, 'applied');
+}
+
+function storeFor(action: 'Post' | 'PostToWrapped', route: typeof plainRoute): Store {
+  const post: HttpPost = (request) => {
+    const hands = acting();
+    const { key, epoch } = receivedIn(request);
+    // A reset connection leaves no state in the module, which histories would share.
+    return hands
+      .ask(action, `${key} ${epoch}`, () => route(hands, { key, epoch }))
+      .catch(() => ({ kind: 'no-answer', reason: 'ECONNRESET' }));
+  };
+  const deps = { post, secret: async () => 'secret', wallClock: { now: () => acting().clock.now() } };
+  const url = `https://app.example.com/${action}`;
+  const handle = createForwardHandler(deps, url, readForwardOptions({ secret: 'app' }));
+  const rule = defineSources({ shop: { provider: stripe(), on: { '*': handle } } })
+    .get('shop')
+    ?.rules.get('*');
+  const store = rule && storeOf<Store>(rule.handle);
+  if (store === undefined) throw new Error('forward() has no store');
+  return store;
+}
+
+/** The mistake that the protocol avoids: it checks the sequence under the lock, but advances it only after a response. */
+const advancingLate = (store: Store): Store => ({
+  ...store,
+  checkOrder: (run) => findOutOfOrder(run, {}),
+  async runOnce(run) {
+    const result = await store.runOnce(run);
+    if (result.verdict.kind === 'applied') await advanceOrder(run);
+    return result;
+  },
+});
+
+const [plain, wrapped] = [storeFor('Post', plainRoute), storeFor('PostToWrapped', wrappedRoute)];
+
+/** The stores, by the event type that uses each. */
+export const FORWARD_STORES: Readonly<Record<string, Store>> = {
+  plain,
+  wrapped,
+  'plain, advancing late': advancingLate(plain),
+  'wrapped, advancing late': advancingLate(wrapped),
+};
+
+/** The route ends with `newest`, and never saved an event after a newer one. */
+export const savedInOrder =
+  (newest: string) =>
+  ({ saved }: State): readonly string[] => {
+    const ids = saved.map(({ key }) => key.replace(/.*#/, ''));
+    return ids.at(-1) === newest && ids.join() === ids.toSorted().join() ? [] : [`order: the route saved ${ids}`];
+  };
