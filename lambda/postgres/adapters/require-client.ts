@@ -17,6 +17,8 @@ export function unsupportedClient(client: unknown, usage: string): UserError {
   const refuse = (name: string, alternative: string) =>
     new UserError(`${usage}. It does not support ${name}. ${alternative}`);
   if (has(client, 'getConnection', 'escapeId')) return otherDatabase('mysql2');
+  const dialect = otherDialectOf(Object(memberAt(client, 'dialect', 'constructor'))[Symbol.for('drizzle:entityKind')]);
+  if (dialect !== undefined) return otherDatabase(`Drizzle with the ${dialect} dialect`);
   if (has(client, 'unsafe', 'begin')) return refuse('postgres.js', 'Use a pg Pool, directly or with an ORM.');
   if (typeof client === 'function' && has(client, 'transaction') && !has(client, 'queryBuilder')) {
     return refuse(
@@ -43,6 +45,9 @@ export function requireClient(client: unknown, member: string, usage: string): v
 
 /** @throws UserError if `className`, the name of a library's dialect class, belongs to another database. */
 export function requirePostgresDialect(library: string, className: unknown): void {
-  const [dialect] = /^(mysql|sqlite|mssql|singlestore)/i.exec(String(className)) ?? [];
-  if (dialect !== undefined) throw otherDatabase(`${library} with the ${dialect.toLowerCase()} dialect`);
+  const dialect = otherDialectOf(className);
+  if (dialect !== undefined) throw otherDatabase(`${library} with the ${dialect} dialect`);
 }
+
+const otherDialectOf = (className: unknown): string | undefined =>
+  /^(mysql|sqlite|mssql|singlestore)/.exec(String(className).toLowerCase())?.[0];

@@ -7,7 +7,7 @@ import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
 import { DRIZZLE, KYSELY, type Library, PG } from '../support/libraries.ts';
-import { PASSWORD } from '../support/servers.ts';
+import { PASSWORD, urlOf } from '../support/servers.ts';
 import { startTlsServers } from '../support/tls.ts';
 import { PrismaClient } from './generated/client.ts';
 
@@ -23,6 +23,7 @@ describe.each([PG, DRIZZLE, KYSELY, PRISMA])('$name', (library) => {
   it.each<[string, PoolConfig]>([
     ['The server requires TLS', { ssl: false }],
     ['NODE_EXTRA_CA_CERTS=/var/runtime/ca-cert.pem', { ssl: true }],
+    ['remove sslmode', { ssl: { ca }, connectionString: urlOf(port).replace('=disable', '=verify-full') }],
     ['certificate is for another host', { ssl: { ca, servername: 'alias.test' } }],
     ['rejected the credentials', { ssl: { ca }, password: 'wrong' }],
     ['tables are missing', { ssl: { ca } }],

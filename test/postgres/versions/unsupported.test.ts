@@ -45,6 +45,7 @@ describe('an unsupported client', () => {
 
   it.each([
     [/Drizzle with the mysql dialect: .* Use forward/, () => fromDrizzle(Object(drizzleMysql(noRows)))],
+    [/Drizzle with the mysql dialect: .* Use forward/, () => ambient(drizzleMysql(noRows))],
     [/Drizzle with the sqlite dialect: .* Use forward/, () => fromDrizzle(Object(drizzleSqlite(noRows)))],
     [/Kysely with the mysql dialect/, () => fromKysely(new Kysely({ dialect: new MysqlDialect({ pool: Object() }) }))],
     [/Prisma with the sqlite provider/, () => fromPrisma(aPrismaClient({ _activeProvider: 'sqlite' }))],
