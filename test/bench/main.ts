@@ -153,3 +153,4 @@ await rm(folder, { recursive: true });
 // Each prints its own table.
 execFileSync(process.execPath, [join(import.meta.dirname, 'route.ts')], { stdio: 'inherit' });
 await import('./history/main.ts');
+await import('./sizes.ts');

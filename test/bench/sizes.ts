@@ -1,0 +1,17 @@
+/** The sizes of the packages as npm installs them: `node test/bench/sizes.ts`. It builds them first. */
+import { execFileSync } from 'node:child_process';
+import { resolve } from 'node:path';
+
+const cwd = resolve(import.meta.dirname, '../..');
+execFileSync(process.execPath, ['scripts/build-package.ts'], { cwd, stdio: 'inherit' });
+
+console.log('\n| | budget | **Oncehook** |\n| --- | --- | --- |');
+for (const [what, budget, folder] of [
+  // It has no dependencies or peers, so nothing else is installed with it.
+  ['`oncehook-postgres`, installed', '≤ 1 MB', './dist/oncehook-postgres'],
+  ['`oncehook`, unpacked', '≤ 6.5 MB', './dist/package'],
+] as const) {
+  const report = execFileSync('npm', ['pack', '--dry-run', '--json', folder], { cwd, encoding: 'utf8' });
+  const [packed] = Object.values<{ readonly unpackedSize: number }>(JSON.parse(report));
+  console.log(`| ${what} | ${budget} | ${(Number(packed?.unpackedSize) / 1e6).toFixed(2)} MB |`);
+}
