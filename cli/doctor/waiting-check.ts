@@ -6,6 +6,7 @@ import type { Backlog, SourceBacklog } from '../console/api.ts';
 import type { EventServices } from '../events/event-services.ts';
 import { type KnownEvent, summaryOf } from '../events/event-summary.ts';
 import { describeLatestError, describeWait, readBacklog, waitingSince } from '../events/waiting.ts';
+import { groupBy } from '../group-by.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
 import { plural } from '../printable.ts';
 import { type Finding, fail, ok, warn } from './check.ts';
@@ -32,9 +33,9 @@ export async function checkWaiting(
     readBacklog(services),
     services.inbox.sampleAttention('parked'),
   ]);
-  const waitingOf = Map.groupBy(sample, (event) => summaryOf(event).source);
+  const waitingOf = groupBy(sample, (event) => summaryOf(event).source);
   // A handler that throws `Permanent` for every event leaves none waiting.
-  const parkedOf = Map.groupBy(
+  const parkedOf = groupBy(
     rows.flatMap((listed) => (listed.kind === 'row' && listed.record.row.status === 'parked' ? [listed.record] : [])),
     ({ row }) => row.source,
   );

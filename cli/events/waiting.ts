@@ -3,12 +3,14 @@
  * failed, and history's `queued` timeline adds those without an attempt. One page of each index partition gives the
  * count, and a sample gives the rest, so the number of requests does not grow with the backlog.
  */
+
 import { HISTORY } from '../../lambda/contract.ts';
 import { partitionsOf } from '../../lambda/core/history/timeline.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { epochMs, toIso } from '../../lambda/core/time.ts';
 import type { Backlog, SourceBacklog } from '../console/api.ts';
 import { describeAge } from '../describe-age.ts';
+import { groupBy } from '../group-by.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
 import { plural, printable } from '../printable.ts';
 import type { EventServices } from './event-services.ts';
@@ -36,7 +38,7 @@ export async function readBacklog(
   ]);
   const isCapped = !failed.isComplete || !queued.isComplete;
   const sourceOf = (key: string): string => splitKey(key).source;
-  const [failedOf, queuedOf] = [Map.groupBy(failed.keys, sourceOf), Map.groupBy(queued.keys, sourceOf)];
+  const [failedOf, queuedOf] = [groupBy(failed.keys, sourceOf), groupBy(queued.keys, sourceOf)];
   const names = [...new Set([...failedOf.keys(), ...queuedOf.keys()])]
     .filter((name) => !isOwnSource(name) && name === (onlySource ?? name))
     .sort();
