@@ -159,6 +159,7 @@ export interface ActionResult {
   readonly key: string;
   readonly ok: boolean;
   readonly message: string;
+  readonly warning?: string | undefined;
 }
 
 export interface Delivery extends EventKey {

@@ -1,6 +1,7 @@
 /** The cost and scaling budgets of event history. The figures are counts and sizes, so machine load does not affect them. */
 import { measureCost } from './cost.ts';
 import { measureLookups } from './lookups.ts';
+import { waitingCountRow } from './waiting.ts';
 
 const row = (...cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
 
@@ -27,3 +28,4 @@ for (const kind of ['page', 'tag lookup'] as const) {
     `${ratio} (${Math.round(large[kind].heapBytes / 1024)} KB)`,
   );
 }
+row(...(await waitingCountRow()));

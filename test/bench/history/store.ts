@@ -11,7 +11,14 @@ export function createHistoryStore(): ReturnType<typeof createStore> {
     TableName: TABLES.inbox,
     BillingMode: 'PAY_PER_REQUEST',
     KeySchema: [{ AttributeName: 'id', KeyType: 'HASH' }],
-    AttributeDefinitions: [{ AttributeName: 'id', AttributeType: 'S' }],
+    AttributeDefinitions: ['id', 'attention'].map((AttributeName) => ({ AttributeName, AttributeType: 'S' })),
+    GlobalSecondaryIndexes: [
+      {
+        IndexName: 'attention',
+        KeySchema: [{ AttributeName: 'attention', KeyType: 'HASH' }],
+        Projection: { ProjectionType: 'KEYS_ONLY' },
+      },
+    ],
   });
   return store;
 }
