@@ -36,7 +36,7 @@ export interface ForwardedAttempt {
   readonly deadline: EpochMs;
   /** When the application may delete its record of the event. */
   readonly recordExpiresAt: EpochSeconds;
-  /** Set by {@link probeAttempt}. */
+  /** Set by {@link probeAttempt}. The route must not run. */
   readonly probe?: true | undefined;
 }
 
@@ -134,6 +134,8 @@ function decodePayload(encoded: string) {
   try {
     const fields: Fields = JSON.parse(Buffer.from(encoded, 'base64url').toString());
     const lockKey = optional(fields, 'lockKey', text);
+    const probe = fields['probe'] === true ? true : undefined;
+    const recordExpiresAt = epochMs(count(fields, 'recordExpiresAt') * 1000);
     const attempt: ForwardedAttempt = {
       key: text(fields, 'key'),
       generation: count(fields, 'generation'),
@@ -142,8 +144,9 @@ function decodePayload(encoded: string) {
         fields['dedupWindow'] === 'forever' ? 'forever' : milliseconds(count(fields, 'dedupWindow')),
       ),
       lock: lockKey === undefined ? undefined : { key: lockKey, epoch: count(fields, 'epoch') },
-      deadline: time(fields, 'deadline'),
-      recordExpiresAt: toEpochSeconds(epochMs(count(fields, 'recordExpiresAt') * 1000)),
+      deadline: probe ? recordExpiresAt : time(fields, 'deadline'),
+      recordExpiresAt: toEpochSeconds(recordExpiresAt),
+      probe,
     };
     const names = text(fields, 'headers').match(/\S+/g) ?? [];
     return { attempt, names, headersHash: text(fields, 'headersHash'), bodyHash: text(fields, 'bodyHash') };
