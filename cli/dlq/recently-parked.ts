@@ -4,6 +4,11 @@ import type { DeadLetter } from './read-dead-letter.ts';
 /** AWS rejects requests from a machine whose clock is further off. */
 const MAX_CLOCK_SKEW = seconds(900);
 
+/** Whether a message was certainly parked before a run that began at `startedAt` received `redriven`, whatever this machine's clock. */
+export const wasParkedBefore = ({ message }: DeadLetter, redriven: DeadLetter, startedAt: EpochMs): boolean =>
+  message.sentAt !== undefined &&
+  message.sentAt < Math.max(redriven.message.firstReceivedAt ?? 0, startedAt - MAX_CLOCK_SKEW);
+
 /**
  * Returns a function that says whether a message may have been parked after a redrive began. Call it for every message.
  *

@@ -23,7 +23,7 @@ import { type DlqChoice, findDeadLetters, listDeadLetters, MAX_MESSAGES } from '
 import type { HeldMessages } from './hold-messages.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
-import { createRecentCheck } from './recently-parked.ts';
+import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
 
 export type RedriveEnding =
   | { readonly kind: 'redriven'; readonly forced: boolean }
@@ -68,17 +68,23 @@ type Readable = Exclude<DeadLetter, { readonly kind: 'unreadable' }>;
 export async function redriveDeadLetters(deps: RedriveDeps, held: HeldMessages, wish: RedriveWish): Promise<void> {
   const { max = MAX_MESSAGES } = wish;
   const redriven = new Set<string>();
-  const isRecent = createRecentCheck(deps.clock.now());
+  const decisions = new Map<string, { readonly by: DeadLetter; readonly ending: Promise<RedriveEnding> }>();
+  const startedAt = deps.clock.now();
+  const isRecent = createRecentCheck(startedAt);
   let sent = 0;
 
   async function redrive(deadLetter: DeadLetter): Promise<RedriveEnding> {
     if (deadLetter.kind === 'unreadable') return { kind: 'unreadable', problem: deadLetter.problem };
+    const decision = deadLetter.reason === 'unconfirmed' ? decisions.get(deadLetter.identity) : undefined;
+    if (decision !== undefined && wasParkedBefore(deadLetter, decision.by, startedAt))
+      return removeDuplicate(held, deadLetter, await decision.ending);
     if (redriven.has(deadLetter.identity)) return { kind: 'again' };
     if (isRecent(deadLetter) && isOverridden(deadLetter, wish)) return { kind: 'recent' };
     redriven.add(deadLetter.identity);
-    const ending = await (deadLetter.kind === 'event'
-      ? sendEvent(deps, deadLetter, wish)
-      : sendMessage(deps, deadLetter, wish));
+    const sending =
+      deadLetter.kind === 'event' ? sendEvent(deps, deadLetter, wish) : sendMessage(deps, deadLetter, wish);
+    if (deadLetter.reason === 'unconfirmed') decisions.set(deadLetter.identity, { by: deadLetter, ending: sending });
+    const ending = await sending;
     if (ending.kind === 'redriven') {
       sent += 1;
       await removeSent(held, deadLetter);
@@ -172,6 +178,19 @@ async function* wanted(
 
 /** The size of an SQS receive. */
 const AT_ONCE = 10;
+
+/**
+ * Each duplicate of an unconfirmed event has its own dead letter. One message carries the operator's decision, because a
+ * second could send the event again after another unconfirmed response.
+ */
+async function removeDuplicate(
+  held: HeldMessages,
+  deadLetter: DeadLetter,
+  first: RedriveEnding,
+): Promise<RedriveEnding> {
+  if (first.kind === 'redriven') await removeSent(held, deadLetter);
+  return first;
+}
 
 async function removeSent(held: HeldMessages, deadLetter: DeadLetter): Promise<void> {
   try {

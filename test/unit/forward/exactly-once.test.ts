@@ -184,6 +184,16 @@ describe('an event that gets a 2xx without the mark', () => {
     expect([h.sent(), h.parked().map(({ parked }) => parked?.reason)]).toEqual([2, ['unconfirmed', 'unconfirmed']]);
   });
 
+  it('is sent once for all its dead letters, and keeps the one that the redrive causes', async () => {
+    const h = await afterFirstAttempt(afterProbe(page));
+    await h.resend();
+    const before = h.parked().length;
+
+    const { code } = await h.operate('dlq redrive --all --process-unconfirmed');
+
+    expect([before, code, h.sent(), h.parked().length]).toEqual([2, 0, 2, 1]);
+  });
+
   it('is retried as usual after the decision', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.app.respond = afterProbe((response) => mark(response, 'rolled-back', 500));
