@@ -21,7 +21,8 @@ export const describePasteMistake = (secret: string): string | undefined =>
 /** The mistakes that a correct secret can also show, such as a generated one with `=` or ` #` in it. */
 export function describePossibleMistake(secret: string): string | undefined {
   if (/^\s*\{\s*".*\}\s*$/s.test(secret)) return 'is a JSON object instead of a plaintext value';
-  if (ASSIGNMENT.test(secret)) return 'looks like a variable assignment (NAME=value)';
+  // Base64 padding before a closing quote is not an assignment.
+  if (ASSIGNMENT.test(secret.replace(/=+["'`”’]$/u, ''))) return 'looks like a variable assignment (NAME=value)';
   return /\s#/.test(secret) ? 'seems to end with a comment (# …)' : undefined;
 }
 

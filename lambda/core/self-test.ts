@@ -39,6 +39,19 @@ export interface DatabaseHealth {
   readonly freeConnections: number;
 }
 
+/** What a probe of a forwarding URL showed. It names the host, but not the path or the response's body. */
+export interface RouteCheckResult {
+  readonly verdict: 'ok' | 'warn' | 'fail';
+  readonly detail: string;
+}
+
+/** The result for the rules of one source that had the same response. */
+export interface ForwardingResult extends RouteCheckResult {
+  readonly source: string;
+  /** The rules' keys in `on`. */
+  readonly types: readonly string[];
+}
+
 /** A function's response. It never contains a secret or user data. */
 export interface SelfTestResponse {
   readonly version: string;
@@ -48,6 +61,8 @@ export interface SelfTestResponse {
   /** The number of permissions checked. */
   readonly probes?: number;
   readonly databases?: readonly DatabaseHealth[];
+  /** From the worker only. */
+  readonly forwarding?: readonly ForwardingResult[];
   /** The outcome of each delivered copy. */
   readonly outcomes?: readonly string[];
 }

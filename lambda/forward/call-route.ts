@@ -1,5 +1,7 @@
 import { hashQuery } from '../core/forward/query-hash.ts';
 import { isReplay, RECORD_LIFE } from '../core/forward/record-life.ts';
+import { decodeRouteWarnings, ROUTE_WARNINGS_HEADER } from '../core/forward/route-warnings.ts';
+import type { PostAnswer } from '../core/ports.ts';
 import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
 import { retrySoon } from '../process/verdict.ts';
@@ -7,7 +9,7 @@ import { buildRequest } from './build-request.ts';
 import { probeFailureOf, sendProbe } from './probe.ts';
 import { markOf } from './response-origin.ts';
 import { mayStillRun, verdictOf } from './response-verdict.ts';
-import { stateOf } from './route-state.ts';
+import { type RouteState, stateOf } from './route-state.ts';
 import { summarizeResponse } from './summarize-response.ts';
 import { CONNECT_SECONDS, type ForwardDeps, resolveTarget, type Target } from './target.ts';
 
@@ -64,8 +66,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   state.observe(response, clock.now());
   const { exactlyOnce } = target;
   const verdict = verdictOf(response, { ...names, exactlyOnce, now: deps.wallClock.now(), random: chance.random() });
-  if (verdict.kind === 'applied' && markOf(response) === undefined && state.hasSentMark())
-    run.warnings.add('mark-missing');
+  if (verdict.kind === 'applied') for (const word of warningsOf(response, state)) run.warnings.add(word);
   const { queryHash } = claim.event;
   if (queryHash !== undefined && queryHash !== hashQuery(new URL(href).search)) run.warnings.add('query-dropped');
   const isUnsent = response.kind === 'no-answer' && response.isUnsent === true;
@@ -73,4 +74,11 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const isDown = response.kind === 'no-answer' && (isUnsent || response.reason !== 'ECONNRESET');
   if (isDown && 'error' in verdict) state.outage.trip(clock.now(), verdict.error);
   return { verdict, leavesLock: mayStillRun(response), isUnsent };
+}
+
+/** The warnings of a response that finished its event. */
+function warningsOf(response: PostAnswer, state: RouteState): readonly string[] {
+  if (response.kind === 'answered' && markOf(response) !== undefined)
+    return decodeRouteWarnings(response.headers?.[ROUTE_WARNINGS_HEADER]);
+  return state.hasSentMark() ? ['mark-missing'] : [];
 }

@@ -13,6 +13,7 @@ import { runAround } from '../process/hooks.ts';
 import type { Run, RunResult, Store } from '../process/store.ts';
 import { advanceOrder } from './advance-order.ts';
 import { callRoute } from './call-route.ts';
+import { checkRoute } from './check-route.ts';
 import type { ForwardDeps, Target } from './target.ts';
 
 const PRUNED =
@@ -28,6 +29,7 @@ export const createForwardStore = (deps: ForwardDeps, target: Target): Store => 
       : undefined,
   checkOrder: advanceOrder,
   runOnce: (run) => insideHook(run, () => callRoute(deps, target, run).catch(failed)),
+  checkRoute: (timeout, signal) => checkRoute(deps, target, timeout, signal),
 });
 
 const failed = (error: unknown): RunResult => ({ verdict: toFailure(error) });

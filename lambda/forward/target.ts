@@ -32,8 +32,8 @@ export interface ResolvedTarget {
   readonly names: RouteNames;
 }
 
-/** Whitespace, quotes and invisible characters, also percent-encoded, or the end of a sentence. */
-const SUSPECT_URL = /[\s\p{Cf}"'`<>“”‘’]|%(20|22|C2%A0|E2%80%[89]\w|EF%BB%BF)|[.,;)]$/iu;
+/** In a serialized URL: whitespace, quotes, brackets and invisible characters, or the end of a sentence. */
+const SUSPECT_URL = /['`]|%(20|22|3E|60|C2%A0|E2%80%[89]\w|EF%BB%BF)|[.,;)]$/i;
 
 /** @throws If the URL or a secret is unusable. */
 export async function resolveTarget(deps: ForwardDeps, target: Target): Promise<ResolvedTarget> {
@@ -48,7 +48,7 @@ export async function resolveTarget(deps: ForwardDeps, target: Target): Promise<
       host,
       secret: target.secret,
       secretMistake: describePasteMistake(route.secret),
-      isUrlSuspect: SUSPECT_URL.test(url.trim()),
+      isUrlSuspect: SUSPECT_URL.test(href),
     },
   };
 }

@@ -7,8 +7,8 @@ import type { SourceRule } from '../core/handler/handler.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { StoreName } from '../core/inbox/store-capabilities.ts';
 import type { AttemptMeasures, Invocation, Telemetry } from '../core/ports.ts';
-import type { DatabaseHealth } from '../core/self-test.ts';
-import type { EpochMs } from '../core/time.ts';
+import type { DatabaseHealth, RouteCheckResult } from '../core/self-test.ts';
+import type { DurationMs, EpochMs } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
 import type { HandlerInput } from './handler-input.ts';
 import type { JoinDeps } from './join.ts';
@@ -68,6 +68,8 @@ export interface Store {
   runOnce(run: Run): Promise<RunResult>;
   /** For `doctor --deep`; changes nothing. Stores of one database share this function. Rejects with the cause. */
   checkHealth?(deps: Pick<ProcessDeps, 'clock' | 'chance'>, deadline: EpochMs): Promise<DatabaseHealth>;
+  /** For `doctor --deep`: probes the URL that the store forwards to. Never rejects. */
+  checkRoute?(timeout: DurationMs, signal: AbortSignal): Promise<RouteCheckResult>;
   /** Maintenance after a processed event. Must not reject. */
   afterCommit?(attempt: Attempt): Promise<void>;
 }

@@ -4,7 +4,7 @@ import type { SQSEvent } from 'aws-lambda';
 import { withTimeout } from '../adapters/with-timeout.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { Invocation } from '../core/ports.ts';
-import type { DatabaseHealth, SelfTestRequest, SelfTestResponse } from '../core/self-test.ts';
+import type { DatabaseHealth, ForwardingResult, SelfTestRequest, SelfTestResponse } from '../core/self-test.ts';
 import { epochMs, milliseconds, seconds } from '../core/time.ts';
 import { oneLine } from '../core/user-error.ts';
 import type { Serve } from '../function-parts.ts';
@@ -18,6 +18,9 @@ declare const ONCEHOOK_VERSION: string;
 
 /** Enough for a reconnection after a connection timeout. */
 const DATABASE_TIMEOUT = seconds(6);
+
+/** Enough for an application's cold start, and within the time for which the CLI waits. */
+const PROBE_TIMEOUT = seconds(20);
 
 /** Kept for the response, so that the function does not time out. */
 const RESERVE = milliseconds(500);
@@ -61,14 +64,16 @@ async function respond(
 ): Promise<Omit<SelfTestResponse, 'version' | 'startMs'>> {
   if (request.step === 'deliver' && host.name === 'receive') return deliver(host, request, invocation);
   if (request.step !== 'check') return { problems: ['Unknown request. Use the CLI of the deployed version.'] };
-  const [{ probes, problems }, results] = await Promise.all([
+  const [{ probes, problems }, results, forwarding] = await Promise.all([
     checkPermissions(host, request.tables),
     checkDatabases(host, invocation),
+    checkForwarding(host, invocation),
   ]);
   return {
     probes,
     problems: [...problems, ...results.filter((result) => typeof result === 'string')],
     databases: results.filter((result) => typeof result !== 'string'),
+    forwarding,
   };
 }
 
@@ -84,4 +89,24 @@ async function checkDatabases(host: Host, { endsAt }: Invocation): Promise<reado
   const checks = new Set(rules.flatMap(({ handle }) => storeOf<Store>(handle)?.checkHealth ?? []));
   const deadline = epochMs(Math.min(Date.now() + DATABASE_TIMEOUT, endsAt - 2 * RESERVE));
   return Promise.all([...checks].map((check) => check(host.parts, deadline).catch(oneLine)));
+}
+
+/** Probes every forwarding URL from the worker, whose address and network are those of real requests. */
+async function checkForwarding(host: Host, { endsAt, signal }: Invocation): Promise<readonly ForwardingResult[]> {
+  if (host.name !== 'work') return [];
+  const timeout = milliseconds(Math.min(PROBE_TIMEOUT, endsAt - Date.now() - 2 * RESERVE));
+  const checked = await Promise.all(
+    [...host.parts.sources.values()].flatMap(({ name: source, rules }) =>
+      [...rules].map(async ([type, { handle }]) => {
+        const result = await storeOf<Store>(handle)?.checkRoute?.(timeout, signal);
+        return result === undefined ? [] : [{ ...result, source, types: [type] }];
+      }),
+    ),
+  );
+  const groups = new Map<string, ForwardingResult>();
+  for (const result of checked.flat()) {
+    const key = `${result.source} ${result.verdict} ${result.detail}`;
+    groups.set(key, { ...result, types: [...(groups.get(key)?.types ?? []), ...result.types] });
+  }
+  return [...groups.values()];
 }

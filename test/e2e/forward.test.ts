@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { Stripe } from 'stripe';
 import { expect, it, onTestFinished } from 'vitest';
-import { startRoute } from '../support/route-server.ts';
+import { deepDoctor } from '../support/deep-doctor.ts';
+import { isProbe, startRoute } from '../support/route-server.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -22,12 +23,15 @@ const project = (url: string) => ({
     import 'next/cache';
     import { defineSources, forward, stripe } from 'oncehook';
     const rule = { handle: forward('${url}', { secret: 'app' }), serialize: () => 'cus_1' };
-    export const sources = defineSources({ stripe: { provider: stripe(), on: { '*': rule } } });`,
+    const strict = forward('${url}', { secret: 'app', exactlyOnce: true });
+    const on = { '*': rule, 'charge.failed': strict, 'charge.refunded': strict };
+    export const sources = defineSources({ stripe: { provider: stripe(), on } });`,
 });
 
-it('the emulator forwards duplicated events to a failing route, and shows bundling warnings', async () => {
+it('the emulator forwards duplicated events to a failing route, shows bundling warnings, and lets doctor --deep probe the route', async () => {
   const applied: string[] = [];
   const route = await startRoute((response, count, { body, headers }) => {
+    if (isProbe({ body })) return response.writeHead(400).end('jo@example.com');
     if (count <= 2) return response.writeHead(500).end('jo@example.com');
     applied.push(Stripe.webhooks.constructEvent(body, headers['stripe-signature'] ?? '', APP_SECRET).id);
     return response.end('jo@example.com');
@@ -64,4 +68,13 @@ it('the emulator forwards duplicated events to a failing route, and shows bundli
   expect(logs()).toContain('responded with 500');
   expect(logs()).not.toMatch(/jo@example|whsec_/);
   expect(notices).toContainEqual(expect.stringMatching(/^next\/cache .*forward\(/));
+
+  const { code, ok, fail } = await deepDoctor(aws);
+
+  expect(ok).toContainEqual(expect.stringMatching(/^forwarding of stripe \*: .* as a route that verifies/));
+  expect([code, fail]).toEqual([
+    2,
+    [expect.stringMatching(/^forwarding of stripe charge.failed and 1 other type: .*Wrap the route in db.route/)],
+  ]);
+  expect(route.requests.filter(isProbe)).toHaveLength(1);
 });

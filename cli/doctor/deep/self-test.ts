@@ -54,7 +54,14 @@ async function checkFunction(
   { invoke, tables = {} }: SelfTestAccess,
   role: string,
 ): Promise<readonly Finding[]> {
-  const { version, startMs, problems, probes = 0, databases = [] } = await invoke(role, { step: 'check', tables });
+  const {
+    version,
+    startMs,
+    problems,
+    probes = 0,
+    databases = [],
+    forwarding = [],
+  } = await invoke(role, { step: 'check', tables });
   const summary = `version ${version}, cold start ${startMs} ms, ${plural(probes, 'permission')} checked`;
   return [
     ...(problems.length === 0 ? [ok(check, summary)] : problems.map((problem) => fail(check, problem))),
@@ -64,6 +71,11 @@ async function checkFunction(
         `schema ${schema} is writable, ${plural(freeConnections, 'free connection')}, the server sees ${usesTls ? 'TLS' : 'no TLS'}`,
       ),
     ),
+    ...forwarding.map(({ source, types: [type, ...others], verdict, detail }) => ({
+      check: `forwarding of ${source} ${type}${others.length === 0 ? '' : ` and ${plural(others.length, 'other type')}`}`,
+      verdict,
+      detail,
+    })),
   ];
 }
 
