@@ -131,6 +131,7 @@ export interface TimelineEntry {
 }
 
 export interface EventDetails extends EventRow {
+  readonly nextAttemptAt?: string | undefined;
   readonly retryUntil?: string | undefined;
   readonly processedAt: string | null;
   readonly supersededBy: readonly Readonly<Record<'key' | 'sequence' | 'lastSequence' | 'holder', string>>[];

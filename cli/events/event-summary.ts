@@ -42,6 +42,8 @@ export interface EventDetail extends EventSummary {
   readonly processedAt: string | null;
   /** When automatic retries end. Present only while a time limit applies. */
   readonly retryUntil?: string | undefined;
+  /** When the scheduled retry is due. Present only while the event waits for one. */
+  readonly nextAttemptAt?: string | undefined;
   /** The sequences that superseded it. */
   readonly supersededBy: readonly Supersession[];
   /** The inbox key of the twin that was applied instead. */
@@ -73,7 +75,7 @@ export interface EventDetail extends EventSummary {
 }
 
 interface OperatorAction {
-  readonly action: 'cleared' | 'discarded' | 'erased';
+  readonly action: 'cleared' | 'parked' | 'discarded' | 'erased';
   readonly at: string;
   readonly by: string;
   readonly reason: string;
@@ -128,6 +130,7 @@ export function detailOf(event: KnownEvent): EventDetail {
   const failures = failuresOf(event);
   const actions: readonly OperatorAction[] = [
     ...(inbox?.history ?? []).map(({ at, by, reason, was }) => ({ action: 'cleared' as const, at, by, reason, was })),
+    ...actionOf('parked', inbox?.row.operatorPark),
     ...actionOf('discarded', record?.discarded),
     ...actionOf('erased', record?.erased),
   ];
@@ -135,6 +138,7 @@ export function detailOf(event: KnownEvent): EventDetail {
     ...summary,
     processedAt: inbox?.processedAt ?? null,
     retryUntil: retryUntilOf(statusOf(event), inbox?.row),
+    nextAttemptAt: nextAttemptOf(summary.status, inbox?.row),
     supersededBy: supersessionsOf(inbox),
     appliedAs: inbox?.row.appliedAs ?? null,
     result: inbox?.result ?? null,
@@ -170,6 +174,10 @@ function failuresOf({ record, inbox }: KnownEvent): EventDetail['failures'] {
 export const retryUntilOf = (status: EventStatus, row: InboxRow | undefined): string | undefined =>
   row?.retryUntil !== undefined && (status === 'failed' || status === 'claimed') ? toIso(row.retryUntil) : undefined;
 
+/** The row keeps the time of its last scheduled retry in other statuses too. */
+export const nextAttemptOf = (status: EventStatus, row: InboxRow | undefined): string | undefined =>
+  row?.nextAttemptAt !== undefined && status === 'failed' ? toIso(row.nextAttemptAt) : undefined;
+
 function lastFailureOf(inbox: InboxRecord | undefined): EventDetail['failures'] {
   if (inbox?.lastError === undefined) return [];
   const { at, ...error } = inbox.lastError;
@@ -177,4 +185,4 @@ function lastFailureOf(inbox: InboxRecord | undefined): EventDetail['failures'] 
 }
 
 const actionOf = (action: OperatorAction['action'], decision: OperatorDecision | undefined): OperatorAction[] =>
-  decision === undefined ? [] : [{ action, ...decision, at: toIso(decision.at) }];
+  decision === undefined ? [] : [{ action, at: toIso(decision.at), by: decision.by, reason: decision.reason }];

@@ -51,6 +51,7 @@ export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string
     ['result', event.result === null ? null : stringifyJson(event.result)],
     ['attempts', inbox === null ? '0' : `${event.attempts} started, ${inbox.failedAttempts} failed`],
     ['claimed', inbox === null || inbox.leaseUntil === null ? null : `until ${inbox.leaseUntil}`],
+    ['next retry', event.nextAttemptAt ?? null],
     ['retried', event.retryUntil === undefined ? null : `until ${event.retryUntil}`],
     ...timeline.flatMap((entry) => entryAsLines(entry, entry === lastFailure, bodies)),
     ...(inbox?.steps ?? []).map(({ name, finishedAt }): Line => ['step done', `${name} (${finishedAt})`]),

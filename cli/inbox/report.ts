@@ -2,7 +2,7 @@ import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
-import { retryUntilOf } from '../events/event-summary.ts';
+import { nextAttemptOf, retryUntilOf } from '../events/event-summary.ts';
 import { printable, shellWord } from '../printable.ts';
 import { describeSupersession, supersessionsOf } from '../sequence/report.ts';
 
@@ -17,6 +17,7 @@ export const rowAsJson = ({ row, processedAt, result, lastError, history, confli
   leaseUntil: row.leaseUntil === undefined ? null : toIso(row.leaseUntil),
   attempts: row.attempts,
   failures: row.failures,
+  nextAttemptAt: nextAttemptOf(row.status, row),
   retryUntil: retryUntilOf(row.status, row),
   bodyHash: row.bodyHash,
   expiresAt: expiry(row.expiresAt) ?? null,
@@ -40,6 +41,7 @@ export function rowAsText({ row, processedAt, result, lastError, history, confli
     ['result', result === undefined ? undefined : stringifyJson(result)],
     ['claimed until', row.leaseUntil === undefined ? undefined : toIso(row.leaseUntil)],
     ['attempts', `${row.attempts} started, ${row.failures} failed`],
+    ['next retry', nextAttemptOf(row.status, row)],
     ['retried until', retryUntilOf(row.status, row)],
     ['last error', lastError === undefined ? undefined : `${lastError.name}: ${lastError.message} (${lastError.at})`],
     ['location', lastError?.location],

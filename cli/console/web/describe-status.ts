@@ -22,6 +22,8 @@ export function describeStatus(event: EventDetails): string | undefined {
   const { status, parkReason, isForwarded, result, timeline } = event;
   if (parkReason !== null && UNCERTAIN.includes(parkReason))
     return 'The event may already have been applied. Check your data, then redrive or discard it.';
+  if (parkReason === 'operator') return 'An operator stopped its retries. Redrive or discard it.';
+  if (event.nextAttemptAt !== undefined) return `${MEANINGS[status]} A retry is scheduled.`;
   if (status !== 'processed' || !isForwarded) return MEANINGS[status];
 
   const { status: code, guarantee, alreadyApplied } = Object(JSON.parse(result ?? '{}'));

@@ -90,6 +90,20 @@ describe('events show', () => {
     await compare();
   });
 
+  it('shows the time at which the next attempt runs', async () => {
+    const h = await aForwardingHistory((response, count) => response.writeHead(count === 1 ? 500 : 200).end());
+    const { nextAttemptAt } = await h.show();
+    expect((await h.run('events show e1')).printed).toContain(`  next retry  ${nextAttemptAt}`);
+
+    h.clock.advance(Date.parse(nextAttemptAt) - h.clock.now() - 1000);
+    expect(await h.work()).toBe('nothing');
+    h.clock.advance(2000);
+    await h.workAll();
+
+    expect(await h.show()).toMatchObject({ status: 'processed' });
+    expect(await h.show()).not.toHaveProperty('nextAttemptAt');
+  });
+
   it('finds an ID alone, and asks for the source if several have it', async () => {
     const h = await aHistory();
     await h.deliver('e1');

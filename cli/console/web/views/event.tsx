@@ -140,6 +140,11 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
           </Fact>
         )}
         <Fact name="Attempts">{event.attempts}</Fact>
+        {event.nextAttemptAt !== undefined && (
+          <Fact name="Next attempt">
+            <Time at={event.nextAttemptAt} />
+          </Fact>
+        )}
         {event.retryUntil !== undefined && (
           <Fact name="Retried until">
             <Time at={event.retryUntil} />
