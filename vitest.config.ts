@@ -94,7 +94,12 @@ export default defineConfig({
       { extends: true, test: { name: 'recipes', include: ['test/official-sdks/recipes/*.test.ts'] } },
       {
         extends: true,
-        test: { name: 'apps', include: ['test/apps/*.test.ts'], testTimeout: 300_000, hookTimeout: 600_000 },
+        test: {
+          name: 'apps',
+          include: ['test/apps/*.test.ts', 'test/apps/frameworks/*.test.ts'],
+          testTimeout: 300_000,
+          hookTimeout: 600_000,
+        },
       },
       { extends: true, test: { name: 'postgres', include: ['test/postgres/**/*.test.ts'], testTimeout: 300_000 } },
       {

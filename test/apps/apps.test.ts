@@ -1,6 +1,6 @@
 /**
- * Two conventional applications that were written without Oncehook. Each runs behind `forward` as it is, and again after
- * its patch has added `ambient` and `db.route` from the packed package.
+ * Conventional applications that were written without Oncehook. Each runs behind `forward` as it is, and again after its
+ * patch has added `ambient` and `db.route` or `db.nodeRoute` from the packed package.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,24 +17,35 @@ import { type Deployment, deploy } from './deployment.ts';
 const PAYMENTS = Array.from({ length: 300 }, (_, n) => ({ id: `evt_${n}`, account: `cus_${n % 10}`, amount: 100 + n }));
 type Payment = (typeof PAYMENTS)[number];
 
+const STRIPE = {
+  path: '/api/stripe',
+  provider: stripe(),
+  body: ({ id, account, amount }: Payment) => ({
+    id,
+    object: 'event',
+    type: 'invoice.paid',
+    created: 1_790_000_000,
+    data: { object: { customer: account, amount_paid: amount } },
+  }),
+  headers: () => ({}),
+};
+
+const PRISMA_ENGINE = join(import.meta.dirname, '../support/prisma-engine.cjs');
+
+/** `hasAllRuns` adds the fault runs without the wrapper and with `serialize`, which do not depend on the kind of wrapper. */
 const APPLICATIONS = [
   {
     name: 'next',
     args: ['node_modules/next/dist/bin/next', 'start', '--hostname', '127.0.0.1'],
-    path: '/api/stripe',
-    provider: stripe(),
-    body: ({ id, account, amount }: Payment) => ({
-      id,
-      object: 'event',
-      type: 'invoice.paid',
-      created: 1_790_000_000,
-      data: { object: { customer: account, amount_paid: amount } },
-    }),
-    headers: () => ({}),
+    hasAllRuns: true,
+    ...STRIPE,
   },
+  { name: 'express', args: ['--require', PRISMA_ENGINE, 'dist/server.js'], hasAllRuns: false, ...STRIPE },
+  { name: 'nest', args: ['dist/main.js'], hasAllRuns: false, ...STRIPE },
   {
     name: 'hono',
     args: ['dist/server.js'],
+    hasAllRuns: true,
     path: '/api/github',
     provider: github(),
     body: ({ account, amount }: Payment) => ({
@@ -77,7 +88,7 @@ function injectFaults(app: Deployment): Readonly<Record<string, number>> {
   return counts;
 }
 
-describe.each(APPLICATIONS)('the $name application', ({ name, args, path, provider, body, headers }) => {
+describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, path, provider, body, headers }) => {
   let folder: string;
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), `oncehook-${name}-`));
@@ -85,9 +96,9 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, path, provid
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  async function start({ serialized = false } = {}) {
+  async function start({ serialized = false, exactlyOnce = true } = {}) {
     const app = await deploy(servers(), folder, args);
-    const handle = forward(`${app.url}${path}`, { secret: 'app' });
+    const handle = forward(`${app.url}${path}`, { secret: 'app', exactlyOnce });
     const rule = serialized ? { handle, serialize: accountOf } : handle;
     const sources = defineSources({ shop: { provider, on: { '*': rule } } });
     const receiver = await testReceiver({ sources, secrets: { app: SECRET } });
@@ -118,34 +129,43 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, path, provid
     return app;
   }
 
-  it('doubles credits under faults without db.route', async () => {
-    await runWithFaults();
+  if (hasAllRuns) {
+    it('doubles credits under faults without db.route', async () => {
+      await runWithFaults({ exactlyOnce: false });
 
-    expect(await doubledAmounts()).not.toEqual([]);
-  });
+      expect(await doubledAmounts()).not.toEqual([]);
+    });
+  }
 
-  describe('with db.route', () => {
+  describe('with its route wrapped', () => {
     beforeAll(() => adopt(name, folder));
 
-    it('changes at most ten lines, none inside a function, and needs nothing from AWS', () => {
-      const changed = readFileSync(patchOf(name), 'utf8').match(/^[+-](?![+-]).*/gm) ?? [];
+    it('changes at most ten lines, none inside a handler, and needs nothing from AWS', () => {
+      const changesOf = (patch: string) => patch.match(/^[+-](?![+-]).*/gm) ?? [];
+      const files = readFileSync(patchOf(name), 'utf8').split(/^diff --git /m);
+      const changed = files.flatMap(changesOf);
+      // NestJS is configured inside its bootstrap function.
+      const outsideBootstrap = files.filter((file) => !file.startsWith('a/src/main.ts')).flatMap(changesOf);
       const dependency = 1;
 
       expect(changed.filter((line) => line.startsWith('+')).length + dependency).toBeLessThanOrEqual(10);
-      expect(changed.filter((line) => /^.\s/.test(line))).toEqual([]);
+      expect(outsideBootstrap.filter((line) => /^.\s/.test(line))).toEqual([]);
       expect(['aws-cdk-lib', '@aws-sdk'].filter((each) => existsSync(join(folder, 'node_modules', each)))).toEqual([]);
     });
 
-    it.each([false, true])('ends with exact balances under the same faults (serialize: %s)', async (serialized) => {
-      const app = await runWithFaults({ serialized });
+    it.each(hasAllRuns ? [false, true] : [false])(
+      'ends with exact balances under the same faults (serialize: %s)',
+      async (serialized) => {
+        const app = await runWithFaults({ serialized });
 
-      const expected = [...Map.groupBy(PAYMENTS, ({ account }) => account).values()].map((payments) =>
-        payments.reduce((sum, { amount }) => sum + amount, 0),
-      );
-      expect(await column('select balance from accounts order by id')).toEqual(expected);
-      expect(await doubledAmounts()).toEqual([]);
-      expect(app.log).not.toContain('ambient()');
-    });
+        const expected = [...Map.groupBy(PAYMENTS, ({ account }) => account).values()].map((payments) =>
+          payments.reduce((sum, { amount }) => sum + amount, 0),
+        );
+        expect(await column('select balance from accounts order by id')).toEqual(expected);
+        expect(await doubledAmounts()).toEqual([]);
+        expect(app.log).not.toContain('ambient()');
+      },
+    );
 
     it("keeps ordinary requests out of a webhook's transaction", async () => {
       const { app, receiver, send } = await start();
@@ -158,7 +178,11 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, path, provid
 
       const seen = await Promise.all(
         ids.map(async (id) => {
-          await fetch(`${app.url}/api/accounts`, { method: 'POST', body: JSON.stringify({ id }) });
+          await fetch(`${app.url}/api/accounts`, {
+            method: 'POST',
+            headers: { 'content-type': 'application/json' },
+            body: JSON.stringify({ id }),
+          });
           return (await fetch(`${app.url}/api/accounts`)).text();
         }),
       );

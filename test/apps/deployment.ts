@@ -5,12 +5,13 @@ import { createServer, type RequestListener, request as send } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
+import { ROUTE_MARK_HEADER } from '../../lambda/core/forward/route-mark.ts';
 import { schemaSql } from '../../lambda/postgres.ts';
 import { SECRET } from '../postgres/ambient/forwarded.ts';
 import { runSql } from '../postgres/support/fixture.ts';
 import { type FaultProxy, startProxy } from '../postgres/support/proxy.ts';
 import { type Servers, urlOf } from '../postgres/support/servers.ts';
-import { BUILD_ENVIRONMENT } from './build.ts';
+import { environmentOf } from './build.ts';
 
 /** An application's process on an empty database, behind a load balancer, with a mock of its provider's API. */
 export interface Deployment {
@@ -21,8 +22,8 @@ export interface Deployment {
   onApiCall: () => number | Promise<number>;
   /** Asked for each webhook that the application has received. If true, the caller is cut off while it runs. */
   dropsEarly: () => boolean;
-  /** Asked for each successful response to a webhook. */
-  dropsResponse: () => boolean;
+  /** Asked for each successful response to a webhook, with its mark. */
+  dropsResponse: (mark: unknown) => boolean;
   /** Sends SIGKILL and starts a new process. */
   kill(): void;
   /** Everything that the application has printed. */
@@ -36,8 +37,13 @@ async function listen(listener: RequestListener): Promise<number> {
   return Object(server.address()).port;
 }
 
-/** Runs `node <args>` in `cwd` for the current test. */
-export async function deploy(servers: Servers, cwd: string, args: readonly string[]): Promise<Deployment> {
+/** Runs `node <args>` in `cwd` for the current test. `variables` are added to its environment. */
+export async function deploy(
+  servers: Servers,
+  cwd: string,
+  args: readonly string[],
+  variables: NodeJS.ProcessEnv = {},
+): Promise<Deployment> {
   const tables = readFileSync(join(import.meta.dirname, 'tables.sql'), 'utf8');
   await runSql(
     servers,
@@ -50,12 +56,13 @@ export async function deploy(servers: Servers, cwd: string, args: readonly strin
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   });
   const env = {
-    ...BUILD_ENVIRONMENT,
+    ...environmentOf(cwd),
     PORT: '0',
     API_PORT: String(apiPort),
     DATABASE_URL: urlOf(database.port),
     STRIPE_WEBHOOK_SECRET: SECRET,
     GITHUB_WEBHOOK_SECRET: SECRET,
+    ...variables,
   };
 
   let child: ChildProcess;
@@ -77,7 +84,12 @@ export async function deploy(servers: Servers, cwd: string, args: readonly strin
     const isWebhook = url !== '/api/accounts';
     const body = await buffer(request);
     send(`${await started}${url}`, { method, headers, agent: false }, (upstream) => {
-      if (isWebhook && upstream.statusCode === 200 && deployment.dropsResponse()) response.destroy();
+      if (
+        isWebhook &&
+        Number(upstream.statusCode) < 300 &&
+        deployment.dropsResponse(upstream.headers[ROUTE_MARK_HEADER])
+      )
+        response.destroy();
       upstream.on('error', () => response.destroy());
       upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers));
     })

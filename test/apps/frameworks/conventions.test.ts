@@ -1,0 +1,277 @@
+/** What `db.nodeRoute` does with the body parsers, error paths and return values of each framework. */
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { Readable } from 'node:stream';
+import {
+  BadRequestException,
+  Controller,
+  Post,
+  type RawBodyRequest,
+  Req,
+  UseGuards,
+  UseInterceptors,
+} from '@nestjs/common';
+import express, { type NextFunction, type Request, type RequestHandler, type Response } from 'express';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { take } from 'rxjs';
+import { describe, expect, it } from 'vitest';
+import { MAX_FORWARDED_BYTES } from '../../../lambda/postgres/route/body-limit.ts';
+import { nestInterceptor } from '../../../lambda/postgres.ts';
+import { BODY, summaryOf } from '../../postgres/ambient/forwarded.ts';
+import { useServers } from '../../postgres/support/conformance.ts';
+import { aNodeApplication, deliver, headersFor, post } from './application.ts';
+import { listen, type PagesResponse, serveExpress, serveFastify, serveNest, servePages } from './frameworks.ts';
+
+const servers = useServers();
+const type = 'application/json';
+const CONSUMED = '500 misconfigured body-consumed';
+
+describe('Express', () => {
+  const echo = (req: Request, res: Response) => res.send(req.body);
+
+  it.each([
+    ['express.raw()', express.raw({ type }), '200 applied'],
+    ['express.text()', express.text({ type }), '200 applied'],
+    [
+      'express.json() that keeps req.rawBody',
+      express.json({ verify: (req, _res, rawBody) => Object.assign(req, { rawBody }) }),
+      '200 applied',
+    ],
+    ['express.json()', express.json(), CONSUMED],
+  ])('after %s, responds with %3$s', async (_what, parser, summary) => {
+    const { wrap } = await aNodeApplication(servers());
+
+    expect(await deliver(await serveExpress((app) => app.post('/webhook', parser, wrap(echo))))).toBe(summary);
+  });
+
+  it('reports an altered body as altered after express.raw()', async () => {
+    const { wrap } = await aNodeApplication(servers());
+    const url = await serveExpress((app) => app.post('/webhook', express.raw({ type }), wrap(echo)));
+
+    const response = await fetch(url, { method: 'POST', headers: headersFor(BODY), body: '{}' });
+
+    expect(summaryOf(response)).toBe('401 rejected altered');
+  });
+
+  it('wraps a router, so that its parser and its signature check run inside', async () => {
+    const { wrap } = await aNodeApplication(servers());
+    const router = express.Router().post('/', express.json(), echo);
+
+    const response = await post(await serveExpress((app) => app.use('/webhook', wrap(router))));
+
+    expect([summaryOf(response), await response.text()]).toEqual(['200 applied', BODY]);
+  });
+
+  it('rolls back on next(error), although error middleware would respond with 200', async () => {
+    const { wrap, create, ids, logs } = await aNodeApplication(servers());
+    const handler: RequestHandler = (_req, _res, next) => void create('a').then(() => next(new Error('declined')));
+
+    expect(await deliver(await serveExpress((app) => app.post('/webhook', wrap(handler))))).toBe('500 rolled-back');
+    expect([await ids(), logs]).toEqual([[], [expect.stringContaining('declined')]]);
+  });
+
+  it.each([undefined, 'route'])('includes the handler that follows next(%s) in the transaction', async (signal) => {
+    const { wrap, create, ids } = await aNodeApplication(servers());
+    const url = await serveExpress((app) => {
+      app.post(
+        '/webhook',
+        wrap((_req: Request, _res: Response, next: NextFunction) => next(signal)),
+      );
+      app.post('/webhook', (_req, res) => create('a').then(() => res.sendStatus(409)));
+    });
+
+    expect([await deliver(url), await ids()]).toEqual(['409 rolled-back', []]);
+  });
+
+  it("keeps earlier middleware's headers, and shows it only the status that was sent", async () => {
+    const { wrap, violateAtCommit } = await aNodeApplication(servers());
+    const logged = Promise.withResolvers<number>();
+    const url = await serveExpress((app) => {
+      app.use((_req, res, next) => {
+        res.set('x-request-id', '7').on('finish', () => logged.resolve(res.statusCode));
+        next();
+      });
+      app.post(
+        '/webhook',
+        wrap((_req: Request, res: Response) => res.sendStatus(200) && violateAtCommit()),
+      );
+    });
+
+    expect([(await post(url)).headers.get('x-request-id'), await logged.promise]).toEqual(['7', 500]);
+  });
+
+  it("passes a direct request's error to error middleware", async () => {
+    const { wrap } = await aNodeApplication(servers(), { allowDirect: true });
+    const wrapped = wrap((_req: unknown, _res: unknown, _next: unknown) => JSON.parse(''));
+    // Like Express 4, this ignores the handler's promise.
+    const url = await serveExpress((app) => app.post('/webhook', (...args) => void wrapped(...args)));
+
+    expect(await (await fetch(url, { method: 'POST' })).json()).toEqual({ ok: false });
+  });
+});
+
+describe('Fastify', () => {
+  type Handler = (this: FastifyInstance, request: FastifyRequest, reply: FastifyReply) => unknown;
+
+  async function aRoute(respond: (reply: FastifyReply) => unknown, configure = (_app: FastifyInstance): unknown => 0) {
+    const application = await aNodeApplication(servers());
+    const handler: Handler = async function (_request, reply) {
+      await application.create(this.getDecorator('account'));
+      return respond(reply);
+    };
+    const url = await serveFastify((app) => {
+      app
+        .decorate('account', 'a')
+        .addContentTypeParser(type, { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+      configure(app);
+      app.post('/webhook', application.wrap(handler));
+    });
+    return { ...application, url };
+  }
+
+  describe.each([
+    ['without hooks', undefined],
+    [
+      'with an asynchronous onSend hook',
+      (app: FastifyInstance) => app.addHook('onSend', () => new Promise<void>((resolve) => setImmediate(resolve))),
+    ],
+  ])('%s', (_hooks, configure) => {
+    it.each<[string, (reply: FastifyReply) => unknown, string]>([
+      ['awaits reply.send()', async (reply) => void (await reply.send('ok')), 'ok'],
+      ['returns the reply', (reply) => reply.send('ok'), 'ok'],
+      ['returns a value', () => ({ received: true }), '{"received":true}'],
+      ['returns a stream', () => Readable.from(['o', 'k']), 'ok'],
+      ['returns nothing', () => undefined, ''],
+    ])('commits a handler that %s', async (_what, respond, body) => {
+      const { url, ids } = await aRoute(respond, configure);
+
+      const response = await post(url);
+
+      expect([summaryOf(response), await response.text(), await ids()]).toEqual(['200 applied', body, ['a']]);
+    });
+  });
+
+  it.each<[string, (reply: FastifyReply) => unknown]>([
+    ['sends an error', (reply) => reply.send(new Error())],
+    ['returns an error', () => new Error()],
+  ])('rolls back a handler that %s, although the error handler would respond with 200', async (_what, respond) => {
+    const { url, ids } = await aRoute(respond);
+
+    expect([await deliver(url), await ids()]).toEqual(['500 rolled-back', []]);
+  });
+
+  it('reports a body that the default parser has consumed', async () => {
+    const { url } = await aRoute(
+      () => 'ok',
+      (app) => {
+        app.removeContentTypeParser(type);
+        app.addContentTypeParser(type, { parseAs: 'string' }, app.getDefaultJsonParser('error', 'error'));
+      },
+    );
+
+    expect(await deliver(url)).toBe(CONSUMED);
+  });
+
+  it('sends what a handler returns for a direct request', async () => {
+    const { wrap } = await aNodeApplication(servers(), { allowDirect: true });
+    const url = await serveFastify((app) =>
+      app.post(
+        '/webhook',
+        wrap((_request: unknown, _reply: unknown) => 'ok'),
+      ),
+    );
+
+    expect(await (await fetch(url, { method: 'POST' })).text()).toBe('ok');
+  });
+});
+
+describe('NestJS', () => {
+  async function aRoute(finish: () => unknown) {
+    const app = await aNodeApplication(servers());
+    @Controller()
+    class WebhookController {
+      @Post('webhook')
+      @UseGuards({ canActivate: () => app.create('guard').then(() => true) })
+      async handle(@Req() req: RawBodyRequest<Request>) {
+        await app.create(String(req.rawBody));
+        return finish();
+      }
+    }
+    return { ...app, url: await serveNest(app.wrap, WebhookController) };
+  }
+
+  it('commits the writes of a guard and of a controller that returns a value', async () => {
+    const { url, ids } = await aRoute(() => ({ received: true }));
+
+    const response = await post(url);
+
+    expect([summaryOf(response), await response.json()]).toEqual(['201 applied', { received: true }]);
+    expect([await deliver(url), await ids()]).toEqual(['200 already-applied', ['guard', BODY]]);
+  });
+
+  it('rolls them back if the controller throws, although the exception filter responds with 200', async () => {
+    const { url, ids } = await aRoute(() => Promise.reject(new BadRequestException()));
+
+    expect([await deliver(url), await ids()]).toEqual(['500 rolled-back', []]);
+  });
+
+  it("commits if an outer interceptor takes only the controller's first value", async () => {
+    const { wrap } = await aNodeApplication(servers());
+    @Controller()
+    class WebhookController {
+      @Post('webhook')
+      @UseInterceptors({ intercept: (_context, next) => next.handle().pipe(take(1)) }, nestInterceptor)
+      handle() {}
+    }
+
+    expect(await deliver(await serveNest(wrap, WebhookController))).toBe('201 applied');
+  });
+});
+
+it('reports a body that the Pages Router has parsed', async () => {
+  const { wrap } = await aNodeApplication(servers());
+  const handler = wrap((_req: unknown, res: PagesResponse) => res.end());
+
+  expect(await deliver(await servePages(handler, undefined))).toBe(CONSUMED);
+});
+
+describe('node:http', () => {
+  it('stops reading a body that is larger than forward can send', async () => {
+    const { wrap } = await aNodeApplication(servers());
+    const wrapped = wrap((_req: unknown, _res: unknown) => {});
+    const result = Promise.withResolvers<[number, number]>();
+    const url = await listen(
+      (req, res) => void wrapped(req, res).then(() => result.resolve([res.statusCode, req.readableLength])),
+    );
+    const megabyte = Buffer.alloc(1024 * 1024);
+
+    const sent = request(url, { method: 'POST', headers: headersFor(BODY) }).on('error', () => {});
+    Readable.from(Array.from({ length: 300 }, () => megabyte)).pipe(sent);
+
+    const [status, bufferedBytes] = await result.promise;
+    expect(status).toBe(401);
+    expect(bufferedBytes).toBeLessThan(MAX_FORWARDED_BYTES + megabyte.length);
+  });
+
+  it('finishes without running the handler if the client disconnects during the upload', async () => {
+    const { wrap, records } = await aNodeApplication(servers());
+    const wrapped = wrap((_req: unknown, res: { end(): void }) => res.end());
+    const done = Promise.withResolvers<number>();
+    const url = await listen((req, res) => {
+      void wrapped(req, res).then(() => done.resolve(res.statusCode), done.reject);
+      sent.destroy();
+    });
+
+    const sent = request(url, { method: 'POST', headers: headersFor(BODY) });
+    sent.write('{');
+    await once(sent, 'error');
+
+    expect([await done.promise, await records()]).toEqual([401, []]);
+  });
+
+  it('names db.route when it is called with a Fetch API request', async () => {
+    const { wrap } = await aNodeApplication(servers());
+
+    await expect(wrap((_request: unknown) => {})(new Request('http://127.0.0.1'))).rejects.toThrow(/use db\.route/);
+  });
+});
