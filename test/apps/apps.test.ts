@@ -194,6 +194,15 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, 
       expect(await column('select id from accounts order by id')).toEqual(ids);
     });
 
+    // Turbopack also builds middleware that imports Node.js modules, which then fails on every request.
+    if (name === 'next') {
+      it('runs Edge middleware that imports an ambient pool', async () => {
+        const { app } = await start();
+
+        expect(await (await fetch(`${app.url}/status`)).json()).toEqual({ runtime: 'edge', connections: 0 });
+      });
+    }
+
     it('logs activity only for the attempt that committed, also from after()', async () => {
       const { app, receiver, send } = await start();
       const statuses = [500, 500];

@@ -47,8 +47,9 @@ export async function buildOriginal(name: string, folder: string): Promise<void>
   await run('npm run build', folder);
 }
 
-/** Installs the packed package, applies the patch and builds again. */
+/** Installs the packed package, applies the patch and builds again. Next.js also wraps the pool of its Edge middleware. */
 export async function adopt(name: string, folder: string): Promise<void> {
   await run(`npm install ${NPM_FLAGS} "${TARBALL}"`, folder);
+  if (name === 'next') await run(`git apply "${patchOf('next-edge')}"`, folder);
   await run(`git apply "${patchOf(name)}" && npm run build`, folder);
 }
