@@ -10,6 +10,7 @@ import { addFlagAliases } from './flag-aliases.ts';
 import { addInboxCommand } from './inbox/command.ts';
 import { addInitCommand } from './init/command.ts';
 import { addOutboxCommand } from './outbox/command.ts';
+import { addPauseCommands } from './pause/command.ts';
 import { addPostgresCommand } from './postgres/command.ts';
 import { addReconcileCommand } from './reconcile/command.ts';
 import { addSecretCommand } from './secret/command.ts';
@@ -50,6 +51,7 @@ export function createProgram(base: Context, end: (code: ExitCode) => void): Com
   addStatsCommand(program, context, end);
   addConsoleCommand(program, context, end);
   addEventsCommand(program, context, end);
+  addPauseCommands(program, context, end);
   addInboxCommand(program, context, end);
   addSequenceCommand(program, context, end);
   addDlqCommand(program, context, end);

@@ -205,6 +205,12 @@ export const MAX_RECEIVES = {
   deliveries: 57,
 } as const;
 
+/**
+ * The worker's environment variable from which the CLI learns what the deployed code understands. Version 1 added
+ * `events retry` and `events park`, and came with the permissions for them and for `pause`.
+ */
+export const WORKER_PROTOCOL = { variable: 'ONCEHOOK_WORKER_PROTOCOL', version: 1 } as const;
+
 /** Most messages of one batch. */
 export const MAX_BATCH_MESSAGES = 10;
 
@@ -255,6 +261,8 @@ export const OPERATOR_ACTIONS = {
   /** The signing secrets, and the API keys of providers. */
   secrets: ['secretsmanager:DescribeSecret', 'secretsmanager:GetSecretValue', 'secretsmanager:PutSecretValue'],
   workFunction: ['lambda:GetFunctionConfiguration'],
+  /** The worker's mapping of the events queue, for `pause` and `resume`. */
+  workMapping: ['lambda:UpdateEventSourceMapping'],
   /** These have no resource: who may ask them at all may ask them of the whole account. */
   account: [
     'cloudwatch:DescribeAlarms',

@@ -114,6 +114,7 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
             storage,
             days: settings.history === true ? settings.dedupWindowDays : settings.history.days,
             bodies: retries.queues.bodies,
+            deadLetters: retries.queues.deadLetters,
             receive,
             work: retries.work,
             reconcile: reconciliation?.reconcile,

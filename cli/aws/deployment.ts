@@ -101,6 +101,11 @@ export async function openDeployment(place: Place) {
       const { createInspection } = await import('./inspection.ts');
       return createInspection({ dynamodb: await dynamodb(), lambda, resources, isLocal });
     }),
+    worker: once(async () => {
+      const { createOperatorWorker } = await import('./operator-worker.ts');
+      const sequences = { client: await dynamodb(), table: resources.sequencesTable, isLocal };
+      return createOperatorWorker(await lambda(), resources.eventsUrl, sequences);
+    }),
     /** The signing secrets. */
     secrets: once(() => openSecrets(place, resources.signingSecretId)),
     /** With which providers are asked what they sent. @throws UserError where none is. */

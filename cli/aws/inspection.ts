@@ -115,13 +115,12 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
   };
 }
 
-async function listMappings(client: Lambda): Promise<Mappings> {
+/** The event source mappings of this account and Region, or of one source. */
+export async function listMappings(client: Lambda, sourceArn?: string): Promise<Mappings> {
   const all: EventSourceMappingConfiguration[] = [];
   let next: string | undefined;
   do {
-    const answer = await client.send(
-      new ListEventSourceMappingsCommand({ ...(next === undefined ? {} : { Marker: next }) }),
-    );
+    const answer = await client.send(new ListEventSourceMappingsCommand({ EventSourceArn: sourceArn, Marker: next }));
     all.push(...(answer.EventSourceMappings ?? []));
     next = answer.NextMarker;
   } while (next !== undefined && next !== '');

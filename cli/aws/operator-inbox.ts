@@ -12,6 +12,7 @@ import type { InboundEvent } from '../../lambda/core/event.ts';
 import { generationAfterClear } from '../../lambda/core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
 import { epochMs } from '../../lambda/core/time.ts';
+import { buildPark } from './build-park.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 /** Rows read at once for a page of the index, which has their keys alone. */
@@ -91,6 +92,17 @@ export function createOperatorInbox(place: DynamoTable) {
     },
     readMany: (keys: readonly string[]) => ask('BatchGetItem', () => readRecords(keys)),
     attention,
+    /** All keys in the attention index, a page at a time and in no order. */
+    async *attentionPages(status: AttentionStatus): AsyncIterable<readonly string[]> {
+      for (let shard = 0; shard < ATTENTION_SHARDS; shard += 1) {
+        let from: WireItem | undefined;
+        do {
+          const { Items = [], LastEvaluatedKey } = await queryAttention(status, shard, from);
+          yield Items.flatMap(({ id }) => id?.S ?? []);
+          from = LastEvaluatedKey;
+        } while (from !== undefined);
+      }
+    },
     /** The keys in the attention index, with one request per shard. `undefined` if there may be more than `limit`. */
     async attentionKeys(status: AttentionStatus, limit: number): Promise<readonly string[] | undefined> {
       const { pages, isComplete } = await firstPages(status);
@@ -130,6 +142,19 @@ export function createOperatorInbox(place: DynamoTable) {
         return { rows: Items.map(decodeListed), lastKey: LastEvaluatedKey?.['id']?.S };
       }),
     size,
+    /** Parks a failed row, unless it has changed since it was seen. Returns whether an operator's park is now in force. */
+    park: (seen: InboxRecord, park: Parameters<typeof buildPark>[2]): Promise<boolean> =>
+      ask('UpdateItem', async () => {
+        try {
+          await client.send(new UpdateItemCommand(buildPark(table, seen.row, park)));
+          return true;
+        } catch (error) {
+          if (!isConditionFailed(error)) throw error;
+          // The SDK's own retry, or another operator, may have parked it.
+          const item = itemOf(error);
+          return item !== undefined && decodeRecord(item).row.operatorPark?.isCurrent === true;
+        }
+      }),
     /** Creates a cleared row for an event that has none, so that it is applied whatever its age. */
     createCleared: (event: InboundEvent, entry: HistoryEntry): Promise<'cleared' | 'changed'> =>
       ask('UpdateItem', async () => {

@@ -163,6 +163,20 @@ export interface ActionResult {
   readonly warning?: string | undefined;
 }
 
+/** The oldest waiting events that match a search. */
+export interface WaitingEvents {
+  readonly events: readonly EventRow[];
+  readonly isTruncated: boolean;
+}
+
+export interface PauseState {
+  readonly isPaused: boolean;
+  /** Of the last pause that nobody resumed. */
+  readonly note: { readonly by: string; readonly reason: string; readonly at: string } | undefined;
+  /** The sources that a pause does not hold, as a sentence. */
+  readonly unheld: string | undefined;
+}
+
 export interface Delivery extends EventKey {
   /** Counts from 1 since the emulator started. */
   readonly number: number;

@@ -26,6 +26,7 @@ import { openDlq } from './open-dlq.ts';
 import { recordDiscard } from './parked-in-history.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
+import { pointToWaiting } from './waiting-hint.ts';
 
 /** For so long messages wait for a person's answer. */
 export const HIDDEN_WHILE_ASKING: DurationMs = seconds(900);
@@ -156,7 +157,10 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const chosen = await hold(HIDDEN_WHILE_ASKING, (held, interruption) =>
     discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options),
   );
-  if (chosen.length === 0) explainNoMatch(services.deployment, options);
+  if (chosen.length === 0) {
+    await pointToWaiting(services, options, terminal);
+    explainNoMatch(services.deployment, options);
+  }
   terminal.note(
     `${discarded} discarded${discarded < chosen.length ? '. Interrupted: run the command again to continue.' : ''}`,
   );

@@ -23,6 +23,7 @@ import { openDlq } from './open-dlq.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
+import { pointToWaiting } from './waiting-hint.ts';
 
 export interface ListOptions extends DlqFilter, PlaceOptions {
   readonly max?: number;
@@ -31,7 +32,7 @@ export interface ListOptions extends DlqFilter, PlaceOptions {
 export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const { max = MAX_MESSAGES } = options;
-  const { deployment, dlq, hold } = await openDlq(options, context, 'read');
+  const { dlq, hold, ...services } = await openDlq(options, context, 'read');
   const depth = await dlq.depth();
   let listed = 0;
   const wasInterrupted = await hold(HIDDEN_WHILE_LOOKING, async (held, interruption) => {
@@ -49,7 +50,10 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
     terminal.note(`${listed} of about ${Math.max(depth, listed)}. Interrupted: the remaining messages were not read.`);
     return EXIT.unexpected;
   }
-  if (listed === 0) explainNoMatch(deployment, options);
+  if (listed === 0) {
+    await pointToWaiting(services, options, terminal);
+    explainNoMatch(services.deployment, options);
+  }
   const isAll = !isFiltered(options);
   const none = isAll ? 'No messages are visible in the DLQ.' : `No visible messages match, of about ${depth}`;
   terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
@@ -76,7 +80,10 @@ export async function show(id: string, options: ShowOptions, context: Context): 
     if (interruption.aborted) throw new UserError('Interrupted before the whole DLQ was searched.');
     return found;
   });
-  if (deadLetter === undefined) throw noSuchMessage(id);
+  if (deadLetter === undefined) {
+    await pointToWaiting(services, { ...options, id }, terminal);
+    throw noSuchMessage(id);
+  }
 
   if (options.body !== true) {
     if (options.json === true) terminal.print(asJsonLine(deadLetterAsJson(deadLetter)));

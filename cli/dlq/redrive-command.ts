@@ -9,6 +9,7 @@ import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { describeEnding, type RedriveEnding, type RedriveWish, redriveDeadLetters } from './redrive.ts';
 import { nameOf } from './report.ts';
+import { pointToWaiting } from './waiting-hint.ts';
 
 export type RedriveOptions = ChoiceOptions & RedriveWish;
 
@@ -64,7 +65,10 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
     return interruption.aborted;
   });
 
-  if (done === 0 && !wasInterrupted) explainNoMatch(deployment, options);
+  if (done === 0 && !wasInterrupted) {
+    await pointToWaiting({ ...services, deployment }, options, terminal);
+    explainNoMatch(deployment, options);
+  }
   const summary = [...counts].map(([kind, count]) => `${count} ${SUMMARIES[kind]}`).join(', ');
   terminal.note(wasInterrupted ? `${summary}. Interrupted: run the command again to continue.` : summary);
   return counts.size === 1 && !wasInterrupted ? EXIT.done : EXIT.unexpected;

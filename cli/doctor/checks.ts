@@ -7,9 +7,11 @@ import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { readKnown } from '../../lambda/environment.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Inspection, OwnTable } from '../aws/inspection.ts';
+import type { PauseNote } from '../aws/operator-worker.ts';
 import type { Terminal } from '../context.ts';
 import type { DlqName } from '../dlq/read-dead-letter.ts';
-import { plural } from '../printable.ts';
+import { isStopped } from '../pause/pause.ts';
+import { plural, printable } from '../printable.ts';
 import { describeMistake, describeProblem } from '../secret/new-secret.ts';
 import { ANY_SECRET } from '../secret/secret-format.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
@@ -50,14 +52,19 @@ export async function checkApiKeys(
   });
 }
 
-/** Each queue and stream needs an enabled event source mapping. */
-export const checkMappings = async (inspection: Pick<Inspection, 'mappings'>): Promise<readonly Finding[]> =>
+/** Each queue and stream needs an enabled event source mapping. A pause only warns, so that it blocks no deployment. */
+export const checkMappings = async (
+  inspection: Pick<Inspection, 'mappings'>,
+  pause?: PauseNote,
+): Promise<readonly Finding[]> =>
   Object.entries(await inspection.mappings()).flatMap(([origin, mappings]) => {
     const check = `mapping of the ${origin}`;
     if (mappings.length === 0) {
       // Whose consumer reads the outbox queue is not ours to know.
       return origin === 'outbox queue' ? [] : [fail(check, 'missing, so nothing is processed. Redeploy the stack.')];
     }
+    if (origin === 'events queue' && pause !== undefined)
+      return [warn(check, describePause(pause, mappings[0]?.State))];
     const off = mappings.filter(({ State: state = '' }) => !/^(Enabled|Enabling|Updating|Creating)$/.test(state));
     if (off.length > 0)
       return [fail(check, `is ${off.map(({ State: state }) => state).join(', ')}. Enable it in Lambda.`)];
@@ -65,6 +72,13 @@ export const checkMappings = async (inspection: Pick<Inspection, 'mappings'>): P
     if (problem === undefined) return [ok(check, 'enabled')];
     return [warn(check, `last result: ${problem.LastProcessingResult}`)];
   });
+
+function describePause({ by, reason, at }: PauseNote, state = ''): string {
+  const pause = printable(`by ${by} since ${at} (${reason})`);
+  return isStopped(state)
+    ? `paused ${pause}. Queued events wait until you run: oncehook resume`
+    : `running, although it was paused ${pause}. A deployment may have enabled it. Run oncehook pause again, or oncehook resume.`;
+}
 
 const TABLES: readonly OwnTable[] = ['inbox', 'outbox', 'sequences'];
 

@@ -5,6 +5,7 @@ import type { Deployment } from '../aws/deployment.ts';
 import type { Context } from '../context.ts';
 import { applicationSources, NO_DEFINITIONS, presetUsesCode } from '../deployed-sources.ts';
 import { openEventServices } from '../events/event-services.ts';
+import { visibleNote } from '../pause/pause.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
 import { checkHistoryCleanup } from './backlog-checks.ts';
 import { type Finding, look, warn } from './check.ts';
@@ -45,7 +46,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
     return checkSecrets(lists, names, sources);
   });
   yield await look('API keys', () => checkApiKeys(deployment, sources));
-  yield await look('mappings', async () => checkMappings(await deployment.inspection()));
+  yield await look('mappings', async () => checkMappings(await deployment.inspection(), await visibleNote(deployment)));
   yield await look('tables', async () => checkTables(await deployment.inspection()));
   yield await checkDeadLetters(deployment);
   const since = once(() => recentStart(deployment, clock.now()));

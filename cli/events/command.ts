@@ -3,6 +3,7 @@ import type { Context, ExitCode } from '../context.ts';
 import { wholeNumber, withPlaceOptions } from '../options.ts';
 import { statusOption, withFilterOptions } from './filter-options.ts';
 import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
+import { addWaitingCommands } from './waiting-commands.ts';
 import {
   type BackfillOptions,
   backfill,
@@ -17,7 +18,7 @@ const MAX_LIMIT = 100_000_000;
 export function addEventsCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const events = program
     .command('events')
-    .summary('search, export, backfill, replay and erase received events')
+    .summary('search, retry, park, backfill, replay and erase received events')
     .description('Works with event history. Enable it with `history: true` on the construct.')
     .addHelpText('after', HELP);
 
@@ -64,6 +65,8 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .action(async (source: string, id: string, options: ExportOptions) =>
       end(await exportEvent(source, id, options, context)),
     );
+
+  addWaitingCommands(events, context, end);
 
   forMany('backfill')
     .summary('process ignored events that now have a handler')
@@ -139,7 +142,8 @@ Examples:
   npx oncehook events backfill --source stripe --type charge.refunded --stack Webhooks`;
 
 const REPLAY_HELP = `
-To retry a parked event and keep its completed steps, use \`dlq redrive\` instead.
+To hurry an event that is waiting for a retry, use \`events retry\`, which cannot apply it twice. To retry a parked
+event and keep its completed steps, use \`dlq redrive\`.
 ${EXIT_CODES}
 
 Examples:

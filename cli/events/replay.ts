@@ -13,6 +13,9 @@ import type { HistoryServices } from './event-services.ts';
 import { type KnownEvent, statusOf } from './event-summary.ts';
 import { markQueued } from './update-record.ts';
 
+const WAITING =
+  'This event is waiting for a retry. To hurry waiting events, use `oncehook events retry`: a replay applies an event again if its retry has just succeeded.';
+
 /** @returns what the operator must know before confirming. @throws UserError if the event cannot be replayed. */
 export function checkReplay(event: KnownEvent, now: number, hasOrder: boolean): readonly string[] {
   const { record, inbox } = event;
@@ -28,7 +31,8 @@ export function checkReplay(event: KnownEvent, now: number, hasOrder: boolean): 
     ];
   }
   if (inbox.row.status !== 'cleared') requireClearable(inbox, now);
-  return effectsOfRerun(inbox, hasOrder);
+  const isWaiting = statusOf(event) === 'failed';
+  return [...effectsOfRerun(inbox, hasOrder), ...(isWaiting ? [WAITING] : [])];
 }
 
 /** @throws UserError if the inbox row has changed since `event` was read; nothing is queued then. */

@@ -25,6 +25,8 @@ export interface EventHistoryProps {
   readonly days: HistoryConfig['days'];
   /** The bucket for bodies that queue messages point to. */
   readonly bodies: IBucket;
+  /** The dead-letter queue of events. */
+  readonly deadLetters: IQueue;
   readonly receive: FunctionWithRole;
   readonly work: FunctionWithRole;
   readonly reconcile: FunctionWithRole | undefined;
@@ -45,7 +47,7 @@ export class EventHistory extends Construct {
 
   constructor(scope: Construct, id: string, props: EventHistoryProps) {
     super(scope, id);
-    const { settings, storage, days, bodies, receive, work, reconcile } = props;
+    const { settings, storage, days, bodies, deadLetters, receive, work, reconcile } = props;
     const table = addTable(this, settings, storage);
     const bucket = addBucket(this, settings);
     const queue = addQueue(this, 'Writes', settings, {
@@ -59,7 +61,7 @@ export class EventHistory extends Construct {
         'Writes are retried for the full 14 days, and an alarm fires on their age. A DLQ would only stop the retries.',
     });
 
-    const grants = historyGrants({ table, bucket, queue, bodies });
+    const grants = historyGrants({ table, bucket, queue, bodies, deadLetters });
     const config: HistoryConfig = { table: table.tableName, bucket: bucket.bucketName, queueUrl: queue.queueUrl, days };
     const connect = ({ lambda, role }: FunctionWithRole, statements: readonly PolicyStatement[]): void => {
       lambda.addEnvironment(HISTORY_VARIABLE, Stack.of(this).toJsonString(config));
@@ -99,6 +101,7 @@ function addTable(scope: Construct, settings: Settings, { key }: Storage): ITabl
       indexName: name,
       partitionKey: { name, type: AttributeType.STRING },
       sortKey: { name: HISTORY.indexSortKey, type: AttributeType.STRING },
+      ...warmThroughputOf(settings),
       projectionType: ProjectionType.KEYS_ONLY,
     })),
   });

@@ -12,6 +12,7 @@ export interface HistoryResources {
   readonly bucket: IBucket;
   readonly queue: IQueue;
   readonly bodies: IBucket;
+  readonly deadLetters: IQueue;
 }
 
 type Grantee = 'receive' | 'work' | 'reconcile' | 'operator' | 'payloads';
@@ -22,6 +23,7 @@ export function historyGrants({
   bucket,
   queue,
   bodies,
+  deadLetters,
 }: HistoryResources): Record<Grantee, readonly PolicyStatement[]> {
   const query = (indexes: readonly string[]): PolicyStatement =>
     new PolicyStatement({
@@ -64,6 +66,8 @@ export function historyGrants({
       allow(['s3:GetObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
       // Without it, S3 reports a missing object as access denied.
       allow(['s3:ListBucket'], bucket.bucketArn),
+      // For `events park`. Operators can read dead letters, so parking an event reveals its payload.
+      allow(['sqs:SendMessage'], deadLetters.queueArn),
       putBodies(),
     ],
   };

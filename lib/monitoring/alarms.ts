@@ -17,6 +17,9 @@ const MANY_REFUSED = 1000;
 /** One failed attempt waits no longer than this for the next one. */
 const EVENTS_QUEUE_AGE_SECONDS = 3600;
 
+/** Half of the queue's 14 days. `EventsQueueAge` fires throughout a pause, so it cannot warn of a forgotten one. */
+const EVENTS_QUEUE_RETENTION_SECONDS = 7 * 86_400;
+
 /**
  * Half of the 14 days for which the DLQ keeps an event. SQS counts them from when a message was first sent, but tells
  * the age from when it came to the DLQ: one that SQS itself moved there was up to 6.25 days old by then
@@ -84,6 +87,14 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       meaning: 'An event has waited in the events queue for over an hour.',
       metric: events.events.metricApproximateAgeOfOldestMessage(),
       atLeast: EVENTS_QUEUE_AGE_SECONDS,
+      unit: 'seconds',
+    },
+    {
+      name: 'EventsQueueRetention',
+      severity: 'high',
+      meaning: 'An event has been in the events queue for a week. SQS deletes it within another week.',
+      metric: events.events.metricApproximateAgeOfOldestMessage(),
+      atLeast: EVENTS_QUEUE_RETENTION_SECONDS,
       unit: 'seconds',
     },
     {

@@ -1,15 +1,16 @@
 import { Aws } from 'aws-cdk-lib';
 import { ManagedPolicy } from 'aws-cdk-lib/aws-iam';
+import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { INBOX, OPERATOR_ACTIONS } from '../../lambda/contract.ts';
 import type { Parts } from '../parts.ts';
-import { acknowledge } from '../resources/acknowledge.ts';
+import { acknowledge, acknowledgeWildcard } from '../resources/acknowledge.ts';
 import { acknowledgeObjects } from '../resources/bodies.ts';
 import { allow, onKey } from '../resources/grants.ts';
 
 /**
- * What a person, or a job, needs to run `oncehook --stack`. It is attached to nobody: whom you trust with it is yours to
- * say, and it is no small thing, because it reads and replaces the signing secrets.
+ * The permissions for `oncehook --stack`. The stack attaches the policy to nobody, because it can read and replace the
+ * signing secrets. Resources with the same actions share a statement: a managed policy is limited to 6,144 characters.
  */
 export class OperatorPolicy extends Construct {
   readonly arn: string;
@@ -18,10 +19,10 @@ export class OperatorPolicy extends Construct {
     super(scope, id);
     const { storage, secret, retries, outbox, deliveries, reconciliation } = parts;
     const { queues: eventsQueues, work } = retries;
-    const ofDeliveries = deliveries === undefined ? [] : [deliveries.queues];
     const { inbox } = storage;
     // With a star where its id would be: who asks by its name asks for a stack of that name.
     const stack = `arn:${Aws.PARTITION}:cloudformation:${Aws.REGION}:${Aws.ACCOUNT_ID}:stack/${Aws.STACK_NAME}/*`;
+    const mapping = `arn:${Aws.PARTITION}:lambda:${Aws.REGION}:${Aws.ACCOUNT_ID}:event-source-mapping:${work.mappingId}`;
     const can = OPERATOR_ACTIONS;
     const policy = new ManagedPolicy(this, 'Policy', {
       description: 'Oncehook: what the command line of an operator needs',
@@ -31,18 +32,23 @@ export class OperatorPolicy extends Construct {
         allow(can.attentionIndex, `${inbox.tableArn}/index/${INBOX.attentionIndex}`),
         allow(can.outbox, storage.outbox.tableArn),
         allow(can.sequences, storage.sequences.tableArn),
-        ...[eventsQueues.events, outbox.queues.outbox, ...ofDeliveries.map((queues) => queues.deliveries)].map(
-          ({ queueArn }) => allow(can.queues, queueArn),
+        allow(
+          can.queues,
+          arnsOf([eventsQueues.events, eventsQueues.deadLetters, outbox.queues.outbox, deliveries?.queues.deliveries]),
         ),
         allow(can.eventsQueue, eventsQueues.events.queueArn),
-        ...[eventsQueues, outbox.queues, ...ofDeliveries].map(({ deadLetters }) =>
-          allow(can.deadLetters, deadLetters.queueArn),
+        allow(
+          can.deadLetters,
+          arnsOf([eventsQueues.deadLetters, outbox.queues.deadLetters, deliveries?.queues.deadLetters]),
         ),
         allow(can.bodies, eventsQueues.bodies.arnForObjects('*')),
         allow(can.bodiesBucket, eventsQueues.bodies.bucketArn),
-        allow(can.secrets, secret.arn),
-        ...(reconciliation === undefined ? [] : [allow(can.secrets, reconciliation.apiKeys.arn)]),
+        allow(
+          can.secrets,
+          [secret, reconciliation?.apiKeys].flatMap((each) => each?.arn ?? []),
+        ),
         allow(can.workFunction, work.lambda.functionArn),
+        allow(can.workMapping, mapping),
         allow(can.account, '*'),
         ...(parts.history?.operatorGrants ?? []),
         ...onKey(storage),
@@ -51,6 +57,12 @@ export class OperatorPolicy extends Construct {
     this.arn = policy.managedPolicyArn;
 
     acknowledgeObjects(policy, eventsQueues.bodies);
+    if (parts.history !== undefined)
+      acknowledgeWildcard(
+        policy,
+        `${parts.history.table.tableArn}/index/*`,
+        'Operators query every index, and the indexes have only keys.',
+      );
     acknowledge(
       policy,
       {
@@ -64,3 +76,6 @@ export class OperatorPolicy extends Construct {
     );
   }
 }
+
+const arnsOf = (queues: readonly (IQueue | undefined)[]): readonly string[] =>
+  queues.flatMap((queue) => queue?.queueArn ?? []);

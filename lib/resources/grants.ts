@@ -186,7 +186,7 @@ const onTable = (arn: string, actions: readonly string[]): PolicyStatement =>
 
 export const allow = (
   actions: readonly string[],
-  resource: string,
+  resources: string | readonly string[],
   conditions: Record<string, Record<string, string>> = {},
 ): PolicyStatement =>
-  new PolicyStatement({ effect: Effect.ALLOW, actions: [...actions], resources: [resource], conditions });
+  new PolicyStatement({ effect: Effect.ALLOW, actions: [...actions], resources: [resources].flat(), conditions });

@@ -1,6 +1,7 @@
 import { Duration } from 'aws-cdk-lib';
 import { EventSourceMapping, RecursiveLoop } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
+import { WORKER_PROTOCOL } from '../../lambda/contract.ts';
 import { writeEnvironment } from '../../lambda/environment.ts';
 import { acknowledgeObjects } from '../resources/bodies.ts';
 import { FunctionWithRole } from '../resources/function-with-role.ts';
@@ -16,6 +17,9 @@ const BATCH_SIZE = 1;
 
 /** The function that applies events of the events queue. They were verified before they were queued. */
 export class WorkFunction extends FunctionWithRole {
+  /** The ID of the mapping that `oncehook pause` disables. */
+  readonly mappingId: string;
+
   constructor(scope: Construct, id: string, { settings, storage, queues }: FunctionProps<EventsQueues>) {
     super(scope, id, {
       settings,
@@ -33,7 +37,9 @@ export class WorkFunction extends FunctionWithRole {
     });
     acknowledgeObjects(this.role, queues.bodies);
 
-    new EventSourceMapping(this, 'Events', {
+    this.lambda.addEnvironment(WORKER_PROTOCOL.variable, String(WORKER_PROTOCOL.version));
+
+    const mapping = new EventSourceMapping(this, 'Events', {
       target: this.lambda,
       eventSourceArn: queues.events.queueArn,
       batchSize: BATCH_SIZE,
@@ -42,5 +48,6 @@ export class WorkFunction extends FunctionWithRole {
       // In place of reserved concurrency, which the quota of a new account does not allow.
       maxConcurrency: settings.workConcurrency,
     });
+    this.mappingId = mapping.eventSourceMappingId;
   }
 }

@@ -9,17 +9,16 @@ import { startLogsServer } from './logs/logs-server.ts';
 import { startMetricsServer } from './monitoring/metrics-server.ts';
 import type { Services } from './services.ts';
 
-export interface OperatorServicesDeps extends Pick<LambdaServerDeps, 'invoke'> {
+export interface OperatorServicesDeps extends Pick<LambdaServerDeps, 'invoke' | 'eventSources'> {
   readonly services: Services;
   readonly logs: LogFeed;
   readonly stack: () => DeployedStack;
-  readonly isPaused: (mappingId: string) => boolean;
   readonly cleanup: Cleanup;
 }
 
 /** Starts what only people ask, beside the services that functions call as well; all of it is for people. */
 export async function startOperatorServices(deps: OperatorServicesDeps): Promise<Endpoints> {
-  const { services, logs, stack, isPaused, invoke, cleanup } = deps;
+  const { services, logs, stack, eventSources, invoke, cleanup } = deps;
   const { accessKeyId } = services.credentials;
   const target = services.endpoints.dynamodb;
   const started = {
@@ -27,7 +26,7 @@ export async function startOperatorServices(deps: OperatorServicesDeps): Promise
     cloudformation: await startStacksServer({ accessKeyId, stack, outputs: () => stack().outputs() }),
     logs: await startLogsServer({ accessKeyId, logs, logGroups: () => stack().logGroups }),
     monitoring: await startMetricsServer({ accessKeyId, logs, countVisible: services.sqs.countVisible }),
-    lambda: await startLambdaServer({ accessKeyId, stack, isPaused, invoke }),
+    lambda: await startLambdaServer({ accessKeyId, stack, eventSources, invoke }),
   };
   for (const server of Object.values(started)) cleanup.add(() => server.close());
   return {

@@ -138,7 +138,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     logs,
     stack: deployment.stack,
     invoke: fleet.invoke,
-    isPaused: eventSources.isPaused,
+    eventSources,
     cleanup,
   });
   async function asPrincipal(principal: PrincipalOptions): Promise<Principal> {

@@ -34,6 +34,8 @@ export const verbs = (n: number): readonly Verb[] => [
   { args: ['dlq', 'discard', '--queue', 'outbox', '--id', `shop#msg_drop_${n}#1`, '--reason', 'a test', '--yes'] },
   { args: ['dlq', 'redrive', '--id', `msg_dead_${n}`] },
   { args: ['dlq', 'redrive', '--queue', 'outbox', '--id', `shop#msg_dead_${n}#1`] },
+  { args: ['pause', '--reason', 'a test', '--no-wait'] },
+  { args: ['resume'] },
   { args: ['secret', 'add', 'counted'], stdin: aSecret(n) },
   { args: ['secret', 'drop', 'counted', '--index', '1'] },
 ];

@@ -324,6 +324,8 @@ describe('the verbs', () => {
       for (const grant of grants()) {
         // The doctor reads rows only while some have failed, so this grant is left to `reconcile`.
         if (args[0] === 'doctor' && grant.action === 'dynamodb:BatchGetItem') continue;
+        // It also works without the pause's note, which is in the sequences table.
+        if (args[0] === 'doctor' && grant.action === 'dynamodb:GetItem') continue;
         const known = [...neededBy.keys()].some(
           (each) => each.action === grant.action && each.resource === grant.resource,
         );

@@ -23,6 +23,13 @@ it("warms Oncehook's four tables, and not the user's", () => {
   }
 });
 
+it('warms every index, because a throttled index throttles its table', () => {
+  const tables = Object.values(resourcesOfType(template, 'AWS::DynamoDB::GlobalTable'));
+  const indexes = tables.flatMap(({ Properties }) => Properties.GlobalSecondaryIndexes ?? []);
+
+  expect(indexes.map(({ WarmThroughput }) => WarmThroughput)).toEqual(Array(8).fill({ WriteUnitsPerSecond: 12_000 }));
+});
+
 it('requests no warm throughput by default', () => {
   expect(JSON.stringify(aStack().template.toJSON())).not.toContain('WarmThroughput');
 });

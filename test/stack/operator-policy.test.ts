@@ -36,6 +36,7 @@ describe('what an operator may do', () => {
       'lambda:GetAccountSettings *',
       'lambda:GetFunctionConfiguration RetriesWorkFunction8897AE50.Arn',
       'lambda:ListEventSourceMappings *',
+      expect.stringMatching(/^lambda:UpdateEventSourceMapping arn:.*:event-source-mapping:RetriesWorkEvents\w+$/),
       's3:GetObject RetriesQueuesBodiesBucket83F77531.Arn/*',
       's3:ListBucket RetriesQueuesBodiesBucket83F77531.Arn',
       'secretsmanager:DescribeSecret SigningSecret808474B8',
@@ -88,14 +89,55 @@ describe('what an operator may do', () => {
     );
   });
 
-  it('fits a managed policy, of 6,144 characters at most, in a stack of the longest name', () => {
-    // A generated name is at most as long as this, in an ARN with Region, account and the rest.
-    const arn = 'x'.repeat(160);
-    const all = { ...DELIVERING, ...RECONCILING, context: { ...EVERYTHING.context, ...DELIVERING.context } };
-    const text = JSON.stringify(policyOf(all).PolicyDocument, (_key, value) =>
-      typeof value === 'object' && value !== null && ('Ref' in value || 'Fn::GetAtt' in value) ? arn : value,
+  it('fits the 6,144 characters of a managed policy with every feature on and the longest names', () => {
+    const context = { ...EVERYTHING.context, ...DELIVERING.context, history: true };
+    const { template } = aStack({ ...DELIVERING, ...RECONCILING, context });
+    const resources = template.toJSON()['Resources'];
+    const policies = Object.values(resourcesOfType(template, 'AWS::IAM::ManagedPolicy'));
+
+    const sizes = policies.map(
+      ({ Properties }) => JSON.stringify(withLongestNames(Properties.PolicyDocument, resources)).length,
     );
 
-    expect(text.length).toBeLessThan(6144);
+    expect(sizes).toHaveLength(3);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(6144);
   });
 });
+
+const PSEUDO: Readonly<Record<string, string>> = {
+  'AWS::Partition': 'aws-us-gov',
+  'AWS::Region': 'ap-southeast-7',
+  'AWS::AccountId': '111122223333',
+  'AWS::StackName': 'S'.repeat(128),
+};
+
+const arn = (service: string, prefix: string, nameLength: number): string =>
+  `arn:aws-us-gov:${service}:ap-southeast-7:111122223333:${prefix}${'x'.repeat(nameLength)}`;
+
+/** The characters that the construct's path adds to each logical ID. */
+const PATH_LENGTH = 40;
+
+/** CloudFormation names a resource after its stack and logical ID, and shortens the name to the service's limit. */
+const LONGEST: Readonly<Record<string, (logicalId: string) => string>> = {
+  'AWS::DynamoDB::GlobalTable': () => arn('dynamodb', 'table/', 255),
+  'AWS::SQS::Queue': () => arn('sqs', '', 80),
+  'AWS::S3::Bucket': () => `arn:aws-us-gov:s3:::${'x'.repeat(63)}`,
+  'AWS::Lambda::Function': () => arn('lambda', 'function:', 64),
+  'AWS::Lambda::EventSourceMapping': () => 'x'.repeat(36),
+  'AWS::SNS::Topic': () => arn('sns', '', 256),
+  'AWS::SecretsManager::Secret': (logicalId) => arn('secretsmanager', 'secret:', PATH_LENGTH + logicalId.length + 20),
+};
+
+function withLongestNames(value: unknown, resources: Record<string, { Type: string }>): unknown {
+  const resolve = (each: unknown): unknown => withLongestNames(each, resources);
+  if (Array.isArray(value)) return value.map(resolve);
+  if (typeof value !== 'object' || value === null) return value;
+  const [key = '', inner] = Object.entries(value)[0] ?? [];
+  if (key === 'Fn::Join') return inner[1].map(resolve).join(inner[0]);
+  if (key !== 'Ref' && key !== 'Fn::GetAtt')
+    return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, resolve(each)]));
+  const [id] = [inner].flat();
+  const name = PSEUDO[id] ?? LONGEST[resources[id]?.Type ?? '']?.(id);
+  if (name === undefined) throw new Error(`the longest name of ${id} is unknown`);
+  return name;
+}

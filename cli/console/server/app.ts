@@ -26,6 +26,7 @@ import {
 } from '../api.ts';
 import { isSparse, searchEvents } from '../search-events.ts';
 import { readTraffic } from '../traffic.ts';
+import { controlRoutes } from './control-routes.ts';
 import { guard } from './guard.ts';
 import { DISCARD, EVENT, parse, parseBody, REDRIVE, SAMPLE, SEARCH, TRAFFIC } from './input.ts';
 import { loadAssets } from './load-assets.ts';
@@ -83,6 +84,7 @@ export function createApp(deps: ConsoleDeps, token: string): Hono {
   app.get(`${root}/main.css`, async (c) => c.body((await loadAssets()).style, 200, { 'content-type': 'text/css' }));
   app.route(`${root}/api`, overviewRoutes(deps));
   app.route(`${root}/api`, eventRoutes(deps));
+  app.route(`${root}/api`, controlRoutes(deps.connect, deps.clock));
   if (emulator !== undefined) {
     app.get(`${root}/state.json`, async (c) => c.json(await emulator.state()));
     app.post(`${root}/api/send`, async (c) => c.json(await emulator.send(await parseBody(SAMPLE, c.req))));

@@ -58,6 +58,12 @@ export const REDRIVE = v.strictObject({ keys, processExpired: flag, processAmbig
 
 export const DISCARD = v.strictObject({ keys, by: words, reason: words, possiblyApplied: flag });
 
+export const RETRY = v.strictObject({ keys });
+
+export const PARK = v.strictObject({ keys, by: words, reason: words });
+
+export const PAUSE = v.strictObject({ by: words, reason: words });
+
 export const SAMPLE = v.strictObject({
   source: text,
   type: words,

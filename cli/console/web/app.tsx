@@ -1,6 +1,7 @@
 import type { FunctionComponent, VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { Session } from '../api.ts';
+import { PauseBar } from './components/pause.tsx';
 import { SearchBox } from './components/search-box.tsx';
 import { Empty, Loaded } from './components/states.tsx';
 import { ThemeSelect } from './components/theme-select.tsx';
@@ -90,6 +91,7 @@ export function App(): VNode {
         </nav>
       </header>
       <main ref={main} tabIndex={-1}>
+        {session !== undefined && <PauseBar session={session} offersPause={view === 'overview'} />}
         {session === undefined ? (
           <Loaded resource={resource}>{() => null}</Loaded>
         ) : current === undefined ? (

@@ -4,13 +4,13 @@ import type { InvocationResult } from '../functions/invocation.ts';
 import type { Answer, ServiceError } from '../gateway/gateway-service.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { describeLambdaError, lambdaAnswer, plainFunctionName, readLambdaRequest } from '../gateway/services/lambda.ts';
+import type { EventSources } from '../mappings/event-sources.ts';
 import type { ListedMapping } from '../template/listed-mappings.ts';
 
 export interface LambdaServerDeps {
   readonly accessKeyId: string;
   readonly stack: () => Pick<DeployedStack, 'functions' | 'mappings' | 'createdAtMs' | 'updatedAtMs'>;
-  /** Whether a mapping, by its logical id, is stopped for now. */
-  readonly isPaused: (logicalId: string) => boolean;
+  readonly eventSources: Pick<EventSources, 'stateOf' | 'setEnabled'>;
   readonly invoke: (functionName: string, payload: string) => Promise<InvocationResult>;
 }
 
@@ -18,14 +18,19 @@ export interface LambdaServerDeps {
  * @see https://docs.aws.amazon.com/lambda/latest/api/API_ListEventSourceMappings.html */
 const PAGE = 100;
 
-/** Describes the stack's functions and mappings, and invokes functions synchronously. */
-export function startLambdaServer({ accessKeyId, stack, isPaused, invoke }: LambdaServerDeps): Promise<ServiceServer> {
+/** Describes the stack's functions and mappings, enables and disables mappings, and invokes functions synchronously. */
+export function startLambdaServer({
+  accessKeyId,
+  stack,
+  eventSources,
+  invoke,
+}: LambdaServerDeps): Promise<ServiceServer> {
   const describeMapping = (mapping: ListedMapping) => ({
     UUID: mapping.uuid,
     EventSourceArn: mapping.sourceArn,
     FunctionArn: mapping.functionArn,
     BatchSize: mapping.batchSize,
-    State: mapping.isEnabled && !isPaused(mapping.logicalId) ? 'Enabled' : 'Disabled',
+    State: mapping.isEnabled ? eventSources.stateOf(mapping.logicalId) : 'Disabled',
     StateTransitionReason: 'USER_INITIATED',
     LastModified: (stack().updatedAtMs ?? stack().createdAtMs) / 1000,
   });
@@ -53,6 +58,22 @@ export function startLambdaServer({ accessKeyId, stack, isPaused, invoke }: Lamb
     if (mapping === undefined)
       return { code: 'ResourceNotFoundException', message: 'The resource you requested does not exist.' };
     return lambdaAnswer(describeMapping(mapping));
+  }
+
+  function updateMapping(uuid: string, body: string): Answer | ServiceError {
+    const mapping = stack().mappings.find((each) => each.uuid === uuid);
+    if (mapping === undefined) return getMapping(uuid);
+    const enabled = /^\s*\{\s*"Enabled"\s*:\s*(true|false)\s*\}\s*$/.exec(body)?.[1];
+    if (enabled === undefined) return invalid('the local emulator can update only Enabled');
+    if (eventSources.stateOf(mapping.logicalId) === 'Disabling')
+      return {
+        code: 'ResourceInUseException',
+        message: 'Cannot update the event source mapping because it is in use.',
+      };
+    const isUpdated = eventSources.setEnabled(mapping.logicalId, enabled === 'true');
+    return isUpdated
+      ? { ...lambdaAnswer(describeMapping(mapping)), status: 202 }
+      : invalid('the template disables this mapping');
   }
 
   function getFunction(name: string): Answer | ServiceError {
@@ -87,6 +108,8 @@ export function startLambdaServer({ accessKeyId, stack, isPaused, invoke }: Lamb
           return listMappings(known.parameters);
         case 'GetEventSourceMapping':
           return getMapping(known.uuid);
+        case 'UpdateEventSourceMapping':
+          return updateMapping(known.uuid, request.body.toString());
         case 'InvokeFunction':
           return invokeFunction(known.functionName, request.body.toString());
         case 'GetFunctionConfiguration':
@@ -95,6 +118,8 @@ export function startLambdaServer({ accessKeyId, stack, isPaused, invoke }: Lamb
     },
   });
 }
+
+const invalid = (message: string): ServiceError => ({ code: 'InvalidParameterValueException', message });
 
 const noFunction = (name: string): ServiceError => ({
   code: 'ResourceNotFoundException',

@@ -30,8 +30,10 @@ export interface MappingChoice {
 export interface EventSources extends Mappings {
   /** Takes those of a template; a stream that is read already goes on where it was. */
   replace(mappings: readonly MappingSpec[], schedules: readonly ScheduleSpec[]): Promise<void>;
-  /** Whether a mapping, by its logical id, is stopped for now. */
-  isPaused(logicalId: string): boolean;
+  /** The state of a mapping, by its logical ID. It is `Disabling` until its running batches have ended. */
+  stateOf(logicalId: string): 'Enabled' | 'Disabling' | 'Disabled';
+  /** Stops or starts one mapping, as `UpdateEventSourceMapping` does. Returns false if the template has switched it off. */
+  setEnabled(logicalId: string, isEnabled: boolean): boolean;
   /** Runs a schedule now, by its rule's logical id or its function's key. @throws Error when there is none. */
   fire(ruleOrFunctionKey: string): Promise<InvocationResult>;
   /** Begins nothing any more. */
@@ -56,6 +58,7 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
   const ending = new Set<Promise<void>>();
   /** By logical id. */
   const paused = new Set<string>();
+  const draining = new Set<string>();
   const { faults, troublesOf } = createMappingFaults();
   let stopped = false;
 
@@ -74,6 +77,17 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
     const running = { spec, mapping };
     if (stopped) void end(running);
     return running;
+  }
+
+  async function pause({ spec, mapping }: Running): Promise<void> {
+    paused.add(spec.logicalId);
+    draining.add(spec.logicalId);
+    await mapping.pause().finally(() => draining.delete(spec.logicalId));
+  }
+
+  function resume({ spec, mapping }: Running): void {
+    paused.delete(spec.logicalId);
+    mapping.resume();
   }
 
   const chosen = (which: string | MappingChoice = {}): readonly Running[] => {
@@ -112,19 +126,22 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
       if (found === undefined) throw new Error(`there is no schedule ${ruleOrFunctionKey}`);
       return found.schedule.fire();
     },
-    isPaused: (logicalId) => paused.has(logicalId),
+    stateOf(logicalId) {
+      if (!paused.has(logicalId)) return 'Enabled';
+      return draining.has(logicalId) ? 'Disabling' : 'Disabled';
+    },
+    setEnabled(logicalId, isEnabled) {
+      const found = mappings.find(({ spec }) => spec.logicalId === logicalId);
+      if (found === undefined) return false;
+      if (isEnabled) resume(found);
+      else void pause(found);
+      return true;
+    },
     faults,
     async pause(which) {
-      const found = chosen(which);
-      for (const { spec } of found) paused.add(spec.logicalId);
-      await Promise.all(found.map(({ mapping }) => mapping.pause()));
+      await Promise.all(chosen(which).map(pause));
     },
-    resume(which) {
-      for (const { spec, mapping } of chosen(which)) {
-        paused.delete(spec.logicalId);
-        mapping.resume();
-      }
-    },
+    resume: (which) => chosen(which).forEach(resume),
     stop() {
       stopped = true;
       for (const running of mappings) void end(running);

@@ -5,6 +5,7 @@ import type { DataPoint, MetricPeriod } from '../../../cli/aws/metrics.ts';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
 import { createOperatorOutbox } from '../../../cli/aws/operator-outbox.ts';
 import { createOperatorSequences } from '../../../cli/aws/operator-sequences.ts';
+import { createOperatorWorker } from '../../../cli/aws/operator-worker.ts';
 import type { MetricName } from '../../../lambda/contract.ts';
 import { TABLES } from '../../support/config.ts';
 import { createMemoryStage, type DynamoStage } from '../../support/dynamodb-stage.ts';
@@ -13,6 +14,7 @@ import { createMemoryBodies } from '../../support/memory-bodies.ts';
 import { createProtocol } from '../../support/protocol.ts';
 import { aQueue } from './a-queue.ts';
 import { aSecretStore } from './a-secret-store.ts';
+import { aWorkerMapping } from './a-worker-mapping.ts';
 import { anOperator } from './an-operator.ts';
 
 /** Somebody at the CLI before a deployment in memory, in which events can be processed as in the real one. */
@@ -49,6 +51,7 @@ export async function anOperatorOfADeployment({
   /** By source and metric, such as `stripe Received`. */
   const series = new Map<string, readonly DataPoint[]>();
   const inspection = healthyInspection();
+  const mapping = aWorkerMapping();
   const deployment: Deployment = {
     webhooksUrl: 'https://api.example.test/webhooks',
     isLocal: false,
@@ -71,6 +74,12 @@ export async function anOperatorOfADeployment({
       readSeries: async (queries, source) => queries.map(({ name }) => series.get(`${source} ${name}`) ?? []),
     }),
     inspection: async () => inspection,
+    worker: async () =>
+      createOperatorWorker(mapping.lambda, 'https://sqs.example.test/1/events', {
+        client,
+        table: TABLES.sequences,
+        isLocal: false,
+      }),
     secrets: async () => secrets,
     apiKeys: async () => apiKeys,
   };
@@ -98,6 +107,7 @@ export async function anOperatorOfADeployment({
     points,
     series,
     inspection,
+    mapping,
     deployment,
     operate,
   };

@@ -103,6 +103,7 @@ export async function aHistory(options: Options = {}) {
     overdue,
     deployment,
     inspection: base.inspection,
+    mapping: base.mapping,
     services: await openEventServices(deployment, clock),
     operate,
     run,

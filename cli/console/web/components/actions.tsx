@@ -6,11 +6,22 @@ import { messageOf, post } from '../request.ts';
 
 /** The events are fixed when the dialog opens, so a live update cannot add to what the operator confirms. */
 export interface Action {
-  readonly kind: 'redrive' | 'discard';
+  readonly kind: keyof typeof TEXTS;
   readonly events: readonly EventRow[];
 }
 
 const TEXTS = {
+  retry: {
+    verb: 'Retry',
+    done: 'Queued',
+    effect:
+      'Each event gets one extra attempt if it is still waiting. The attempt is not counted, and cannot apply an event twice.',
+  },
+  park: {
+    verb: 'Park',
+    done: 'Parked',
+    effect: 'Each event stops being retried and moves to the dead-letter queue, where you can redrive or discard it.',
+  },
   redrive: {
     verb: 'Redrive',
     done: 'Redrove',
@@ -73,7 +84,7 @@ export const ActionButtons = ({ session: { canWrite }, events, onChoose }: Butto
 
 export const ReadOnlyNotice = (): VNode => (
   <p class="notice">
-    This console is read-only. To redrive or discard, restart it with <code>--allow-writes</code>.
+    This console is read-only. To act on events, restart it with <code>--allow-writes</code>.
   </p>
 );
 
@@ -92,6 +103,7 @@ export function ActionDialog({
   }>({});
   const { verb, done, effect } = TEXTS[kind];
   const title = `${verb} ${plural(events.length, 'event')}`;
+  const isRecorded = kind === 'discard' || kind === 'park';
   const decisions = DECISIONS.filter(
     (each) => each.kind === kind && events.some((event) => event.parkReason === each.reason),
   );
@@ -124,13 +136,13 @@ export function ActionDialog({
         {events.slice(0, PREVIEW).map(({ source, eventId }) => `${source} ${visible(eventId)}\n`)}
         {events.length > PREVIEW && `and ${events.length - PREVIEW} more`}
       </pre>
-      {kind === 'discard' && (
+      {isRecorded && (
         <label>
           Reason
           <input name="reason" required />
         </label>
       )}
-      {kind === 'discard' && (
+      {isRecorded && (
         <label>
           Your name
           <input name="by" required defaultValue={session.operator} />

@@ -8,6 +8,7 @@ import { Payload } from '../components/payload.tsx';
 import { HistoryOff, Loaded } from '../components/states.tsx';
 import { Timeline } from '../components/timeline.tsx';
 import { CopyButton, Status, Tags, Time } from '../components/values.tsx';
+import { WaitingButtons } from '../components/waiting-actions.tsx';
 import { describeStatus } from '../describe-status.ts';
 import { PARK_REASONS } from '../explanations.ts';
 import { visible } from '../format.ts';
@@ -34,7 +35,12 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
             <span>{visible(data?.type ?? '') || 'Event'}</span> {data !== undefined && <Status value={data.status} />}
           </span>
         }
-        actions={isParked && <ActionButtons session={session} events={[data]} onChoose={setAction} />}
+        actions={
+          <>
+            {isParked && <ActionButtons session={session} events={[data]} onChoose={setAction} />}
+            {data?.status === 'failed' && <WaitingButtons session={session} event={data} onChoose={setAction} />}
+          </>
+        }
       >
         {data === undefined ? visible(eventId ?? '') : describeStatus(data)}
       </PageHeading>

@@ -5,6 +5,7 @@ import { EventTable } from '../components/event-table.tsx';
 import { Filters } from '../components/filters.tsx';
 import { PageHeading } from '../components/layout.tsx';
 import { Empty, HistoryOff, Loaded } from '../components/states.tsx';
+import { AllWaitingButtons } from '../components/waiting-actions.tsx';
 import { plural, visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { href, navigate, type ViewProps } from '../route.ts';
@@ -27,6 +28,9 @@ export function Events({ session, query }: ViewProps): VNode {
 
   const actions = (
     <>
+      {filters['status'] === 'failed' && q === undefined && (
+        <AllWaitingButtons session={session} filters={filters} onDone={page.reload} />
+      )}
       {isFiltered && <a href={href('events')}>Clear filters</a>}
       <button type="button" class="live" aria-pressed={isLive} onClick={() => setLive(!isLive)}>
         Live updates

@@ -25,7 +25,7 @@ const STATUS: Readonly<Record<string, number>> = {
 export type LambdaRequest =
   | { readonly action: 'GetAccountSettings' }
   | { readonly action: 'ListEventSourceMappings'; readonly parameters: URLSearchParams }
-  | { readonly action: 'GetEventSourceMapping'; readonly uuid: string }
+  | { readonly action: 'GetEventSourceMapping' | 'UpdateEventSourceMapping'; readonly uuid: string }
   | { readonly action: 'GetFunctionConfiguration' | 'InvokeFunction'; readonly functionName: string };
 
 export function readLambdaRequest({ method, path }: ServiceRequest): LambdaRequest | undefined {
@@ -34,6 +34,8 @@ export function readLambdaRequest({ method, path }: ServiceRequest): LambdaReque
   if (method === 'GET' && kind === 'account-settings') return { action: 'GetAccountSettings' };
   if (method === 'POST' && kind === 'functions' && id !== undefined && what === 'invocations')
     return { action: 'InvokeFunction', functionName: plainFunctionName(id) };
+  if (method === 'PUT' && kind === 'event-source-mappings' && id !== undefined && what === undefined)
+    return { action: 'UpdateEventSourceMapping', uuid: id };
   if (method !== 'GET' || version !== '2015-03-31' || more.length > 0) return undefined;
   if (kind === 'event-source-mappings' && what === undefined) {
     return id === undefined || id === ''
@@ -68,6 +70,7 @@ export function lambdaService({ region, accountId }: Place, target: string): Gat
       case 'ListEventSourceMappings':
         return { resource: '*', subject: request.parameters.get('FunctionName') ?? '' };
       case 'GetEventSourceMapping':
+      case 'UpdateEventSourceMapping':
         return { resource: arnOf(`event-source-mapping:${request.uuid}`), subject: request.uuid };
       case 'InvokeFunction':
       case 'GetFunctionConfiguration':

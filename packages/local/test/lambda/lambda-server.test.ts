@@ -42,7 +42,10 @@ beforeEach(async () => {
     invoke: async (_name, payload) => ({ kind: 'returned', payload }),
     accessKeyId: 'LOCAL1',
     stack: () => STACK,
-    isPaused: (logicalId) => paused.includes(logicalId),
+    eventSources: {
+      stateOf: (logicalId) => (paused.includes(logicalId) ? 'Disabled' : 'Enabled'),
+      setEnabled: () => true,
+    },
   });
   client = clientWith('LOCAL1');
 });

@@ -1,0 +1,79 @@
+import { Hono } from 'hono';
+import { HTTPException } from 'hono/http-exception';
+import type { Clock } from '../../../lambda/core/ports.ts';
+import type { Deployment } from '../../aws/deployment.ts';
+import { requireWhoAndWhy } from '../../confirm.ts';
+import {
+  createPark,
+  createRetry,
+  DEFAULT_RATE,
+  openControl,
+  type WaitingAction,
+} from '../../events/control-waiting.ts';
+import { type EventServices, openEventServices } from '../../events/event-services.ts';
+import { splitKey, summaryOf } from '../../events/event-summary.ts';
+import { obstacleOf, selectWaiting } from '../../events/select-waiting.ts';
+import { findEvent } from '../../events/show-event.ts';
+import { describeUnheld, pauseWorker, readPause, resumeWorker } from '../../pause/pause.ts';
+import type { ActionResult, EventRow, PauseState, WaitingEvents } from '../api.ts';
+import { PARK, PAUSE, parse, parseBody, RETRY, SEARCH } from './input.ts';
+
+/** What one request can retry within a minute. The CLI has no limit. */
+const MAX_SELECTED = 1000;
+
+/** The console's routes for `events retry`, `events park`, `pause` and `resume`. */
+export function controlRoutes(connect: () => Promise<{ readonly deployment: Deployment }>, clock: Clock): Hono {
+  const app = new Hono();
+  const open = async (command: 'retry' | 'park') =>
+    openControl(await openEventServices((await connect()).deployment, clock), command);
+
+  app.get('/waiting-events', async (c) => {
+    const { q, ...filter } = parse(SEARCH, c.req.query());
+    if (q !== undefined)
+      throw new HTTPException(400, { message: 'Select waiting events with filters, not with a search.' });
+    const events: EventRow[] = [];
+    for await (const event of selectWaiting(await open('retry'), filter)) {
+      if (obstacleOf(event) !== undefined) continue;
+      if (events.length === MAX_SELECTED) return c.json<WaitingEvents>({ events, isTruncated: true });
+      events.push(summaryOf(event));
+    }
+    return c.json<WaitingEvents>({ events, isTruncated: false });
+  });
+  app.post('/retry', async (c) => {
+    const { keys } = await parseBody(RETRY, c.req);
+    const services = await open('retry');
+    return c.json(await actOnEach(services, keys, createRetry(services, clock, DEFAULT_RATE)));
+  });
+  app.post('/park', async (c) => {
+    const { keys, ...decision } = await parseBody(PARK, c.req);
+    requireWhoAndWhy(decision);
+    const services = await open('park');
+    return c.json(await actOnEach(services, keys, createPark(services, decision)));
+  });
+
+  app.get('/pause', async (c) => {
+    const { deployment } = await connect();
+    return c.json<PauseState>({ ...(await readPause(deployment)), unheld: await describeUnheld(deployment) });
+  });
+  app.post('/pause', async (c) => {
+    const decision = await parseBody(PAUSE, c.req);
+    requireWhoAndWhy(decision);
+    return c.json({ runningMs: await pauseWorker((await connect()).deployment, clock, decision) });
+  });
+  app.post('/resume', async (c) => c.json({ wasPaused: await resumeWorker((await connect()).deployment, clock) }));
+  return app;
+}
+
+async function actOnEach(
+  services: EventServices,
+  keys: readonly string[],
+  act: WaitingAction,
+): Promise<readonly ActionResult[]> {
+  const results: ActionResult[] = [];
+  for (const key of new Set(keys)) {
+    const { source, eventId } = splitKey(key);
+    const event = key.includes('#') ? await findEvent(services, source, eventId) : undefined;
+    results.push(event === undefined ? { key, ok: false, message: 'not found' } : await act(event));
+  }
+  return results;
+}

@@ -1,0 +1,160 @@
+import type { VNode } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { PauseState, Session } from '../../api.ts';
+import { visible } from '../format.ts';
+import { messageOf, post } from '../request.ts';
+import { useResource } from '../use-resource.ts';
+import { Time } from './values.tsx';
+
+/** Lambda's control plane allows few requests per second for the whole account. */
+const REFRESH_FACTOR = 3;
+
+/** Shows a pause on every page. With `offersPause`, a running worker gets a Pause button. */
+export function PauseBar({
+  session,
+  offersPause,
+}: {
+  readonly session: Session;
+  readonly offersPause: boolean;
+}): VNode {
+  const { data, error, reload } = useResource<PauseState>('api/pause', session.refreshMs * REFRESH_FACTOR);
+  const [kind, setKind] = useState<'pause' | 'resume'>();
+  const button = (label: string, opens: 'pause' | 'resume'): VNode => (
+    <button type="button" disabled={!session.canWrite} onClick={() => setKind(opens)}>
+      {label}
+    </button>
+  );
+  const note = data?.note;
+  const who = note !== undefined && (
+    <>
+      {' '}
+      by {visible(note.by)} since <Time at={note.at} /> ({visible(note.reason)})
+    </>
+  );
+
+  function close(): void {
+    setKind(undefined);
+    reload();
+  }
+
+  return (
+    <>
+      {data?.isPaused === true && (
+        <div class="notice warning spread" role="status">
+          <span>
+            <strong>The worker is paused</strong>
+            {who}. Events are acknowledged and queued, and wait until you resume.
+          </span>
+          {button('Resume', 'resume')}
+        </div>
+      )}
+      {data?.isPaused === false && note !== undefined && (
+        <div class="notice warning spread" role="status">
+          <span>
+            <strong>The worker is running</strong>, although it was paused{who}. A deployment may have started it.
+          </span>
+          <span class="row">
+            {button('Pause again', 'pause')}
+            {button('Keep running', 'resume')}
+          </span>
+        </div>
+      )}
+      {offersPause && data?.isPaused === false && note === undefined && (
+        <div class="spread">
+          <span class="muted">The worker is not paused.</span>
+          {button('Pause', 'pause')}
+        </div>
+      )}
+      {offersPause && error !== undefined && <p class="muted">Cannot check whether the worker is paused: {error}</p>}
+      {kind !== undefined && <PauseDialog kind={kind} session={session} unheld={data?.unheld} onClose={close} />}
+    </>
+  );
+}
+
+interface DialogProps {
+  readonly kind: 'pause' | 'resume';
+  readonly session: Session;
+  readonly unheld: string | undefined;
+  readonly onClose: () => void;
+}
+
+function PauseDialog({ kind, session, unheld, onClose }: DialogProps): VNode {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [{ runningMs, error, isRunning = false }, setProgress] = useState<{
+    runningMs?: number;
+    error?: string;
+    isRunning?: boolean;
+  }>({});
+  const title = kind === 'pause' ? 'Pause the worker' : 'Resume the worker';
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+
+  async function confirm(event: Event & { readonly currentTarget: HTMLFormElement }): Promise<void> {
+    event.preventDefault();
+    const form = Object.fromEntries(new FormData(event.currentTarget));
+    setProgress({ isRunning: true });
+    try {
+      const { runningMs = 0 } = await post<{ runningMs?: number }>(`api/${kind}`, form);
+      if (runningMs > 0) setProgress({ runningMs });
+      else dialog.current?.close();
+    } catch (failure) {
+      setProgress({ error: messageOf(failure) });
+    }
+  }
+
+  const question =
+    kind === 'resume' ? (
+      <p>
+        <strong>{session.name}:</strong> The worker processes the queued events.
+      </p>
+    ) : (
+      <>
+        <p>
+          <strong>{session.name}:</strong> Deliveries are still acknowledged and queued, and wait until you resume.
+        </p>
+        {unheld !== undefined && <p class="notice warning">{unheld.replaceAll('`', '')}</p>}
+        <label>
+          Reason
+          <input name="reason" required />
+        </label>
+        <label>
+          Your name
+          <input name="by" required defaultValue={session.operator} />
+        </label>
+      </>
+    );
+  return (
+    <dialog
+      ref={dialog}
+      aria-labelledby="pause-title"
+      onClose={onClose}
+      onCancel={(event) => isRunning && event.preventDefault()}
+    >
+      <form class="column" onSubmit={confirm}>
+        <h2 id="pause-title">{title}</h2>
+        {runningMs === undefined ? (
+          question
+        ) : (
+          <p class="notice warning" role="status">
+            Paused. Attempts that have started can run for up to {runningMs / 1000} seconds.
+          </p>
+        )}
+        {isRunning && <progress aria-label="In progress" />}
+        {error !== undefined && (
+          <p class="notice bad" role="alert">
+            {error}
+          </p>
+        )}
+        <div class="row buttons">
+          <button type="button" disabled={isRunning} onClick={() => dialog.current?.close()}>
+            {runningMs === undefined ? 'Cancel' : 'Close'}
+          </button>
+          {runningMs === undefined && (
+            <button type="submit" class="primary" disabled={isRunning}>
+              {title}
+            </button>
+          )}
+        </div>
+      </form>
+    </dialog>
+  );
+}

@@ -1,0 +1,91 @@
+/**
+ * Retries or parks one waiting event.
+ *
+ * Retry changes nothing itself: it sends a message, and the worker makes an extra attempt if the row is still failed. See
+ * `lambda/work/extra-attempt.ts`.
+ *
+ * Park sends the dead letter first and changes the row second, as a worker does, so a parked row always has its dead
+ * letter. What an interruption leaves behind:
+ * - between the two, or if an attempt wins the row: a spare dead letter of an event that is still being retried. The inbox
+ *   deduplicates its redrive;
+ * - before the history write: a parked event, whose own message updates history when it returns.
+ */
+import { withExpiry } from '../../lambda/core/history/history-record.ts';
+import type { Clock } from '../../lambda/core/ports.ts';
+import { encodeRetryMessage } from '../../lambda/core/queue/retry-message.ts';
+import { epochMs, milliseconds } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import type { WhoAndWhy } from '../confirm.ts';
+import { requireControl } from '../pause/require-control.ts';
+import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
+import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
+import type { ActionResult } from './resolve-parked.ts';
+import { obstacleOf } from './select-waiting.ts';
+
+/** Acts on one event, or says why it did not. */
+export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
+
+/** Events per second. It is half of the default `workConcurrency`, so a route that takes a second leaves room for new events. */
+export const DEFAULT_RATE = 25;
+
+/** @throws UserError without history, or for a stack that an earlier release deployed. */
+export async function openControl(services: EventServices, command: 'retry' | 'park'): Promise<HistoryServices> {
+  if (services.history === undefined) {
+    throw new UserError(
+      `events ${command} needs event history. Set \`history: true\` on the construct and deploy; it then works for events that fail afterwards. Nothing was changed.`,
+    );
+  }
+  await requireControl(services.deployment, `events ${command}`);
+  return requireHistory(services);
+}
+
+/** @param rate The most messages to send per second. */
+export function createRetry({ deployment }: HistoryServices, clock: Clock, rate: number): WaitingAction {
+  let nextAt = 0;
+  return async (event) => {
+    const { key } = summaryOf(event);
+    const obstacle = obstacleOf(event);
+    if (obstacle !== undefined) return skipped(key, obstacle);
+    const now = clock.now();
+    if (nextAt > now) await clock.sleep(milliseconds(Math.ceil(nextAt - now)));
+    nextAt = Math.max(nextAt, now) + 1000 / rate;
+    const queue = await deployment.queue('events');
+    await queue.send({ body: encodeRetryMessage(key), attributes: {}, fifo: undefined, tenant: splitKey(key).source });
+    return { key, ok: true, message: 'queued for an extra attempt' };
+  };
+}
+
+export const createPark =
+  ({ deployment, history, inbox, clock }: HistoryServices, decision: WhoAndWhy): WaitingAction =>
+  async (event) => {
+    const { key } = summaryOf(event);
+    const obstacle = obstacleOf(event);
+    const stored = obstacle === undefined && event.record !== undefined ? await history.load(event.record) : undefined;
+    // Fresh reads keep spare dead letters rare, and the record's revision current.
+    const record = stored === undefined ? undefined : await history.read(key);
+    if (stored === undefined || record === undefined) return skipped(key, obstacle ?? 'history has no payload');
+    const seen = await inbox.read(record.rowKey ?? key);
+    if (seen?.row.status !== 'failed') return skipped(key, obstacleOf({ record, inbox: seen }) ?? 'it has changed');
+
+    const { lastError, failedAt = 0 } = seen.row;
+    const parked = {
+      reason: 'operator',
+      lastError: lastError && { name: lastError.name, message: lastError.message },
+    } as const;
+    const body = await history.toMessage({ ...stored, parked });
+    await (await deployment.queue('eventsDlq')).send({ body, attributes: {}, fifo: undefined });
+    // The park covers the deliveries received up to its time, even if this machine's clock is slow.
+    const at = epochMs(Math.max(clock.now(), failedAt));
+    if (!(await inbox.park(seen, { at, ...decision })))
+      return skipped(
+        key,
+        'an attempt or a replay came first. A spare message is left in the DLQ, and is safe to redrive',
+      );
+
+    // If anything has written the record since it was read, that is newer. `changedAt` stays on the functions' clock.
+    const changedAt = epochMs(Math.max(record.changedAt ?? 0, failedAt));
+    await history.save(withExpiry({ ...record, state: 'parked', parkReason: 'operator', changedAt }, at));
+    return { key, ok: true, message: 'parked' };
+  };
+
+const skipped = (key: string, why: string): ActionResult => ({ key, ok: false, message: `skipped: ${why}` });

@@ -1,0 +1,74 @@
+import type { Command } from 'commander';
+import { requireWhoAndWhy } from '../confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { asJsonLine } from '../events/report.ts';
+import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { describeUnheld, pauseWorker, resumeWorker } from './pause.ts';
+
+interface PauseOptions extends PlaceOptions {
+  readonly reason: string;
+  readonly by?: string;
+  readonly wait: boolean;
+}
+
+export function addPauseCommands(program: Command, context: Context, end: (code: ExitCode) => void): void {
+  withPlaceOptions(program.command('pause'), 'print one JSON object')
+    .summary('hold queued events, for example during a migration')
+    .description(
+      'Stops the worker. Deliveries are still acknowledged and queued. Returns once running attempts have ended.',
+    )
+    .requiredOption('--reason <text>', 'reason that doctor and the console show')
+    .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
+    .option('--no-wait', 'return without waiting for running attempts')
+    .addHelpText('after', PAUSE_HELP)
+    .action(async (options: PauseOptions) => end(await pause(options, context)));
+
+  withPlaceOptions(program.command('resume'), 'print one JSON object')
+    .summary('process queued events again after a pause')
+    .description('Starts the worker again. It processes the events that were queued during the pause.')
+    .addHelpText('after', RESUME_HELP)
+    .action(async (options: PlaceOptions) => {
+      const wasPaused = await resumeWorker(await openPlace(options, context), context.clock);
+      const text = wasPaused ? 'Resumed. Queued events are being processed.' : 'The worker was not paused.';
+      context.terminal.print(options.json === true ? asJsonLine({ kind: 'resumed', wasPaused }) : text);
+      end(EXIT.done);
+    });
+}
+
+async function pause(options: PauseOptions, context: Context): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const decision = { by: options.by ?? context.operatorName(), reason: options.reason };
+  requireWhoAndWhy(decision);
+  const deployment = await openPlace(options, context);
+  const unheld = await describeUnheld(deployment);
+  if (unheld !== undefined) terminal.note(`warning: ${unheld}`);
+
+  const running = await pauseWorker(deployment, clock, decision);
+  const stillRunning = `Attempts that have started can run for up to ${running / 1000} seconds.`;
+  if (options.wait && running > 0) {
+    terminal.note(`The worker is stopped. ${stillRunning} Waiting for them; Ctrl-C leaves the worker paused.`);
+    await clock.sleep(running);
+  }
+  const hasEnded = options.wait || running === 0;
+  const text = `Paused. ${hasEnded ? 'The worker is running no attempts.' : stillRunning} To continue, run: oncehook resume`;
+  terminal.print(options.json === true ? asJsonLine({ kind: 'paused', ...decision, hasEnded }) : text);
+  return EXIT.done;
+}
+
+const EXIT_CODES = `
+Exit codes:
+  0  success
+  1  error`;
+
+const PAUSE_HELP = `
+A pause holds forwarded events, queued sources and all retries. It does not hold the first attempt of an inline
+source, or the outbox consumer. SQS deletes an event after 14 days in the queue; an alarm fires after 7.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook pause --reason 'database migration' --stack Webhooks`;
+
+const RESUME_HELP = `${EXIT_CODES}
+
+Examples:
+  npx oncehook resume --stack Webhooks`;

@@ -1,0 +1,87 @@
+/**
+ * Pauses and resumes the worker by disabling its event source mapping. No function reads a flag, and no attempt is used.
+ *
+ * The note is written before the mapping is disabled and removed after it is enabled, so a pause always has its note. A
+ * note beside an enabled mapping means that a command was interrupted, or that a deployment enabled the mapping.
+ */
+import type { Clock } from '../../lambda/core/ports.ts';
+import { type DurationMs, milliseconds, plus, seconds, toIso } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import type { OperatorWorker, PauseNote } from '../aws/operator-worker.ts';
+import type { WhoAndWhy } from '../confirm.ts';
+import { deployedSources } from '../deployed-sources.ts';
+import { requireControl } from './require-control.ts';
+
+/** Whether a mapping in this state starts no further attempts. */
+export const isStopped = (state: string): boolean => state === 'Disabled' || state === 'Disabling';
+
+/** Whether the worker is paused, and the note of the last pause that nobody resumed. */
+export async function readPause(
+  deployment: Pick<Deployment, 'worker'>,
+): Promise<{ readonly isPaused: boolean; readonly note: PauseNote | undefined }> {
+  const worker = await deployment.worker();
+  const [state, note] = await Promise.all([worker.state(), worker.readNote()]);
+  return { isPaused: isStopped(state), note };
+}
+
+/** The note, unless the operator may not read it, as under the policy of an early release. */
+export const visibleNote = async (deployment: Pick<Deployment, 'worker'>): Promise<PauseNote | undefined> =>
+  (await deployment.worker()).readNote().catch((error: unknown) => {
+    if (error instanceof UserError) return undefined;
+    throw error;
+  });
+
+/** Lambda's pollers wait up to 20 seconds for a message, so one may still start an attempt after the mapping is disabled. */
+const LAST_POLL = seconds(20);
+
+/** Disables the mapping. Returns how long attempts may still run. */
+export async function pauseWorker(deployment: Deployment, clock: Clock, decision: WhoAndWhy): Promise<DurationMs> {
+  const timeout = await requireControl(deployment, 'pause');
+  const worker = await deployment.worker();
+  const { isPaused, note } = await readPause(deployment);
+  await worker.saveNote({ ...decision, at: isPaused && note !== undefined ? note.at : toIso(clock.now()) });
+  await switchMapping(worker, clock, 'Disabled').catch(async (error: unknown) => {
+    if (!isStopped(await worker.state())) await worker.saveNote(note);
+    throw error;
+  });
+  // The emulator reports `Disabling` until its attempts have ended. Lambda does not say when they have.
+  return milliseconds(deployment.isLocal ? 0 : timeout + LAST_POLL);
+}
+
+/** Enables the mapping. Returns whether it was paused. */
+export async function resumeWorker(deployment: Deployment, clock: Clock): Promise<boolean> {
+  await requireControl(deployment, 'resume');
+  const worker = await deployment.worker();
+  const { isPaused, note } = await readPause(deployment);
+  await switchMapping(worker, clock, 'Enabled');
+  if (note !== undefined) await worker.saveNote(undefined);
+  return isPaused;
+}
+
+const POLL = milliseconds(500);
+
+/** Longer than an emulator's attempt can run, and far longer than Lambda takes. */
+const LONGEST_SWITCH = seconds(960);
+
+async function switchMapping(worker: OperatorWorker, clock: Clock, wanted: 'Enabled' | 'Disabled'): Promise<void> {
+  const giveUpAt = plus(clock.now(), LONGEST_SWITCH);
+  let isAccepted = false;
+  for (let state = await worker.state(); state !== wanted; state = await worker.state()) {
+    if (clock.now() > giveUpAt)
+      throw new UserError(`The worker's event source mapping is still ${state}. Run the command again.`);
+    if (!isAccepted) isAccepted = await worker.setEnabled(wanted === 'Enabled');
+    await clock.sleep(POLL);
+  }
+}
+
+/** What a pause does not stop, as a sentence. `undefined` if every event is queued. */
+export async function describeUnheld(deployment: Deployment): Promise<string | undefined> {
+  const fix = "Set `process: 'queued'` on a source, and deploy, to hold its events.";
+  const sources = await deployedSources(deployment);
+  if (sources === undefined)
+    return `A pause does not hold inline sources, and the source definitions could not be read. ${fix}`;
+  const inline = [...sources.values()].filter(({ process }) => process !== 'queued').map(({ name }) => name);
+  if (inline.length === 0) return undefined;
+  return `A pause does not hold these inline sources, whose first attempt runs on delivery: ${inline.join(', ')}. ${fix}`;
+}
