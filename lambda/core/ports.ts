@@ -4,6 +4,7 @@
  */
 
 import type { InboundEvent, InboundRequest } from './event.ts';
+import type { Interleave } from './interleave.ts';
 import type { MessageName, OutboxMessage, PendingMessage } from './outbox/outbox-row.ts';
 import type { EventOutcome, Rejection } from './outcome.ts';
 import type { StoredBody } from './queue/envelope.ts';
@@ -26,7 +27,13 @@ export interface Chance {
 /** The life of the Lambda invocation that the work runs in. */
 export interface Invocation {
   /** Set only by `testSchedules`, which holds or crashes an attempt at these points. */
-  readonly checkpoint?: (point: Checkpoint | 'settle', event: InboundEvent, inTransaction?: boolean) => Promise<void>;
+  readonly checkpoint?: (
+    point: Checkpoint | 'settle',
+    event: InboundEvent,
+    details?: { readonly inTransaction?: boolean; readonly step?: string },
+  ) => Promise<void>;
+  /** Set only by `testSchedules`, which holds a SQL handler between its statements. */
+  readonly interleave?: Interleave | undefined;
   /** When Lambda kills it. */
   readonly endsAt: EpochMs;
   /** Aborts one second before that. */
@@ -142,5 +149,5 @@ export interface DeliverTelemetry extends Pick<Telemetry, 'warn'> {
 export const isDelivered = (answer: PostAnswer): boolean =>
   answer.kind === 'answered' && answer.status >= 200 && answer.status <= 299;
 
-/** A point in an attempt. `before-mark` lies between a commit outside DynamoDB and the processed mark. */
-export type Checkpoint = 'before-transaction' | 'before-commit' | 'before-mark' | 'after-commit';
+/** A point in an attempt. `after-step` precedes a step's record, and `before-mark` follows a commit outside DynamoDB. */
+export type Checkpoint = 'after-step' | 'before-transaction' | 'before-commit' | 'before-mark' | 'after-commit';

@@ -44,6 +44,7 @@ async function runOnce(run: Run): Promise<RunResult> {
       clock,
       telemetry,
       retry,
+      checkpoint: invocation.checkpoint,
       findTwin: twinOf,
       // After a stale read the handler runs only to reveal its `alsoOnce` name: a twin may have changed the value.
       isStale: async () => staleRead !== undefined || (await checkOrder()) !== undefined,

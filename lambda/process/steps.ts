@@ -20,7 +20,7 @@ import type { ChangeName } from '../core/inbox/change-name.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { StepRecord } from '../core/inbox/step-record.ts';
-import type { Telemetry } from '../core/ports.ts';
+import type { Invocation, Telemetry } from '../core/ports.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import type { TwinFound } from './find-twin.ts';
 import { hadNoEffect } from './had-no-effect.ts';
@@ -31,6 +31,7 @@ const STEP_NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,99}$/;
 
 export interface StepDeps extends RecorderDeps {
   readonly telemetry: Pick<Telemetry, 'warn'>;
+  readonly checkpoint?: Invocation['checkpoint'] | undefined;
   /** Checked before each step of a named change. */
   readonly findTwin: (name: ChangeName) => Promise<TwinFound | undefined>;
   /** Checked before each step: whether the event is out of date and can no longer commit. */
@@ -107,6 +108,7 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
       throw error;
     }
     rejectErrorResponse(result, `step ${name}`);
+    await deps.checkpoint?.('after-step', claim.event, { step: name });
     return recorder.record(name, result);
   };
 

@@ -52,14 +52,17 @@ export async function applyInTransaction(
     // The unit of work of `prepare` is closed.
     const unit = createUnitOfWork(claim, invocation, phase.steps, { ...deps, order });
     if (phase.name !== undefined) unit.work.alsoOnce(phase.name);
-    const returned = await runHandler(async (tx) => {
-      try {
-        return await phase.run(buildSqlWork(unit.work, tx, claim.event.source === OUTBOX_SOURCE));
-      } finally {
-        onName(unit.alsoOnce);
-        await unit.close();
-      }
-    });
+    const returned = await runHandler(
+      async (tx) => {
+        try {
+          return await phase.run(buildSqlWork(unit.work, tx, claim.event.source === OUTBOX_SOURCE));
+        } finally {
+          onName(unit.alsoOnce);
+          await unit.close();
+        }
+      },
+      invocation.interleave?.bind(undefined, claim.event.key),
+    );
     const { alsoOnce, messages } = unit;
     const isNewName = alsoOnce !== undefined && preparedName === undefined;
     const output = { result: encodeResult(returned), messages, alsoOnce };

@@ -42,7 +42,10 @@ export async function runHandler(attempt: Run & SqlAttempt, phases: Phases): Pro
   };
   const retry = <T>(write: () => Promise<T>): Promise<T> => retryWrite(deps, invocation, write);
   // One transaction before each step checks both the name and the sequences.
-  const steps = createSteps({ ...deps, retry, findTwin: async () => undefined, isStale: mustStop }, claim);
+  const steps = createSteps(
+    { ...deps, retry, checkpoint: invocation.checkpoint, findTwin: async () => undefined, isStale: mustStop },
+    claim,
+  );
   const unit = createUnitOfWork(claim, invocation, steps, { ...deps, order: attempt.input.order });
 
   const prepare = async (input: object): Promise<Prepared> => {
@@ -66,7 +69,7 @@ export async function runHandler(attempt: Run & SqlAttempt, phases: Phases): Pro
     const prepared = phases.prepare === undefined ? undefined : snapshot({ input, result, name });
     const run = async (work: SqlWork<unknown>) => {
       const returned = await phases.apply(input, work, result);
-      await invocation.checkpoint?.('before-commit', claim.event, true);
+      await invocation.checkpoint?.('before-commit', claim.event, { inTransaction: true });
       return returned;
     };
     const verdict = await applyInTransaction(attempt, { run, unit, name, steps }, (alsoOnce) => {

@@ -9,6 +9,7 @@
 
 import { CLOCK_SKEW, type ForwardedAttempt } from '../../core/forward/forward-header.ts';
 import { minGapToReplace } from '../../core/forward/record-life.ts';
+import { routeInterleaves } from '../../core/interleave.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
 import { PRUNE_BATCH } from '../transaction/tables.ts';
@@ -48,12 +49,15 @@ export function applyOnce(
     const refusal = hasRun ? respond({ kind: 'busy' }) : await admit(deps, transaction, attempt, shouldPrune);
     if (refusal !== undefined) return { end: 'rollback', value: refusal };
     hasRun = true;
-    const response = await transaction.runHandler(async () => {
-      const returned = await run();
-      if (!returned.ok) throw respond({ kind: 'rolled-back' }, returned);
-      if (returned.status === 202) transaction.warn('early-response', EARLY_RESPONSE_WARNING);
-      return respond({ kind: 'applied' }, returned);
-    });
+    const response = await transaction.runHandler(
+      async () => {
+        const returned = await run();
+        if (!returned.ok) throw respond({ kind: 'rolled-back' }, returned);
+        if (returned.status === 202) transaction.warn('early-response', EARLY_RESPONSE_WARNING);
+        return respond({ kind: 'applied' }, returned);
+      },
+      routeInterleaves().at(-1)?.bind(undefined, attempt.key),
+    );
     const output = encodeOutput(deps.observer.warnings);
     if (await transaction.store.completeRecord(attempt, output)) return { end: 'commit', value: response };
     return { end: 'rollback', value: misconfigured(deps.log, 'incomplete-record') };

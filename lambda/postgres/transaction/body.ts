@@ -4,10 +4,11 @@
  * Only the handler's own failures may use up attempts. Error codes cannot identify them: a handler's `fetch` and the
  * driver both throw ECONNRESET. The connection can: after an error, one more statement shows whether it is still alive.
  */
+import type { HeldTransaction, Pause } from '../../core/interleave.ts';
 import { findAmbient } from './ambient-registry.ts';
 import type { Connection } from './connection.ts';
 import type { SqlQuery } from './database.ts';
-import { createEffects } from './effects.ts';
+import { createEffects, type Effects } from './effects.ts';
 import {
   isAborted,
   isConflict,
@@ -21,6 +22,9 @@ import { runAs, type Scope } from './scope.ts';
 import { createSqlStore, type SqlStore } from './tables.ts';
 import { LATE_QUERY_WARNING, type Warn } from './warnings.ts';
 
+/** The hook of `testSchedules`, for one event. */
+type BoundInterleave = (transaction: HeldTransaction) => Promise<Pause | undefined>;
+
 /** What the body of a transaction works with. */
 export interface OpenTransaction {
   readonly store: SqlStore;
@@ -29,7 +33,7 @@ export interface OpenTransaction {
   /** Raises a warning, unless it is ignored. */
   readonly warn: Warn;
   /** Runs user code with the library's transaction object. A timeout in here is the handler's failure. */
-  runHandler<T>(run: (tx: unknown) => Promise<T>): Promise<T>;
+  runHandler<T>(run: (tx: unknown) => Promise<T>, interleave?: BoundInterleave): Promise<T>;
 }
 
 /** How a body wants its transaction to end. */
@@ -113,16 +117,19 @@ export async function runBody<T>(
     isTestDatabase,
   });
 
-  const runHandler: OpenTransaction['runHandler'] = async (handler) => {
+  const runHandler: OpenTransaction['runHandler'] = async (handler, interleave) => {
     if (!scope.isTracked) transactionId = await select('txid_current()::text');
     const role = restoresRole ? await select("current_setting('role')") : undefined;
     if (runAmbient !== undefined) await connection.revealAdaptedClient();
+    const pause = await interleave?.({ query, clients: scope.clients, isTracked: scope.isTracked });
+    if (pause !== undefined) pauseStatements(effects, pause);
     requireLease();
     scope.enter('handler');
     const value = await runAs({ handler: scope }, () => runAmbient?.(handler) ?? handler(tx))
       .finally(() => scope.handlerEnded.resolve(true))
       .catch((error) => statements.close().then(() => rethrowHandlers(error, query)));
     await statements.drain();
+    await pause?.();
     scope.enter('store');
     if (role !== undefined) await ownQuery("select set_config('role', $1, true)", [role]);
     followsHandler = true;
@@ -154,6 +161,11 @@ export async function runBody<T>(
     await statements.close();
     if (!isCommitting) await effects.locks.beforeRollback().catch(reconnect);
   }
+}
+
+function pauseStatements(effects: Effects, pause: Pause): void {
+  const { watch } = effects;
+  effects.watch = (send, sql) => pause(sql)?.then(() => watch(send, sql)) ?? watch(send, sql);
 }
 
 const RESTRICTED =

@@ -1,0 +1,29 @@
+/**
+ * How `testSchedules` holds a SQL transaction between two statements. It reaches handlers through their invocation, and
+ * routes through a global, because HTTP lies between the test and a route. Outside tests, neither is set.
+ */
+
+/** A transaction whose handler is about to start. */
+export interface HeldTransaction {
+  /** Runs a statement on the transaction's connection, unseen by the handler. */
+  query(text: string): Promise<readonly Readonly<Record<string, string | null>>[]>;
+  /** The pools or clients that it was opened on. */
+  readonly clients: ReadonlySet<object>;
+  /** Whether its adapter sees each statement of the handler. */
+  readonly isTracked: boolean;
+}
+
+/** Called before each statement of the handler, and without `sql` before the commit. Returns a promise to hold it. */
+export type Pause = (sql?: string) => Promise<void> | undefined;
+
+/** Called with the inbox key of the event or message. Returns `undefined` if the transaction cannot be held. */
+export type Interleave = (key: string, transaction: HeldTransaction) => Promise<Pause | undefined>;
+
+const KEY: unique symbol = Symbol.for('oncehook.interleave');
+
+/** The hooks of the schedules that are running in this process. A route uses the last one. */
+export function routeInterleaves(): Interleave[] {
+  const holder: typeof globalThis & { [KEY]?: Interleave[] } = globalThis;
+  holder[KEY] ??= [];
+  return holder[KEY];
+}
