@@ -44,7 +44,7 @@ it('rejects a handler that writes through the shared client', async () => {
   await expect(run({ handle: shared }, { balance: 20 })).rejects.toThrow('evt_pro crashes just before its commit');
 
   const own = db.handler(async (_event, work) => void (await work.tx.execute(CREDIT)));
-  expect(await run({ handle: own }, { balance: 20 })).toEqual({ schedules: 18, isSample: false });
+  expect(await run({ handle: own }, { balance: 20 })).toEqual({ schedules: 22, isSample: false });
 });
 
 it('rejects a consumer that writes through the shared client', async () => {

@@ -178,4 +178,6 @@ export interface TestSchedulesOptions<Table extends string = string> {
 export interface TestSchedulesResult {
   readonly schedules: number;
   readonly isSample: boolean;
+  /** The races that could not be checked, such as those between SQL statements on PGlite. Absent if there are none. */
+  readonly unchecked?: readonly string[];
 }

@@ -1,12 +1,15 @@
 /** The internal interface through which `testSchedules` steers a test receiver. */
+
 import type { InboundEvent } from '../../../lambda/core/event.ts';
+import type { Interleave } from '../../../lambda/core/interleave.ts';
 import type { Checkpoint, Invocation } from '../../../lambda/core/ports.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { TestReceiver, TestResponse, TestSendOptions } from './api.ts';
 
 export interface Interference {
   /** Called at each checkpoint. The attempt waits for the result. */
-  at(point: Checkpoint, event: InboundEvent): Promise<'continue' | 'crash'>;
+  at(point: Checkpoint | 'settle', event: InboundEvent, step?: string): Promise<'continue' | 'crash'>;
+  readonly interleave: Interleave;
   warn(message: string, fields: object): void;
 }
 
@@ -36,8 +39,8 @@ export function createCrashPoint(interference: Interference | undefined): {
   let hasCrashed = false;
   return {
     crashed,
-    async checkpoint(point, event, inTransaction) {
-      hasCrashed ||= point !== 'settle' && (await interference?.at(point, event)) === 'crash';
+    async checkpoint(point, event, { inTransaction, step } = {}) {
+      if (!hasCrashed && (await interference?.at(point, event, step)) === 'crash') hasCrashed = true;
       if (!hasCrashed) return;
       // A real crash closes the connection. Here the transaction is rolled back, and the attempt stops at `settle`.
       if (inTransaction === true) throw new Error('simulated crash');

@@ -75,7 +75,12 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
   async function invoke<Result>(serve: Serve<Result>, event: object, timeoutMs: number): Promise<Result | undefined> {
     const { signal, end } = startInvocation(timeoutMs);
     const { checkpoint, crashed } = createCrashPoint(deps.control.interference);
-    const invocation = { endsAt: plus(clock.now(), timeoutMs), signal, checkpoint };
+    const invocation = {
+      endsAt: plus(clock.now(), timeoutMs),
+      signal,
+      checkpoint,
+      interleave: deps.control.interference?.interleave,
+    };
     const result = await clock.track(() => Promise.race([serve(event, invocation), crashed])).finally(end);
     // A deployed function treats a missing table as an outage and keeps retrying. A test should fail at once.
     const [missing] = unknownTables.splice(0);

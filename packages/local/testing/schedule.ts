@@ -1,22 +1,17 @@
 /** One schedule of `testSchedules`: how to run it, and how to describe it. */
-import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
-import type { Checkpoint } from '../../../lambda/core/ports.ts';
+
+import { inboxKey } from '../../../lambda/core/inbox/inbox-key.ts';
+import { routeInterleaves } from '../../../lambda/core/interleave.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { ScheduledEvent, TestReceiver } from './api.ts';
 import { controlOf } from './control.ts';
-
-/** A point in the first attempt of an event or message that reaches it. */
-export interface Fault {
-  readonly point: Checkpoint;
-  readonly source: string;
-  readonly eventId: string;
-}
+import { type Fault, nameOf } from './fault.ts';
+import { createInterference } from './interference.ts';
 
 export interface Schedule {
   /** Indexes into the list of events. */
   readonly order: readonly number[];
   readonly withDuplicates?: boolean;
-  /** The attempt is held at `before-transaction`, and crashes at any other point. */
   readonly fault?: Fault;
 }
 
@@ -25,14 +20,9 @@ export interface Played {
   readonly steps: readonly string[];
   /** The faults that this order allows. */
   readonly faults: readonly Fault[];
+  /** The races that could not be provoked, one sentence each. */
+  readonly unchecked: ReadonlySet<string>;
 }
-
-const FAULT_TEXT: Readonly<Record<Checkpoint, string>> = {
-  'before-transaction': 'is held before its transaction opens',
-  'before-commit': 'crashes just before its commit',
-  'before-mark': 'crashes after it was applied, before it is marked as processed',
-  'after-commit': 'crashes just after its commit',
-};
 
 /** A provider's retry comes after the lease of a crashed attempt has ended. */
 const RETRY_MS = 60_000;
@@ -48,15 +38,13 @@ export async function play(
   const control = controlOf(receiver);
   const waiting = withDuplicates === true ? [...order.flatMap((n) => [n, n]), ...order] : [...order];
   const unacknowledged: number[] = [];
-  const faults = new Map<string, Fault>();
   const steps: string[] = [];
   const notYetOccurred = events.map(({ occur }) => occur);
   let reported = receiver.outcomes.length;
-  let nested: Promise<unknown> | undefined;
 
   function report(...more: readonly string[]): void {
     for (const { source, id, type, outcome, error } of receiver.outcomes.slice(reported)) {
-      const step = `${nameOf(source, id)} (${type}): ${outcome}${error === undefined ? '' : ` (${error.message})`}`;
+      const step = `${nameOf(inboxKey(source, id))} (${type}): ${outcome}${error === undefined ? '' : ` (${error.message})`}`;
       if (!steps.includes(step) || error === undefined) steps.push(step);
     }
     reported = receiver.outcomes.length;
@@ -76,33 +64,27 @@ export async function play(
     await receiver.advance(0);
   }
 
-  control.interference = {
+  const interference = createInterference(fault, {
     warn,
-    async at(point, { source, eventId }) {
-      const reached = { point, source, eventId };
-      const key = JSON.stringify(reached);
-      const isDue = !faults.has(key) && key === JSON.stringify(fault);
-      // Holding the last event would repeat the schedule without a fault.
-      if (point !== 'before-transaction' || waiting.length > 0 || control.hasDueMessage()) faults.set(key, reached);
-      if (!isDue) return 'continue';
-      report(`${nameOf(source, eventId)} ${FAULT_TEXT[point]}`);
-      if (point !== 'before-transaction') return 'crash';
-      // Its error is rethrown below, where it cannot pass for a failure of the held attempt.
-      nested = deliver(waiting.shift());
-      await nested.catch(() => {});
-      return 'continue';
-    },
-  };
-  while (waiting.length > 0) await deliver(waiting.shift());
-  for (let retries = 0; unacknowledged.length > 0 && retries < MAX_RETRIES; retries += 1) {
-    await receiver.advance(RETRY_MS);
-    for (const index of unacknowledged.splice(0)) await deliver(index);
+    report,
+    hasNext: () => waiting.length > 0 || control.hasDueMessage(),
+    runNext: () => deliver(waiting.shift()),
+  });
+  const hooks = routeInterleaves();
+  control.interference = interference;
+  hooks.push(interference.interleave);
+  try {
+    while (waiting.length > 0) await deliver(waiting.shift());
+    for (let retries = 0; unacknowledged.length > 0 && retries < MAX_RETRIES; retries += 1) {
+      await receiver.advance(RETRY_MS);
+      for (const index of unacknowledged.splice(0)) await deliver(index);
+    }
+    await receiver.drain();
+    await interference.finish();
+  } finally {
+    hooks.splice(hooks.indexOf(interference.interleave), 1);
+    control.interference = undefined;
   }
-  await receiver.drain();
-  await nested;
-  control.interference = undefined;
   report();
-  return { steps, faults: [...faults.values()] };
+  return { steps, faults: [...interference.faults.values()], unchecked: interference.unchecked };
 }
-
-const nameOf = (source: string, id: string): string => (source === OUTBOX_SOURCE ? `The consumer of ${id}` : id);

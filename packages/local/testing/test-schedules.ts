@@ -6,8 +6,11 @@ import { validateScheduleOptions } from './validate-options.ts';
 
 /**
  * Checks handlers against the ways in which events can arrive. It delivers `events` in every order: once each, with
- * duplicates, with one attempt held while the next runs, and with a crash just before and just after each commit,
- * including the consumer's. After each schedule it drains the queues and calls `check`.
+ * duplicates, with one attempt held at each of its effects while the next runs, and with a crash after each step's call
+ * and around each commit, including the consumer's. After each schedule it drains the queues and calls `check`.
+ *
+ * Holding an attempt between SQL statements takes a PostgreSQL server and a pool of two connections. The result's
+ * `unchecked` lists the races that could not be provoked.
  *
  * @example
  * await testSchedules({
@@ -20,7 +23,8 @@ import { validateScheduleOptions } from './validate-options.ts';
 export const testSchedules: TestSchedules = async (options) => {
   validateScheduleOptions(options);
   const { events, maxSchedules = 200, seed = 1 } = options;
-  const run = createRunner(options);
+  const unchecked = new Set<string>();
+  const run = createRunner(options, unchecked);
   const shuffle = createShuffle(seed);
 
   // Schedules run from the simplest up, so the first failure is the one to report.
@@ -42,13 +46,18 @@ export const testSchedules: TestSchedules = async (options) => {
     );
   }
   for (const schedule of all) if (chosen.has(schedule)) await run(schedule);
-  return result;
+  for (const sentence of unchecked) console.warn(`testSchedules: ${sentence}`);
+  return unchecked.size === 0 ? result : { ...result, unchecked: [...unchecked] };
 };
 
-const isHeld = ({ fault }: Schedule): boolean => fault?.point === 'before-transaction';
+const isHeld = ({ fault }: Schedule): boolean => fault?.action === 'hold';
+
+const STEP_ADVICE =
+  '\n\nA crash at that point runs the step again. Pass its idempotency key to the API, or use alreadyDone. If repeating the call is harmless, let check accept that.';
 
 function createRunner<Table extends string>(
   options: TestSchedulesOptions<Table>,
+  unchecked: Set<string>,
 ): (schedule: Schedule) => Promise<Played> {
   const warned = new Set<string>();
   const warnOnce = (message: string, fields: object): void => {
@@ -60,11 +69,16 @@ function createRunner<Table extends string>(
     controlOf(receiver);
     try {
       const played = await play(receiver, options.events, schedule, warnOnce);
+      for (const sentence of played.unchecked) unchecked.add(sentence);
       try {
         if ((await options.check(receiver)) === false) throw new Error('check returned false');
       } catch (cause) {
         const steps = played.steps.map((step, n) => `  ${n + 1}. ${step}\n`).join('');
-        throw new Error(`check failed after this schedule:\n${steps}\n${Object(cause).message ?? cause}`, { cause });
+        const { action, point } = schedule.fault ?? {};
+        const advice = action === 'crash' && point === 'after-step' ? STEP_ADVICE : '';
+        throw new Error(`check failed after this schedule:\n${steps}\n${Object(cause).message ?? cause}${advice}`, {
+          cause,
+        });
       }
       return played;
     } finally {

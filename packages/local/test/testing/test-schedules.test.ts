@@ -84,13 +84,41 @@ describe.each(['inline', 'queued'] as const)('with %s events', (process) => {
     await expect(run(rule, more, onceConsumer(mail))).rejects.toThrow(
       'The consumer of shop#event-1#1 crashes just before',
     );
-    await expect(
-      run(
-        rule,
-        more,
-        onceConsumer((_message, work) => work.step('mail', mail)),
-      ),
-    ).resolves.toBeDefined();
+  });
+
+  it('rejects a step that ignores its idempotency key, and accepts one that passes it', async () => {
+    const refunds = new Set<unknown>();
+    const refund = async (key: unknown = Symbol()) => void refunds.add(key);
+    const check = () => {
+      const count = refunds.size;
+      refunds.clear();
+      return count === 2;
+    };
+
+    await expect(run({ handle: (_event, work) => work.step('refund', () => refund()) }, { check })).rejects.toThrow(
+      /event-1 crashes after its step "refund" has made its call, before the result is recorded.*idempotency key/s,
+    );
+    expect(await run({ handle: (_event, work) => work.step('refund', refund) }, { check })).toEqual({
+      schedules: 20,
+      isSample: false,
+    });
+  });
+
+  it('rejects steps that read a remote value and write it back', async () => {
+    let remote = 0;
+    const handle = async (_event: unknown, work: Work) => {
+      const seen = await work.step('read', async () => remote);
+      await work.step('write', async () => {
+        remote = seen + 1;
+      });
+    };
+    const check = () => {
+      const total = remote;
+      remote = 0;
+      return total === 2;
+    };
+
+    await expect(run({ handle }, { check })).rejects.toThrow('event-1 is held after its step "read" has made its call');
   });
 
   it('runs a repeatable sample beyond maxSchedules, and says so', async () => {

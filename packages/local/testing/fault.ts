@@ -1,0 +1,36 @@
+/** What can happen to an attempt in a schedule, and how a failure report says it. */
+import { OUTBOX_SOURCE, sourceOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
+import type { Checkpoint } from '../../../lambda/core/ports.ts';
+
+/** A point in the first attempt of an event or message that reaches it. */
+export interface Fault {
+  /** `hold` lets the next event run first. */
+  readonly action: 'hold' | 'crash';
+  readonly point: Checkpoint | 'statement';
+  /** The inbox key of the event or message. */
+  readonly key: string;
+  /** The step's name, or the statement's number, from 1. */
+  readonly which?: string | number | undefined;
+}
+
+const MAX_SQL_CHARACTERS = 80;
+
+/** One sentence. `sql` is the statement that is held. */
+export function describeFault({ action, point, key, which }: Fault, sql = ''): string {
+  const text = sql.trim().replace(/\s+/g, ' ');
+  const when: Readonly<Record<Fault['point'], string>> = {
+    'after-step': `after its step "${which}" has made its call, before the result is recorded`,
+    'before-transaction': 'before its transaction opens',
+    statement: `before its SQL statement ${which} (${text.length > MAX_SQL_CHARACTERS ? `${text.slice(0, MAX_SQL_CHARACTERS)}…` : text})`,
+    'before-commit': 'just before its commit',
+    'before-mark': 'after it was applied, before it is marked as processed',
+    'after-commit': 'just after its commit',
+  };
+  return `${nameOf(key)} ${action === 'hold' ? 'is held' : 'crashes'} ${when[point]}`;
+}
+
+/** The subject of a sentence about the event or message with this inbox key. */
+export function nameOf(key: string): string {
+  const id = key.slice(key.indexOf('#') + 1);
+  return sourceOfMessage(key) === OUTBOX_SOURCE ? `The consumer of ${id}` : id;
+}
