@@ -19,7 +19,7 @@ import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { ruleFor } from '../process/rule-for.ts';
 import type { Work, WorkDeps } from './work.ts';
 
-export interface ExtraAttemptDeps extends WorkDeps {
+export interface ExtraAttemptDeps extends Omit<WorkDeps, 'events' | 'window'> {
   /** Reads an event from history. Absent when history is off. */
   readonly load: ((key: string) => Promise<Envelope | undefined>) | undefined;
 }

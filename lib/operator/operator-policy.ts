@@ -32,10 +32,7 @@ export class OperatorPolicy extends Construct {
         allow(can.attentionIndex, `${inbox.tableArn}/index/${INBOX.attentionIndex}`),
         allow(can.outbox, storage.outbox.tableArn),
         allow(can.sequences, storage.sequences.tableArn),
-        allow(
-          can.queues,
-          arnsOf([eventsQueues.events, eventsQueues.deadLetters, outbox.queues.outbox, deliveries?.queues.deliveries]),
-        ),
+        allow(can.queues, arnsOf([eventsQueues.events, outbox.queues.outbox, deliveries?.queues.deliveries])),
         allow(can.eventsQueue, eventsQueues.events.queueArn),
         allow(
           can.deadLetters,

@@ -67,7 +67,7 @@ const secretsManager = {
 } as never;
 const exchange = async () => ({ kind: 'unavailable', reason: 'nothing is fetched here' }) as const;
 
-const partsOf = (hands: Hands) => ({
+export const partsOf = (hands: Hands) => ({
   sources,
   consumer,
   exchange,
@@ -95,8 +95,8 @@ function deliveryOf({ source, body }: Pick<Owed, 'source' | 'body'>): object {
 }
 
 const RECEIVE_MS = 10_000;
-const WORK_MS = 120_000;
-const WORK_HIDDEN_MS = 720_000;
+export const WORK_MS = 120_000;
+export const WORK_HIDDEN_MS = 720_000;
 const CONSUME_MS = 30_000;
 const CONSUME_HIDDEN_MS = 180_000;
 /** A sender waits so long before it sends again. */
@@ -127,7 +127,7 @@ export const singleDelivery = (source: string, body: string): Role => ({
 });
 
 /** What Lambda does for a queue: what the answer does not name is deleted. */
-async function deliverMessages(
+export async function deliverMessages(
   hands: Hands,
   url: string,
   received: readonly Message[],
@@ -227,7 +227,7 @@ export const sweeperOf = (config: Config): Role => ({
   act: async (hands) => void (await createSweepFunction(config, partsOf(hands))({}, hands.invoke(60_000))),
 });
 
-const operator = (verb: string, act: Role['act'], canBegin?: Role['canBegin']): Role => ({
+export const operator = (verb: string, act: Role['act'], canBegin?: Role['canBegin']): Role => ({
   name: `operator ${verb}`,
   ...(canBegin === undefined ? {} : { canBegin }),
   async act(hands) {
@@ -249,7 +249,7 @@ const lettersIn = (hands: Hands, url: string, work: (held: HeldMessages) => Prom
     work,
   );
 
-const inboxOf = ({ dynamodb: client }: Hands) =>
+export const inboxOf = ({ dynamodb: client }: Hands) =>
   createOperatorInbox({ client, table: config.inboxTable, isLocal: false });
 
 /** `oncehook dlq redrive --all`, after the cause was mended. */

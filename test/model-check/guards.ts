@@ -79,6 +79,7 @@ const takesOver = at('inbox', 'Update', ':mine');
 const steps = at('inbox', 'Update', '#step');
 const holds = at('inbox', 'Update', 'SET heldSequence');
 const clears = at('inbox', 'Update', ':cleared');
+const parks = at('inbox', 'Update', 'operatorPark');
 const advances = at('sequences', 'Update');
 const locks = at('sequences', 'Update', 'SET lockToken');
 const unlocks = at('sequences', 'Update', 'REMOVE lockToken');
@@ -156,6 +157,9 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'outbox: set aside while it is there': guard(condition('attribute_exists(id)', at('outbox', 'Update')), 'a message of another version', 'none', 'I4'),
   'clear: still the claim that was shown': guard(condition('claimToken = :token', clears), 'two clears of one event', 'killed after', 'I1'),
   'clear: still as it was shown': guard(condition('#status = :seen', clears), CLEARED, 'frozen before', 'I1'),
+  "operator's park: no attempt since the letter was sent": guard(condition('claimToken = :token', parks), 'a park against a redrive', 'none', 'I2'),
+  "operator's park: still failed": guard(condition('#status = :failed', parks), 'a park against a clear', 'none', 'overwritten'),
+  "an operator's letter is sent, then its row parked": guard({ order: sends('/events-dlq') }, 'a park while the outage lasts', 'killed after', 'I2'),
   'a letter is sent, then its row parked': guard({ order: sends('/events-dlq') }, PARKED, 'killed after', 'I2'),
   'a letter is redriven, then it goes': guard({ order: sends('/events') }, PARKED, 'killed after', 'I2'),
   'a message is sent, then its row goes': guard({ order: sends('/outbox') }, 'dispatcher, sweep and consumer', 'none', 'I2'),

@@ -79,6 +79,11 @@ const on = {
     if (!acting().state.isMended) throw new Permanent('not yet mended');
     return credit(event, work);
   }) satisfies Handler<never>,
+  /** Fails, and is retried, until somebody mends it. */
+  outage: (async (event, work) => {
+    if (!acting().state.isMended) throw new Error('not yet mended');
+    return credit(event, work);
+  }) satisfies Handler<never>,
   /** Kills its process until somebody mends it. */
   deadly: (async (event, work) => {
     if (!acting().state.isMended) await acting().die();

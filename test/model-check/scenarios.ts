@@ -24,6 +24,7 @@ import {
   worker,
   workerAfterLease,
 } from './cast.ts';
+import { clearStands, mend, waitingEvent } from './control.ts';
 import type { Scenario } from './explore.ts';
 import { savedInOrder } from './forwarding.ts';
 import { earlierSources } from './handlers.ts';
@@ -84,6 +85,11 @@ const forwardedVersions = (route: string, name = 'two versions', second = worker
 /** The older version is forwarded after the newer one's lock has lapsed, and before its retry. */
 export const lateVersion = (route: string): Scenario =>
   forwardedVersions(route, 'a late version', workerAfterLease('v1'));
+
+const down = waitingEvent('outage');
+const flaky = waitingEvent('stumble');
+/** Long enough for the scheduled retry to be due. */
+const due = pause(30_000);
 
 export const SCENARIOS: readonly Scenario[] = [
   scenario('two deliveries', 1, [one, one]),
@@ -154,6 +160,35 @@ export const SCENARIOS: readonly Scenario[] = [
     before: [],
     roles: [send('broken', 'e1', 'queued'), lateWorker, redrive(config, 'events')],
   }),
+  scenario(
+    'a retry against the scheduled attempt',
+    1,
+    [down.retry, down.work, down.work],
+    once('e1'),
+    down.after(mend, due),
+  ),
+  scenario('a retry while the outage lasts', 1, [down.retry, down.work, down.work], once('e1'), down.after(due)),
+  scenario('a retry against a redelivery', 1, [down.retry, down.work, down.deliver], once('e1'), down.after(mend)),
+  scenario('two retries', 1, [down.retry, down.retry, down.work, down.work], once('e1'), down.after(mend)),
+  scenario('a retry against a park', 1, [down.retry, down.park, down.work], once('e1'), down.after(mend)),
+  scenario('a park against the scheduled attempt', 1, [down.park, down.work], once('e1'), down.after(mend, due)),
+  scenario('a park while the outage lasts', 1, [down.park, down.work], once('e1'), down.after(due)),
+  scenario('a park against a redelivery', 1, [down.park, down.deliver], once('e1'), down.after()),
+  scenario('two parks', 1, [down.park, down.park], once('e1'), down.after()),
+  scenario(
+    'a park against a redrive',
+    1,
+    [flaky.park, redrive(config, 'events'), flaky.work],
+    once('e1'),
+    flaky.after(),
+  ),
+  scenario(
+    'a park against a clear',
+    0,
+    [down.park, clear('shop', down.body, 'e1')],
+    (state) => [...once('e1')(state), ...clearStands(state)],
+    down.after(),
+  ),
   scenario('an event that kills its process', 1, [send('deadly')]),
   scenario('a message that kills its process', 1, [send('credit', 'deadly')], once('deadly')),
   scenario('a discard while it is parked', 1, [broken, discard, broken], times(0, 1)),

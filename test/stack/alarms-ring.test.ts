@@ -31,6 +31,7 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
   EventsDlq: { quiet: [0, 0, 0, 0, 0], ringing: [0, 0, 1, 0, 0] },
   EventsDlqAge: { quiet: [7 * DAY - 120, 7 * DAY - 60], ringing: [7 * DAY - 60, 7 * DAY] },
   EventsQueueAge: { quiet: [3500, 3599], ringing: [3540, 3600] },
+  EventsQueueRetention: { quiet: [7 * DAY - 120, 7 * DAY - 60], ringing: [7 * DAY - 60, 7 * DAY] },
   Failed: { quiet: [], ringing: [1] },
   ReceiveErrors: { quiet: [0, 0, 0], ringing: [0, 0, 1] },
   ReceiveThrottles: { quiet: [0, 0, 0], ringing: [0, 0, 1] },

@@ -1,0 +1,121 @@
+/**
+ * The roles of `events retry` and `events park`. The inbox, the queues, the commands and the extra attempt are real.
+ * History never decides whether an event is applied, so a constant stands in for it.
+ */
+import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
+import { createPark, createRetry, type WaitingAction } from '../../cli/events/control-waiting.ts';
+import type { HistoryServices } from '../../cli/events/event-services.ts';
+import { createDeadLetters } from '../../lambda/adapters/sqs/events-queue.ts';
+import { createMessageVisibility } from '../../lambda/adapters/sqs/message-visibility.ts';
+import { newRecord } from '../../lambda/core/history/history-record.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
+import { isRetryMessage } from '../../lambda/core/queue/retry-message.ts';
+import { createApply } from '../../lambda/entry/apply.ts';
+import { createWorkFunction } from '../../lambda/entry/work-function.ts';
+import { createExtraAttempt } from '../../lambda/work/extra-attempt.ts';
+import { createOpenEnvelope } from '../../lambda/work/open-envelope.ts';
+import { readMessages } from '../../lambda/work/read-messages.ts';
+import { workThrough } from '../../lambda/work/work-through.ts';
+import { T0 } from '../support/manual-clock.ts';
+import type { Hands, Role } from './actor.ts';
+import {
+  config,
+  cueOf,
+  deliverMessages,
+  delivery,
+  inboxOf,
+  operator,
+  partsOf,
+  WORK_HIDDEN_MS,
+  WORK_MS,
+  worker,
+} from './cast.ts';
+import type { Scenario } from './explore.ts';
+import { receive } from './sqs.ts';
+import { change, type State } from './state.ts';
+
+const KEY = 'shop#e1';
+
+/** The roles around one event of this type, whose first attempt has failed. */
+export function waitingEvent(type: string) {
+  const body = JSON.stringify({ id: 'e1', type });
+  const stored: Envelope = {
+    source: 'shop',
+    eventId: 'e1',
+    types: [type],
+    receivedAt: T0,
+    headers: {},
+    body: { kind: 'inline', bytes: Buffer.from(body) },
+  };
+  const record = { ...newRecord(KEY, stored, 30), state: 'queued', bodyHash: 'stored' } as const;
+  const history = {
+    read: async () => record,
+    load: async () => stored,
+    toMessage: async (envelope: Envelope) => encodeEnvelope(envelope),
+    save: async () => true,
+  };
+
+  const command = (verb: string, create: (services: HistoryServices, hands: Hands) => WaitingAction): Role =>
+    operator(verb, async (hands) => {
+      const queue = async (name: string) =>
+        createOperatorQueue({
+          client: hands.sqs,
+          url: name === 'events' ? config.eventsQueueUrl : config.eventsDlqUrl,
+          isLocal: false,
+        });
+      const inbox = inboxOf(hands);
+      const services = { inbox, history, clock: hands.clock, deployment: { queue } } as unknown as HistoryServices;
+      await create(services, hands)({ record, inbox: await inbox.read(KEY) });
+    });
+
+  function serve(hands: Hands, event: object) {
+    const parts = partsOf(hands);
+    const invocation = hands.invoke(WORK_MS);
+    const messages = readMessages(event);
+    if (!messages.some((message) => isRetryMessage(message.body)))
+      return createWorkFunction(config, parts)(event, invocation);
+    const extraAttempt = createExtraAttempt({
+      ...parts,
+      retryAfterSeconds: config.retryAfterSeconds,
+      processEvent: createApply({ ...config, joinMs: 0 }, parts),
+      deadLetters: createDeadLetters(parts.sqs, config.eventsDlqUrl),
+      visibility: createMessageVisibility(parts.sqs, config.eventsQueueUrl, parts.telemetry),
+      open: createOpenEnvelope(parts.bodies),
+      load: history.load,
+    });
+    return workThrough(messages, (message) => extraAttempt(message, invocation));
+  }
+
+  const work: Role = {
+    ...worker,
+    act: (hands) =>
+      deliverMessages(hands, config.eventsQueueUrl, receive(hands, config.eventsQueueUrl, 1, WORK_HIDDEN_MS), (event) =>
+        serve(hands, event),
+      ),
+  };
+  const cue: Scenario['cue'] = (world) => {
+    const next = cueOf(config)(world);
+    return next?.role === worker ? { ...next, role: work } : next;
+  };
+  const deliver = delivery('shop', body);
+  return {
+    body,
+    deliver,
+    work,
+    retry: command('retry', (services, { clock }) => createRetry(services, clock, 1)),
+    park: command('park', (services) => createPark(services, { by: 'ops', reason: 'poison' })),
+    /** The scenario's start, with these roles after the failed delivery. */
+    after: (...roles: readonly Role[]): Partial<Scenario> => ({ cue, before: [deliver, ...roles] }),
+  };
+}
+
+/** The cause of the failures is removed. */
+export const mend: Role = { name: 'mend', act: async (hands) => change(hands, { isMended: true }) };
+
+/** A clear that found the row failed came before any park, so no park may have been written. */
+export function clearStands({ tables }: State): readonly string[] {
+  const row = [...(tables[config.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === KEY);
+  const wasFailed = row?.['history']?.L?.some(({ M: entry }) => entry?.['was']?.S === 'failed');
+  return wasFailed === true && row?.['operatorPark'] !== undefined ? ['overwritten: a park replaced a clear'] : [];
+}
