@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { readFixture } from '../../lambda/history/fixture.ts';
 import { ruleFor } from '../../lambda/process/rule-for.ts';
@@ -38,6 +38,7 @@ interface SendFlags {
   readonly concurrency: number;
   readonly id?: string;
   readonly file?: string;
+  readonly header?: Readonly<Record<string, string>>;
   readonly url?: string;
   readonly secretStdin?: true;
   readonly tamper?: true;
@@ -58,6 +59,7 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
     .option('--concurrency <n>', 'number of parallel requests', wholeNumber(1, MAX_CONCURRENCY), 1)
     .option('--id <id>', 'event ID (default: generated)')
     .option('--file <body>', 'payload file or output of events export; - reads standard input')
+    .option('--header <name:value>', 'add or replace a request header; repeatable', parseHeader)
     .option('--url <url>', 'webhook URL (default: the local emulator)')
     .option('--secret-stdin', 'read the signing secret from standard input')
     .option('--tamper', 'change one byte after signing and expect 401')
@@ -67,6 +69,12 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
     .action(async (source: string, type: string | undefined, options: SendFlags) =>
       end(await runSend(source, type, options, context)),
     );
+}
+
+function parseHeader(text: string, before: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {
+  const [, name, value = ''] = /^([\w.-]+): *([ -~]*)$/.exec(text) ?? [];
+  if (name === undefined) throw new InvalidArgumentError('Expected name:value in printable ASCII.');
+  return { ...before, [name.toLowerCase()]: value.trim() };
 }
 
 const HELP = `
@@ -116,6 +124,7 @@ async function runSend(
     id: options.id,
     file: testEvent ?? body,
     fixture,
+    headers: options.header,
     now: clock.now(),
     uuid: chance.token(),
   });
@@ -134,18 +143,30 @@ async function runSend(
   const report = beginReport({ url, times: options.times, delivery }, options.json === true, terminal.print);
   const plan = { ...options, url, source, secret, delivery, tamper: options.tamper === true };
   let first: Answer | undefined;
+  let queued = 0;
   const onAnswer = (answer: Answer): void => {
     first ??= answer;
+    if (answer.outcome === 'queued') queued += 1;
     report.answer(answer);
   };
   const { unwanted, unreachable } = await send(plan, { post, clock, onAnswer });
   report.end();
   const explanation = first === undefined ? undefined : explainAnswer(first, plan, clock.now());
   if (explanation !== undefined) terminal.note(`note: ${explanation}`);
+  if (queued > 1 && source.provider.unnamed !== 'delivery')
+    terminal.note(`note: ${queuedNote(source, delivery.eventId, target)}`);
   if (unreachable !== undefined) {
     throw new UserError(target.isLocal ? `${unreachable}. Start the local emulator: npx oncehook start` : unreachable);
   }
   return unwanted === 0 ? EXIT.done : EXIT.unexpected;
+}
+
+/** A queued source acknowledges every delivery, so the responses do not show the deduplication. */
+function queuedNote({ name }: SignableSource, eventId: string | undefined, { isLocal }: Target): string {
+  const log = isLocal ? "the emulator's log" : "the work function's log";
+  const command =
+    eventId === undefined || /[^\w.:-]/.test(eventId) ? '' : `, or run: npx oncehook inbox show ${name} ${eventId}`;
+  return `${name} queues every delivery, and the worker drops the duplicates. See ${log}${isLocal ? command : ''}`;
 }
 
 /** The receiver acknowledges a type without a handler, so a typo in one looks like success. */
@@ -153,6 +174,10 @@ function handlerNotes(source: SignableSource, types: readonly string[]): readonl
   const [type, ...others] = types;
   if (type === undefined || ruleFor(source, { types: [type, ...others], itemIndex: undefined }) !== undefined)
     return [];
+  if (source.provider.controlTypes?.includes(type))
+    return [
+      `${type} is a control message, which this source's wildcards do not match. To receive it, add '${type}' as a key of \`on\`.`,
+    ];
   return [`No handler for ${type}. Handled types: ${[...source.rules.keys()].join(', ')}`];
 }
 

@@ -4,7 +4,6 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { EventFixture } from '../../lambda/history/fixture.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
 import { idAt } from '../../lambda/providers/engine/event-name.ts';
-import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { typesAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BuildSample, ProviderSamples } from '../../lambda/providers/engine/sample.ts';
@@ -14,6 +13,7 @@ import { describeInvalidJson } from './json-body.ts';
 import { predictEvents } from './predict-events.ts';
 import { samplesOf } from './samples-of.ts';
 import type { SignableSource } from './signable-source.ts';
+import { contentType, usualHeaders } from './usual-headers.ts';
 
 /** An unsigned delivery. Duplicates share its body and headers. */
 export interface PreparedDelivery {
@@ -39,6 +39,8 @@ export interface SendOptions {
   readonly file: Uint8Array | undefined;
   /** The exported event whose body is `file`. */
   readonly fixture?: EventFixture | undefined;
+  /** Lower-case names. They replace the sample values. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly now: EpochMs;
   readonly uuid: string;
 }
@@ -61,6 +63,7 @@ export async function prepareDelivery(options: SendOptions): Promise<PreparedDel
   const delivery = withHeaders(options, id, file ?? sampleBody(options, samples, id));
   const { types, eventId } = delivery;
   const notes = [
+    ...(file === undefined && !Object.hasOwn(samples.types, type) ? [placeholderNote(type)] : []),
     ...(file !== undefined && readBody(provider, file) === undefined
       ? [`The ${fixture === undefined ? 'file' : "export's body"} ${describeInvalidJson(file)}.`]
       : typeNotes(type, types)),
@@ -69,6 +72,9 @@ export async function prepareDelivery(options: SendOptions): Promise<PreparedDel
   ];
   return { ...delivery, notes };
 }
+
+const placeholderNote = (type: string): string =>
+  `There is no sample of ${type}, so the body is a placeholder, which a schema or the provider's SDK may reject. Send a real payload with --file.`;
 
 function sampleBody({ source, type, now }: SendOptions, samples: ProviderSamples, id: string): Uint8Array {
   const { types, generic, form } = samples;
@@ -84,9 +90,16 @@ function withHeaders(options: SendOptions, id: string, body: Uint8Array): Omit<P
   const { provider } = source;
   const item = eventsAt(provider, readBody(provider, body)?.value)?.[fixture?.itemIndex ?? 0];
   const headers = {
-    ...headersOf(provider, type, id, item, body),
+    'user-agent': 'oncehook-send',
+    // An export has the headers that its delivery had.
+    ...(fixture === undefined
+      ? usualHeaders(provider, { id, body, now })
+      : { 'content-type': contentType(provider, body) }),
+    ...idHeaders(provider, id),
+    ...typeHeaders(provider, type, item),
     ...fixture?.headers,
     ...(options.id !== undefined && idHeaders(provider, id)),
+    ...options.headers,
   };
   const event = predictEvents(source, { headers, body }, now).events[fixture?.itemIndex ?? 0];
   return {
@@ -108,31 +121,6 @@ function idNote({ name, provider }: SignableSource, id: string, eventId: string 
     ? `--id is ignored: every delivery to ${name} is a new event.`
     : `--id is ignored: ${name} identifies events by their body hash.`;
 }
-
-function headersOf(
-  provider: AnyPreset,
-  type: string,
-  id: string,
-  event: unknown,
-  body: Uint8Array,
-): Readonly<Record<string, string>> {
-  return {
-    'content-type': contentType(provider, body),
-    'user-agent': 'oncehook-send',
-    ...idHeaders(provider, id),
-    ...typeHeaders(provider, type, event),
-  };
-}
-
-function contentType(provider: AnyPreset, body: Uint8Array): string {
-  if (provider.body === 'json-or-form-payload' && Buffer.from(body.subarray(0, 8)).toString() === 'payload=') {
-    return FORM_TYPE;
-  }
-  if (provider.body === 'json-or-form' && !looksLikeJson(Buffer.from(body).toString('utf8'))) return FORM_TYPE;
-  return provider.name === 'stripe' ? 'application/json; charset=utf-8' : 'application/json';
-}
-
-const FORM_TYPE = 'application/x-www-form-urlencoded';
 
 function typeNotes(type: string, types: readonly string[]): readonly string[] {
   if (types.includes(type)) return [];

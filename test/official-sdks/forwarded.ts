@@ -36,11 +36,9 @@ async function forwardADayLater(judge: Judge): Promise<boolean> {
   const [request] = route.requests;
   assert.ok(request, `${sdk}: nothing was forwarded`);
   assert.deepEqual(request.body, body);
-  assert.ok(await accepts(judge, { ...request, url: route.url }), `${sdk} rejects the forwarded request`);
-  assert.ok(
-    !(await accepts(judge, { ...request, url: route.url, body: body.subarray(0, -1) })),
-    `${sdk} accepts an altered body`,
-  );
+  const url = new URL(request.target ?? '', route.url).href;
+  assert.ok(await accepts(judge, { ...request, url }), `${sdk} rejects the forwarded request`);
+  assert.ok(!(await accepts(judge, { ...request, url, body: body.subarray(0, -1) })), `${sdk} accepts an altered body`);
   return !(await accepts(judge, original));
 }
 

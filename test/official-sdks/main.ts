@@ -15,6 +15,7 @@ import { DIFFERENCES } from './differences.ts';
 import { checkForwarding } from './forwarded.ts';
 import { JUDGES } from './judges.ts';
 import { NOW } from './ours.ts';
+import { checkSamples } from './samples.ts';
 
 const RANDOM_DELIVERIES = 300;
 
@@ -57,6 +58,7 @@ async function hear(judge: Judge): Promise<void> {
 mock.timers.enable({ apis: ['Date'], now: NOW });
 console.log(await checkForwarding());
 mock.timers.setTime(NOW);
+console.log(await checkSamples());
 for (const judge of JUDGES) {
   try {
     await hear(judge);

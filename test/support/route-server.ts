@@ -4,6 +4,8 @@ import { buffer } from 'node:stream/consumers';
 import { closeServer, listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
 
 export interface RouteRequest {
+  /** The path and query. */
+  readonly target?: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
 }
@@ -16,7 +18,7 @@ export async function startRoute(respond: Respond = (response) => response.end()
   const requests: RouteRequest[] = [];
   const server = createServer(async (incoming, response) => {
     const headers = Object.fromEntries(Object.entries(incoming.headers).map(([name, value]) => [name, String(value)]));
-    const request = { headers, body: await buffer(incoming) };
+    const request = { target: incoming.url, headers, body: await buffer(incoming) };
     respond(response, requests.push(request), request);
   });
   const port = await listenOnLoopback(server, 0);

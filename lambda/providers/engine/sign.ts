@@ -92,7 +92,8 @@ function proofOf(scheme: DigestScheme, key: Uint8Array, delivery: UnsignedDelive
   return { timestamp, signature: writeSignature(scheme.format, signature, timestamp) };
 }
 
-function writeTimestamp(timestamp: SignedTimestamp | undefined, at: EpochSeconds): string {
+/** A time in the scheme's unit. */
+export function writeTimestamp(timestamp: SignedTimestamp | undefined, at: EpochSeconds): string {
   switch (timestamp?.unit) {
     case 'iso8601':
       return new Date(at * 1000).toISOString();

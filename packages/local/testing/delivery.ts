@@ -3,8 +3,10 @@ import { isUint8Array } from 'node:util/types';
 import { idHeaders, typeHeaders } from '../../../cli/send/event-headers.ts';
 import { jsonBody } from '../../../cli/send/json-body.ts';
 import { asTestEvent } from '../../../cli/send/test-mode.ts';
+import { usualHeaders } from '../../../cli/send/usual-headers.ts';
 import type { Source } from '../../../lambda/authoring/source.ts';
 import { parseJson, stringifyJson } from '../../../lambda/core/encoding/json.ts';
+import type { EpochMs } from '../../../lambda/core/time.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { readFixture } from '../../../lambda/history/fixture.ts';
 import type { CodeScheme } from '../../../lambda/providers/engine/code-scheme.ts';
@@ -40,6 +42,7 @@ export function buildRequest(
   { name, provider }: Source,
   body: object | string,
   options: TestSendOptions,
+  now: EpochMs,
   defaultId: string = randomUUID(),
 ): object {
   validateSendOptions(options);
@@ -60,6 +63,8 @@ export function buildRequest(
     pathParameters: { source: name },
     rawQueryString: options.query ?? '',
     headers: {
+      // An export has the headers that its delivery had.
+      ...(fixture === undefined && usualHeaders(provider, { id, body: bytes, now })),
       ...identity,
       ...(type !== undefined && typeHeaders(provider, type, jsonBody(bytes))),
       ...fixture?.headers,

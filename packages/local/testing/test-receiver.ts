@@ -43,7 +43,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
       const source = defined.get(name);
       if (source === undefined) throw unknownName('source', name, [...sources.keys()]);
       const recorder = beginCall();
-      const response = await receive(buildRequest(source, body, sendOptions, defaultId), recorder);
+      const response = await receive(buildRequest(source, body, sendOptions, clock.now(), defaultId), recorder);
       if (response.statusCode === 400 && 'verifyAsync' in source.provider.scheme) {
         throw new UserError(
           `send: ${recorder.summary().reason}. testReceiver does not run the verifier of ${name}. ` +

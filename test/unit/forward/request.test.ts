@@ -15,7 +15,9 @@ describe('a forwarded request', () => {
     const outcomes = [...sent, ...(await receiver.drain())].map(({ outcome }) => outcome);
 
     expect(outcomes).toEqual(['queued', 'queued', 'processed', 'duplicate']);
-    expect(requests).toMatchObject([{ body: Buffer.from(text), headers: { 'content-type': 'application/json' } }]);
+    expect(requests).toMatchObject([
+      { body: Buffer.from(text), headers: { 'content-type': 'application/json; charset=utf-8' } },
+    ]);
     expect(Stripe.webhooks.constructEvent(text, requests[0]?.headers['stripe-signature'] ?? '', SECRET).id).toBe(
       'evt_1',
     );

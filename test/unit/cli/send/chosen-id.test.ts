@@ -50,7 +50,7 @@ describe.each(presets)('choosing an event ID for $name', (preset) => {
       // `testReceiver` accepts an ID only for a header.
       if (!preset.id.flat().some((location) => 'header' in location)) return;
       for (const given of [body, encodeFixture(fixture)]) {
-        const request = readRequest(buildRequest(source, given, { type, id }), T0);
+        const request = readRequest(buildRequest(source, given, { type, id }, T0), T0);
         expect(typesAt(preset, request?.headers ?? {}, JSON.parse(Buffer.from(body).toString()))).toEqual(expected);
       }
     });

@@ -192,7 +192,10 @@ describe('a sample', () => {
     await operator.run('send', 'till', 'sale', '--url', 'http://shop.example/', '--secret-stdin', '--id', 'x');
 
     expect(JSON.parse(Buffer.from(sent[0]?.body ?? []).toString())).toEqual({ sample: 'x', type: 'sale' });
-    expect(operator.noted).toEqual(['note: --id is ignored: till identifies events by their body hash.']);
+    expect(operator.noted).toEqual([
+      expect.stringContaining('placeholder'),
+      'note: --id is ignored: till identifies events by their body hash.',
+    ]);
   });
 });
 

@@ -69,7 +69,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
   ])('gets an event of %s %s verified and applied once of two copies', async (source, type, eventId) => {
     const { code, printed, noted } = await send(source, type, '--times', '2');
 
-    expect(noted).toEqual([]);
+    expect(noted.filter((note) => !note.includes('queues every delivery'))).toEqual([]);
     expect(code).toBe(0);
     expect(printed[0]).toMatch(`event ${eventId} to `);
     expect(applied()).toEqual([{ eventId, kind: 'processed' }]);
@@ -83,7 +83,9 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
     ['graph', 'missed'],
     ['postmark', 'Inbound'],
   ])('gets an event of %s %s, which has no id, applied once of two copies', async (source, type) => {
-    expect(await send(source, type, '--times', '2')).toMatchObject({ code: 0, noted: [] });
+    const { code, noted } = await send(source, type, '--times', '2');
+
+    expect([code, noted.filter((note) => !note.includes('queues every delivery'))]).toEqual([0, []]);
 
     expect(applied()).toHaveLength(1);
   });

@@ -37,7 +37,7 @@ export function testSample(preset: AnyPreset, secret: string): void {
       expect(verdict, type).toMatchObject({ kind: 'verified' });
       expect(event?.types).toContain(type);
       if (prepared.eventId !== undefined) expect(event?.eventId).toBe(prepared.eventId);
-      expect(prepared.notes).toEqual([]);
+      expect(prepared.notes).toEqual(Object.hasOwn(types, type) ? [] : [expect.stringMatching(/placeholder.*--file/)]);
     }
   });
 }

@@ -1,0 +1,85 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { decodeLocalState } from '../../../../cli/local-state.ts';
+import { type AnyPreset, defineSources, github, gitlab, shopify, stripe, twitch } from '../../../../lambda/oncehook.ts';
+import { testReceiver } from '../../../../packages/local/testing/test-receiver.ts';
+import { anOperator, answered, createPostman } from '../an-operator.ts';
+
+const STATE = decodeLocalState(
+  JSON.stringify({
+    apiUrl: 'http://127.0.0.1:3000',
+    webhooksUrl: 'http://127.0.0.1:3000/webhooks',
+    region: 'us-east-1',
+    credentials: { accessKeyId: 'a', secretAccessKey: 's' },
+    endpoints: {},
+    secrets: { shop: [`whsec_${'1a'.repeat(32)}`] },
+  }),
+);
+
+/** Runs `oncehook send shop …` against a receiver that responds with `outcome`. */
+async function send(provider: AnyPreset, args: readonly string[], outcome = 'processed') {
+  const { post, sent } = createPostman(answered(200, outcome));
+  const sources = defineSources({ shop: { provider, on: { '*': async () => {} } } });
+  const operator = anOperator({ post, loadSources: async () => sources, readLocalState: () => STATE });
+  const code = await operator.run('send', 'shop', ...args);
+  return { code, headers: sent[0]?.headers, notes: operator.noted.join('\n') };
+}
+
+describe('oncehook send', () => {
+  it.each<[string, AnyPreset, object]>([
+    ['orders/paid', shopify(), { 'x-shopify-shop-domain': expect.stringMatching(/\.myshopify\.com$/) }],
+    ['push', github(), { 'user-agent': expect.stringMatching(/^GitHub-Hookshot\//), 'x-github-hook-id': '7004' }],
+    ['merge_request.open', gitlab(), { 'x-gitlab-event': 'Merge Request Hook' }],
+    ['channel.follow', twitch(), { 'twitch-eventsub-message-type': 'notification' }],
+    ['revocation', twitch(), { 'twitch-eventsub-message-type': 'revocation' }],
+  ])('gives %s the headers that its provider always sends', async (type, provider, headers) => {
+    expect((await send(provider, [type])).headers).toMatchObject(headers);
+  });
+
+  it('replaces and adds headers with --header', async () => {
+    const flags = ['--header', 'X-Shopify-Shop-Domain: mine.myshopify.com', '--header', 'x-shopify-test:true'];
+
+    const { headers } = await send(shopify(), ['orders/paid', ...flags]);
+
+    expect(headers).toMatchObject({ 'x-shopify-shop-domain': 'mine.myshopify.com', 'x-shopify-test': 'true' });
+  });
+
+  it.each(['x-shopify-test', 'a b: c', 'a: b\r\nc: d'])('rejects --header %j and sends nothing', async (header) => {
+    expect(await send(shopify(), ['orders/paid', '--header', header])).toMatchObject({ code: 1, headers: undefined });
+  });
+
+  it('says that a body is a placeholder only if the type has no sample', async () => {
+    expect((await send(shopify(), ['products/update'])).notes).toMatch(/placeholder.*--file/);
+    expect((await send(shopify(), ['orders/paid'])).notes).not.toContain('placeholder');
+  });
+
+  it('says where the duplicates of a queued source appear', async () => {
+    const { notes } = await send(stripe(), ['invoice.paid', '--times', '2', '--id', 'evt_1'], 'queued');
+
+    expect(notes).toContain('npx oncehook inbox show shop evt_1');
+  });
+
+  it('says why a wildcard does not match a control message', async () => {
+    expect((await send(github(), ['ping'])).notes).toContain('ping is a control message');
+  });
+});
+
+it("testReceiver gives a handler the provider's usual headers, unless the test replaces them", async () => {
+  const seen: object[] = [];
+  const sources = defineSources({
+    shop: { provider: shopify(), on: { '*': async ({ headers }) => void seen.push(headers) } },
+  });
+  const receiver = await testReceiver({ sources, now: new Date('2027-01-01T00:00:00Z') });
+  onTestFinished(() => receiver.close());
+
+  await receiver.send('shop', {}, { type: 'orders/paid', headers: { 'X-Shopify-Shop-Domain': 'mine.myshopify.com' } });
+  await receiver.drain();
+
+  expect(seen).toMatchObject([
+    {
+      'content-type': 'application/json',
+      'x-shopify-api-version': '2026-10',
+      'x-shopify-shop-domain': 'mine.myshopify.com',
+      'x-shopify-triggered-at': '2027-01-01T00:00:00.000Z',
+    },
+  ]);
+});
