@@ -32,6 +32,8 @@ export interface SourceTraffic {
   readonly duplicates: number[];
   readonly failed: number[];
   readonly rejected: number[];
+  /** The part of `rejected` that a wrong secret would cause. */
+  readonly wrongSignature: number[];
 }
 
 export interface Traffic {

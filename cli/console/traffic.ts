@@ -3,10 +3,12 @@ import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import type { DataPoint, SeriesReader } from '../aws/metrics.ts';
 import { PERIODS, type Period, type Traffic } from './api.ts';
 
-const QUERIES = [METRICS.received, METRICS.duplicates, METRICS.failed, METRICS.rejected].map((name) => ({
-  name,
-  statistic: 'Sum' as const,
-}));
+const QUERIES = [METRICS.received, METRICS.duplicates, METRICS.failed, METRICS.rejected, METRICS.wrongSignature].map(
+  (name) => ({
+    name,
+    statistic: 'Sum' as const,
+  }),
+);
 
 /** Reads each source's counts into aligned buckets. The last bucket is the current, incomplete one. */
 export async function readTraffic(
@@ -26,13 +28,18 @@ export async function readTraffic(
       points.reduce((sum, { atMs, value }) => (atMs >= start && atMs < start + stepMs ? sum + value : sum), 0),
     );
   const series = sources.map(async (source) => {
-    const [received, duplicates, failed, rejected] = await readSeries(QUERIES, source, { from, to, stepSeconds });
+    const [received, duplicates, failed, rejected, wrongSignature] = await readSeries(QUERIES, source, {
+      from,
+      to,
+      stepSeconds,
+    });
     return {
       source,
       received: buckets(received),
       duplicates: buckets(duplicates),
       failed: buckets(failed),
       rejected: buckets(rejected),
+      wrongSignature: buckets(wrongSignature),
     };
   });
   return { timesMs, sources: await Promise.all(series) };

@@ -8,7 +8,7 @@ import { openEventServices } from '../events/event-services.ts';
 import { visibleNote } from '../pause/pause.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
 import { checkHistoryCleanup } from './backlog-checks.ts';
-import { type Finding, look, warn } from './check.ts';
+import { type Finding, look, skip, warn } from './check.ts';
 import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTables, checkWindow } from './checks.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
 import { recentStart } from './recent-period.ts';
@@ -50,7 +50,11 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   yield await look('tables', async () => checkTables(await deployment.inspection()));
   yield await checkDeadLetters(deployment);
   const since = once(() => recentStart(deployment, clock.now()));
-  yield await look('wrong signatures', (check) => checkSignatures(check, deployment, clock.now(), since), warn);
+  yield await look(
+    'wrong signatures',
+    (check) => unlessUnreported(deployment, checkSignatures(check, deployment, clock.now(), since)),
+    warn,
+  );
   yield await look(
     'waiting events',
     async (check) => checkWaiting(check, await openEventServices(deployment, clock), since),
@@ -60,7 +64,11 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   yield await look('dedup window', async () => checkWindow(await deployment.inspection(), sources), warn);
   yield await look('Lambda concurrency', (check) => checkConcurrency(check, deployment), warn);
   yield await look('body mismatches', (check) => checkBodyMismatches(check, deployment, clock.now()), warn);
-  yield await look('event warnings', (check) => checkEventWarnings(check, deployment, clock.now()), warn);
+  yield await look(
+    'event warnings',
+    (check) => unlessUnreported(deployment, checkEventWarnings(check, deployment, clock.now())),
+    warn,
+  );
   if (!options.probes) return;
 
   const probe = { ...deps, webhooksUrl: deployment.webhooksUrl };
@@ -73,6 +81,16 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   yield await probeWithSecret(deps, handled.source, lists, (source, secret) =>
     probeHandler(probe, source, secret, handled.type),
   );
+}
+
+/** For a check of a metric that releases before `events retry` do not have. Its absence then proves nothing. */
+async function unlessUnreported(
+  deployment: Deployment,
+  checked: Promise<readonly Finding[]>,
+): Promise<readonly Finding[]> {
+  const findings = await checked;
+  const { hasControl } = await (await deployment.worker()).describe();
+  return hasControl ? findings : findings.map(({ check }) => skip(check, 'the deployed release does not report them'));
 }
 
 /** Runs a probe, with the application's definition of the source if its snapshot is not enough to build a delivery. */

@@ -5,7 +5,7 @@ import { Card, PageHeading } from '../components/layout.tsx';
 import { Loaded } from '../components/states.tsx';
 import { CopyButton, Figure, Time } from '../components/values.tsx';
 import { Waiting } from '../components/waiting.tsx';
-import { plural } from '../format.ts';
+import { formatNumber, plural } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { href, type ViewProps } from '../route.ts';
 import { useResource } from '../use-resource.ts';
@@ -37,6 +37,9 @@ export function Overview({ session, query }: ViewProps): VNode {
           : 'Traffic by source. CloudWatch metrics can lag by a few minutes.'}
       </PageHeading>
       {!session.isLocal && <Alarms />}
+      {sources.map((each) => (
+        <WrongSecret key={each.source} {...each} />
+      ))}
       <Waiting refreshMs={refreshMs} />
       <Loaded resource={traffic}>{() => <Totals sources={sources} />}</Loaded>
       <Loaded resource={queues}>
@@ -71,9 +74,23 @@ export function Overview({ session, query }: ViewProps): VNode {
   );
 }
 
+/** A rejected delivery leaves no event, so no other view shows it. */
+function WrongSecret({ source, received, wrongSignature }: SourceTraffic): VNode | null {
+  const count = sum(wrongSignature.slice(received.findLastIndex((each) => each > 0) + 1));
+  if (count === 0) return null;
+  return (
+    <p class="notice bad">
+      <strong>
+        {source} rejected {plural(count, 'wrong signature')} and has verified nothing since.
+      </strong>{' '}
+      Compare the provider's secret with <code>oncehook secret show {source}</code>.
+    </p>
+  );
+}
+
 function Totals({ sources }: { readonly sources: readonly SourceTraffic[] }): VNode {
   const total = (key: Exclude<keyof SourceTraffic, 'source'>): number => sum(sources.flatMap((source) => source[key]));
-  const [received, duplicates] = [total('received'), total('duplicates')];
+  const [received, duplicates, wrong] = [total('received'), total('duplicates'), total('wrongSignature')];
   const share =
     received === 0 ? 'Duplicates not applied again' : `${((100 * duplicates) / received).toFixed(1)}% of received`;
   return (
@@ -81,7 +98,11 @@ function Totals({ sources }: { readonly sources: readonly SourceTraffic[] }): VN
       <Figure label="Received" value={received} note="Verified events" />
       <Figure label="Dedup hits" value={duplicates} note={share} />
       <Figure label="Failed attempts" value={total('failed')} note="Retried or parked" />
-      <Figure label="Rejected" value={total('rejected')} note="Invalid signature or request" />
+      <Figure
+        label="Rejected"
+        value={total('rejected')}
+        note={wrong === 0 ? 'Invalid signature or request' : `${formatNumber(wrong)} with a wrong signature`}
+      />
     </ul>
   );
 }
