@@ -7,8 +7,8 @@
  * `@prisma/client/runtime/query_engine_bg.postgresql.js`. `pg` and the matching `@prisma/adapter-pg` must be installed
  * beside the client.
  *
- * It copies three traits of the native driver: the pool is private, every statement is prepared and so holds one command,
- * and the string parameters of a raw query are declared as `text`.
+ * It copies these traits of the native driver: the pool is private and closes on `$disconnect`, every statement is prepared
+ * and so holds one command, and the string parameters of a raw query are declared as `text`.
  */
 const { existsSync, readFileSync } = require('node:fs');
 const { createRequire } = require('node:module');
@@ -36,13 +36,16 @@ function loadLibrary(file) {
     const { datamodel, datasourceOverrides, env } = options;
     const url = Object.values(datasourceOverrides)[0] ?? env[/url\s*=\s*env\("(\w+)"\)/.exec(datamodel)[1]];
     const withPreview = datamodel.replace(/generator \w+ \{(?![^}]*previewFeatures)/, PREVIEW);
-    const engine = Promise.resolve(ownAdapter ?? createAdapter(load, url)).then(
+    const connections = new Set();
+    const engine = Promise.resolve(ownAdapter ?? createAdapter(load, url, connections)).then(
       (adapter) => new bindings.QueryEngine({ ...options, datamodel: withPreview }, log, adapter),
     );
     const forward =
       (method) =>
-      async (...args) =>
-        (await engine)[method](...args);
+      async (...args) => {
+        if (method === 'disconnect') await Promise.all([...connections].map((client) => client.end()));
+        return (await engine)[method](...args);
+      };
     return new Proxy(
       {},
       { get: (_, method) => (method in bindings.QueryEngine.prototype ? forward(method) : undefined) },
@@ -53,7 +56,7 @@ function loadLibrary(file) {
 
 const PREVIEW = '$&\n  previewFeatures = ["driverAdapters"]';
 
-async function createAdapter(load, url) {
+async function createAdapter(load, url, connections) {
   const adapterFile = load.resolve('@prisma/adapter-pg');
   const loadBeside = createRequire(adapterFile);
   const { Pool, types } = loadBeside('pg');
@@ -61,7 +64,8 @@ async function createAdapter(load, url) {
   const pool = new Pool({ connectionString: url, max, idleTimeoutMillis: 1000, allowExitOnIdle: true });
   pool.on('error', () => {});
   pool.on('connect', (client) => {
-    client.on('error', () => {});
+    connections.add(client);
+    client.on('error', () => {}).on('end', () => connections.delete(client));
     const query = client.query.bind(client);
     client.query = (config, ...rest) => query(asPrepared({ types, ...config }), ...rest);
   });
