@@ -7,15 +7,18 @@ const ROUTES = {
   live: '', // Your production route.
 };
 
+/** Set this to true once every instance of your application wraps the route in `db.route` or `db.nodeRoute`. */
+const EXACTLY_ONCE = false;
+
 const stage = process.env['STAGE'] === 'live' ? 'live' : 'test';
 
 /** Sends every Stripe event to `url`, signed with the `app` secret. Failed requests are retried for 20 hours. */
-export const forwardTo = (url: string): Sources =>
+export const forwardTo = (url: string, exactlyOnce = false): Sources =>
   defineSources({
-    stripe: { provider: stripe({ mode: stage }), on: { '*': forward(url, { secret: 'app' }) } },
+    stripe: { provider: stripe({ mode: stage }), on: { '*': forward(url, { secret: 'app', exactlyOnce }) } },
   });
 
 const route = ROUTES[process.env['ONCEHOOK_LOCAL'] === 'true' ? 'local' : stage];
 if (route === '') throw new Error(`Set the ${stage} URL in lambda/webhooks.ts.`);
 
-export const sources = forwardTo(route);
+export const sources = forwardTo(route, EXACTLY_ONCE);
