@@ -33,7 +33,8 @@ event of an unhandled type (ignored). They run no handler, but appear in metrics
 --probe does run a handler, so use a source dedicated to testing.
 
 --deep replaces the probes with a self-test. It runs none of your handlers or hooks, and deletes its
-events afterward. It also needs the policy in the stack output SelfTestPolicyArn.
+events afterward. Each forwarding URL gets one request without an event. It also needs the policy in
+the stack output SelfTestPolicyArn.
 
 Exit codes:
   0  no check failed; there may be warnings

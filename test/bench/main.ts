@@ -152,5 +152,6 @@ await rm(folder, { recursive: true });
 
 // Each prints its own table.
 execFileSync(process.execPath, [join(import.meta.dirname, 'route.ts')], { stdio: 'inherit' });
+execFileSync(process.execPath, [join(import.meta.dirname, 'probes.ts')], { stdio: 'inherit' });
 await import('./history/main.ts');
 await import('./sizes.ts');

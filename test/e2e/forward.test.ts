@@ -73,7 +73,7 @@ it('the emulator forwards duplicated events to a failing route, shows bundling w
 
   expect(ok).toContainEqual(expect.stringMatching(/^forwarding of stripe \*: .* as a route that verifies/));
   expect([code, fail]).toEqual([
-    2,
+    1,
     [expect.stringMatching(/^forwarding of stripe charge.failed and 1 other type: .*Wrap the route in db.route/)],
   ]);
   expect(route.requests.filter(isProbe)).toHaveLength(1);

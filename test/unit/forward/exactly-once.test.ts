@@ -1,8 +1,15 @@
 import type { ServerResponse } from 'node:http';
+import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
+import { parse } from 'valibot';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { REDRIVE } from '../../../cli/console/server/input.ts';
+import { redriveEvents } from '../../../cli/events/resolve-parked.ts';
+import { buildTakeOver } from '../../../lambda/adapters/dynamodb/build-inbox-writes.ts';
 import { hours, seconds } from '../../../lambda/core/time.ts';
 import { forward } from '../../../lambda/entry/forward.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
+import { TABLES } from '../../support/config.ts';
+import { anEvent } from '../../support/events.ts';
 import { isProbe, type Respond, startRoute } from '../../support/route-server.ts';
 import { aHistory } from '../history/a-history.ts';
 import { SHOP } from '../receive/a-receiver.ts';
@@ -194,6 +201,19 @@ describe('an event that gets a 2xx without the mark', () => {
     expect([before, code, h.sent(), h.parked().length]).toEqual([2, 0, 2, 1]);
   });
 
+  it("is sent by the console's Redrive only with the decision", async () => {
+    const h = await afterFirstAttempt(afterProbe(page));
+    h.app.respond = wrapped;
+    h.clock.advance(seconds(120));
+    const redrive = (input: object) =>
+      redriveEvents(h.services, ['shop#e1'], parse(REDRIVE, { keys: ['shop#e1'], ...input }));
+
+    const results = [await redrive({}), await redrive({ processUnconfirmed: true })];
+    await h.workAll();
+
+    expect([results, h.sent(), h.parked()]).toMatchObject([[[{ ok: false }], [{ ok: true }]], 2, []]);
+  });
+
   it('is retried as usual after the decision', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.app.respond = afterProbe((response) => mark(response, 'rolled-back', 500));
@@ -227,6 +247,30 @@ describe('an event that was never sent', () => {
     await h.resend();
 
     expect([await h.effects(), h.parked()]).toEqual([1, []]);
+  });
+
+  it('counts as possibly applied once an attempt has crashed, because that attempt may have sent it', async () => {
+    const h = await afterFirstAttempt(page);
+    const seen = await (await h.deployment.inbox()).read('shop#e1');
+    if (seen === undefined) throw new Error('no row');
+    const wanted = {
+      event: anEvent(),
+      token: 'crashed',
+      leaseUntil: h.clock.now(),
+      expiresAt: undefined,
+      redrivenAt: undefined,
+    };
+    await h.stage.client.send(
+      new UpdateItemCommand(
+        buildTakeOver(TABLES.inbox, { ...wanted, store: 'forward' }, seen.row, { attempts: 1, failures: 0 }),
+      ),
+    );
+    await h.resend();
+
+    h.deploy('paid');
+    await h.resend();
+
+    expect([await h.effects(), h.parked()]).toMatchObject([0, [{ parked: { reason: 'possibly-applied' } }]]);
   });
 
   it('is sent after 30 days, because the application can have no record of it', async () => {
