@@ -37,8 +37,21 @@ export interface PostgresOptions {
   readonly ignoreWarnings?: readonly SqlWarning[];
 }
 
+type Route = <Incoming extends Request, Rest extends unknown[]>(
+  handler: (request: Incoming, ...rest: Rest) => Response | Promise<Response>,
+  options: RouteOptions,
+) => (request: Incoming, ...rest: Rest) => Promise<Response>;
+
+type Boxed<Members> = { [Name in keyof Members]: [Members[Name]] };
+
+/**
+ * Implementations of `Postgres` that predate `route` lack it, and its callers do not check for it. Both compile with this
+ * type: a member that is inferred through a mapped type stays optional, but does not gain `undefined`.
+ */
+type OptionalRoute = { route?: [Route] } extends Boxed<infer Members> ? Members : never;
+
 /** Creates handlers and consumers that commit to one PostgreSQL database. `Tx` is the type of `work.tx`. */
-export interface Postgres<Tx> {
+export interface Postgres<Tx> extends OptionalRoute {
   /**
    * Creates an event handler whose SQL writes and messages commit once, atomically. Use it directly under `on` or as a
    * rule's `handle`; do not call it from another handler.
@@ -59,16 +72,6 @@ export interface Postgres<Tx> {
     options?: Hooks & Pick<ConsumerOptions, 'retryFor'>,
   ): Consumer<Payload>;
   /**
-   * Wraps an application's Fetch API route, so that its SQL writes commit once for each event that `forward` sends. They
-   * commit only with a 2xx response. The adapter's client must be wrapped in `ambient`.
-   *
-   * @example export const POST = db.route(existingPost, { secret: process.env.STRIPE_WEBHOOK_SECRET });
-   */
-  route<Incoming extends Request, Rest extends unknown[]>(
-    handler: (request: Incoming, ...rest: Rest) => Response | Promise<Response>,
-    options: RouteOptions,
-  ): (request: Incoming, ...rest: Rest) => Promise<Response>;
-  /**
    * For tests: creates Oncehook's tables in `database` and uses it, without server-side timeouts, until the returned
    * function is called. `testReceiver` calls this for its `postgres` option.
    */
@@ -77,6 +80,13 @@ export interface Postgres<Tx> {
 
 /** What {@link postgres} returns. It is separate, so that an object that implements {@link Postgres} needs no new members. */
 export interface PostgresWithRoutes<Tx> extends Postgres<Tx> {
+  /**
+   * Wraps an application's Fetch API route, so that its SQL writes commit once for each event that `forward` sends. They
+   * commit only with a 2xx response. The adapter's client must be wrapped in `ambient`.
+   *
+   * @example export const POST = db.route(existingPost, { secret: process.env.STRIPE_WEBHOOK_SECRET });
+   */
+  route: Route;
   /**
    * Like `route`, for the `(req, res, next?)` handlers of Express, Fastify, NestJS and the Next.js Pages Router. The
    * transaction commits when the handler has ended a 2xx response and its promise has resolved, and only then is the

@@ -1,6 +1,6 @@
 /**
- * Deep-copies plain data, preserving shared references. Returns `undefined` if it holds a function or a class instance,
- * whose state cannot be copied.
+ * Deep-copies plain data and built-in values, preserving shared references. Returns `undefined` if it holds a function or
+ * an instance of another class, whose private state cannot be copied.
  */
 export function snapshot<Value extends object>(value: Value): Value | undefined {
   const copies = new Map<object, object>();
@@ -8,7 +8,8 @@ export function snapshot<Value extends object>(value: Value): Value | undefined 
   const copyOf = (member: unknown): unknown => {
     if (typeof member === 'function') isPlain = false;
     if (typeof member !== 'object' || member === null) return member;
-    const copy = copies.get(member) ?? CREATE.get(Object.getPrototypeOf(member))?.(member as never);
+    const prototype: unknown = Object.getPrototypeOf(member);
+    const copy = copies.get(member) ?? (CREATE.get(prototype) ?? COPY.get(prototype))?.(member as never);
     if (copy === undefined) isPlain = false;
     else copies.set(member, copy);
     return copy;
@@ -20,7 +21,7 @@ export function snapshot<Value extends object>(value: Value): Value | undefined 
       for (const [key, member] of original) copy.set(copyOf(key), copyOf(member));
     } else if (original instanceof Set && copy instanceof Set) {
       for (const member of original) copy.add(copyOf(member));
-    } else if (!(original instanceof Uint8Array)) {
+    } else if (!COPY.has(Object.getPrototypeOf(original))) {
       const properties = Object.getOwnPropertyDescriptors(original);
       // SDKs attach their HTTP response as a non-enumerable property, which the copy shares.
       for (const property of Object.values(properties).filter(({ enumerable }) => enumerable)) {
@@ -41,6 +42,17 @@ const CREATE = new Map<unknown, (original: never) => object>([
   [Map.prototype, () => new Map()],
   [Set.prototype, () => new Set()],
   [Date.prototype, (date: Date) => new Date(date)],
+]);
+
+/** By prototype. These copies are complete. */
+const COPY = new Map<unknown, (original: never) => object>([
   [Buffer.prototype, (bytes: Buffer) => Buffer.from(bytes)],
-  [Uint8Array.prototype, (bytes: Uint8Array) => bytes.slice()],
+  [URL.prototype, (url: URL) => new URL(url)],
+  [URLSearchParams.prototype, (query: URLSearchParams) => new URLSearchParams(query)],
+  [RegExp.prototype, (pattern: RegExp) => Object.assign(new RegExp(pattern), { lastIndex: pattern.lastIndex })],
+  // A blob cannot be changed.
+  [Blob.prototype, (blob: Blob) => blob],
+  ...[ArrayBuffer, Uint8Array, Int32Array, Float32Array, Float64Array].map(
+    ({ prototype }) => [prototype, (data: Uint8Array) => data.slice()] as const,
+  ),
 ]);

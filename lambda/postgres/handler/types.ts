@@ -16,7 +16,7 @@ export interface SqlWork<Tx> extends SqlConsumerWork<Tx>, Pick<Work, 'emit'> {}
 export interface SqlPhases<Input, ApplyWork, Prepared> {
   /**
    * Makes remote calls and runs steps, never after the transaction has committed. A rerun of `apply` gets a copy of the
-   * result. If the result holds a function or class instance, which cannot be copied, `prepare` runs again.
+   * result. If it holds a function or an instance of your own class, which cannot be copied, `prepare` runs again.
    */
   readonly prepare: (input: Input, work: PrepareWork) => Prepared | PromiseLike<Prepared>;
   /** Runs in the transaction, with the result of `prepare`. Runs again after a deadlock or serialization failure. */

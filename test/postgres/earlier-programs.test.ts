@@ -1,0 +1,107 @@
+/** Programs that were correct with earlier releases end with the same data. */
+import { Pool } from 'pg';
+import { expect, it, onTestFinished } from 'vitest';
+import * as current from '../../lambda/postgres.ts';
+import { previousPostgres } from '../compat/peers/previous-release.ts';
+import { SQL_PROGRAMS } from '../compat/programs/postgres.ts';
+import { createMemoryStage } from '../support/dynamodb-stage.ts';
+import { anEvent } from '../support/events.ts';
+import { createProtocol } from '../support/protocol.ts';
+import { caught } from './ambient/application.ts';
+import { PG } from './ambient/clients.ts';
+import { aForwardedRequest, SECRET, summaryOf } from './ambient/forwarded.ts';
+import { useServers } from './support/conformance.ts';
+import { resetDatabase, runSql } from './support/fixture.ts';
+import { urlOf } from './support/servers.ts';
+
+const servers = useServers();
+const accounts = () => runSql(servers(), 'select id, balance from accounts order by id');
+
+async function aPool(): Promise<Pool> {
+  await resetDatabase(servers());
+  const pool = new Pool({ connectionString: urlOf(servers().port) });
+  onTestFinished(() => pool.end());
+  return pool;
+}
+
+it.each(Object.entries(SQL_PROGRAMS))('applies %s, as 0daabcc did', async (_title, program) => {
+  const handle = program(current, await aPool());
+
+  const outcome = await createProtocol(await createMemoryStage()).process(anEvent(), handle);
+
+  expect([outcome, await accounts()]).toEqual([{ kind: 'processed', attempt: 1 }, [{ id: 'a', balance: 0 }]]);
+});
+
+/** Each precedes the insert of the account `b`. */
+const ROUTES: Readonly<Record<string, (pool: Pool) => unknown>> = {
+  'catches a unique violation': (pool) => caught(PG.create(pool, 'a')),
+  'catches a missing optional table': (pool) => caught(pool.query('table features')),
+  'catches its own statement_timeout': (pool) =>
+    caught(
+      PG.transaction(pool, (tx) =>
+        tx.query('set local statement_timeout = 100').then(() => tx.query('select pg_sleep(5)')),
+      ),
+    ),
+  'catches a timeout that it set with parameters': (pool) =>
+    caught(
+      PG.transaction(pool, async (tx) => {
+        await tx.query('select set_config($1, $2, $3)', ['statement_timeout', '100', true]);
+        await tx.query('select pg_sleep(5)');
+      }),
+    ),
+  "catches pg's query_timeout": (pool) =>
+    caught(pool.query(Object({ text: 'select pg_sleep(0.3)', query_timeout: 50 }))),
+  'catches a value that cannot be serialized': (pool) => caught(pool.query('select $1::jsonb', [{ n: 1n }])),
+  'uses its own savepoint between queries of the shared pool': (pool) =>
+    PG.transaction(pool, async (tx) => {
+      await tx.query('savepoint s');
+      await PG.create(tx, 'undone');
+      await tx.query('rollback to s');
+      await PG.create(tx, 'kept');
+    }),
+  'sets a mode outside a transaction': (pool) => pool.query('set transaction read only'),
+  'tries an advisory lock': async (pool) => {
+    const client = await pool.connect();
+    await client.query('select pg_try_advisory_lock($1)', [7]);
+    const { rows } = await client.query('select pg_advisory_unlock($1) as held, pg_advisory_unlock(8) as other', [7]);
+    await PG.create(client, JSON.stringify(rows));
+    client.release();
+  },
+};
+
+it.each(Object.entries(ROUTES))('commits the same rows as 3031d77 for a route that %s', async (_title, body) => {
+  const run = async ({ ambient, fromPg, postgres }: typeof previousPostgres) => {
+    const pool = ambient(await aPool());
+    const handler = async (): Promise<Response> => {
+      await PG.create(pool, 'a');
+      await body(pool);
+      await PG.create(pool, 'b');
+      return new Response();
+    };
+    const response = await postgres(() => fromPg(pool)).route(handler, { secret: SECRET })(aForwardedRequest());
+    return [summaryOf(response), await accounts()];
+  };
+
+  const before = await run(previousPostgres);
+
+  expect(before[0]).toBe('200 applied');
+  expect(await run(current)).toEqual(before);
+});
+
+it.each([
+  ['client of 3031d77 joins a current route', previousPostgres, current],
+  ['current client joins a route of 3031d77', current, previousPostgres],
+])('a %s in the same process', async (_title, { ambient }, { fromPg, postgres }) => {
+  const pool = ambient(await aPool());
+  const deliver = (status: number) => {
+    const write = () =>
+      PG.create(pool, `${status}`).then(() => PG.transaction(pool, async (tx) => PG.create(tx, `${status}!`)));
+    const handler = async () => write().then(() => new Response(null, { status }));
+    return postgres(() => fromPg(pool)).route(handler, { secret: SECRET })(aForwardedRequest());
+  };
+
+  await deliver(500);
+  await deliver(200);
+
+  expect(await accounts()).toMatchObject([{ id: '200' }, { id: '200!' }]);
+});
