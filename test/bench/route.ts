@@ -18,8 +18,10 @@ const collectGarbage: () => void = runInNewContext('gc');
 
 async function measure(pool: Pool): Promise<readonly (readonly string[])[]> {
   let statements = 0;
+  let roundTrips = 0;
   pool.on('connect', (client) =>
     intercept(client, 'query', (send, [text]) => {
+      roundTrips += 1;
       statements += String(text)
         .split('; ')
         .filter((each) => each !== CREDIT && !NOT_COUNTED.test(each)).length;
@@ -30,6 +32,13 @@ async function measure(pool: Pool): Promise<readonly (readonly string[])[]> {
   const route = postgres(() => fromPg(pool)).route(() => pool.query(CREDIT).then(() => new Response()), {
     secret: SECRET,
   });
+  const tenQueries = async (): Promise<Response> => {
+    for (let n = 0; n < 10; n += 1) await pool.query(CREDIT);
+    return new Response();
+  };
+  roundTrips = 0;
+  await postgres(() => fromPg(pool)).route(tenQueries, { secret: SECRET })(aForwardedRequest({ key: 'shop#ten' }));
+  const tenQueryTrips = roundTrips;
   const most = { plain: 0, serialized: 0 };
   let sent = 0;
   const heapAfter = async (requests: number): Promise<number> => {
@@ -48,6 +57,7 @@ async function measure(pool: Pool): Promise<readonly (readonly string[])[]> {
   const [early, late] = [await heapAfter(1000), await heapAfter(10_000)];
   return [
     ['most statements added, without / with `serialize`', '≤ 2 / 3', `${most.plain} / ${most.serialized}`],
+    ['all round trips for a route with ten queries', '≤ 24', String(tenQueryTrips)],
     ['heap after 10,000 ÷ 1,000 requests', '≤ 1.2', (late / early).toFixed(2)],
   ];
 }
