@@ -1,6 +1,6 @@
 import { hashQuery } from '../core/forward/query-hash.ts';
 import { isReplay, RECORD_LIFE } from '../core/forward/record-life.ts';
-import { decodeRouteWarnings, ROUTE_WARNINGS_HEADER } from '../core/forward/route-warnings.ts';
+import { decodeRouteWarnings, ROUTE_ROLLBACK_HEADER, ROUTE_WARNINGS_HEADER } from '../core/forward/route-warnings.ts';
 import type { PostAnswer } from '../core/ports.ts';
 import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
@@ -52,6 +52,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
     generation: claim.generation,
     ...(run.deps.reusesEventIds !== true && { replay: isReplay(claim), dedupWindow: run.deps.window }),
     lock: claim.lock,
+    followsRollback: claim.followsRollback,
     deadline: plus(now, timeout),
     recordExpiresAt: toEpochSeconds(plus(now, RECORD_LIFE)),
   };
@@ -73,7 +74,8 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   // A reset connection fails fast and can be specific to one request, so it does not affect other events.
   const isDown = response.kind === 'no-answer' && (isUnsent || response.reason !== 'ECONNRESET');
   if (isDown && 'error' in verdict) state.outage.trip(clock.now(), verdict.error);
-  return { verdict, leavesLock: mayStillRun(response), isUnsent };
+  const rolledBackWrites = response.kind !== 'no-answer' && response.headers?.[ROUTE_ROLLBACK_HEADER] === 'writes';
+  return { verdict, leavesLock: mayStillRun(response), isUnsent, rolledBackWrites };
 }
 
 /** The warnings of a response that finished its event. */

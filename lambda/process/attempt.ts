@@ -101,6 +101,7 @@ async function runOnce(store: Store, attempt: Running, previous: Rerun | undefin
   attempt.claim = { ...attempt.claim, isUnsent: false };
   const result = await store.runOnce(run);
   if (result.isUnsent === true) attempt.claim = { ...attempt.claim, isUnsent };
+  if (result.rolledBackWrites === true) attempt.claim = { ...attempt.claim, followsRollback: true };
   if (result.leavesLock === true) attempt.claim = { ...attempt.claim, lock: undefined };
   return result;
 }

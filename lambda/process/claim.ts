@@ -212,6 +212,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     topics: row.topics,
     ambiguity: row.ambiguity,
     unconfirmed: row.unconfirmed,
+    followsRollback: row.followsRollback,
     // A store that can find its commits needs no such record.
     isUnsent:
       (origin === 'new' || origin === 'unsent') && row.store !== undefined && !hasCapability(row.store, 'findsCommits'),

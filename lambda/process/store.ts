@@ -54,6 +54,8 @@ export interface RunResult extends Partial<Pick<AttemptMeasures, 'handler' | 'co
   readonly leavesLock?: boolean;
   /** Set if no request carried the event during this run. */
   readonly isUnsent?: boolean;
+  /** The run made SQL writes that are not known to have committed. Later runs are told, as `followsRollback`. */
+  readonly rolledBackWrites?: boolean;
 }
 
 /** Runs handlers and commits their work. A store reports what happened; it never releases, parks or queues an event. */

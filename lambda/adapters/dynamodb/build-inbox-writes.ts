@@ -158,6 +158,7 @@ export const buildRelease = (
     'SET #status = :status, attempts = :attempts, failures = :failures, lastError = :error, attention = :attention' +
     (claim.unconfirmed === undefined ? '' : ', unconfirmed = :unconfirmed') +
     (claim.isUnsent === true ? ', unsentBy = :mine' : '') +
+    (claim.followsRollback === true ? ', rolledBackBy = if_not_exists(rolledBackBy, :mine)' : '') +
     `${claim.ambiguity === undefined ? ' REMOVE ambiguity,' : ', ambiguity = :ambiguity REMOVE'} leaseUntilMs, expiresAt`,
   ConditionExpression: STILL_MINE,
   ExpressionAttributeNames: { '#status': 'status' },
@@ -221,6 +222,7 @@ function finish(
   const sets = ['#status = :status', 'processedAt = :at'];
   const removes = ['leaseUntilMs', 'steps', 'lastError', 'ambiguity', 'attention', 'redrivenAtMs', 'heldSequence'];
   if (claim.store !== undefined) removes.push('unsentBy');
+  if (claim.followsRollback === true) removes.push('rolledBackBy');
   if (expiresAt === undefined) removes.push('expiresAt');
   else sets.push('expiresAt = :expiresAt');
   if (result !== undefined) sets.push('#result = :result');

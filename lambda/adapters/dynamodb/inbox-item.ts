@@ -111,6 +111,7 @@ export function decodeRow(item: WireItem): InboxRow {
     unconfirmed: failureOf(row['unconfirmed']).lastError,
     // Any later claim, also by an earlier release, changes the token, and may have sent the event.
     isUnsent: row['unsentBy'] === row['claimToken'] ? true : undefined,
+    followsRollback: row['rolledBackBy'] === undefined ? undefined : true,
     wasRetried: row['wasRetried'] === true ? true : undefined,
     operatorPark: operatorParkOf(row),
     clears: clearsOf(row['history']),

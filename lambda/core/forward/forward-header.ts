@@ -36,6 +36,8 @@ export interface ForwardedAttempt {
   readonly deadline: EpochMs;
   /** When the application may delete its record of the event. */
   readonly recordExpiresAt: EpochSeconds;
+  /** Whether the route reported that an earlier attempt's writes were rolled back. See `route-warnings.ts`. */
+  readonly followsRollback?: boolean | undefined;
   /** Set by {@link probeAttempt}. The route must not run. */
   readonly probe?: true | undefined;
 }
@@ -63,7 +65,7 @@ export type HeaderVerdict =
 
 /** Returns the header's value. It covers `attempt`, the body and all of `headers`, whose names must be lowercase. */
 export function signForwardHeader(
-  { key, generation, replay, dedupWindow, lock, deadline, recordExpiresAt, probe }: ForwardedAttempt,
+  { key, generation, replay, dedupWindow, lock, deadline, recordExpiresAt, followsRollback, probe }: ForwardedAttempt,
   request: { readonly headers: Readonly<Record<string, string>>; readonly body: Uint8Array },
   secret: string,
 ): string {
@@ -77,6 +79,7 @@ export function signForwardHeader(
     epoch: lock?.epoch,
     deadline: Math.floor(deadline),
     recordExpiresAt,
+    followsRollback,
     probe,
     headers: names.join(' '),
     headersHash: hashHeaders(names, (name) => request.headers[name]),
@@ -145,6 +148,7 @@ function decodePayload(encoded: string) {
       ),
       lock: lockKey === undefined ? undefined : { key: lockKey, epoch: count(fields, 'epoch') },
       deadline: probe ? recordExpiresAt : time(fields, 'deadline'),
+      ...(fields['followsRollback'] === true && { followsRollback: true }),
       recordExpiresAt: toEpochSeconds(recordExpiresAt),
       probe,
     };

@@ -6,6 +6,12 @@
 /** The name of the response header that lists an event's warnings, separated by commas. */
 export const ROUTE_WARNINGS_HEADER = 'oncehook-warnings';
 
+/**
+ * The name of the response header that is present, with the value `writes`, if the route's writes did not commit.
+ * `forward` remembers it, and tells the later attempts, which may reach another instance of the application.
+ */
+export const ROUTE_ROLLBACK_HEADER = 'oncehook-rollback';
+
 /** Bounds what an application can add to an inbox row. */
 const MAX_WARNINGS = 16;
 

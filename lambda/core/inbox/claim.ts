@@ -37,6 +37,8 @@ export interface Claim extends RetryTimes {
   readonly unconfirmed?: FailureSummary | undefined;
   /** Set while it is certain that no attempt, including this one, has sent the event to its route. */
   readonly isUnsent?: boolean | undefined;
+  /** Set once a run of the handler has made SQL writes that were rolled back. A later run should repeat them. */
+  readonly followsRollback?: boolean | undefined;
   /** The topics of the messages that the event committed before it was replayed. */
   readonly topics?: readonly string[] | undefined;
   /** The `serialize` lock, once it is taken. */

@@ -71,6 +71,8 @@ export interface InboxRow extends RetryTimes {
   readonly unconfirmed?: FailureSummary | undefined;
   /** Set if the last claim was released before any request had carried the event to its route. */
   readonly isUnsent?: true | undefined;
+  /** Set if an attempt of an unfinished event made SQL writes that were rolled back. */
+  readonly followsRollback?: true | undefined;
   /** Until when the event waits for a twin in the default scope; see `process/check-order.ts`. */
   readonly orderWaitUntil?: EpochMs | undefined;
   /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */

@@ -1,7 +1,7 @@
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
 import { requireCommittedStatus } from '../transaction/errors.ts';
-import { currentOutside, joinScope } from '../transaction/scope.ts';
+import { currentOutside, handlerScope, joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, isFirstWatch, memberAt } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
@@ -104,7 +104,20 @@ function watchPrisma(prisma: object, engine: object): void {
       ? send()
       : sendOutside(engine, isSingle, send),
   );
-  intercept(engine, 'transaction', (send, [action, , options]) =>
-    action === 'start' && memberAt(options, 'newTxId') === undefined ? sendOutside(engine, isSingle, send) : send(),
-  );
+  intercept(engine, 'transaction', (send: () => Promise<unknown>, [action, , options]) => {
+    const outerId = memberAt(options, 'newTxId');
+    if (action === 'start' && outerId === undefined) return sendOutside(engine, isSingle, send);
+    return reportNesting(send(), action, String(outerId ?? memberAt(options, 'id')));
+  });
+}
+
+/** Prisma 7 nests a transaction in a savepoint that no extension sees. `id` is that of the outermost transaction. */
+function reportNesting(sent: Promise<unknown>, action: unknown, id: string): Promise<unknown> {
+  const effects = handlerScope()?.effects;
+  if (effects === undefined) return sent;
+  const commands = action === 'start' ? ['savepoint'] : action === 'commit' ? ['release'] : ['rollback to', 'release'];
+  return sent.then((result) => {
+    for (const command of commands) effects.followSavepoints(`${command} ${id}`);
+    return result;
+  });
 }

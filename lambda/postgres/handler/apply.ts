@@ -27,7 +27,7 @@ export interface ApplyPhase {
  * @returns `undefined` if the transaction was rolled back and the handler must run again.
  */
 export async function applyInTransaction(
-  attempt: SqlAttempt,
+  attempt: SqlAttempt & Pick<Observer, 'onRollback'>,
   phase: ApplyPhase,
   onName: (name: UnitOfWork['alsoOnce']) => void,
 ): Promise<Verdict | Rerun | undefined> {
@@ -38,8 +38,8 @@ export async function applyInTransaction(
       attempt.warnings.add(warning);
       deps.telemetry.warn(message, { source, eventId, warning });
     },
-    followsRollback: () => false,
-    onRollback() {},
+    followsRollback: claim.followsRollback === true,
+    onRollback: attempt.onRollback,
   };
   const ended = await transactOnce<Verdict | Rerun>({ ...deps, observer }, deadline, async ({ store, runHandler }) => {
     const { order, alsoOnce: preparedName } = phase.unit;

@@ -54,9 +54,13 @@ export function createPostgresStore(connection: Connection, prune: Prune, phases
         : inspect(toSql(run), { order: run.input.order, isEarly: true }).catch(unavailable),
     async runOnce(given) {
       const run = toSql(given);
-      const ended = await runHandler(run, phases);
-      if (ended.kind === 'failure') return { verdict: await confirmFailure(run, ended) };
-      return { verdict: ended, conflicts: ended.kind === 'rerun' ? 1 : 0 };
+      let rolledBackWrites = false;
+      const onRollback = (): void => {
+        rolledBackWrites = true;
+      };
+      const ended = await runHandler({ ...run, onRollback }, phases);
+      if (ended.kind === 'failure') return { verdict: await confirmFailure(run, ended), rolledBackWrites };
+      return { verdict: ended, conflicts: ended.kind === 'rerun' ? 1 : 0, rolledBackWrites };
     },
     afterCommit: ({ deps, invocation }) => prune({ ...deps, connection }, invocation),
   };

@@ -8,6 +8,7 @@ import type { Prepared, Rerun, Verdict } from '../../process/verdict.ts';
 import { invalidWork } from '../../process/writes.ts';
 import { namedError } from '../transaction/errors.ts';
 import { DATABASE_BUSY } from '../transaction/retry.ts';
+import type { Observer } from '../transaction/warnings.ts';
 import { applyInTransaction } from './apply.ts';
 import { type Change, inspect, type SqlAttempt } from './guards.ts';
 import { snapshot } from './snapshot.ts';
@@ -26,7 +27,10 @@ export interface FailedRun {
 }
 
 /** Runs `prepare` and `apply` inside the `around` hook. */
-export async function runHandler(attempt: Run & SqlAttempt, phases: Phases): Promise<Verdict | Rerun | FailedRun> {
+export async function runHandler(
+  attempt: Run & SqlAttempt & Pick<Observer, 'onRollback'>,
+  phases: Phases,
+): Promise<Verdict | Rerun | FailedRun> {
   const { deps, rule, claim, invocation, recorded } = attempt;
   // Kept outside the handler, so that neither a `catch` in `prepare` nor a hook can hide them.
   const seen: { verdict?: Verdict | Rerun | undefined; checkError?: unknown; alsoOnce?: ChangeName | undefined } = {};

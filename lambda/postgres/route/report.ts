@@ -1,6 +1,10 @@
 /** Collects what a route did that the event should know, for the application's log and the response's headers. */
 import type { ForwardedAttempt } from '../../core/forward/forward-header.ts';
-import { encodeRouteWarnings, ROUTE_WARNINGS_HEADER } from '../../core/forward/route-warnings.ts';
+import {
+  encodeRouteWarnings,
+  ROUTE_ROLLBACK_HEADER,
+  ROUTE_WARNINGS_HEADER,
+} from '../../core/forward/route-warnings.ts';
 import { LATE_QUERY_WARNING, type Observer } from '../transaction/warnings.ts';
 import type { RouteLog } from './responses.ts';
 
@@ -14,7 +18,8 @@ export interface RouteReport extends Observer {
 /** Returns the function that starts the report on each request to one route. */
 export function createReporter(log: RouteLog): (attempt: ForwardedAttempt) => RouteReport {
   let hasLateQueries = false;
-  return (_attempt) => {
+  return (attempt) => {
+    let hasRolledBack = false;
     const warnings = new Set<string>();
     return {
       warnings,
@@ -25,11 +30,14 @@ export function createReporter(log: RouteLog): (attempt: ForwardedAttempt) => Ro
         hasLateQueries ||= message === LATE_QUERY_WARNING;
         log.warn(`Oncehook db.route: ${warning}: ${message}`);
       },
-      followsRollback: () => false,
-      onRollback() {},
+      followsRollback: attempt.followsRollback === true,
+      onRollback() {
+        hasRolledBack = true;
+      },
       addTo(response) {
         // The route may return another service's response, headers included.
-        response.headers.delete(ROUTE_WARNINGS_HEADER);
+        for (const name of [ROUTE_WARNINGS_HEADER, ROUTE_ROLLBACK_HEADER]) response.headers.delete(name);
+        if (hasRolledBack) response.headers.set(ROUTE_ROLLBACK_HEADER, 'writes');
         if (warnings.size > 0) response.headers.set(ROUTE_WARNINGS_HEADER, encodeRouteWarnings(warnings));
         return response;
       },

@@ -29,6 +29,8 @@ export interface Effects {
   writes(): number;
   /** Sends one query of the handler. */
   watch<T>(send: () => Promise<T>, sql: string): Promise<T>;
+  /** Drops the callbacks that a lowercase savepoint command has undone. `watch` calls this for the SQL that it sees. */
+  followSavepoints(sql: string): void;
   /** Call when the handler has succeeded. Raises its warnings, and returns an error if it must not commit. */
   judge(followsRollback: boolean): Error | undefined;
 }
@@ -64,6 +66,7 @@ export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Eff
     callbacks,
     onCallback: undefined,
     writes: () => writes,
+    followSavepoints,
     watch(send, sql) {
       const statements = statementsOf(sql);
       hasOwnTimeout ||= setsTimeout(sql, statements);

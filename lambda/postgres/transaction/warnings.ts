@@ -21,7 +21,7 @@ export interface Observer {
   /** Called once for each message, and never for an ignored warning. */
   readonly warn: Warn;
   /** Whether an earlier run of the handler wrote, and was rolled back. */
-  followsRollback(): boolean;
+  readonly followsRollback: boolean;
   /** Called if this run wrote, and is not known to have committed. */
   onRollback(): void;
 }

@@ -22,6 +22,10 @@ export interface Application<Client> {
   readonly logs: readonly string[];
   /** Forwards an event to a route that runs `body` and returns `status`. Returns the response's summary. */
   deliver(body: () => unknown, request?: Partial<ForwardedAttempt> & { readonly status?: number }): Promise<string>;
+  /** A header of the last response. */
+  header(name: string): string | null;
+  /** The warnings of the last response. */
+  warnings(): readonly string[];
   /** The committed accounts. */
   ids(): Promise<unknown[]>;
   /** The keys of Oncehook's committed records. */
@@ -50,7 +54,10 @@ export async function anApplication<Client extends object, Tx>(
     log: { warn: record, error: record },
   };
   const column = async (text: string) => (await runSql(servers, text)).flatMap(Object.values);
+  let headers = new Headers();
   return {
+    header: (name) => headers.get(name),
+    warnings: () => headers.get('oncehook-warnings')?.split(',') ?? [],
     pool,
     unwrapped,
     client,
@@ -62,7 +69,9 @@ export async function anApplication<Client extends object, Tx>(
         await body();
         return new Response(null, { status });
       };
-      return summaryOf(await createRoute(deps, handler, { secret: SECRET })(aForwardedRequest(attempt)));
+      const response = await createRoute(deps, handler, { secret: SECRET })(aForwardedRequest(attempt));
+      headers = response.headers;
+      return summaryOf(response);
     },
     ids: () => column('select id from accounts order by id'),
     records: () => column('select key from oncehook.oncehook_events order by key'),

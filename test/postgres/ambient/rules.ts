@@ -20,7 +20,7 @@ import { aForwardedRequest, SECRET, summaryOf } from './forwarded.ts';
 import { describeNesting } from './nesting.ts';
 
 /** Another copy of `oncehook/postgres`, with its own module state. */
-function loadAgain(): Entry {
+export function loadAgain(): Entry {
   const entryPoints = [resolve(import.meta.dirname, '../../../lambda/postgres.ts')];
   const [bundle] = buildSync({ entryPoints, bundle: true, write: false, platform: 'node' }).outputFiles;
   const module = { exports: {} };

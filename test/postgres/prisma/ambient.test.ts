@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { ambient } from '../../../lambda/postgres.ts';
 import { anApplication, caught } from '../ambient/application.ts';
 import { PG, type SharedClient } from '../ambient/clients.ts';
+import { describeMeaning, describePrismaMeaning } from '../ambient/meaning.ts';
 import { describeAmbient } from '../ambient/rules.ts';
 import { useServers } from '../support/conformance.ts';
 import { createGate } from '../support/fixture.ts';
@@ -26,6 +27,8 @@ const PRISMA: SharedClient<PrismaClient, Prisma.TransactionClient> = {
 
 const servers = useServers();
 describeAmbient(servers, PRISMA);
+describeMeaning(servers, PRISMA);
+describePrismaMeaning(servers, PRISMA);
 
 const anExtendedApplication = <Extended extends object>(extend: (prisma: PrismaClient) => Extended) =>
   anApplication(servers(), { ...PRISMA, open: (pool) => extend(PRISMA.open(pool)) } as SharedClient<Extended, unknown>);

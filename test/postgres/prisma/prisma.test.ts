@@ -1,9 +1,10 @@
 import { PrismaPg } from '@prisma/adapter-pg';
 import { expect } from 'vitest';
 import { toJsonb } from '../../../lambda/postgres/jsonb.ts';
-import { fromPrisma, postgres } from '../../../lambda/postgres.ts';
+import { afterCommit, fromPrisma, postgres } from '../../../lambda/postgres.ts';
 import { CREATE_PAYLOADS } from '../cases/payloads.ts';
-import { describeConformance } from '../support/conformance.ts';
+import { describeConformance, useServers } from '../support/conformance.ts';
+import { describeHandlerMeaning } from '../support/handler-meaning.ts';
 import type { Library } from '../support/libraries.ts';
 import { type Prisma, PrismaClient } from './generated/client.ts';
 
@@ -20,7 +21,23 @@ const PRISMA: Library<Prisma.TransactionClient> = {
   raw: (tx, statement) => tx.$executeRawUnsafe(statement),
 };
 
+describeHandlerMeaning(useServers(), PRISMA);
+
 describeConformance(PRISMA, {
+  async 'drops the afterCommit function of a nested transaction that rolls back'(f) {
+    const seen: string[] = [];
+    const nested = f.db.handler(async (_event, work) => {
+      const tx = work.tx as PrismaClient;
+      const note = (name: string) => afterCommit(() => seen.push(name));
+      await tx.$transaction(() => note('kept'));
+      await tx.$transaction(() => note('dropped').then(() => Promise.reject(new Error('no')))).catch(() => {});
+    });
+
+    await f.send(nested);
+
+    expect(seen).toEqual(['kept']);
+  },
+
   async 'never rounds a toJsonb value in a raw query'(f) {
     await f.sql(CREATE_PAYLOADS);
     const body = toJsonb({ id: 820982911946154508n });
