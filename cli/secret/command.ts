@@ -1,10 +1,12 @@
 import { type Command, Option } from 'commander';
+import { forwardingOf } from '../../lambda/authoring/forwarding.ts';
 import { describePossibleMistake } from '../../lambda/core/pasted-value.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import { type Context, EXIT, type ExitCode, type Terminal } from '../context.ts';
+import { applicationSources } from '../deployed-sources.ts';
 import { withPlaceOptions } from '../options.ts';
 import { plural } from '../printable.ts';
 import { addSecret, dropSecret, readSecrets, type SecretChange, setSecret, withoutSecret } from './change-secrets.ts';
@@ -53,7 +55,7 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
         const format = await secretFormatOf(source, findSource).catch(async (error: unknown) => {
           // The secrets of a removed source can still be shown and dropped.
           if ((name === 'show' || name === 'drop') && (await readSecrets(store, source)).length > 0) return undefined;
-          throw error;
+          throw (await forwardingSecretError(source, context)) ?? error;
         });
         const request = { ...options, store, source, format, terminal: context.terminal };
         report(request, await act(request));
@@ -79,6 +81,18 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
     secrets: await readSecrets(store, source),
     warning: undefined,
   }));
+}
+
+/** Explains where a secret of `forward` is stored, if `name` is the key of one. */
+async function forwardingSecretError(name: string, context: Context): Promise<UserError | undefined> {
+  const sources = [...((await applicationSources(context))?.values() ?? [])];
+  const keys = sources.flatMap(({ rules }) =>
+    [...rules.values()].flatMap(({ handle }) => forwardingOf(handle)?.secrets ?? []),
+  );
+  if (!keys.includes(name)) return undefined;
+  return new UserError(
+    `${name} is a key of the construct's secrets prop, not a source. For the emulator, put {"${name}": "…"} in .oncehook/secrets.json and restart it. On AWS, edit that secret in Secrets Manager.`,
+  );
 }
 
 const VERBATIM = 'keep quotes and spaces, and accept a short or unusual secret';

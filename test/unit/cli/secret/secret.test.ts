@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Deployment } from '../../../../cli/aws/deployment.ts';
 import { decodeLocalState } from '../../../../cli/local-state.ts';
 import { MAX_VALUE_BYTES } from '../../../../cli/secret/secret-lists.ts';
+import { defineSources, forward, stripe } from '../../../../lambda/oncehook.ts';
 import { aSecretStore } from '../a-secret-store.ts';
 import { anOperator } from '../an-operator.ts';
 
@@ -124,6 +125,18 @@ describe('a new secret', () => {
 
     expect({ code, value: store.value }).toEqual({ code: 1, value: BOTH });
     expect(noted[0]).toMatch(/^oncehook: github already has 2 secrets\. Remove the previous one/);
+  });
+
+  it("for forward's secret says where that is stored", async () => {
+    const on = { '*': forward('https://app.example.com/hook', { secret: 'app' }) };
+    const operator = anOperator({
+      readLocalState: () => STATE,
+      openDeployment: deploymentWith(aSecretStore()),
+      loadSources: async () => defineSources({ stripe: { provider: stripe(), on } }),
+    });
+
+    expect(await operator.run('secret', 'set', 'app')).toBe(1);
+    expect(operator.noted.at(-1)).toMatch(/app is a key .*\.oncehook\/secrets\.json.*Secrets Manager/);
   });
 
   it('for a source that is not declared is refused', async () => {
