@@ -1,7 +1,7 @@
 /** Wildcard keys in a source's `on`: `*`, or a prefix that ends in a separator followed by `*`. */
 
 /** Whether the key is a well-formed wildcard. */
-export const isWildcard = (key: string): boolean => /^(?:[^*]+[./:_ -])?\*$/.test(key);
+export const isWildcard = (key: string): boolean => /^(?:[^*]+[./:_ [-])?\*$/.test(key);
 
 /** Whether a key, exact or wildcard, matches an event type. */
 export const matchesType = (key: string, type: string): boolean =>

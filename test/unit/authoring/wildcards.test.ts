@@ -33,6 +33,13 @@ describe('wildcard keys', () => {
     expect(route(shopify(), ['orders/*'], 'order_transactions/create')).toBe('ignored');
   });
 
+  it("accept the bracket of Stripe's account events as a separator", () => {
+    const type = 'v2.core.account[requirements].updated';
+
+    expect(route(stripe(), ['v2.core.account[*'], type)).toBe('v2.core.account[*');
+    expect(route(stripe(), ['v2.core.account[*'], 'v2.core.account_link.returned')).toBe('ignored');
+  });
+
   it('never match an event whose other form has an exact rule', () => {
     expect(route(stripe(), ['*', 'v1.*', 'invoice.paid'], 'v1.invoice.paid')).toBe('parked');
     expect(route(stripe(), ['invoice.*', 'v1.invoice.paid'], 'invoice.paid')).toBe('parked');
