@@ -13,7 +13,7 @@ import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
  *   text. Like the SDK, the preset accepts both.
  * - Event ID: `webhook-id`.
  * - Fields are in snake case, as sent. The verifier of SDK 0.x converted them to camel case.
- * - Timeout 10 s, and 10 retries with backoff, assumed to end within 3 days (unconfirmed).
+ * - Timeout 10 s, and 10 attempts within about an hour. Polar disables an endpoint after 10 failed events in a row.
  *
  * @see https://github.com/polarsource/polar/pull/14117
  */
@@ -33,7 +33,7 @@ export function polar<Event extends { readonly type: string } = never>(
       'customer_id customer.external_id external_customer_id external_id id subscription_id order_id checkout_id',
     ),
     deadlineSeconds: 10,
-    retryHorizonHours: 72,
+    retryHorizonHours: 2,
     redelivers: true,
   });
 }

@@ -9,7 +9,7 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
  *   protect the body, and RevenueCat's optional HMAC signature is not checked.
  * - Event ID: `event.id`. Type: `event.type`, such as `RENEWAL`. `TEST` is a control message.
  * - Sandbox purchases are accepted too: check the body's `event.environment`.
- * - Any status but 200 is retried 5 times within 155 minutes.
+ * - Timeout 60 s. Any status but 200 is retried 5 times within 155 minutes.
  *
  * @see https://docs.revenuecat.com/docs/webhooks
  */
@@ -28,6 +28,7 @@ export function revenueCat(options: NoOptions = {}): ProviderPreset {
       'app_user_id original_app_user_id transferred_to.* transferred_from.* aliases.*',
       'original_transaction_id transaction_id',
     ),
+    deadlineSeconds: 60,
     retryHorizonHours: 3,
     redelivers: true,
   });

@@ -32,9 +32,11 @@ interface Recipe {
   readonly valid: () => Delivery;
   readonly event: object;
   readonly invalid: Readonly<Record<string, Delivery>>;
+  /** Authentic, but not meant for this application. */
+  readonly ignored?: Readonly<Record<string, Delivery>>;
 }
 
-function testRecipe({ load, secret, valid, event, invalid }: Recipe): void {
+function testRecipe({ load, secret, valid, event, invalid, ignored = {} }: Recipe): void {
   async function setUp() {
     const seen: object[] = [];
     const failOnce: Handler<unknown> = async (handled, work) => {
@@ -77,6 +79,14 @@ function testRecipe({ load, secret, valid, event, invalid }: Recipe): void {
 
     assert.deepEqual([during, await statusOf(valid())], [503, 200]);
   });
+
+  for (const [name, delivery] of Object.entries(ignored)) {
+    it(`acknowledges and ignores ${name}`, async () => {
+      const { statusOf, stage, queued, seen } = await setUp();
+
+      assert.deepEqual([await statusOf(delivery), seen, await stage.items('inbox'), queued()], [200, [], [], []]);
+    });
+  }
 
   for (const [name, delivery] of Object.entries(invalid)) {
     it(`rejects ${name}`, async () => {
@@ -156,10 +166,11 @@ describe('the Google Play recipe', () => {
       'an altered token': post(withClaims(token({ email: 'push@other.example' }), claims)),
       'another audience': post(token({ aud: 'https://other.example' })),
       'another service account': post(token({ email: 'push@other.example' })),
+      'another service account and package': post(token({ email: 'push@other.example' }), 'com.example.other'),
       'an unverified address': post(token({ email_verified: false })),
       'another issuer': post(token({ iss: 'https://other.example' })),
       'an expired token': post(token({ iat: iat - 7200, exp: iat - 3600 })),
-      'another package': post(token(), 'com.example.other'),
     },
+    ignored: { 'another package': post(token(), 'com.example.other') },
   });
 });
