@@ -1,6 +1,6 @@
 /** What `db.nodeRoute` does with the body parsers, error paths and return values of each framework. */
 import { once } from 'node:events';
-import { request } from 'node:http';
+import { type IncomingMessage, request, type ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import {
   BadRequestException,
@@ -16,9 +16,10 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { take } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 import { MAX_FORWARDED_BYTES } from '../../../lambda/postgres/route/body-limit.ts';
-import { nestInterceptor } from '../../../lambda/postgres.ts';
+import { afterCommit, nestInterceptor } from '../../../lambda/postgres.ts';
 import { BODY, summaryOf } from '../../postgres/ambient/forwarded.ts';
 import { useServers } from '../../postgres/support/conformance.ts';
+import { createGate } from '../../postgres/support/fixture.ts';
 import { aNodeApplication, deliver, headersFor, post } from './application.ts';
 import { listen, type PagesResponse, serveExpress, serveFastify, serveNest, servePages } from './frameworks.ts';
 
@@ -239,17 +240,20 @@ describe('node:http', () => {
   it('stops reading a body that is larger than forward can send', async () => {
     const { wrap } = await aNodeApplication(servers());
     const wrapped = wrap((_req: unknown, _res: unknown) => {});
-    const result = Promise.withResolvers<[number, number]>();
+    const result = Promise.withResolvers<[number, unknown, number]>();
     const url = await listen(
-      (req, res) => void wrapped(req, res).then(() => result.resolve([res.statusCode, req.readableLength])),
+      (req, res) =>
+        void wrapped(req, res).then(() =>
+          result.resolve([res.statusCode, res.getHeader('connection'), req.readableLength]),
+        ),
     );
     const megabyte = Buffer.alloc(1024 * 1024);
 
     const sent = request(url, { method: 'POST', headers: headersFor(BODY) }).on('error', () => {});
     Readable.from(Array.from({ length: 300 }, () => megabyte)).pipe(sent);
 
-    const [status, bufferedBytes] = await result.promise;
-    expect(status).toBe(401);
+    const [status, connection, bufferedBytes] = await result.promise;
+    expect([status, connection]).toEqual([401, 'close']);
     expect(bufferedBytes).toBeLessThan(MAX_FORWARDED_BYTES + megabyte.length);
   });
 
@@ -267,6 +271,64 @@ describe('node:http', () => {
     await once(sent, 'error');
 
     expect([await done.promise, await records()]).toEqual([401, []]);
+  });
+
+  it('rolls back at once if the client disconnects before the handler can read the body', async () => {
+    const { wrap, pool, logs } = await aNodeApplication(servers());
+    const wrapped = wrap((req: IncomingMessage, res: ServerResponse) => void req.resume().on('end', () => res.end()));
+    const done = Promise.withResolvers<number>();
+    const url = await listen((req, res) => {
+      pool.once('acquire', () => req.destroy());
+      void wrapped(req, res).then(() => done.resolve(res.statusCode), done.reject);
+    });
+
+    await post(url).catch(() => {});
+
+    expect([await done.promise, logs]).toEqual([500, [expect.stringContaining('connection closed')]]);
+  });
+
+  it("runs req.on('end') in the transaction although the end of the stream arrives from outside it", async () => {
+    const { wrap, create, ids } = await aNodeApplication(servers());
+    const gate = createGate();
+    const wrapped = wrap((req: IncomingMessage, res: ServerResponse) => {
+      req.on('end', () => create('a').then(() => res.writeHead(500).end()));
+      return gate.pass();
+    });
+    const url = await listen(async (req, res) => {
+      void wrapped(req, res);
+      await gate.reached;
+      req.resume();
+      gate.open();
+    });
+
+    expect([await deliver(url), await ids()]).toEqual(['500 rolled-back', []]);
+  });
+
+  it('runs afterCommit before the response leaves, and sends warnings with it', async () => {
+    const { wrap, create, ids } = await aNodeApplication(servers());
+    let seen: unknown;
+    const wrapped = wrap(async (_req: IncomingMessage, res: ServerResponse) => {
+      res.writeHead(202).end();
+      await afterCommit(async () => {
+        seen = [await ids(), res.socket?.bytesWritten];
+      });
+      await create('a');
+    });
+
+    const response = await post(await listen((req, res) => void wrapped(req, res)));
+
+    expect([summaryOf(response), seen]).toEqual(['202 applied', [['a'], 0]]);
+    expect([...response.headers.values()]).toContainEqual(expect.stringContaining('early-response'));
+  });
+
+  it.each([
+    ['an object', { 'x-tag': ['a', 'b'] }],
+    ['a flat list', ['x-tag', 'a', 'x-tag', 'b']],
+  ])('keeps headers that writeHead gets as %s', async (_what, headers) => {
+    const { wrap } = await aNodeApplication(servers());
+    const wrapped = wrap((_req: IncomingMessage, res: ServerResponse) => res.writeHead(200, 'OK', headers).end());
+
+    expect((await post(await listen((req, res) => void wrapped(req, res)))).headers.get('x-tag')).toBe('a, b');
   });
 
   it('names db.route when it is called with a Fetch API request', async () => {

@@ -63,10 +63,13 @@ export async function serveNest(wrap: Wrap, controller: new () => object, bodyPa
   @Module({ controllers: [controller] })
   class AppModule {}
   const app = await NestFactory.create(AppModule, { logger: false, rawBody: true, bodyParser });
-  app.use(
-    '/webhook',
-    wrap((_req: Request, _res: Response, next: NextFunction) => next()),
-  );
+  app
+    .getHttpAdapter()
+    .getInstance()
+    .post(
+      '/webhook',
+      wrap((_req: Request, _res: Response, next: NextFunction) => next()),
+    );
   app.useGlobalInterceptors(nestInterceptor);
   app.useGlobalFilters({
     catch: (_error: unknown, host: ArgumentsHost) => host.switchToHttp().getResponse().status(200).json({ ok: false }),

@@ -29,7 +29,7 @@ interface Observable {
  * has finished, and rolls back if the controller throws, whatever an exception filter sends. Other requests are unaffected.
  *
  * @example
- * app.use('/api/stripe', db.nodeRoute((_req, _res, next) => next(), { secret }));
+ * app.getHttpAdapter().getInstance().post('/api/stripe', db.nodeRoute((_req, _res, next) => next(), { secret }));
  * app.useGlobalInterceptors(nestInterceptor);
  */
 export const nestInterceptor: {
