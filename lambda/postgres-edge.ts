@@ -7,7 +7,7 @@ import type { PostgresWithRoutes } from './postgres/define.ts';
 import type { Database } from './postgres/transaction/database.ts';
 
 export { toJsonb } from './postgres/jsonb.ts';
-export { nestInterceptor } from './postgres/route/node/nest-interceptor.ts';
+export { nestInterceptor } from './postgres/route/nest-interceptor.ts';
 export { schemaSql } from './postgres/transaction/schema.ts';
 
 async function refuse(): Promise<never> {

@@ -8,7 +8,7 @@ export { ambient } from './postgres/ambient/ambient.ts';
 export { type Postgres, type PostgresOptions, type PostgresWithRoutes, postgres } from './postgres/define.ts';
 export type { PrepareWork, SqlConsumerWork, SqlPhases, SqlWork } from './postgres/handler/types.ts';
 export { toJsonb } from './postgres/jsonb.ts';
-export { nestInterceptor } from './postgres/route/node/nest-interceptor.ts';
+export { nestInterceptor } from './postgres/route/nest-interceptor.ts';
 export type { RouteOptions } from './postgres/route/options.ts';
 export { afterCommit } from './postgres/transaction/after-commit.ts';
 export type { Database, SqlQuery, SqlRow, TransactionOptions } from './postgres/transaction/database.ts';

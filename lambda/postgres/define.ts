@@ -10,7 +10,7 @@ import { createPostgresStore } from './handler/postgres-store.ts';
 import { createPrune } from './handler/prune.ts';
 import type { Phases } from './handler/run-handler.ts';
 import type { SqlConsumerWork, SqlPhases, SqlWork } from './handler/types.ts';
-import { createNodeRoute } from './route/node/node-route.ts';
+import { createNodeRoute } from './route/node-route.ts';
 import type { RouteOptions } from './route/options.ts';
 import { createRoute } from './route/route.ts';
 import { createConnection } from './transaction/connection.ts';

@@ -1,6 +1,6 @@
 import { type ForwardedAttempt, signForwardHeader } from '../../../lambda/core/forward/forward-header.ts';
 import { days, epochMs, toEpochSeconds } from '../../../lambda/core/time.ts';
-import { createNodeRoute } from '../../../lambda/postgres/route/node/node-route.ts';
+import { createNodeRoute } from '../../../lambda/postgres/route/node-route.ts';
 import type { RouteOptions } from '../../../lambda/postgres.ts';
 import { anApplication } from '../../postgres/ambient/application.ts';
 import { PG } from '../../postgres/ambient/clients.ts';

@@ -1,7 +1,7 @@
 /** Gets the original bytes of a Node.js request for verification, and leaves them for the handler. */
 import { AsyncResource } from 'node:async_hooks';
 import type { IncomingMessage } from 'node:http';
-import { MAX_FORWARDED_BYTES } from '../body-limit.ts';
+import { MAX_FORWARDED_BYTES } from './body-limit.ts';
 
 /** Where body parsers leave their results. In Fastify this is its own request object, not the stream. */
 export interface ParsedRequest {

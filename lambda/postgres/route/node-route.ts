@@ -4,15 +4,15 @@
  * Such a handler has no single result. It may respond and keep working, or return and respond later. So the transaction
  * commits only when the response has ended and the handler's promise has resolved, and rolls back at the first error.
  */
-import { deferred } from '../../../core/deferred.ts';
-import { UserError } from '../../../core/user-error.ts';
-import type { RouteDeps } from '../apply-once.ts';
-import { type RouteOptions, readRouteOptions } from '../options.ts';
-import { createProtocol } from '../protocol.ts';
-import { type Invocation, invocationOf } from './conventions.ts';
+import { deferred } from '../../core/deferred.ts';
+import { UserError } from '../../core/user-error.ts';
+import type { RouteDeps } from './apply-once.ts';
 import { type HeldResponse, holdResponse, sendResponse } from './held-response.ts';
 import { onControllerStart } from './nest-interceptor.ts';
-import { bodyOf } from './request-body.ts';
+import { bodyOf } from './node-body.ts';
+import { type Invocation, invocationOf } from './node-conventions.ts';
+import { type RouteOptions, readRouteOptions } from './options.ts';
+import { createProtocol } from './protocol.ts';
 
 const NO_RESPONSE =
   'Oncehook db.nodeRoute: The handler returned without ending its response, so the transaction stayed open until the deadline and was rolled back. Send a response on every path, also for event types that the handler ignores.';

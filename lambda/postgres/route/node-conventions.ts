@@ -1,6 +1,6 @@
 /** How each family of frameworks calls a handler, and how the handler reports its result or an error. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { UserError } from '../../../core/user-error.ts';
+import { UserError } from '../../core/user-error.ts';
 
 /** A handler with its `this` already bound. */
 type Handler = (...args: unknown[]) => unknown;

@@ -3,7 +3,7 @@
  * into a 2xx. An interceptor sees both, but runs after the guards, where a signature check would reject every probe.
  * So `db.nodeRoute` runs as middleware, and this interceptor reports the controller's progress to it.
  */
-import { deferred } from '../../../core/deferred.ts';
+import { deferred } from '../../core/deferred.ts';
 
 /** Global, because an application can load both packages that contain this module. */
 const TRACK = Symbol.for('oncehook.trackController');

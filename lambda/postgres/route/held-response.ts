@@ -6,7 +6,7 @@
  */
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import timers from 'node:timers';
-import { deferred } from '../../../core/deferred.ts';
+import { deferred } from '../../core/deferred.ts';
 
 // Captured at import, before a user's test can install fake timers.
 const { setImmediate: nextTurn } = timers;
