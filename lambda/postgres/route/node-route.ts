@@ -26,7 +26,7 @@ export function createNodeRoute<This, Args extends unknown[]>(
   if (typeof handler !== 'function') {
     throw new UserError('db.nodeRoute() takes a function: db.nodeRoute(handler, { secret })');
   }
-  const protocol = createProtocol(deps, readRouteOptions(options));
+  const protocol = createProtocol(deps, readRouteOptions(options, 'db.nodeRoute'));
 
   return async function (...args) {
     const invocation = invocationOf((...given) => Reflect.apply(handler, this, given), args);

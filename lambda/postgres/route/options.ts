@@ -1,7 +1,7 @@
 import { type OptionRule, oneOf, readOptions, wholeNumber, withDefault } from '../../core/options.ts';
 import { UserError } from '../../core/user-error.ts';
 
-/** Options of `db.route`. */
+/** Options of `db.route` and `db.nodeRoute`. */
 export interface RouteOptions {
   /**
    * The value of the secret that `forward` signs with, or several during a rotation. If none is set, requests fail but
@@ -33,7 +33,7 @@ export interface RouteSettings {
 const DEFAULT_CONCURRENCY = 4;
 
 /** @throws UserError that lists the invalid options. */
-export function readRouteOptions(options: unknown = {}): RouteSettings {
+export function readRouteOptions(options: unknown = {}, wrapper = 'db.route'): RouteSettings {
   const secret: OptionRule<readonly string[]> = {
     what: 'a string or a list of strings',
     isPrivate: true,
@@ -49,5 +49,7 @@ export function readRouteOptions(options: unknown = {}): RouteSettings {
   });
   if (values !== undefined) return values;
   // The hint about `oncehook secret set` is for code that runs in Lambda.
-  throw new UserError(problems.map((problem) => `db.route() ${problem.replace(/ Secrets are set.*/, '')}`).join('\n'));
+  throw new UserError(
+    problems.map((problem) => `${wrapper}() ${problem.replace(/ Secrets are set.*/, '')}`).join('\n'),
+  );
 }

@@ -32,19 +32,35 @@ const REQUESTS_PER_PRUNE = 10;
 /** Outlasts a burst of ordinary routes, and stays well within the time limits of serverless hosts. */
 const MAX_SLOT_WAIT = seconds(3);
 
+/** Scanners reach every public URL, so their requests must not fill the log. */
+const DIRECT_REQUEST_LOG_INTERVAL = seconds(60);
+
+const DIRECT_REQUEST_REJECTED =
+  "Oncehook db.route: a request without a forwarding header got 401. If this handler also serves other paths, wrap only the webhook's path. If the provider still calls it directly, set allowDirect.";
+
 /** Creates the protocol for one wrapped route. */
 export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteProtocol {
   const { secret, allowDirect, maxConcurrency } = settings;
   const { log, clock } = deps;
   let transactions = 0;
   const startReport = createReporter(log);
+  let lastLoggedAt = Number.NEGATIVE_INFINITY;
+  const logRejectedDirectRequest = (): void => {
+    if (clock.now() - lastLoggedAt < DIRECT_REQUEST_LOG_INTERVAL) return;
+    lastLoggedAt = clock.now();
+    log.warn(DIRECT_REQUEST_REJECTED);
+  };
 
   return async (call) => {
     if (secret.length === 0) return misconfigured(log, 'no-secret');
     const verdict = await verifyForwardHeader(call, secret, clock.now());
     if (verdict.kind === 'rejected') {
       if (verdict.reason === 'altered' && call.isBodyConsumed) return misconfigured(log, 'body-consumed');
-      if (verdict.reason !== 'missing' || !allowDirect) return respond(verdict);
+      if (verdict.reason !== 'missing') return respond(verdict);
+      if (!allowDirect) {
+        logRejectedDirectRequest();
+        return respond(verdict);
+      }
       log.warn(
         'Oncehook db.route: a direct request is running without deduplication. Remove allowDirect after the cutover.',
       );

@@ -5,6 +5,7 @@ import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 import { CLOCK_SKEW, FORWARD_HEADER } from '../../../lambda/core/forward/forward-header.ts';
 import { days, epochMs, toEpochSeconds } from '../../../lambda/core/time.ts';
+import { MAX_FORWARDED_BYTES } from '../../../lambda/postgres/route/body-limit.ts';
 import { createRoute } from '../../../lambda/postgres/route/route.ts';
 import type { RouteOptions } from '../../../lambda/postgres.ts';
 import { useServers } from '../support/conformance.ts';
@@ -63,6 +64,36 @@ describe('authentication', () => {
 
   it('rejects a direct request by default', async () => {
     expect(await (await aRoute()).send(aDirectRequest())).toBe('401 rejected missing');
+  });
+
+  it('logs rejected direct requests once a minute, because they reveal a wrapped catch-all route', async () => {
+    const route = await aRoute();
+    const logCounts: number[] = [];
+
+    for (const elapsedMs of [0, 59_999, 1]) {
+      route.time.now += elapsedMs;
+      await route.send(aDirectRequest());
+      logCounts.push(route.logs.length);
+    }
+
+    expect(logCounts).toEqual([1, 1, 2]);
+    expect(route.logs[0]).toContain("wrap only the webhook's path");
+  });
+
+  it('stops reading a body that is larger than forward can send', async () => {
+    const megabyte = new Uint8Array(1024 * 1024);
+    let sentBytes = 0;
+    const body = new ReadableStream({
+      pull(controller) {
+        sentBytes += megabyte.length;
+        if (sentBytes < 300 * megabyte.length) controller.enqueue(megabyte);
+        else controller.close();
+      },
+    });
+    const request = new Request(aForwardedRequest(), { method: 'POST', body, duplex: 'half' });
+
+    expect(await (await aRoute()).send(request)).toBe('401 rejected altered');
+    expect(sentBytes).toBeLessThan(MAX_FORWARDED_BYTES + 4 * megabyte.length);
   });
 
   it('passes a direct request with a warning and no record under allowDirect', async () => {
