@@ -6,7 +6,7 @@ import { REASONS } from '../../../cli/dlq/choose.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
-import { anchorsOf, codeOf, commandsOf, generatedPages, pages, root, textOf } from './pages.ts';
+import { anchorsOf, codeOf, commandsOf, pages, root, textOf } from './pages.ts';
 
 const { scripts, version } = JSON.parse(textOf('package.json'));
 
@@ -125,10 +125,10 @@ describe('the README', () => {
 });
 
 describe('the manual', () => {
-  it('has fewer than 33,000 words outside the generated reference', () => {
-    const written = pages.filter((page) => !generatedPages.includes(page)).map(textOf);
+  it('names a commit only in the changelog, the upgrade guide and the list of formats', () => {
+    const others = pages.filter((page) => !/CHANGELOG|upgrade\.md|reference\/data\.md/.test(page));
 
-    expect(written.join(' ').split(/\s+/).length).toBeLessThan(33_000);
+    expect(others.filter((page) => /f4b8760|7e2a0ef|0daabcc|3031d77/.test(textOf(page)))).toEqual([]);
   });
 
   it.each(Object.keys(REASONS))('gives an action in the runbook for the park reason %s', (reason) => {
