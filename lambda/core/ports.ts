@@ -28,7 +28,7 @@ export interface Chance {
 export interface Invocation {
   /** Set only by `testSchedules`, which holds or crashes an attempt at these points. */
   readonly checkpoint?: (
-    point: Checkpoint | 'settle',
+    point: Checkpoint | 'before-step' | 'settle',
     event: InboundEvent,
     details?: { readonly inTransaction?: boolean; readonly step?: string },
   ) => Promise<void>;

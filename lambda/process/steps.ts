@@ -86,6 +86,7 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
     const recorded = recorder.records.get(name);
     if (recorded !== undefined && recorded.unstorable === undefined) return recorded;
 
+    await deps.checkpoint?.('before-step', claim.event, { step: name });
     await requireCommittable(name, change);
     const key = stepKey(change, name, options.key ?? 'hash');
     const found = await options.alreadyDone?.(key);

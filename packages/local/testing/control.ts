@@ -40,10 +40,12 @@ export function createCrashPoint(interference: Interference | undefined): {
   return {
     crashed,
     async checkpoint(point, event, { inTransaction, step } = {}) {
-      if (!hasCrashed && (await interference?.at(point, event, step)) === 'crash') hasCrashed = true;
+      if (!hasCrashed && point !== 'before-step' && (await interference?.at(point, event, step)) === 'crash')
+        hasCrashed = true;
       if (!hasCrashed) return;
-      // A real crash closes the connection. Here the transaction is rolled back, and the attempt stops at `settle`.
-      if (inTransaction === true) throw new Error('simulated crash');
+      // A real crash closes connections and frees whatever the handler holds. Here an error unwinds the handler and rolls
+      // back its transaction. No further step starts, and the attempt stops before it commits or settles.
+      if (inTransaction === true || step !== undefined) throw new Error('simulated crash');
       resolve(undefined);
       await new Promise(() => {});
     },

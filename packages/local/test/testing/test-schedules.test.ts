@@ -104,6 +104,22 @@ describe.each(['inline', 'queued'] as const)('with %s events', (process) => {
     });
   });
 
+  it('unwinds a handler that crashes in a step, and starts no further step', async () => {
+    let [open, compensations] = [0, 0];
+    const handle = async (_event: unknown, work: Work) => {
+      open += 1;
+      try {
+        await work.step('call', async () => {});
+      } catch {
+        await work.step('compensate', async () => ++compensations);
+      } finally {
+        open -= 1;
+      }
+    };
+
+    await run({ handle }, { check: () => expect([open, compensations]).toEqual([0, 0]) });
+  });
+
   it('rejects steps that read a remote value and write it back', async () => {
     let remote = 0;
     const handle = async (_event: unknown, work: Work) => {
