@@ -115,7 +115,7 @@ it('retries the backlog after the fix, and parks a poison event apart from other
 it('shows events that wait during a pause, and the response and a duplicate after it', async () => {
   respond = healthy;
   const page = await open('overview');
-  await click(page, 'Pause');
+  await click(page, 'Pause worker');
   await page.getByLabel('Reason').fill('database migration');
   await click(page, 'Pause the worker');
   await expectText(page.getByRole('dialog')).toMatch(/^$|Paused\./);

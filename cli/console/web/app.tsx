@@ -91,7 +91,6 @@ export function App(): VNode {
         </nav>
       </header>
       <main ref={main} tabIndex={-1}>
-        {session !== undefined && <PauseBar session={session} offersPause={view === 'overview'} />}
         {session === undefined ? (
           <Loaded resource={resource}>{() => null}</Loaded>
         ) : current === undefined ? (
@@ -99,7 +98,9 @@ export function App(): VNode {
             <a href={href('overview')}>Go to the overview</a>
           </Empty>
         ) : (
-          <current.Component session={session} query={query} />
+          <PauseBar session={session}>
+            {(control) => <current.Component session={session} query={query} pauseControl={control} />}
+          </PauseBar>
         )}
       </main>
     </>

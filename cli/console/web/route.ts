@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { EventKey, Session } from '../api.ts';
 import { type Query, withQuery } from './request.ts';
@@ -5,6 +6,8 @@ import { type Query, withQuery } from './request.ts';
 export interface ViewProps {
   readonly session: Session;
   readonly query: Query;
+  /** For a view that offers to pause the worker. */
+  readonly pauseControl?: ComponentChildren;
 }
 
 export const href = (view: string, query: Query = {}): string => withQuery(`#/${view}`, query);

@@ -15,7 +15,7 @@ const TEXTS = {
     verb: 'Retry',
     done: 'Queued',
     effect:
-      'Each event gets one extra attempt if it is still waiting. The attempt is not counted, and cannot apply an event twice.',
+      'Each event gets one extra attempt if it is still waiting. The attempt is not counted, and never repeats a processed event.',
   },
   park: {
     verb: 'Park',

@@ -1,4 +1,4 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { PauseState, Session } from '../../api.ts';
 import { visible } from '../format.ts';
@@ -9,14 +9,14 @@ import { Time } from './values.tsx';
 /** Lambda's control plane allows few requests per second for the whole account. */
 const REFRESH_FACTOR = 3;
 
-/** Shows a pause on every page. With `offersPause`, a running worker gets a Pause button. */
-export function PauseBar({
-  session,
-  offersPause,
-}: {
+interface PauseProps {
   readonly session: Session;
-  readonly offersPause: boolean;
-}): VNode {
+  /** Renders the page. `control` is the Pause button of a running worker, or the reason why there is none. */
+  readonly children: (control: ComponentChildren) => ComponentChildren;
+}
+
+/** Shows a pause above every page. */
+export function PauseBar({ session, children }: PauseProps): VNode {
   const { data, error, reload } = useResource<PauseState>('api/pause', session.refreshMs * REFRESH_FACTOR);
   const [kind, setKind] = useState<'pause' | 'resume'>();
   const button = (label: string, opens: 'pause' | 'resume'): VNode => (
@@ -59,13 +59,13 @@ export function PauseBar({
           </span>
         </div>
       )}
-      {offersPause && data?.isPaused === false && note === undefined && (
-        <div class="spread">
-          <span class="muted">The worker is not paused.</span>
-          {button('Pause', 'pause')}
-        </div>
+      {children(
+        error === undefined ? (
+          data?.isPaused === false && note === undefined && button('Pause worker', 'pause')
+        ) : (
+          <span class="muted">Cannot check whether the worker is paused: {error}</span>
+        ),
       )}
-      {offersPause && error !== undefined && <p class="muted">Cannot check whether the worker is paused: {error}</p>}
       {kind !== undefined && <PauseDialog kind={kind} session={session} unheld={data?.unheld} onClose={close} />}
     </>
   );

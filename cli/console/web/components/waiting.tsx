@@ -19,8 +19,7 @@ export function Waiting({ refreshMs }: { readonly refreshMs: number }): VNode {
           queuedMessages !== null && queuedMessages > 0
             ? `The events queue holds about ${plural(queuedMessages, 'message')}. Without history, only failed events are counted by source.`
             : undefined;
-        if (total === 0 && !isCapped)
-          return <p class={queue === undefined ? 'notice good' : 'notice'}>{queue ?? 'No events are waiting.'}</p>;
+        if (total === 0 && !isCapped) return <p class="notice">{queue ?? 'No events are waiting.'}</p>;
         return (
           <Card title={`${isCapped ? 'At least ' : ''}${plural(total, 'event')} waiting`}>
             <ul class="list">

@@ -128,6 +128,8 @@ function EventLink({ inboxKey }: { readonly inboxKey: string }): VNode {
 
 function Facts({ event }: { readonly event: EventDetails }): VNode {
   const { source, eventId, tags, parkReason, processedAt, expiresAt } = event;
+  // An extra attempt or a wait has the next number in the timeline, but does not raise the count.
+  const hasUncounted = (event.timeline.findLast(({ attempt }) => attempt !== undefined)?.attempt ?? 0) > event.attempts;
   return (
     <Card title="Details">
       <dl class="facts">
@@ -145,7 +147,7 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
             <Tags tags={tags} />
           </Fact>
         )}
-        <Fact name="Attempts">{event.attempts}</Fact>
+        <Fact name="Attempts">{hasUncounted ? `${event.attempts} counted` : event.attempts}</Fact>
         {event.nextAttemptAt !== undefined && (
           <Fact name="Next attempt">
             <Time at={event.nextAttemptAt} />

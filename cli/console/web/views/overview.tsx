@@ -13,7 +13,7 @@ import { useResource } from '../use-resource.ts';
 /** CloudWatch has one data point per minute and bills for each read. */
 const CLOUDWATCH_REFRESH_MS = 60_000;
 
-export function Overview({ session, query }: ViewProps): VNode {
+export function Overview({ session, query, pauseControl }: ViewProps): VNode {
   const { period = session.isLocal ? '15m' : '24h' } = query;
   const refreshMs = session.isLocal ? session.refreshMs : CLOUDWATCH_REFRESH_MS;
   const traffic = useResource<Traffic>(withQuery('api/traffic', { period }), refreshMs);
@@ -31,7 +31,7 @@ export function Overview({ session, query }: ViewProps): VNode {
 
   return (
     <>
-      <PageHeading title="Overview" actions={periods}>
+      <PageHeading title="Overview" actions={[pauseControl, periods]}>
         {session.isLocal
           ? 'Traffic by source. The local emulator does not evaluate alarms.'
           : 'Traffic by source. CloudWatch metrics can lag by a few minutes.'}

@@ -83,7 +83,7 @@ function Group({
   return (
     <article class="card">
       <div class="card-head spread">
-        <div>
+        <div class="card-title">
           <h2>{visible(title)}</h2>
           <p class="muted">
             {plural(events.length, 'event')}
