@@ -53,7 +53,7 @@ it('is read-only on a stack, shows the inbox without history, and receives no qu
   await audit(page, 'read-only');
 
   expect(await page.getByRole('button', { name: 'Redrive' }).isDisabled()).toBe(true);
-  expect(operator.used.filter(({ action }) => !/:(BatchGet|Get|Describe|Query|Scan)/.test(action))).toEqual([]);
+  expect(operator.used.filter(({ action }) => !/:(BatchGet|Get|Describe|List|Query|Scan)/.test(action))).toEqual([]);
   expect(await stop()).toBe(0);
 });
 
