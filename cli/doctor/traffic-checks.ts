@@ -9,6 +9,10 @@ const OUTBOX_FUNCTIONS = 2;
 /** Lambda limits requests per second to ten times the concurrency quota. */
 const REQUESTS_PER_INSTANCE = 10;
 
+/** The instances that the advice leaves to the receive function, and the lowest limit that Lambda allows on a mapping. */
+const LEFT_FOR_RECEIVE = 2;
+const MIN_WORK_CONCURRENCY = 2;
+
 /** Backlogs must not use up the concurrency that the receive function needs. New accounts may have only 10. */
 export async function checkConcurrency(
   check: string,
@@ -30,10 +34,16 @@ export async function checkConcurrency(
     return [
       ok(check, `${detail}. The rest allows at most ${(quota - sum) * REQUESTS_PER_INSTANCE} deliveries a second.`),
     ];
+  const worker = limits.find(({ origin }) => origin === 'events queue')?.limit ?? 0;
+  const fitting = quota - (sum - worker) - LEFT_FOR_RECEIVE;
+  const lower =
+    fitting >= MIN_WORK_CONCURRENCY
+      ? `set workConcurrency to ${fitting} or less`
+      : 'lower workConcurrency and consumeConcurrency';
   return [
     warn(
       check,
-      `${detail}, so they can throttle incoming webhooks. Raise the quota, or lower workConcurrency and consumeConcurrency.`,
+      `${detail}, so they can throttle incoming webhooks. A slow handler or forwarding route is enough to cause this. Raise the quota, or ${lower}.`,
     ),
   ];
 }

@@ -154,4 +154,5 @@ await rm(folder, { recursive: true });
 execFileSync(process.execPath, [join(import.meta.dirname, 'route.ts')], { stdio: 'inherit' });
 execFileSync(process.execPath, [join(import.meta.dirname, 'probes.ts')], { stdio: 'inherit' });
 await import('./history/main.ts');
+await import('./history/retry.ts');
 await import('./sizes.ts');

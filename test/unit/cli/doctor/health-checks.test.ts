@@ -49,6 +49,26 @@ it.each([
   expect(await findingOf(h, 'Lambda concurrency')).toMatchObject({ verdict, detail: expect.stringContaining(text) });
 });
 
+it('names a workConcurrency that fits the forwarding template into a quota of 10, and then passes', async () => {
+  const h = await aHistory();
+  const limited = (MaximumConcurrency: number) => [{ ...ENABLED, ScalingConfig: { MaximumConcurrency } }];
+  const findingWith = (workers: number) => {
+    h.inspection.mappings = async () => ({
+      'events queue': limited(workers),
+      'history queue': limited(2),
+      'outbox queue': [],
+    });
+    return findingOf(h, 'Lambda concurrency');
+  };
+  h.inspection.unreservedConcurrency = async () => 10;
+
+  expect(await findingWith(50)).toMatchObject({
+    verdict: 'warn',
+    detail: expect.stringContaining('set workConcurrency to 4 or less'),
+  });
+  expect(await findingWith(4)).toMatchObject({ verdict: 'ok' });
+});
+
 it.each(['--no-probes', '--probe shop --probe-type paid'])('rejects --deep with %s', async (flags) => {
   expect(await (await aHistory()).run(`doctor --deep ${flags}`)).toMatchObject({
     code: 1,
