@@ -3,9 +3,11 @@ import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { parse } from 'valibot';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { REDRIVE } from '../../../cli/console/server/input.ts';
+import type { DeadLetter } from '../../../cli/dlq/read-dead-letter.ts';
+import { wasParkedBefore } from '../../../cli/dlq/recently-parked.ts';
 import { redriveEvents } from '../../../cli/events/resolve-parked.ts';
 import { buildTakeOver } from '../../../lambda/adapters/dynamodb/build-inbox-writes.ts';
-import { hours, seconds } from '../../../lambda/core/time.ts';
+import { epochMs, hours, seconds } from '../../../lambda/core/time.ts';
 import { forward } from '../../../lambda/entry/forward.ts';
 import { defineSources, hmac } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
@@ -282,4 +284,16 @@ describe('an event that was never sent', () => {
 
     expect([h.sent(), h.parked()]).toEqual([1, []]);
   });
+});
+
+it.each([
+  [999, true],
+  [1000, false],
+])("a redrive that began at 1000 by SQS's clock deletes a duplicate parked at %i: %s", (sentAt, isDeleted) => {
+  const deadLetter = (message: object): DeadLetter => Object({ message });
+  const startedOnFastClock = epochMs(1000 + seconds(900));
+
+  expect(wasParkedBefore(deadLetter({ sentAt }), deadLetter({ firstReceivedAt: 1000 }), startedOnFastClock)).toBe(
+    isDeleted,
+  );
 });

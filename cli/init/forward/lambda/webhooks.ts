@@ -12,7 +12,10 @@ const EXACTLY_ONCE = false;
 
 const stage = process.env['STAGE'] === 'live' ? 'live' : 'test';
 
-/** Sends every Stripe event to `url`, signed with the `app` secret. Failed requests are retried for 20 hours. */
+/**
+ * Sends every Stripe event to `url`, signed with the `app` secret. Failed requests are retried for 20 hours. If the
+ * route rejects types that it does not handle, list its types instead of '*'.
+ */
 export const forwardTo = (url: string, exactlyOnce = false): Sources =>
   defineSources({
     stripe: { provider: stripe({ mode: stage }), on: { '*': forward(url, { secret: 'app', exactlyOnce }) } },
