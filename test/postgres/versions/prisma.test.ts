@@ -1,8 +1,9 @@
-/** SQL handlers on the default engine of Prisma 5 and 6, which `test/support/prisma-engine.cjs` runs as WebAssembly. */
+/** SQL handlers and routes on the default engine of Prisma 5 and 6, which `test/support/prisma-engine.cjs` runs as WebAssembly. */
 import { describe, expect, it } from 'vitest';
 import { sqlStateOf, toUnavailable } from '../../../lambda/postgres/transaction/errors.ts';
 import * as entry from '../../../lambda/postgres.ts';
 import { anApplication, caught } from '../ambient/application.ts';
+import { describeMeaning, describePrismaMeaning } from '../ambient/meaning.ts';
 import { COMMIT_CASES } from '../cases/commit.ts';
 import { CONNECTION_CASES } from '../cases/connections.ts';
 import { FAILURE_CASES } from '../cases/failures.ts';
@@ -103,6 +104,9 @@ describe.each([
     expect(errors.map(sqlStateOf)).toEqual(['', '']);
   });
 });
+
+describeMeaning(servers, PRISMA_5);
+for (const build of [PRISMA_5, PRISMA_6]) describePrismaMeaning(servers, build);
 
 // Only the native engine connects by itself, so these errors are built from Prisma's error reference.
 it.each([
