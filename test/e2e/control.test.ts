@@ -1,0 +1,133 @@
+/** `pause`, `resume`, `events retry` and `events park` against the emulator, with the stack's own policies. */
+import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { Stripe } from 'stripe';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { openDeployment } from '../../cli/aws/deployment.ts';
+import { clientConfig } from '../../cli/aws/place.ts';
+import { readStack } from '../../cli/aws/stack.ts';
+import { systemClock } from '../../lambda/adapters/system.ts';
+import type { LocalAws } from '../../packages/local/local-aws.ts';
+import type { Principal } from '../../packages/local/principal.ts';
+import { placeOf } from '../support/deep-doctor.ts';
+import { startRoute } from '../support/route-server.ts';
+import { startTestAws } from '../support/start-test-aws.ts';
+import { anOperator } from '../unit/cli/an-operator.ts';
+
+const POLLING = { timeout: 60_000, interval: 100 };
+
+const ROOT = resolve(import.meta.dirname, '../..');
+
+const project = (url: string) => ({
+  'cdk.json': '{ "app": "node app.mjs" }',
+  'app.mjs': `
+    import { App, Stack } from 'aws-cdk-lib';
+    import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
+    import { Oncehook } from ${JSON.stringify(join(ROOT, 'lib/oncehook.ts'))};
+    const stack = new Stack(new App(), 'Shop');
+    new Oncehook(stack, 'Webhooks', { entry: 'webhooks.ts', secrets: { app: new Secret(stack, 'App') }, history: true });`,
+  'webhooks.ts': `
+    import { defineSources, forward, stripe } from 'oncehook';
+    export const sources = defineSources({ stripe: { provider: stripe(), on: { '*': forward('${url}', { secret: 'app' }) } } });`,
+});
+
+let aws: LocalAws;
+let operator: Principal;
+let withPayloads: Principal;
+let status = 200;
+let hold: Promise<void> | undefined;
+const received: string[] = [];
+const applied: string[] = [];
+const cleanups: (() => Promise<unknown>)[] = [];
+
+beforeAll(async () => {
+  const route = await startRoute(async (response, _count, { body }) => {
+    const { id } = JSON.parse(body.toString());
+    received.push(id);
+    await hold;
+    if (status === 200) applied.push(id);
+    response.writeHead(status, { 'retry-after': '3600' }).end();
+  });
+  cleanups.push(route.close);
+  const directory = await mkdtemp(join(tmpdir(), 'oncehook-control-'));
+  cleanups.push(() => rm(directory, { recursive: true }));
+  await symlink(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
+  for (const [name, text] of Object.entries(project(route.url))) await writeFile(join(directory, name), text);
+  aws = await startTestAws({ directory, secrets: { app: 'whsec_of-the-application' }, schedules: false });
+  cleanups.push(aws.stop);
+  const { outputs } = await readStack(clientConfig(placeOf(aws), 'cloudformation'), aws.stackName);
+  const arnOf = (output: string) => Object.entries(outputs).find(([id]) => id.endsWith(output))?.[1] ?? '';
+  const statements = (output: string) => [aws.managedPolicy(arnOf(output))['Statement']].flat();
+  const principal = (...outputs: readonly string[]) =>
+    aws.asPrincipal({ policy: { Version: '2012-10-17', Statement: outputs.flatMap(statements) } });
+  operator = await principal('OperatorPolicyArn');
+  withPayloads = await principal('OperatorPolicyArn', 'HistoryPayloadPolicyArn');
+});
+afterAll(async () => {
+  for (const cleanUp of cleanups.toReversed()) await cleanUp();
+});
+
+async function run(line: string, { endpoints, credentials }: Principal = operator) {
+  const cli = anOperator({
+    clock: systemClock,
+    openDeployment,
+    readLocalState: () => placeOf(aws, { endpoints, credentials }).state,
+  });
+  const code = await cli.run(...line.split(' '));
+  return { code, said: [...cli.noted, ...cli.printed].join('\n') };
+}
+
+async function deliver(id: string): Promise<number> {
+  const payload = JSON.stringify({ id, type: 'invoice.paid' });
+  const signature = Stripe.webhooks.generateTestHeaderString({ payload, secret: aws.secrets['stripe']?.[0] ?? '' });
+  return (
+    await fetch(aws.webhookUrl('stripe'), { method: 'POST', body: payload, headers: { 'stripe-signature': signature } })
+  ).status;
+}
+
+it('pause waits for the running attempt, holds acknowledged events, and resume applies each once', async () => {
+  const gate = Promise.withResolvers<void>();
+  hold = gate.promise;
+  await deliver('running');
+  await expect.poll(() => received, POLLING).toEqual(['running']);
+
+  const pausing = run('pause --reason migration --by ada').then((result) => ({ ...result, applied: [...applied] }));
+  await expect
+    .poll(async () => (await run('doctor --no-probes')).said, POLLING)
+    .toMatch(/paused by ada since .*\(migration\)/);
+  gate.resolve();
+  expect(await pausing).toMatchObject({ code: 0, applied: ['running'] });
+
+  expect([await deliver('a'), await deliver('b'), await deliver('a')]).toEqual([200, 200, 200]);
+  await expect
+    .poll(async () => (await run('events list --status queued')).said, POLLING)
+    .toMatch(/stripe a.*stripe b|stripe b.*stripe a/s);
+  await run('doctor --no-probes');
+  expect(received).toEqual(['running']);
+
+  expect((await run('resume')).code).toBe(0);
+  await expect.poll(() => applied.toSorted(), POLLING).toEqual(['a', 'b', 'running']);
+  expect(operator.denied).toEqual([]);
+});
+
+it('events retry needs only the operator policy, and events park also the payload policy', async () => {
+  status = 503;
+  applied.length = 0;
+  for (const id of ['good', 'poison']) await deliver(id);
+  await expect.poll(async () => (await run('events list --status failed')).said, POLLING).toMatch(/poison.*good/s);
+  status = 200;
+
+  expect(await run('events park stripe poison --yes')).toMatchObject({
+    code: 1,
+    said: expect.stringContaining('HistoryPayloadPolicyArn'),
+  });
+  expect((await run('events park stripe poison --yes', withPayloads)).code).toBe(0);
+  expect(await run('events retry --all --yes')).toMatchObject({
+    code: 0,
+    said: expect.stringContaining('1 event queued'),
+  });
+
+  await expect.poll(() => applied, POLLING).toEqual(['good']);
+  expect((await run('dlq list')).said).toMatch(/operator +stripe poison/);
+});
