@@ -74,7 +74,9 @@ async function startReceiver() {
 it("restores the handler's and the consumer's writes", async () => {
   const { stage, deliver } = await startReceiver();
   await deliver('evt_1PqZ');
+  expect(await sql(sampleWith('select key'))).toHaveLength(2);
   await resetDatabase(servers());
+  expect(await sql(sampleWith('select key'))).toEqual([]);
 
   for (const [, source, id] of sampleWith('--reason restore').matchAll(/(?:clear|replay) (\S+) '?([^' ]+)/g))
     await clearRow(stage, `${source}#${id}`);
