@@ -122,6 +122,25 @@ describe('with a test database', () => {
     },
   );
 
+  it('reports an ambient pool that only the test passes to an adapter', async () => {
+    const pool = ambient(aPool());
+    const db = postgres(() => fromPg(aPool()));
+    const handle = db.handler(async () => void (await pool.query(INSERT)));
+
+    expect(await lastOutcome(handle, { postgres: { db, database: fromPg(pool) } })).toMatchObject({
+      warnings: ['outside-query'],
+    });
+  });
+
+  it('accepts an ambient pool whose adapter was created at import', async () => {
+    const pool = ambient(aPool());
+    const adapter = fromPg(pool);
+    const db = postgres(() => adapter);
+    const handle = db.handler(async () => void (await pool.query(INSERT)));
+
+    expect(await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()) } })).not.toHaveProperty('warnings');
+  });
+
   it('reports the unwrapped pool', async () => {
     const pool = aPool();
     const shared = ambient(pool);
@@ -133,7 +152,25 @@ describe('with a test database', () => {
     });
   });
 
-  it('fails outsideTransaction at once on PGlite, where the other rules apply', async () => {
+  it('fails outsideTransaction at once on PGlite, even behind an adapter that hides it', async () => {
+    await using pglite = new PGlite();
+    const db = postgres(() => fromPg(aPool()));
+    const database: entry.Database<unknown> = {
+      transaction: (run) =>
+        pglite.transaction((tx) =>
+          run(tx, async (text, values = []) => (await tx.query<entry.SqlRow>(text, [...values])).rows),
+        ),
+    };
+
+    const outcome = await lastOutcome(
+      db.handler(() => outsideTransaction(() => {})),
+      { postgres: { db, database } },
+    );
+
+    expect(outcome?.error?.name).toBe('OutsideTransactionBlocked');
+  });
+
+  it('applies the other rules on PGlite', async () => {
     await using pglite = new PGlite();
     const db = postgres(() => fromPg(aPool()));
     let error: unknown;

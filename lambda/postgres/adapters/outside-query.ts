@@ -11,6 +11,9 @@ import { currentOutside, handlerScope, type Outside, type Scope } from '../trans
 import { OUTSIDE_QUERY_WARNING } from '../transaction/warnings.ts';
 import { intercept, isFirstWatch } from './intercept.ts';
 
+const NO_CONNECTION =
+  'outsideTransaction() got no connection. Each running event holds one, so the pool needs more connections than there are events at once.';
+
 /** A handler that runs no statement for this long is taken to be waiting for the held query. */
 const DEADLOCK_MS = 2000;
 
@@ -28,8 +31,9 @@ export function sendOutside(
   const scope = handlerScope();
   if (scope?.phase !== 'handler') return send();
   const outside = currentOutside();
-  if (outside !== undefined) return watchQuery(outside, send());
   const isShared = scope.clients.has(client);
+  if (outside !== undefined)
+    return isShared && isSingleConnection ? onDeadlock(outsideBlocked(NO_CONNECTION)) : watchQuery(outside, send());
   // A test database stands in for the client that the transaction would share.
   if (isShared || scope.effects?.isTest) scope.warn(OUTSIDE_QUERY_WARNING);
   if (!isShared || !isSingleConnection) return send();
@@ -60,9 +64,7 @@ export function connectOutside(outside: Outside, connecting: Promise<PooledClien
   let isOverdue = false;
   const timer = setTimeout(() => {
     isOverdue = true;
-    const error = outsideBlocked(
-      'outsideTransaction() waited two seconds for a connection. Each running event holds one, so the pool needs more connections than there are events at once.',
-    );
+    const error = outsideBlocked(NO_CONNECTION);
     outside.fail(error);
     connected.reject(error);
   }, OUTSIDE_WAIT_MS);

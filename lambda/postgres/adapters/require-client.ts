@@ -1,6 +1,6 @@
 /** The errors for clients that Oncehook does not support. They never quote the value, which may be a database URL. */
 import { UserError } from '../../core/user-error.ts';
-import { markAdapted } from '../transaction/ambient-registry.ts';
+import { markAdapted } from '../transaction/adapted-clients.ts';
 import { memberAt } from './intercept.ts';
 
 /** The error for a client of a database other than PostgreSQL. */

@@ -46,11 +46,14 @@ function contextFor(library: Library, client: object): Context | undefined {
   if (scope === undefined || currentOutside() !== undefined) return undefined;
   const context = storage().getStore();
   const transaction = context?.transaction.library === library.name ? context.transaction : undefined;
-  if (transaction?.client === client) return context;
-  const isReplaced = transaction?.isTestDatabase === true;
-  // A Drizzle database on an ambient pool leaves the decision to that pool.
-  const isOnAmbientPool = (pool: unknown) => registry().clients.get(Object(pool))?.wrapper === Object(pool);
-  const joins = isReplaced ? registry().adapted?.has(client) : isOnAmbientPool(Reflect.get(client, '$client'));
-  if (!joins && scope.phase === 'handler') scope.warn(OUTSIDE_QUERY_WARNING);
-  return isReplaced ? context : undefined;
+  const joins = transaction !== undefined && (transaction.client === client || transaction.isTestDatabase);
+  const isCovered = joins ? (scope.effects?.productionClients?.has(client) ?? true) : isOnAmbientPool(client);
+  if (!isCovered && scope.phase === 'handler') scope.warn(OUTSIDE_QUERY_WARNING);
+  return joins ? context : undefined;
+}
+
+/** A Drizzle database on an ambient pool sends its queries there, and the pool then decides. */
+function isOnAmbientPool(client: object): boolean {
+  const pool: object = Object(Reflect.get(client, '$client'));
+  return registry().clients.get(pool)?.wrapper === pool;
 }

@@ -30,8 +30,6 @@ interface Registry {
     { readonly client: object; readonly wrapper: object; readonly runner: AmbientRunner }
   >;
   readonly runners: Map<string, AmbientRunner>;
-  /** The unwrapped clients that were passed to an adapter. Absent in a registry that release 0.2.0 created. */
-  adapted?: WeakSet<object>;
 }
 
 const KEY: unique symbol = Symbol.for('oncehook.ambientClients');
@@ -46,13 +44,6 @@ export function registry(): Registry {
 /** Returns the client behind an ambient client, and any other value unchanged. */
 export const unwrap = <Client extends object>(client: Client): Client =>
   (registry().clients.get(client)?.client ?? client) as Client;
-
-/** Records that an adapter was created for `client`. */
-export function markAdapted(client: object): void {
-  const known = registry();
-  known.adapted ??= new WeakSet();
-  known.adapted.add(client);
-}
 
 /** Returns the function that runs handlers in `transaction`, or `undefined` if no ambient client can join it. */
 export function findAmbient(

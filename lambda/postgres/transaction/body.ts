@@ -120,7 +120,7 @@ export async function runBody<T>(
   const runHandler: OpenTransaction['runHandler'] = async (handler, interleave) => {
     if (!scope.isTracked) transactionId = await select('txid_current()::text');
     const role = restoresRole ? await select("current_setting('role')") : undefined;
-    if (runAmbient !== undefined) await connection.revealAdaptedClient();
+    if (runAmbient !== undefined) effects.productionClients = await connection.findProductionClients();
     const pause = await interleave?.({ query, clients: scope.clients, isTracked: scope.isTracked });
     if (pause !== undefined) pauseStatements(effects, pause);
     requireLease();

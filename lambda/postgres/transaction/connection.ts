@@ -1,4 +1,5 @@
 import { UserError } from '../../core/user-error.ts';
+import { type ClientSet, findAdapted } from './adapted-clients.ts';
 import { type Availability, createAvailability } from './availability.ts';
 import type { Database } from './database.ts';
 import { buildSchemaStatements, quoteSchema } from './schema.ts';
@@ -26,7 +27,7 @@ export interface Connection {
    * With a test database, creates the real adapter without using it. That shows which ambient client would join the
    * transaction in production, so that a test reports the others. Never rejects.
    */
-  revealAdaptedClient(): Promise<unknown> | undefined;
+  findProductionClients(): Promise<ClientSet> | undefined;
 }
 
 /** The validated options of `postgres()`. */
@@ -46,20 +47,16 @@ export function createConnection(
 ): Connection {
   let opened: Promise<Database<unknown>> | undefined;
   let testDatabase: Promise<Database<unknown>> | undefined;
-  let revealed: Promise<unknown> | undefined;
+  let productionClients: Promise<ClientSet> | undefined;
   const availability = createAvailability();
   const level = isolation === undefined ? [] : [`set transaction isolation level ${isolation}`];
   return {
     schema: quoteSchema(schema),
     restoresRole: false,
     ignoreWarnings,
-    revealAdaptedClient() {
-      // It fails if it needs a secret that the test lacks, which shows that it creates a client of its own.
-      if (testDatabase !== undefined)
-        revealed ??= Promise.resolve()
-          .then(connect)
-          .catch(() => {});
-      return revealed;
+    findProductionClients() {
+      if (testDatabase !== undefined) productionClients ??= findAdapted(connect);
+      return testDatabase && productionClients;
     },
     availability: () => (testDatabase === undefined ? availability : undefined),
     open() {

@@ -1,4 +1,5 @@
 /** Watches a handler's statements on any adapter, for what its transaction does to their meaning. */
+import type { ClientSet } from './adapted-clients.ts';
 import { type AdvisoryLocks, createAdvisoryLocks } from './advisory-locks.ts';
 import { identifyError, judgeCaught } from './caught-errors.ts';
 import type { SqlQuery } from './database.ts';
@@ -20,6 +21,8 @@ export interface Effects {
   readonly query: SqlQuery;
   /** Whether the transaction is on a database that a test put in place of the real one. */
   readonly isTest: boolean;
+  /** In a test, the clients that would join the transaction on the real database. */
+  productionClients?: ClientSet | undefined;
   readonly locks: AdvisoryLocks;
   /** In the order of registration. */
   readonly callbacks: Callback[];

@@ -36,7 +36,7 @@ export async function outsideTransaction<T>(run: () => T | PromiseLike<T>): Prom
   const scope = handlerScope();
   if (scope?.effects === undefined) return await run();
   const { effects } = scope;
-  if (scope.phase === 'handler' && effects.isTest && (await isPglite(effects))) {
+  if (scope.phase === 'handler' && (await isPglite(scope, effects))) {
     throw outsideBlocked('outsideTransaction() needs a second connection. Test on a PostgreSQL server, not PGlite.');
   }
   const failed = deferred<never>();
@@ -47,12 +47,12 @@ export async function outsideTransaction<T>(run: () => T | PromiseLike<T>): Prom
   return Promise.race([failed.promise, result]).finally(stopWatching);
 }
 
-/** Asks the database, because Kysely and Prisma do not expose their driver. */
-const isPglite = ({ query }: Effects): Promise<boolean> =>
-  query('select version() as version').then(
-    ([row]) => /emscripten|wasm/i.test(row?.['version'] ?? ''),
-    () => false,
-  );
+/** A test database is asked, because Kysely and Prisma do not expose their driver. */
+async function isPglite({ clients }: Scope, { query, isTest }: Effects): Promise<boolean> {
+  if ([...clients].some((client) => 'waitReady' in client)) return true;
+  const [row] = isTest ? await query('select version() as version').catch(() => []) : [];
+  return /emscripten|wasm/i.test(row?.['version'] ?? '');
+}
 
 /** Fails the work once one of its queries has run for two seconds while the event's transaction blocks a session. */
 function watchLocks(scope: Scope, { query }: Effects, { waits, fail }: Outside): () => void {

@@ -251,6 +251,14 @@ export function describePrismaMeaning(servers: () => Servers, library: SharedCli
       expect([await app.deliver(create), app.warnings()]).toEqual(['200 applied', ['caught-error']]);
     });
 
+    it('fails outsideTransaction when the pool has no other connection', async () => {
+      const app = await anApplication(servers(), library, { max: 1 });
+
+      await app.deliver(() => outsideTransaction(() => library.create(app.client, 'a')));
+
+      expect([app.logs, await app.ids()]).toEqual([[expect.stringContaining('OutsideTransactionBlocked')], []]);
+    });
+
     it('raises no warning for array transactions with a local setting, even if one rolls back', async () => {
       const app = await anApplication(servers(), library);
       const prisma = Object(app.client);

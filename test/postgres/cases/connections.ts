@@ -85,7 +85,7 @@ export const CONNECTION_CASES = {
       await f.credit(event, work);
     });
 
-    expect(await f.send(handle)).toEqual(APPLIED);
+    expect(await f.send(handle)).toEqual({ ...APPLIED, warnings: ['outside-query'] });
     await background;
     expect(await f.balance()).toBe(11);
   },
@@ -93,7 +93,10 @@ export const CONNECTION_CASES = {
   async 'lets a handler query through a pool that has a second connection'(f) {
     const { db, client } = f.shared({ max: 2 });
 
-    expect(await f.send(db.handler(async () => void (await f.library.credit(client, 'a', 1))))).toEqual(APPLIED);
+    expect(await f.send(db.handler(async () => void (await f.library.credit(client, 'a', 1))))).toEqual({
+      ...APPLIED,
+      warnings: ['outside-query'],
+    });
     expect(await f.balance()).toBe(1);
   },
 

@@ -1,0 +1,38 @@
+/** Finds out which client a user's `connect` function adapts, for tests that replace the database and never connect. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+
+/** A set of unwrapped clients. */
+export type ClientSet = Pick<WeakSet<object>, 'has'>;
+
+interface Adapted {
+  readonly all: WeakSet<object>;
+  readonly byCaller: AsyncLocalStorage<Set<object>>;
+}
+
+const KEY: unique symbol = Symbol.for('oncehook.adaptedClients');
+
+/** Global, because the adapter and `postgres()` can come from different copies of this module. */
+function adapted(): Adapted {
+  const holder: typeof globalThis & { [KEY]?: Adapted } = globalThis;
+  holder[KEY] ??= { all: new WeakSet(), byCaller: new AsyncLocalStorage() };
+  return holder[KEY];
+}
+
+/** Records that an adapter was created for `client`. */
+export function markAdapted(client: object): void {
+  adapted().all.add(client);
+  adapted().byCaller.getStore()?.add(client);
+}
+
+/** Calls `connect`, and returns the clients that its adapter may use. Never rejects. */
+export async function findAdapted(connect: () => unknown): Promise<ClientSet> {
+  const created = new Set<object>();
+  try {
+    await adapted().byCaller.run(created, connect);
+  } catch {
+    // It needs a secret that the test lacks, so it creates a client of its own.
+    return created;
+  }
+  // If it created no adapter, it returned an existing one.
+  return created.size > 0 ? created : adapted().all;
+}
