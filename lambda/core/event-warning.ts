@@ -6,7 +6,7 @@
 /** What each warning means, and what to do about it. */
 const ADVICE = {
   'outside-query':
-    "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Use the ambient client that postgres() returns, or wrap the query in outsideTransaction().",
+    "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Await every query and use the ambient client that you passed to the adapter, or wrap the query in outsideTransaction().",
   'caught-error':
     'The code caught a SQL error that was not about its data, and the other writes committed. Check whether a write is missing, then fix the cause and replay the event.',
   'after-commit-failed':
@@ -16,7 +16,7 @@ const ADVICE = {
   'retry-wrote-nothing':
     "An earlier attempt's writes were rolled back, and this attempt wrote nothing. A duplicate check outside PostgreSQL may have skipped the event. Set that marker in afterCommit(), delete it for this event, and replay the event.",
   'changed-semantics':
-    "A query joined another part of the route's nested transaction, or a setting outlived its nested transaction. Check the event's writes, and use the transaction's own client inside its callback.",
+    "A query joined another part of the route's nested transaction, or a setting, lock or listener did not behave as it would on a pool. The application's log says which. Check the event's writes.",
   'mark-missing':
     "The URL used to respond with db.route's mark, but this response had none. A firewall or a sign-in page may have responded instead. Check whether the event was applied, and set exactlyOnce: true.",
   'query-dropped':
