@@ -1,4 +1,5 @@
 /** Sample values of the headers that a provider's real deliveries always have. Routes and the vendors' SDKs require some of them. */
+import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { type EpochMs, toEpochSeconds, toIso } from '../../lambda/core/time.ts';
 import { looksLikeJson } from '../../lambda/providers/engine/form.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
@@ -16,7 +17,7 @@ interface Sample {
   readonly now: EpochMs;
 }
 
-interface SampleFacts extends Pick<Sample, 'id' | 'now'> {
+interface SampleFacts extends Sample {
   readonly preset: AnyPreset;
   /** The text at a dotted path of the body. */
   readonly field: (path: string) => string | undefined;
@@ -26,7 +27,7 @@ interface SampleFacts extends Pick<Sample, 'id' | 'now'> {
 export function usualHeaders(preset: AnyPreset, { id, body, now }: Sample): Headers {
   const value = readBody(preset, body)?.value;
   const field = (path: string): string | undefined => textAt({ json: path.split('.') }, {}, value);
-  const particular = Object.entries(BY_PRESET.get(preset.name)?.({ preset, id, now, field }) ?? {});
+  const particular = Object.entries(BY_PRESET.get(preset.name)?.({ preset, id, body, now, field }) ?? {});
   return {
     'content-type': contentType(preset, body),
     ...timestampHeader(preset, now),
@@ -112,7 +113,8 @@ const BY_PRESET = new Map<string, BuildHeaders>(
       'square-version': '2025-10-16',
     }),
     stripe: () => ({ 'content-type': 'application/json; charset=utf-8' }),
-    twilio: ({ id }) => ({ 'i-twilio-idempotency-token': id }),
+    // An earlier ID rule reads the token, so different bodies must not share one.
+    twilio: ({ id, body }) => ({ 'i-twilio-idempotency-token': sha256Hex(id + sha256Hex(body)).slice(0, 32) }),
     twitch: ({ field }) => ({
       'twitch-eventsub-message-retry': '0',
       'twitch-eventsub-message-type':
