@@ -1,10 +1,11 @@
 /** Each SDK whose preset can be re-signed must accept a request that is forwarded a day after its receipt. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
+import { validateRequestWithBody } from 'twilio/lib/webhooks/webhooks.js';
 import { signsUrl } from '../../lambda/authoring/define-sources.ts';
 import { days, toEpochSeconds } from '../../lambda/core/time.ts';
 import { chooseScheme } from '../../lambda/forward/choose-scheme.ts';
-import { defineSources, forward } from '../../lambda/oncehook.ts';
+import { defineSources, forward, twilio } from '../../lambda/oncehook.ts';
 import { testReceiver } from '../../packages/local/testing/test-receiver.ts';
 import { startRoute } from '../support/route-server.ts';
 import type { Delivery, Judge } from './delivery.ts';
@@ -42,6 +43,28 @@ async function forwardADayLater(judge: Judge): Promise<boolean> {
   return !(await accepts(judge, original));
 }
 
+/** Twilio signs the URL with its query, and Event Streams routes expect an array. */
+async function forwardTwilioBatch(): Promise<void> {
+  const route = await startRoute();
+  const on = { '*': forward(`${route.url}?tenant=a b`, { secret: 'app' }) };
+  const sources = defineSources({ judged: { provider: twilio(), on, publicUrl: PUBLIC_URL } });
+  const entries = ['EZ1', 'EZ2'].map((id) => ({ id, type: 'com.twilio.messaging.message.sent' }));
+  const receiver = await testReceiver({ sources, secrets: { app: 'an auth token' } });
+  await receiver.send('judged', entries);
+  await receiver.drain();
+  await Promise.all([receiver.close(), route.close()]);
+
+  const batches = route.requests.map(({ body }) => JSON.parse(body.toString()));
+  assert.deepEqual(
+    batches,
+    entries.map((entry) => [entry]),
+  );
+  for (const { target = '', headers, body } of route.requests) {
+    const url = new URL(target, route.url).href;
+    assert.ok(validateRequestWithBody('an auth token', headers['x-twilio-signature'] ?? '', url, body.toString()));
+  }
+}
+
 /** Needs `Date` to be mocked. Returns a summary, or throws. */
 export async function checkForwarding(): Promise<string> {
   const accepting = new Set<string>();
@@ -50,6 +73,7 @@ export async function checkForwarding(): Promise<string> {
     if (await forwardADayLater(judge)) expiring.add(judge.sdk);
     accepting.add(judge.sdk);
   }
+  await forwardTwilioBatch();
   assert.ok(expiring.has('stripe'), 'the SDKs did not see the day pass');
   return `Forwarding: ${accepting.size} SDKs accept a request a day after its receipt. ${expiring.size} of them reject the original signature by then.`;
 }
