@@ -49,6 +49,7 @@ describe('what is said of an event', () => {
   it.each<[EventOutcome, readonly string[]]>([
     [{ kind: 'processed', attempt: 1 }, ['Processed']],
     [{ kind: 'duplicate', bodyMismatch: false }, ['Duplicates']],
+    [{ kind: 'duplicate', bodyMismatch: false, isLeftover: true }, []],
     [{ kind: 'duplicate', bodyMismatch: true }, ['Duplicates', 'BodyMismatch']],
     [{ kind: 'superseded', attempt: 1 }, ['Superseded']],
     [{ kind: 'ignored' }, ['Ignored']],
