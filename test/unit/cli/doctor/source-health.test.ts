@@ -167,3 +167,28 @@ it('warns about events that were processed with warnings', async () => {
   expect(await operator.run('doctor', '--no-probes')).toBe(0);
   expect(operator.printed).toContainEqual(expect.stringMatching(/^warn {2}event warnings: .*stripe: 3.*events show/));
 });
+
+it('skips the checks whose metrics a stack of an earlier release does not have', async () => {
+  const scene = await anOperatorOfADeployment();
+  const worker = await scene.deployment.worker();
+  scene.deployment.worker = async () => ({ ...worker, describe: async () => ({ hasControl: false, timeout: MINUTE }) });
+  const operator = scene.operate();
+
+  await operator.run('doctor', '--no-probes');
+
+  expect(operator.printed.filter((line) => line.startsWith('skip')).map((line) => line.split(':')[0])).toEqual([
+    'skip  wrong signatures',
+    'skip  event warnings',
+  ]);
+});
+
+it('says that a count is capped when the index has more entries than were read', async () => {
+  const h = await aHistory({ isOff: true });
+  for (let n = 0; n < 20; n += 1) await h.deliver(`e${n}`, 'failing');
+  const inbox = await h.deployment.inbox();
+  h.deployment.inbox = async () => ({ ...inbox, firstAttentionKeys: (status) => inbox.firstAttentionKeys(status, 1) });
+
+  expect((await h.run('stats')).printed.join('\n')).toMatch(
+    /shop: at least \d events waiting, the oldest for at least .*\n {2}Latest error in a sample/,
+  );
+});
