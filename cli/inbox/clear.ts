@@ -94,7 +94,7 @@ function statusConsequence(
     case 'superseded':
       return appliedAs === undefined
         ? [
-            'A newer event for the same resource was applied, so this one will be superseded again, unless you have run: oncehook sequence reset',
+            'A newer event for the same resource holds the sequence, so this one will be superseded again, unless you have run: oncehook sequence reset',
           ]
         : [
             `The same change was applied as ${printable(appliedAs)}, so it will be superseded again, unless you also clear the ` +

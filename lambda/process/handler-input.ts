@@ -7,7 +7,7 @@ import { storeOf } from '../core/handler/store-of.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { readLockKey, resourceLockKey } from '../core/inbox/lock.ts';
 import { type EventOrder, readOrder } from '../core/inbox/order.ts';
-import { hasCapability } from '../core/inbox/store-capabilities.ts';
+import { checksOrderAtCommit } from '../core/inbox/store-capabilities.ts';
 import { toIso } from '../core/time.ts';
 import { textAt } from '../providers/engine/read-location.ts';
 import { type AttemptFailure, toFailure } from './handle.ts';
@@ -31,18 +31,13 @@ export async function readInput<Body>(
     const { order: orderRule, serialize } = rule;
     const order = orderRule && inRule(rule, event, () => readOrder(orderRule, event));
     const lockKey =
-      order !== undefined && !checksOrder(rule)
+      order !== undefined && !checksOrderAtCommit(storeOf(rule.handle)?.name)
         ? resourceLockKey(event.source, order)
         : serialize && inRule(rule, event, () => readLockKey(serialize, event));
     return { kind: 'input', event, order, lockKey };
   } catch (error) {
     return toFailure(error);
   }
-}
-
-function checksOrder<Body>({ handle }: SourceRule<Body>): boolean {
-  const store = storeOf(handle)?.name;
-  return store === undefined || hasCapability(store, 'checksOrder');
 }
 
 /** Names the rule in an error of one of its key functions. */

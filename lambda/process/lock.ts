@@ -1,5 +1,7 @@
 /**
- * `serialize`: one attempt at a time per key. The lock row holds the claim's token, its lease and an epoch. An attempt
+ * One attempt at a time per key, for `serialize` and for the resource of an ordered forwarded event.
+ *
+ * The lock row holds the claim's token, its lease and an epoch. An attempt
  * takes at most one lock, so there are no deadlocks. A crash blocks the key until the lease ends.
  *
  * Races, and what stops them:
@@ -64,10 +66,11 @@ const FIRST_SPREAD_SECONDS = 8;
 const MAX_SPREAD_SECONDS = 600;
 
 /** Queues an event whose lock is busy, uncounted. */
-export function lockBusy({ deps, context }: Attempt): Failure {
+export function lockBusy({ deps, rule, context }: Attempt): Failure {
   const now = deps.clock.now();
   const waitedSeconds = between(context.postponedSince ?? now, now) / 1000;
   const spread = Math.min(MAX_SPREAD_SECONDS, FIRST_SPREAD_SECONDS + waitedSeconds);
-  const error = Object.assign(new Error('an earlier attempt still holds the serialize key'), { name: 'LockBusy' });
+  const held = rule.serialize === undefined ? "the lock on the order's resource" : 'the serialize key';
+  const error = Object.assign(new Error(`an earlier attempt still holds ${held}`), { name: 'LockBusy' });
   return { kind: 'retry-later', error, seconds: 1 + Math.floor(spread * deps.chance.random()), hasBackoff: true };
 }

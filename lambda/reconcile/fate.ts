@@ -1,9 +1,11 @@
 /** The status of a listed event, from its inbox record or, without one, from the event history and the DLQ. */
+
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import type { ListedRow } from '../core/inbox/inbox-record.ts';
+import { checksOrderAtCommit } from '../core/inbox/store-capabilities.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
 import { isWanted } from '../process/rule-for.ts';
 
@@ -41,7 +43,8 @@ export function fateOfRow(listed: ListedRow, now: EpochMs): Fate {
     case 'processed':
       return { is: 'applied', why: '' };
     case 'superseded': {
-      const by = row.appliedAs === undefined ? 'a newer event was applied' : `applied as ${row.appliedAs}`;
+      const newer = checksOrderAtCommit(row.store) ? 'a newer event was applied' : 'a newer event holds the sequence';
+      const by = row.appliedAs === undefined ? newer : `applied as ${row.appliedAs}`;
       return { is: 'superseded', why: by };
     }
     case 'claimed':

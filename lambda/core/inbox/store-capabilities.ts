@@ -50,3 +50,7 @@ export const hasCapability = (
   store: string | undefined,
   capability: Exclude<keyof StoreCapabilities, 'changedStoreAdvice'>,
 ): boolean => store !== undefined && capabilitiesOf(store)[capability];
+
+/** Whether a sequence moves only with an event's commit, as in DynamoDB. Otherwise its holder may still be unapplied. */
+export const checksOrderAtCommit = (store: string | undefined): boolean =>
+  store === undefined || capabilitiesOf(store).checksOrder;

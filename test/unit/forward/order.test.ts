@@ -79,6 +79,7 @@ it.each(['lost', 'slow 503'] as const)('holds a newer event until the lease ends
   await h.send('2');
   await h.wait(1);
   expect(h.saved).toEqual(['1']);
+  expect((await h.run('events show a 2')).printed.join()).toContain("holds the lock on the order's resource");
   await h.wait(10);
 
   expect([h.saved.at(-1), await h.statusOf('2')]).toEqual(['2', 'processed']);
