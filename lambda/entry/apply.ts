@@ -12,8 +12,8 @@ type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
   Pick<ProcessDeps, 'joinMs' | 'maxAttempts' | 'retryAfterSeconds'>;
 
 /**
- * Joins the protocol to its tables, for every function that applies something once. The limits that a function is told reach it
- * by their own names.
+ * Connects the claim and commit protocol to its DynamoDB tables. The receiver, the worker and the consumer all use it.
+ * Limits such as `maxAttempts` are passed through from `config`.
  */
 export function createApply(
   config: Config,
@@ -37,8 +37,8 @@ export function createApply(
 }
 
 /**
- * The key attributes of the user's tables by the tables' real names, as far as the stack knew them. With them two writes to
- * one item are refused before anything is sent.
+ * Looks up the key attributes of a user's table by its physical name, if the stack knew them. They allow two writes to
+ * the same item to be rejected before the commit is sent.
  */
 export function keyAttributesIn({ tables, keyAttributes }: Pick<Config, 'tables' | 'keyAttributes'>): KeysOf {
   const byName = new Map(Object.entries(keyAttributes).map(([key, names]) => [tables[key], names]));

@@ -8,10 +8,12 @@ import { readMessages } from '../work/read-messages.ts';
 import type { BatchResponse } from '../work/work-through.ts';
 import { createApply } from './apply.ts';
 
-/** A copy that waits this long for the running one mostly becomes a duplicate, and costs no receive. */
+/**
+ * How long a duplicate message waits for a running attempt. Most attempts finish by then, which saves an SQS receive.
+ */
 const JOIN_MS = 1000;
 
-/** The outbox queue's messages, each applied once. */
+/** Creates the function that applies each message of the outbox queue once. */
 export function createConsumeFunction(config: Environment<'consume'>, parts: ConsumeParts): Serve<BatchResponse> {
   const { consumer, telemetry, clock, chance } = parts;
   const { sqs, during } = createSendRetries(parts);

@@ -1,6 +1,4 @@
-/**
- * The consume function: messages of the outbox queue.
- */
+/** Entry point of the consume function, which applies messages from the outbox queue. */
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { mapStack } from '../adapters/source-map.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
@@ -14,7 +12,7 @@ import { createConsumeFunction } from './consume-function.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
-// The stack deploys no consumer then.
+// The stack does not deploy this function unless the entry module exports a consumer.
 if (consumer === undefined) {
   throw new UserError('The entry module does not export a `consumer`.');
 }

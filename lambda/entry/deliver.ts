@@ -1,5 +1,6 @@
 /**
- * The deliver function: messages of the outbox queue, split by target, and messages of the deliveries queue, posted.
+ * Entry point of the deliver function. It fans out each outbox message to its targets, and posts the resulting messages
+ * of the deliveries queue.
  */
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { clientLimits } from '../adapters/client-limits.ts';
@@ -21,7 +22,8 @@ import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
 const config = readEnvironment('deliver', process.env);
-// The stack held the same rules; nothing is called that one of them refuses, whoever changed the function since.
+// The stack has validated the targets. They are validated again in case someone has since edited the function's
+// environment.
 const { targets, problems } = readTargets(config.deliverTo);
 if (problems.length > 0) throw new UserError(problems.join('\n'));
 

@@ -13,7 +13,8 @@ async function describe(): Promise<EntryDescription | EntryProblem> {
   try {
     const module = await import('../webhooks.ts');
     const described = describeEntry(module);
-    // Here, and not where sources are defined: no other function than `reconcile` has the providers' APIs in it.
+    // Checked here instead of in `defineSources`, so that only the reconcile function has to bundle the providers' API
+    // clients.
     if (!('problem' in described)) for (const source of module.sources.values()) checkReconcile(source);
     return described;
   } catch (error) {
@@ -32,5 +33,5 @@ function problemOf(error: unknown): EntryProblem {
 // Deep enough to reach the user's code from inside a library.
 Error.stackTraceLimit = 100;
 writeSync(3, JSON.stringify(await describe()));
-// The module may have begun something that would keep this process.
+// The entry module may have opened a timer or socket that would keep the process alive.
 process.exit();

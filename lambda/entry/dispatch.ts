@@ -1,6 +1,4 @@
-/**
- * The dispatch function: records of the outbox table's stream.
- */
+/** Entry point of the dispatch function, which sends messages from the outbox table's stream to the outbox queue. */
 import { readEnvironment } from '../environment.ts';
 import { createDispatchFunction } from './outbox-functions.ts';
 import { serveOutbox } from './serve-outbox.ts';

@@ -16,7 +16,7 @@ export interface OutboxParts extends Pick<SendDeps, 'clock' | 'telemetry'> {
   readonly sqs: Pick<SQSClient, 'send'>;
 }
 
-/** Joins the sending to its table and its queue. */
+/** Connects the outbox sender to its table and queue. */
 export const createSendDeps = (
   config: Environment<'dispatch'>,
   { dynamodb, sqs, clock, telemetry }: OutboxParts,
@@ -27,13 +27,13 @@ export const createSendDeps = (
   queue: createOutboxQueue(sqs, { url: config.outboxQueueUrl, isFifo: config.outboxFifo }),
 });
 
-/** The outbox table's stream to the outbox queue. */
+/** Creates the function that sends messages from the outbox table's stream to the outbox queue. */
 export function createDispatchFunction(config: Environment<'dispatch'>, parts: OutboxParts): Serve<BatchResponse> {
   const deps = createSendDeps(config, parts);
   return (event, invocation) => dispatchBatch(deps, readRecords(event), invocation);
 }
 
-/** Every minute, the messages that the stream did not bring to the outbox queue. */
+/** Creates the function that runs every minute and sends the outbox messages that the stream missed. */
 export function createSweepFunction(config: Environment<'sweep'>, parts: OutboxParts): Serve<Swept> {
   const deps = { ...createSendDeps(config, parts), after: seconds(config.sweepAfterSeconds) };
   return (_event, invocation) => sweep(deps, invocation);

@@ -31,7 +31,9 @@ const WARM_UP_TIMEOUT = milliseconds(500);
 /** Covers both SDK attempts. The SDK's own timeout ends at the response headers, and all deliveries share one read. */
 const SECRET_TIMEOUT = milliseconds(3500);
 
-/** From API Gateway's event to its answer; the steps of the work are in `receive/receive.ts`. */
+/**
+ * Creates the function that turns an API Gateway event into an HTTP response. `receive/receive.ts` contains the steps.
+ */
 export function createReceiveFunction(config: Environment<'receive'>, parts: ReceiveParts): ReceiveFunction {
   const { sources, telemetry, clock, bodies, dynamodb } = parts;
   const retries = createSendRetries(parts);

@@ -1,6 +1,4 @@
-/**
- * The receive function: a provider's deliveries.
- */
+/** Entry point of the receive function, which handles providers' deliveries. */
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { clientLimits } from '../adapters/client-limits.ts';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
@@ -20,7 +18,7 @@ import { withSelfTest } from './with-self-test.ts';
 
 const config = readEnvironment('receive', process.env);
 const telemetry = createTelemetry(config.metricNamespace);
-/** Less than the providers wait that wait least. */
+/** The timeout for requests to S3, SQS and Secrets Manager. It is half of the shortest provider deadline, 3 seconds. */
 const TIMEOUT_MS = 1500;
 const bodies = createBodyStore(config.bodiesBucket, TIMEOUT_MS);
 const history = readHistoryConfig(process.env);
@@ -39,7 +37,7 @@ const parts = {
 };
 const receive = createReceiveFunction(config, parts);
 
-// Lambda waits for it before it hands over the first delivery, and gives more processor to the start than to a delivery.
+// Warms up during initialization, when Lambda allocates more CPU than it does for an invocation.
 await receive.makeReady();
 
 export const handler = serve(

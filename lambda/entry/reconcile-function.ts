@@ -20,7 +20,9 @@ export interface ReconcileParts extends Pick<ReconcileSourceDeps, 'sources' | 't
   readonly secrets: Pick<SecretsManagerClient, 'send'>;
 }
 
-/** What a provider sent against the inbox. The event is the name of the source. */
+/**
+ * Creates the function that compares a provider's event list with the inbox. Its Lambda event is the name of a source.
+ */
 export function createReconcileFunction(config: Environment<'reconcile'>, parts: ReconcileParts): Serve<void> {
   const { dynamodb, sqs, secrets, historyTable } = parts;
   const readRecords = createReadRecords(dynamodb, config.inboxTable);

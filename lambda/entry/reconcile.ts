@@ -1,5 +1,6 @@
 /**
- * The reconcile function: every few hours, what a provider sent against what is known of it.
+ * Entry point of the reconcile function, which runs every few hours to find events that a provider sent but Oncehook
+ * never received.
  */
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { clientLimits } from '../adapters/client-limits.ts';
@@ -15,7 +16,7 @@ import { createReconcileFunction } from './reconcile-function.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
-/** For a page of a provider's list. */
+/** The timeout for one request to a provider's API, such as a page of its event list. */
 const ANSWER_TIMEOUT = seconds(30);
 
 const config = readEnvironment('reconcile', process.env);

@@ -9,7 +9,7 @@ import type { OutboxParts } from './outbox-functions.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
-/** The handler of a function that sends messages of the outbox table to their queue. */
+/** Creates the Lambda handler of the dispatch or sweep function. */
 export function serveOutbox<Config extends Environment<'dispatch'>, Answer>(
   name: 'dispatch' | 'sweep',
   config: Config,

@@ -4,11 +4,11 @@ import { startInvocation } from '../adapters/system.ts';
 import type { Serve } from '../function-parts.ts';
 
 /**
- * Makes the handler that Lambda calls.
+ * Wraps a function as a Lambda handler.
  *
- * Answering early when time runs out is switched off: an answer would freeze a handler that is still running, and a
- * later invocation would thaw it; and for a queue or a stream it would delete what nobody has worked through. Lambda
- * kills the handler instead, and its lease ends.
+ * Middy's early timeout response is switched off. Responding early would freeze a user's handler that is still running,
+ * and a later invocation would resume it. For a queue or stream, it would also acknowledge unprocessed records.
+ * Instead, Lambda kills the handler and its lease expires.
  */
 export const serve = <Answer>(
   answer: Serve<Answer>,

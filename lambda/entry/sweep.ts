@@ -1,6 +1,4 @@
-/**
- * The sweep function: every minute, what the stream did not bring to the outbox queue.
- */
+/** Entry point of the sweep function, which runs every minute and sends the outbox messages that the stream missed. */
 import { readEnvironment } from '../environment.ts';
 import { createSweepFunction } from './outbox-functions.ts';
 import { serveOutbox } from './serve-outbox.ts';

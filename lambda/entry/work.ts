@@ -1,6 +1,4 @@
-/**
- * The work function: messages of the events queue.
- */
+/** Entry point of the work function, which processes messages from the events queue. */
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createBodyStore } from '../adapters/s3/body-store.ts';
 import { mapStack } from '../adapters/source-map.ts';
@@ -41,7 +39,8 @@ export const handler = serve(
     config,
     parts,
     create: createWorkFunction,
-    // Oncehook writes the start of an envelope; the provider's text follows it.
+    // Matches only the start of the envelope, which Oncehook writes, so a provider's payload cannot pass as a
+    // self-test.
     isSynthetic: ({ body = '' }) => body.startsWith(`{"v":1,"source":"${SELF_TEST_SOURCE}"`),
   }),
   telemetry,

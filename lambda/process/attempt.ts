@@ -1,9 +1,9 @@
 /**
  * The attempt driver, shared by all stores: checks → [lock] → [order] → store.runOnce → verdict → settle.
  *
- * It looks for an earlier commit before any check that can park the event, because an applied event must be finished
- * whatever its row says. While other writers win the race, it reruns the handler under the same claim, with fresh input
- * and the recorded steps. When time runs short it releases the claim instead.
+ * It looks for an earlier commit before any check that can park the event, because an applied event must be marked as
+ * processed whatever its row says. If the handler loses a race to another writer, the driver reruns it under the same
+ * claim, with fresh input and the recorded steps. When time runs short, it releases the claim instead.
  */
 
 import { fullJitter } from '../core/backoff.ts';
@@ -30,10 +30,15 @@ import type { FinalVerdict, Rerun, Verdict } from './verdict.ts';
 /** Reruns for `onConditionFailed: 'rerun'`. */
 const MAX_CONDITION_RERUNS = 10;
 
-/** Spreads dozens of competing events without leaving the item idle for long. */
+/**
+ * The longest wait between reruns. It spreads out dozens of competing events without leaving the item idle for long.
+ */
 const LONGEST_WAIT = seconds(1);
 
-/** Limits the reruns that the queue cannot replace: after the handler's own condition, and under `ask-provider`. */
+/**
+ * The time limit for reruns that cannot be handed to the queue: after the handler's own condition fails, and under
+ * `ask-provider`.
+ */
 const LONGEST_RERUNNING = seconds(10);
 
 /** An attempt as the driver sees it. Its claim gains a lock and recorded steps. */
@@ -72,12 +77,13 @@ async function decide(store: Store, attempt: Running, fromLapsed: boolean): Prom
     if (verdict.kind !== 'rerun') return verdict;
 
     attempt.claim = { ...attempt.claim, steps: verdict.steps };
-    // Even without time for a rerun, so that the next attempt starts from the higher epoch.
+    // The lock is taken again even if there is no time for a rerun, so that the next attempt starts from the higher
+    // epoch.
     if (verdict.minEpoch !== undefined && !(await lock(attempt, attempt.claim.lock?.key, verdict.minEpoch)))
       return verdict.otherwise;
     if (verdict.isOwnCondition === true) conditionReruns -= 1;
     else if (context.caller.kind !== 'provider') queueAt = Math.min(queueAt, deps.clock.now() + SHORT_WAIT);
-    // Runs collide for as long as one takes, so a slow handler needs longer waits.
+    // Two runs conflict whenever they overlap, so a slow handler needs longer waits.
     const base = milliseconds(Math.max(RETRY_BASE, handler));
     const wait = fullJitter(2 * reruns, base, LONGEST_WAIT, deps.chance.random());
     if (conditionReruns < 0 || deps.clock.now() + wait + handler > Math.min(rerunUntil, queueAt))

@@ -25,7 +25,7 @@ import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import type { OutOfOrder } from './verdict.ts';
 
-/** What is known about an ordered event. */
+/** An ordered event's position, and the name of its change if the handler gave one. */
 export interface OrderedChange {
   readonly order: EventOrder;
   readonly alsoOnce?: ChangeName | undefined;
@@ -73,7 +73,7 @@ export async function decideOrder(
   if (isContested) {
     const related = await retryWrite(deps, invocation, () => deps.inbox.readRelated(event.source));
     const ahead = await conflictsWith([...peers, ...related]);
-    // The default sequence is part of the reason unless an unrelated source has moved it since.
+    // The default sequence is reported as a conflict too, unless an unrelated source has advanced it since.
     const isTheirs = ahead.some((each) => each.last.sequence === last?.sequence);
     conflicts.push(...ahead, ...(isTheirs ? sharedConflicts : []));
   }
@@ -83,7 +83,8 @@ export async function decideOrder(
       claim.wasCleared === true && conflicts.every((each) => compareSequences(each.last.sequence, each.sequence) === 0);
     if (isReplayedTie && isEarly === true && alsoOnce === undefined) return { kind: 'undecided' };
     if (!isReplayedTie && order.scope === undefined && !conflicts.some(({ key }) => key === shared?.key)) {
-      // A reset must also move the default sequence that this source set, or every later event would wait for a twin.
+      // Clearing the event must also reset the default sequence that this source set. Otherwise every later event would
+      // wait for a twin.
       const inDefault = shared === undefined ? await conflictsWith([ALSO_SOURCE]) : sharedConflicts;
       conflicts.push(...inDefault.filter((each) => each.last.sequence === conflicts[0]?.last.sequence));
     }
@@ -92,7 +93,8 @@ export async function decideOrder(
       : { kind: 'stale', conflicts };
   }
   if (!isContested) return { kind: 'in-order', order };
-  // Such a reset stores the event's key, because its `alsoOnce` name was not known.
+  // Clearing an event resets the default sequence with the event's key as its holder, because its `alsoOnce` name is
+  // not known then.
   if (isSamePosition(last, { sequence: order.sequence, holder: event.key }))
     return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };
   const hasWaited = claim.orderWaitUntil !== undefined && claim.orderWaitUntil <= deps.clock.now();
@@ -111,6 +113,6 @@ async function isHeldByClearedTwin(
   return row?.status === 'cleared' && conflicts.every(({ key, last }) => holderKeyOf(key, last) === row.appliedAs);
 }
 
-/** The verdict of a decision that stops the event. */
+/** Returns the result of the order check if it stops the event, and otherwise `undefined`. */
 export const stopOf = (decision: OrderDecision): OutOfOrder | undefined =>
   decision.kind === 'stale' || decision.kind === 'contested' ? decision : undefined;

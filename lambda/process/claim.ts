@@ -1,22 +1,22 @@
 /**
- * Claim: who works on the event.
+ * Claims an event, so that only one worker processes it at a time.
  *
- * The inbox row is the only authority. A new event is claimed by one conditional put; if a row is
- * there, DynamoDB returns it with the refusal and {@link decideClaim} reads it, so neither way needs
- * a read first.
+ * The inbox row is the only authority. One conditional put claims a new event. If a row already exists, DynamoDB
+ * returns it with the failed condition and {@link decideClaim} interprets it, so neither case needs a read first.
  *
  * Races, and what stops them:
- * - two copies put at once: `attribute_not_exists(id)` lets one through, the other sees its row;
- * - two workers find one lapsed or failed row: the take-over demands the token and the status that
- *   were seen, so the second one is refused and reads what the first one wrote;
- * - the holder commits between look and take-over: token or status differ, the same refusal;
- * - the answer to my own write is lost, and it is sent again: the row has my token, so it is mine;
- * - the row vanishes under me (TTL): the put is tried again.
+ * - Two duplicates put the row at the same time. `attribute_not_exists(id)` lets one succeed, and the other sees its
+ *   row.
+ * - Two workers find the same lapsed or failed row. A takeover is conditional on the token and status that were read,
+ *   so the second one fails and sees what the first one wrote.
+ * - The holder commits between the read and the takeover. The token or status has changed, so the takeover fails too.
+ * - The response to a write is lost, and the write is resent. The row already has this worker's token, so the claim
+ *   succeeded.
+ * - TTL deletes the row between two requests. The put is tried again.
  *
- * A crash right after the put leaves a row whose lease ends by itself. The lease ends when this
- * invocation must have ended, so nobody can take over from a worker that may still write; and if
- * clocks differ, the token in every later write refuses the slower one. A claim that was never answered looks like a
- * crash to whoever comes next.
+ * A crash after the put leaves a row whose lease expires on its own. The lease outlasts the invocation, so a worker
+ * that may still write is never taken over. If clocks disagree, the token condition on every later write rejects the
+ * previous holder. A claim request that was applied but got no response looks like a crash to the next worker.
  */
 
 import type { InboxStore, WriteAnswer } from '../adapters/dynamodb/inbox-store.ts';
@@ -41,7 +41,7 @@ export interface ClaimDeps {
 }
 
 export type ClaimResult =
-  /** `fromLapsed`: from a worker that died, or froze. */
+  /** `fromLapsed` means that the claim was taken over from a worker that crashed or froze. */
   | { readonly kind: 'claimed'; readonly claim: Claim; readonly fromLapsed: boolean }
   | { readonly kind: 'duplicate'; readonly row: InboxRow }
   /** `leaseUntil` is unknown while a transaction holds the row. */
@@ -51,17 +51,17 @@ export type ClaimResult =
   | { readonly kind: 'claim-lost' }
   | { readonly kind: 'too-little-time' };
 
-/** Below this no attempt is begun: it could claim and not finish. */
+/** No attempt starts with less time than this, because it could claim the event and then fail to finish. */
 export const MIN_TIME_TO_CLAIM = milliseconds(2000);
 
-/** Added to the end of the invocation: Lambda may kill a little later than it says. */
+/** The lease extends this far past the end of the invocation, because Lambda may stop a function slightly late. */
 export const LEASE_MARGIN = milliseconds(1000);
 
-/** How often a row that changes under us is looked at again before the sender is asked to come back. */
+/** How many times a claim is retried when the row keeps changing. After that, the result is `claim-lost`. */
 const MAX_ROUNDS = 3;
 
 export interface ClaimWishes {
-  /** Somebody decided that the event's age does not matter. */
+  /** Claims the event even if it is older than the dedup window, because the source or an operator allows it. */
   readonly ignoreAge: boolean;
   /** The name of a store other than DynamoDB. Its unfinished row never expires, because it holds the generation. */
   readonly store?: string | undefined;
@@ -70,9 +70,11 @@ export interface ClaimWishes {
   readonly isExtra?: boolean;
   /** Whether the delivery is queued if the inbox is unavailable, so that the claim need not wait long. */
   readonly canQueue?: boolean;
-  /** How long the provider waits for an answer. A claim that is not answered may take a third of it. */
+  /** How long the provider waits for a response. Retries of the claim request may use a third of it. */
   readonly deadline: DurationMs | undefined;
-  /** Called before a lapsed claim is taken over, with the length of the new lease; what it throws ends the claiming. */
+  /**
+   * Called with the length of the new lease before a lapsed claim is taken over. If it throws, the claim is not taken.
+   */
   readonly beforeLapsed: (counts: AttemptCounts, lease: DurationMs) => Promise<void>;
 }
 
@@ -106,7 +108,7 @@ export async function claim(
   let seen = unproven || wishes.isExtra === true ? await deps.inbox.read(event.key) : undefined;
   for (let round = 0; round <= MAX_ROUNDS; round += 1) {
     if (wishes.isExtra === true && !allowsExtraAttempt(seen, wanted.token)) break;
-    // No row, and it would not be there any more if the event had been applied: somebody must decide.
+    // The event is so old that its row would have expired, so the missing row does not prove that it is new.
     if (seen === undefined && unproven) return { kind: 'expired' };
 
     const decision = decide(seen, wanted, deps.clock.now(), wishes.copy);
@@ -213,7 +215,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     ambiguity: row.ambiguity,
     unconfirmed: row.unconfirmed,
     followsRollback: row.followsRollback,
-    // A store that can find its commits needs no such record.
+    // A store that can look up its own commits does not need to track whether the event was sent.
     isUnsent:
       (origin === 'new' || origin === 'unsent') && row.store !== undefined && !hasCapability(row.store, 'findsCommits'),
     wasCleared: row.wasCleared,

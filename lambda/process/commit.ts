@@ -1,13 +1,15 @@
 /**
  * The DynamoDB transaction that finishes an event.
  *
- * Its condition on the claim token lets it succeed only once. It is built once and resent unchanged, with the same client
- * token, so that for ten minutes DynamoDB responds to a repeat as it did to the original. It is resent when it is:
+ * Its condition on the claim token lets it succeed only once. It is built once and resent unchanged, with the same
+ * client token, so that for ten minutes DynamoDB responds to a repeat as it did to the original. It is resent after
+ * these results:
  * - busy (a conflict or throttling): nothing was written;
  * - unknown (no response): it may have been applied, which the repeat reveals.
  *
- * A later rejection says nothing about an unanswered request, which may still arrive. The handler is then not rerun.
- * Instead the claim is released, under the same condition: if the release succeeds, the commit can never happen.
+ * A request that got no response may still arrive, even after a later one was rejected. The handler is therefore not
+ * rerun in that case. Instead the claim is released under the same token condition: if the release succeeds, the commit
+ * can never happen.
  */
 import type { CommitAnswer, SendCommit } from '../adapters/dynamodb/send-commit.ts';
 import { assertNever } from '../core/assert-never.ts';
@@ -31,8 +33,8 @@ import { type FinalVerdict, lockLost, type Output, type Rerun, retrySoon } from 
 const TIME_TO_RELEASE = milliseconds(800);
 
 /**
- * The waits of a commit that cannot be queued, or whose result is unknown. Their limit grows fourfold, and stays a
- * fraction of the remaining time, to leave room for more tries.
+ * Limits the backoff of a commit that cannot be queued, or whose result is unknown. The limit grows fourfold with each
+ * try, and stays a fraction of the remaining time to leave room for more tries.
  */
 const LONGEST_WAIT = seconds(2);
 const PARTS_OF_THE_REST = 5;
@@ -160,7 +162,7 @@ async function send(
   const committedAt = deps.clock.now();
   const expiresAt = expiryOf(committedAt, deps.window);
   const request = { ...work, claim, committedAt, expiresAt, warnings: [...warnings] };
-  // A worker that gave up on an applied event would call a forwarded route again.
+  // A worker keeps trying to mark an applied event, because giving up would call a forwarded route again.
   const mustWait = caller.kind === 'provider' || (work.isApplied === true && caller.kind !== 'receiver');
   const queueAt = mustWait ? undefined : plus(committedAt, SHORT_WAIT);
   const sent = await sendUntilAnswered(deps, deps.inbox.prepareCommit(request), invocation, queueAt);

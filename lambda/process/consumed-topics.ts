@@ -2,7 +2,10 @@ import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId } from '../core/inbox/i
 import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 
-/** The topics of a replayed event whose row lists none, as rows of earlier releases do, from the consumer's own rows. */
+/**
+ * Returns the topics that a replayed event emitted before, by reading the consumer's inbox rows. It is needed when the
+ * event's own row lists no topics, as in rows written by earlier releases.
+ */
 export async function consumedTopics({ deps, claim, invocation }: Attempt): Promise<readonly string[]> {
   const topics: string[] = [];
   for (;;) {

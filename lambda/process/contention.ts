@@ -1,4 +1,7 @@
-/** Waiting for a busy item: briefly in the function, where it uses the account's concurrency, and then in the queue. */
+/**
+ * An event waits for a busy item in two stages: briefly in the function, which uses Lambda concurrency, and then in the
+ * queue.
+ */
 import { fullJitter } from '../core/backoff.ts';
 import { type DurationMs, milliseconds, seconds } from '../core/time.ts';
 import type { Failure } from './verdict.ts';
@@ -16,7 +19,7 @@ export const busyWait = (tries: number, random: number): DurationMs =>
 /** One item takes about 80 transactions a second, so this spreads several hundred writers. */
 const SPREAD_SECONDS = 8;
 
-/** Queues an event whose commit stayed busy, uncounted. */
+/** Queues an event whose commit kept conflicting or being throttled. The attempt is not counted. */
 export const commitBusy = (error: Error, random: number): Failure => ({
   kind: 'retry-later',
   error,

@@ -68,7 +68,8 @@ async function runOnce(run: Run): Promise<RunResult> {
   let twin = steps.twin();
   if (twin === undefined && unit.alsoOnce !== undefined) {
     if (handled.kind !== 'done' || staleRead !== undefined) twin = await onlyIfApplied(twinOf(unit.alsoOnce));
-    // The commit takes a name that is free, but the twin of an old event may have held it, or held it under another key.
+    // The commit detects most twins. It cannot detect an old event's twin whose row has expired, or a twin stored under
+    // the shared key.
     else if (isOld || unit.alsoOnce.sharedKey !== undefined) twin = await twinOf(unit.alsoOnce);
   }
   if (twin !== undefined) return end(twin);
@@ -82,7 +83,10 @@ async function runOnce(run: Run): Promise<RunResult> {
   return { ...(await commitInOrder(run, { result: handled.result, order: input.order, unit, steps })), handler };
 }
 
-/** A handler may fail because its twin was applied. Unless that is certain, its own failure stands. */
+/**
+ * A handler may fail because its twin was applied. Returns the twin only if that is certain, so that otherwise the
+ * handler's failure is reported.
+ */
 async function onlyIfApplied(lookup: Promise<TwinFound | undefined>): Promise<TwinFound | undefined> {
   try {
     const twin = await lookup;

@@ -69,7 +69,8 @@ export async function checkEarlierIds(
 
   const own = await read(event.key);
   if (own === undefined || own.markerOf !== undefined) return { ...match, hasOwnRow: false };
-  // The current row takes precedence if an operator cleared it, or if it was finished on its own account.
+  // The current row takes precedence if an operator cleared it, or if it finished other than as a duplicate of the
+  // earlier row.
   const isSettled = isFinished(own) && own.appliedAs !== match.row.key;
   if (isSettled || own.wasCleared === true) return { kind: 'process', markers };
   return { ...match, hasOwnRow: !isFinished(own) };
@@ -87,7 +88,7 @@ function compare(
   return shared === 'delivery' && isFinished(row) ? 'duplicate' : 'ambiguous';
 }
 
-/** HubSpot, the provider that counts its retries in the body, makes ten. */
+/** The most retries that HubSpot makes. It is the provider that puts a retry counter in the body. */
 const MAX_RETRIES = 10;
 
 /** The row has only a hash, so each value of the retry counter is tried. */

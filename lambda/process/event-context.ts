@@ -6,30 +6,33 @@ import type { FailureSummary, ParkReason } from '../core/outcome.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import type { DurationMs, EpochMs } from '../core/time.ts';
 
-/** What a source wants done with an event that may be older than the dedup window. */
+/** How a source handles an event that may be older than the dedup window. */
 export type OlderThanWindow = 'park' | 'process' | 'drop';
 
-/** Who runs the attempt, and so what brings the event back if it stays unfinished. */
+/** The function that runs the attempt, which determines how an unfinished event is retried. */
 export type Caller =
-  /** The receive function, which queues a copy. */
+  /** The receive function, which sends an unfinished event to the events queue. */
   | { readonly kind: 'receiver'; readonly queue: QueueCopy }
-  /** The receive function under `ask-provider`. The provider may retry hours later, so contention is waited out. */
+  /**
+   * The receive function under `ask-provider`. The provider may not retry for hours, so the function waits for
+   * contention to end.
+   */
   | { readonly kind: 'provider' }
-  /** The worker, whose message returns. `receives` includes this one. */
+  /** The worker, whose message SQS redelivers. `receives` includes the current receive. */
   | { readonly kind: 'worker'; readonly receives: number }
   /** The worker, for `events retry`. The attempt is not counted, and the event's own message keeps the schedule. */
   | { readonly kind: 'extra' }
-  /** A consumer, whose message returns. `leaseUntil` is the end of any claim that this invocation makes. */
+  /** A consumer, whose message SQS redelivers. `leaseUntil` is the end of any claim that this invocation makes. */
   | { readonly kind: 'consumer'; readonly receives: number; readonly leaseUntil: EpochMs };
 
-/** Puts a copy of the event into the events queue. @throws OncehookError `QUEUE_UNAVAILABLE` */
+/** Sends the event to the events queue. @throws OncehookError `QUEUE_UNAVAILABLE` */
 export type QueueCopy = (delay: DurationMs, wait?: QueueWait) => Promise<void>;
 
-/** What is known of an event besides itself, and where it can go from here. */
+/** The settings and callbacks for processing one event, which depend on its source and on the caller. */
 export interface EventContext {
   /** `undefined` when no handler is registered for any of the event's types. */
   readonly rule: SourceRule<never> | undefined;
-  /** How long the provider waits for an answer, where that is known. */
+  /** How long the provider waits for a response, if known. */
   readonly deadline: DurationMs | undefined;
   readonly olderThanWindow: OlderThanWindow;
   readonly caller: Caller;
@@ -39,12 +42,12 @@ export interface EventContext {
   readonly onClaimed?: ((claim: Claim) => Promise<void>) | undefined;
   /** Receives the result of each request that forwards the event. Absent without history. */
   readonly onResponse?: ((response: RouteResponse, attempt: number) => void) | undefined;
-  /** Absent for a delivery. */
+  /** Describes the queue message that carries the event. Absent for an event that comes directly from a delivery. */
   readonly copy: QueuedCopy | undefined;
-  /** When its handler first asked for a later attempt. */
+  /** When the event was first postponed, for example by `RetryLater`. */
   readonly postponedSince: EpochMs | undefined;
   /**
-   * Keeps the event where an operator finds it.
+   * Sends the event to the dead-letter queue.
    *
    * @throws OncehookError `QUEUE_UNAVAILABLE`
    */

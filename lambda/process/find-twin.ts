@@ -1,8 +1,9 @@
 /**
- * Whether a change that was given a name was applied as another event, where the commit would say so too late or not at all:
- * - before a step, because the commit refuses the twin only when the outside was asked a second time;
- * - for an event older than the dedup window. Its own row, as of a parked one, proves that it was not applied. Of its twin
- *   it proves nothing, and a name that is missing may have been forgotten.
+ * Checks whether a change named with `work.alsoOnce` was already applied by a twin. The commit normally detects this,
+ * but two cases need a separate read:
+ * - Before a step. The commit would reject the twin only after the external call had been repeated.
+ * - For an event older than the dedup window. Its own row, such as a parked one, proves that it was not applied, but
+ *   says nothing about its twin. The row of the `alsoOnce` name may be missing only because it has expired.
  */
 
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
@@ -14,13 +15,13 @@ import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../core/outcome.ts';
 import type { Clock } from '../core/ports.ts';
 
-/** Why the event is not to be applied. */
+/** The reason why a twin prevents the event from being applied. */
 export type TwinFound =
   | { readonly kind: 'applied-as'; readonly key: string }
-  /** It cannot be proven that there was none: somebody must decide. */
+  /** A twin's row may have expired, so an operator must decide. */
   | { readonly kind: 'forgotten' };
 
-/** @param isOld Whether the name may be gone although it was taken. */
+/** @param isOld Whether the event is so old that a twin's row may have expired. */
 export async function findTwin(
   deps: { readonly inbox: Pick<InboxStore, 'read'>; readonly clock: Pick<Clock, 'now'> },
   claim: Claim,
@@ -34,7 +35,7 @@ export async function findTwin(
   return found === 'forgotten' && isOld ? { kind: 'forgotten' } : undefined;
 }
 
-/** The row of a name that a message took under an earlier release. */
+/** Reads the row that an earlier release wrote when a consumer called `alsoOnce` with this name. */
 async function readSharedName(
   inbox: Pick<InboxStore, 'read'>,
   { sharedKey }: ChangeName,
@@ -43,7 +44,7 @@ async function readSharedName(
   return row?.appliedAs?.startsWith(OUTBOX_SOURCE) === true ? row : undefined;
 }
 
-/** The error of an event that is parked because its twin may have been forgotten. */
+/** The error of an event that is parked because its twin's row may have expired. */
 export const TWIN_FORGOTTEN: FailureSummary = {
   name: 'TwinForgotten',
   message: 'the change may have been applied as another event, which is older than the dedup window',

@@ -12,7 +12,7 @@ export type AttemptFailure =
   /** `retryAfter` is the shortest delay before the next attempt, unless `retryFor` ends sooner. */
   | { readonly kind: 'failed'; readonly error: unknown; readonly retryAfter?: DurationMs | undefined }
   | { readonly kind: 'permanent'; readonly error: unknown }
-  /** Unless it `hasBackoff` already, a short wait is lengthened as it repeats. */
+  /** A short wait grows each time it is repeated, unless `hasBackoff` says that it already includes a backoff. */
   | { readonly kind: 'retry-later'; readonly error: unknown; readonly seconds: number; readonly hasBackoff?: true };
 
 export type Handled = { readonly kind: 'done'; readonly result: AttributeValue | undefined } | AttemptFailure;
@@ -31,7 +31,8 @@ export async function handle<Body>(
   } catch (error) {
     handled = toFailure(error);
   }
-  // Also after a failure: the next attempt would repeat a step that is still running.
+  // Running steps are awaited after a failure too. Otherwise the next attempt would repeat a step that is still
+  // running.
   const [forgotten] = await unit.close();
   return handled.kind === 'done' && forgotten !== undefined
     ? toFailure(invalidWork(`step ${forgotten} was still running when the handler returned; await it`))

@@ -40,7 +40,7 @@ export async function readInput<Body>(
   }
 }
 
-/** Names the rule in an error of one of its key functions. */
+/** Calls one of the rule's key functions, and adds the rule's name to any error that it throws. */
 function inRule<T>({ name }: Pick<SourceRule, 'name'>, { source, type }: WebhookEvent, read: () => T): T {
   try {
     return read();

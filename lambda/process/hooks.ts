@@ -43,7 +43,7 @@ interface Ending {
   readonly outcome: EventOutcome;
 }
 
-/** Calls `onOutcome` for all endings concurrently, under one time limit. Never rejects. */
+/** Calls `onOutcome` for all events concurrently, under one time limit. Never rejects. */
 export async function reportOutcomes(
   deps: { readonly clock: Pick<Clock, 'now'>; readonly telemetry: Pick<Telemetry, 'warn'> },
   onOutcome: Hooks['onOutcome'],
@@ -77,11 +77,15 @@ const toPublic = (outcome: EventOutcome): Outcome => ({
   error: errorOf(outcome),
 });
 
-/** Failures without a thrown error, such as a crashed attempt, get a new one so that hooks need only one test. */
+/**
+ * Returns the error to pass to the hook. One is created for a failure that threw nothing, such as a crash, so that
+ * hooks only need to check `error`.
+ */
 function errorOf(outcome: EventOutcome): unknown {
   if ('error' in outcome && outcome.error !== undefined) {
     const thrown = originalOf(outcome.error);
-    // An error that only adds the rule's name stands for the one that the user's function threw.
+    // Unwraps an error that only adds the rule's name, so that the hook receives the error that the user's function
+    // threw.
     const original = thrown instanceof Error ? (originalOf(thrown) ?? thrown) : thrown;
     return original ?? Object.assign(new Error(outcome.error.message), { name: outcome.error.name });
   }

@@ -1,8 +1,9 @@
 /**
- * Join: a copy waits for the running one.
+ * Lets a duplicate wait for the attempt that is already running.
  *
- * Most copies arrive within milliseconds of each other and the first one is nearly done, so a short
- * wait turns "try again" into a plain duplicate. The wait reads only; it never touches the claim.
+ * Most duplicates arrive within milliseconds of the original, when its attempt has almost finished. After a short wait
+ * they can be acknowledged as duplicates instead of being retried. The wait only reads the row, and never changes the
+ * claim.
  */
 
 import { assertNever } from '../core/assert-never.ts';
@@ -19,25 +20,25 @@ import { hasAttemptLeft } from './retry-limit.ts';
 
 type JoinResult =
   | { readonly kind: 'finished'; readonly row: InboxRow }
-  /** Failed, lapsed or gone: the event may be claimed. */
+  /** The running attempt failed, its lease expired or its row was deleted, so the event can be claimed. */
   | { readonly kind: 'ended' }
   | { readonly kind: 'running'; readonly leaseUntil: EpochMs | undefined };
 
 export interface JoinDeps extends ClaimDeps {
-  /** How long a copy waits for the running one. */
+  /** How long a duplicate waits for the running attempt. */
   readonly joinMs: number;
   /** Attempts after which an event is parked. */
   readonly maxAttempts: number;
 }
 
-/** The first wait; a commit takes about as long. It doubles up to the second value. */
+/** The first polling interval, which is about as long as a commit. It doubles up to `LONGEST_WAIT`. */
 const FIRST_WAIT = milliseconds(50);
 const LONGEST_WAIT = milliseconds(400);
 
-/** Left to the answer, so that waiting never becomes the time-out it wants to prevent. */
+/** Reserved for the response, so that the wait cannot cause a timeout. */
 const TIME_TO_ANSWER = milliseconds(1000);
 
-/** Claims; waits for a running copy, and if that one failed or lapsed claims again, once. */
+/** Claims the event, or waits for its running attempt. If that attempt fails or lapses, tries once more to claim it. */
 export async function claimOrJoin(
   deps: JoinDeps,
   event: InboundEvent,
@@ -52,8 +53,8 @@ export async function claimOrJoin(
     isExtra: caller.kind === 'extra',
     canQueue: caller.kind === 'receiver',
     deadline: context.deadline,
-    // What killed one process may kill this one too, and then nobody would be left to say so. An event whose attempts
-    // are used up is not run, and a copy of it would only come after its parking.
+    // The event is queued before the takeover, because whatever crashed the previous attempt may crash this one too. An
+    // event with no attempts left is not queued: it is about to be parked without running its handler.
     beforeLapsed: async (counts: AttemptCounts, lease: DurationMs) => {
       if (caller.kind === 'receiver' && hasAttemptLeft(counts, context, deps.maxAttempts)) await caller.queue(lease);
     },
@@ -74,7 +75,7 @@ export async function claimOrJoin(
   }
 }
 
-/** @param budget How long to wait at most. */
+/** @param budget The longest time to wait. */
 async function join(
   deps: JoinDeps,
   event: InboundEvent,
@@ -97,10 +98,10 @@ async function join(
   }
 }
 
-/** How long a join may take for a provider that waits `deadline` for an answer. */
+/** Limits the wait to a third of the provider's deadline. */
 const budgetOf = (joinMs: DurationMs, deadline: DurationMs | undefined): DurationMs =>
   deadline === undefined ? joinMs : milliseconds(Math.min(joinMs, Math.floor(deadline / 3)));
 
-/** Whole seconds until the lease is over, at least 1; 1 where it is unknown. */
+/** The whole seconds until the lease expires, and at least 1. Returns 1 if the expiry is unknown. */
 export const secondsLeft = (now: EpochMs, leaseUntil: EpochMs | undefined): number =>
   leaseUntil === undefined ? 1 : Math.max(1, Math.ceil(between(now, leaseUntil) / 1000));

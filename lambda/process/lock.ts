@@ -49,7 +49,7 @@ export async function takeLock(attempt: Attempt, key: string, minEpoch = 0): Pro
   }
 }
 
-/** Frees the attempt's lock, if it has one. If that fails, the lease ends it. */
+/** Releases the attempt's lock, if it has one. If the release fails, the lock expires with its lease. */
 export async function releaseLock({ deps, claim: { lock, token, event }, invocation }: Attempt): Promise<void> {
   if (lock === undefined) return;
   await retryWrite(deps, invocation, () => deps.locks.release(lock.key, token)).catch((error) =>
@@ -65,7 +65,7 @@ export async function releaseLock({ deps, claim: { lock, token, event }, invocat
 const FIRST_SPREAD_SECONDS = 8;
 const MAX_SPREAD_SECONDS = 600;
 
-/** Queues an event whose lock is busy, uncounted. */
+/** Queues an event whose lock is busy. The attempt is not counted. */
 export function lockBusy({ deps, rule, context }: Attempt): Failure {
   const now = deps.clock.now();
   const waitedSeconds = between(context.postponedSince ?? now, now) / 1000;

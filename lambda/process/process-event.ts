@@ -12,16 +12,17 @@
  * What a crash leaves behind:
  * - before the claim: nothing. The delivery is unacknowledged, so the sender retries;
  * - between the claim and the commit: a claimed row with its recorded steps, until the lease ends;
- * - after the commit was sent: the next copy finds a finished row or a lapsed claim;
+ * - after the commit was sent: a finished row if the commit was applied, and otherwise a claim that lapses;
  * - after a failure: see `release.ts`.
  *
  * Attempts are counted when they start, so an event that crashes the process is eventually parked too.
  *
- * Twins are different events for one change. `work.alsoOnce` names the change, and the name is a row in the commit. The
- * first twin to commit takes it, and the other's commit is cancelled. No name is written earlier, so none needs releasing.
+ * Twins are different events for one change. `work.alsoOnce` names the change, and the commit writes a row for that
+ * name. The first twin to commit creates the row, and the other's commit is cancelled. The row is never written before
+ * the commit, so it never needs to be released.
  *
- * A worker can resume after its lease has ended. All its writes require `claimToken = :mine AND #status = :claimed`, so
- * after a takeover they change nothing.
+ * A worker can resume after its lease has ended. All its inbox writes, and with them its DynamoDB commit, require
+ * `claimToken = :mine AND #status = :claimed`, so after a takeover they change nothing.
  */
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
@@ -46,7 +47,7 @@ export type ProcessEvent = (
   invocation: Invocation,
 ) => Promise<EventOutcome>;
 
-/** The result never rejects, so that one event cannot stop the rest of its batch. */
+/** The returned function never rejects, so that one event cannot stop the rest of its batch. */
 export function createProcessEvent(deps: ProcessDeps): ProcessEvent {
   return async (event, context, invocation) => {
     const { rule } = context;

@@ -9,7 +9,8 @@ import { type RecordedRead, stepOf } from '../core/inbox/step-record.ts';
 import { invalidWork, isSameKey, tableName } from './writes.ts';
 
 /**
- * Guarded attributes of one item. They use about half of a condition's 4 KB, leaving the rest to the handler.
+ * The most attributes of one item that can be guarded. They use about half of a condition's 4 KB, leaving the rest to
+ * the handler.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
  */
 const MAX_ATTRIBUTES = 50;

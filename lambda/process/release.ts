@@ -5,11 +5,11 @@
  * released second. A parked row therefore always has its dead letter, and a queued event can be acknowledged even if
  * the release fails. After a crash:
  * - before the send: nothing was acknowledged, so the sender retries;
- * - between the two: a queued copy waits for the lease. A parked event's next delivery takes over the row and parks or
- *   applies it, which makes the dead letter a duplicate;
- * - after the release: the next copy claims the event.
+ * - between the two: the queued message waits for the lease to expire. A parked event's next delivery takes over the
+ *   row and parks or applies it, which makes the dead letter a duplicate;
+ * - after the release: the next delivery or message claims the event.
  *
- * The claim's holder keeps the counts on the row. A crashed attempt is in `attempts` but not in `failures`.
+ * The claim's holder updates the counts on the row. A crashed attempt is counted in `attempts` but not in `failures`.
  */
 
 import type { FencedAnswer } from '../adapters/dynamodb/inbox-store.ts';

@@ -1,8 +1,9 @@
 /**
- * Decides when an unfinished event is tried again, for every caller. `retry-limit.ts` decides whether it is.
+ * Decides when an unfinished event is retried, for every caller. `retry-limit.ts` decides whether it is retried.
  *
- * The delay has up to three parts: the wait that the cause needs, the pacing of a message that waits in place, and the
- * end of the `retryFor` period, at which the last attempt runs.
+ * The delay is computed in three stages. The cause sets the basic wait. A message that stays in its queue may wait
+ * longer, so that it does not run out of receives. Finally, the delay is cut off at the end of the `retryFor` period,
+ * when the last attempt runs.
  */
 import { MAX_RECEIVES } from '../contract.ts';
 import { assertNever } from '../core/assert-never.ts';
@@ -21,11 +22,11 @@ export interface RetryDelayDeps {
   readonly retryAfterSeconds: number;
 }
 
-/** Why the event is unfinished. */
+/** The reason why the event is unfinished. */
 export type RetryCause =
   | Extract<EventOutcome, { kind: 'failed' | 'retry-later' | 'in-progress' | 'store-down' }>
   | { readonly kind: 'claim-lost' | 'too-little-time' }
-  /** A worker could not send the message of an uncounted wait, so its own message waits instead. */
+  /** The worker could not send a new message for a postponed event, so it delays the current message instead. */
   | { readonly kind: 'not-postponed'; readonly retryAfterSeconds: number };
 
 /** The delay before the event's next attempt. */
@@ -53,7 +54,8 @@ function waitFor(deps: RetryDelayDeps, caller: Caller, cause: RetryCause): Durat
   const backOff = (attempt: number): DurationMs =>
     retryWait(attempt, seconds(deps.retryAfterSeconds), deps.chance.random());
   const receives = 'receives' in caller ? caller.receives : undefined;
-  // A consumer has few receives, so it outwaits any lease that began at about the same time as its own.
+  // A consumer's message has few receives, so it waits until any lease that began at about the same time as its own has
+  // expired.
   const lease = caller.kind === 'consumer' ? Math.max(0, between(deps.clock.now(), caller.leaseUntil)) : undefined;
   switch (cause.kind) {
     case 'failed': {
@@ -84,7 +86,7 @@ function waitFor(deps: RetryDelayDeps, caller: Caller, cause: RetryCause): Durat
 const MIN_SPREAD = seconds(10);
 const MAX_SPREAD = seconds(300);
 
-/** Spreads the events that a route told to return at the same time. */
+/** Adds jitter, so that events which received the same `Retry-After` are not all retried at once. */
 function withJitter(retryAfter: DurationMs, chance: RetryDelayDeps['chance']): number {
   if (retryAfter === 0) return 0;
   const spread = Math.min(MAX_SPREAD, Math.max(MIN_SPREAD, retryAfter / 4));
@@ -92,14 +94,17 @@ function withJitter(retryAfter: DurationMs, chance: RetryDelayDeps['chance']): n
   return retryAfter + Math.floor(spread * Math.abs(2 * chance.random() - 1));
 }
 
-/** Lengthens the delay of a message that waits in place, so that its receives last until the event's time limits. */
+/**
+ * Lengthens the delay of a message that stays in its queue, so that SQS does not dead-letter it before the event's time
+ * limit.
+ */
 function paced(delay: DurationMs, caller: Caller, cause: RetryCause, retryFor: DurationMs | undefined): DurationMs {
   if (caller.kind === 'consumer') {
-    // The retry period can start at the end of the uncounted waits.
+    // The retry period may start only after the longest postponement, so the receives must cover both.
     const period = milliseconds(postponementLimit(retryFor) + (retryFor ?? 0));
     return paceReceives(delay, caller.receives, MAX_RECEIVES.consumer, period);
   }
-  // A worker sends a new message for an uncounted wait.
+  // A worker sends a new message for a postponed event, which resets the receive count.
   if (caller.kind !== 'worker' || cause.kind === 'retry-later' || retryFor === undefined) return delay;
   return paceReceives(delay, caller.receives, MAX_RECEIVES.events, retryFor);
 }
@@ -109,8 +114,8 @@ const MIN_UNAVAILABLE_SECONDS = 5;
 const MAX_UNAVAILABLE_SECONDS = 300;
 
 /**
- * The whole seconds that an uncounted wait asks for, which become its outcome's `retryAfterSeconds`. They grow with the
- * time that the event has already waited.
+ * The delay in whole seconds for a retry that does not count as an attempt. It becomes the outcome's
+ * `retryAfterSeconds`, and grows with the time that the event has already waited.
  */
 export function uncountedSeconds(
   { clock, chance }: Omit<RetryDelayDeps, 'retryAfterSeconds'>,

@@ -53,7 +53,7 @@ export function decideRetry(
   now: EpochMs,
   maxAttempts: number,
 ): RetryDecision {
-  // The limits are left to the scheduled attempts.
+  // An extra attempt does not count toward the limits. Only scheduled attempts do.
   if (context.caller.kind === 'extra' && failure.kind !== 'permanent')
     return { counts: uncounted(claim), parkReason: undefined };
   const counts = countedAsFailure(claim, context, now);

@@ -3,21 +3,21 @@ import { isOncehookError } from '../core/errors.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
 
-/** A conflicting transaction is over in tens of milliseconds, so the waits begin there. */
+/** The first backoff limit. A conflicting transaction ends within tens of milliseconds. */
 export const RETRY_BASE = milliseconds(40);
 const RETRY_CAP = milliseconds(640);
 
-/** Five tries span about a second in the mean: past that the store is down and not busy. */
+/** Five tries take about a second on average. A store that still fails after that is treated as unavailable. */
 const MAX_TRIES = 5;
 
-/** Left alone before the end of the invocation, for the answer. */
+/** Reserved at the end of the invocation for the response. */
 const TIME_TO_ANSWER = milliseconds(300);
 
 /**
- * Repeats a single write that was refused for load or conflict, or not answered, with full jitter. Safe because the
- * write's own condition tells a repetition from a first time.
+ * Retries a single request with full jitter after throttling, a conflict or a timeout. Retrying a write is safe because
+ * its condition detects that it was already applied.
  *
- * @throws the last error when the tries or the time are used up, and at once what cannot pass.
+ * @throws The last error when the tries or the time run out. An error that is not retryable is thrown immediately.
  */
 export async function retryWrite<T>(
   deps: { readonly clock: Clock; readonly chance: Chance },

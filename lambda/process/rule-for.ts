@@ -19,7 +19,8 @@ function wildcardFor(source: Source, types: Routing['types']): string | undefine
   const { controlTypes, forwardedControlTypes } = source.provider;
   const controlType = types.find((type) => controlTypes?.includes(type));
   if (controlType !== undefined) {
-    // The route received this message before Oncehook was put in front of it. A wildcard handler expects only events.
+    // A control message is forwarded, because the route received it before Oncehook was added. Ordinary wildcard
+    // handlers expect only events.
     const forwarding = [...source.rules].flatMap(([key, { isForwarded }]) => (isForwarded === true ? key : []));
     return forwardedControlTypes?.includes(controlType) ? longestWildcard(forwarding, types) : undefined;
   }

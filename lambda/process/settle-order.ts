@@ -1,4 +1,4 @@
-/** What `settle` records and reports about ordered events that are not applied. */
+/** Bookkeeping and warnings that `settle` uses for ordered events that are not applied. */
 import { sourceOfMessage } from '../core/inbox/inbox-key.ts';
 import { holderKeyOf, type SequenceConflict } from '../core/inbox/sequence.ts';
 import { between, plus, seconds } from '../core/time.ts';
@@ -24,13 +24,16 @@ export async function waitForTwin({ deps, claim, invocation }: Attempt): Promise
   return { kind: 'retry-later', error, seconds: Math.max(1, Math.ceil(between(now, until) / 1000)) };
 }
 
-/** Records that the event's source lost a twin to another source, if it uses the default scope. */
+/**
+ * Records that two sources are related, after the twin of this event was applied through the other source. Only needed
+ * for the default scope.
+ */
 export async function relateSources({ deps, rule, claim, invocation }: Attempt, appliedAs: string): Promise<void> {
   const [loser, winner] = [claim.event.source, sourceOfMessage(appliedAs)];
   if (loser === winner || (rule.order ?? rule.orderPeers) === undefined || rule.order?.scope !== undefined) return;
   await retryWrite(deps, invocation, async () => {
     if ((await deps.inbox.readRelated(loser)).includes(winner)) return;
-    // The row that was read is written last, so a crash between the two repeats both.
+    // The row that was just checked is written last, so both writes are repeated after a crash between them.
     await deps.inbox.addRelated(winner, loser);
     await deps.inbox.addRelated(loser, winner);
   });

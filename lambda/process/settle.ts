@@ -18,7 +18,8 @@ import type { FinalVerdict } from './verdict.ts';
 /** Turns a verdict into the event's outcome. Apart from the commit, this is the only way in which a claim or its lock ends. */
 export async function settle(attempt: Attempt, verdict: FinalVerdict): Promise<EventOutcome> {
   await attempt.invocation.checkpoint?.(verdict.kind === 'committed' ? 'after-commit' : 'settle', attempt.claim.event);
-  // The claim comes first, so that a slow lock row cannot use up the time to keep the event.
+  // The claim is ended before the lock is released, so that a slow lock row cannot use up the time needed to queue or
+  // park the event.
   const outcome = await endClaim(attempt, verdict).finally(() => releaseLock(attempt));
   if (outcome.kind === 'retry-later' && attempt.context.caller.kind === 'extra' && isContention(verdict))
     return { ...outcome, isContended: true };
@@ -27,10 +28,13 @@ export async function settle(attempt: Attempt, verdict: FinalVerdict): Promise<E
     : outcome;
 }
 
-/** Whether the attempt gave way to another event, at a lock, an item or a route. */
+/** Whether the attempt was postponed because of contention for a lock, an item or a route. */
 const isContention = (verdict: FinalVerdict): boolean => verdict.kind === 'retry-later' && !isRetryLater(verdict.error);
 
-/** Longer than a burst of contention, and early enough for an alarm within half an hour. */
+/**
+ * The wait after which an event counts as stalled. It is longer than a burst of contention, and short enough for an
+ * alarm within half an hour.
+ */
 const STALLED_SECONDS = 600;
 
 /** Each wait sends a new message, so the alarm on the queue's age cannot detect an event that keeps waiting. */

@@ -36,11 +36,17 @@ export interface StepRecorder {
   hasLostClaim(): boolean;
   /** Records that a step ran, even if its result cannot be stored. Returns the record as a retry would read it. */
   record(name: string, value: unknown): Promise<StepRecord>;
-  /** Records the reads that the `running` steps may act on: a call can take effect without ever returning. */
+  /**
+   * Records the reads that the `running` steps may act on. This cannot wait for a step's result, because a call can
+   * take effect without ever returning.
+   */
   recordReads(step: string, running: Iterable<string>): Promise<void>;
   /** Notes that a step has started, and may act on the reads that were recorded for other steps. */
   shareReadsWith(step: string): void;
-  /** For a step that had no effect: empties this run's read records on which no other step may have acted. */
+  /**
+   * Called for a step that had no effect. Clears the reads recorded in this run, unless another step may have acted on
+   * them.
+   */
   withdrawReads(step: string): Promise<void>;
 }
 
@@ -102,7 +108,7 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
       for (const [name, { steps, written }] of [...dependents]) {
         await written;
         if (!steps.delete(step) || steps.size > 0) continue;
-        // Forgotten before the write, so that a step which starts meanwhile records the reads again.
+        // Removed before the write, so that a step which starts meanwhile records the reads again.
         dependents.delete(name);
         records.delete(name);
         await write(name, encodeStepRecord({ finishedAt: toIso(deps.clock.now()) }));

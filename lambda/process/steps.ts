@@ -1,18 +1,17 @@
 /**
- * Steps: the world outside the transaction.
+ * Steps run external calls, which cannot be part of the commit.
  *
- * A remote call and our own commit cannot be one transaction, so a crash between them is always
- * possible. A step narrows it down: its result is recorded on the claimed row as soon as it is
- * known, and the next attempt gets the record instead of a second call. What is left is a crash
- * between the call and the record; for that the remote side gets the same idempotency key every
- * time, or is asked first by `alreadyDone`.
+ * A crash between an external call and the commit is always possible. A step narrows that gap: it records its result on
+ * the claimed row as soon as the call returns, and the next attempt gets the recorded result instead of calling again.
+ * A crash between the call and the record can still repeat the call. To make that safe, the step passes the same
+ * idempotency key on every attempt, or first asks the remote service through `alreadyDone`.
  *
- * A change that comes as two events has a record on the row of each. Their steps share their keys, and where the twin was
- * applied before, no step is begun: its keys may be forgotten outside by now (`find-twin.ts`).
+ * Twins record their steps separately, each on its own row, but share idempotency keys. No step starts if the twin has
+ * already been applied, because the remote service may have expired the keys by then (`find-twin.ts`).
  *
- * The record is a fenced write: a worker whose claim ended cannot leave a step behind. And a claim is
- * given back or committed only after every running step has ended, because a step that goes on
- * beside the next attempt would be called twice.
+ * Recording a step is conditional on the claim token, so a worker that has lost its claim cannot record one. A claim is
+ * released or committed only after every running step has ended. Otherwise the next attempt could repeat a step that is
+ * still running.
  */
 import { OncehookError } from '../core/errors.ts';
 import type { StepOptions } from '../core/handler/handler.ts';
@@ -32,7 +31,7 @@ const STEP_NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,99}$/;
 export interface StepDeps extends RecorderDeps {
   readonly telemetry: Pick<Telemetry, 'warn'>;
   readonly checkpoint?: Invocation['checkpoint'] | undefined;
-  /** Checked before each step of a named change. */
+  /** Called before each step that follows `work.alsoOnce`. */
   readonly findTwin: (name: ChangeName) => Promise<TwinFound | undefined>;
   /** Checked before each step: whether the event is out of date and can no longer commit. */
   readonly isStale?: (change: ChangeName) => Promise<boolean>;
@@ -121,7 +120,8 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
       const step = runStep(name, run, options, change).then((record) => resultOf(name, record) as T);
       running.set(name, step);
       const end = (): unknown => running.delete(name);
-      // The caller sees the error. A step that nobody awaits must not end the process.
+      // The caller receives the error. This handler stops a step that is never awaited from causing an unhandled
+      // rejection.
       step.then(end, end);
       return step;
     },
@@ -140,6 +140,6 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
 const notStarted = (step: string, why: string): OncehookError =>
   new OncehookError('STORE_CONFLICT', `step ${step}: ${why}`, { retryable: false });
 
-/** The idempotency key of a step: the same on every attempt, and for both twins of a change that was given a name. */
+/** The idempotency key of a step. It is the same on every attempt, and for both twins after `work.alsoOnce`. */
 const stepKey = ({ source, eventId }: ChangeName, name: string, form: 'hash' | 'event-id'): string =>
   form === 'event-id' ? eventId : sha256Hex(JSON.stringify([source, eventId, name]));

@@ -54,7 +54,7 @@ export interface RunResult extends Partial<Pick<AttemptMeasures, 'handler' | 'co
   readonly leavesLock?: boolean;
   /** Set if no request carried the event during this run. */
   readonly isUnsent?: boolean;
-  /** The run made SQL writes that are not known to have committed. Later runs are told, as `followsRollback`. */
+  /** The run made SQL writes that are not known to have committed. Later runs see this as `followsRollback`. */
   readonly rolledBackWrites?: boolean;
 }
 

@@ -1,6 +1,4 @@
-/**
- * What a handler asks for, gathered until the commit. Nothing here is sent.
- */
+/** Collects a handler's writes and messages until the commit, which sends them. */
 
 import { sizeOfValue } from '../core/encoding/attribute-size.ts';
 import type { AttributeValue } from '../core/encoding/attribute-value.ts';
@@ -22,7 +20,7 @@ import { guardWrites, type Reads } from './reads.ts';
 import type { Steps } from './steps.ts';
 import { createWrites, invalidWork, type KeysOf } from './writes.ts';
 
-/** What a handler may return, in bytes: it stays on the row for the whole window. */
+/** The size limit for a handler's result, which is stored on the inbox row for the whole dedup window. */
 const MAX_RESULT_BYTES = 4096;
 
 /** Longest topic and group, in characters: both become SQS message attributes. */
@@ -48,14 +46,13 @@ export interface UnitOfWork {
   /** The name that the handler gave the change. */
   readonly alsoOnce: ChangeName | undefined;
   /**
-   * Ends the handler's part: what asks for more from now on gets an error, because it would be
-   * neither committed nor refused. Resolves when no step runs any more, with the names of those
-   * that the handler did not wait for.
+   * Closes the unit of work after the handler has returned. Later calls on `work` throw, because they would otherwise
+   * be silently lost. Resolves when all steps have ended, with the names of those that the handler did not await.
    */
   close(): Promise<readonly string[]>;
 }
 
-/** What one call would add to the commit. */
+/** The items that one call on `work` would add to the commit. */
 interface Addition {
   readonly writes?: readonly EncodedWrite[];
   readonly guards?: readonly ReadGuard[];
@@ -111,7 +108,7 @@ export function createUnitOfWork(
       const read = readsFor('work.get')
         .get(input, (guard) => checkFits('work.get', { guards: [guard] }))
         .finally(steps.afterRead);
-      // A read that outlives the handler is rejected, and must not end the process if nobody awaits it.
+      // A read that outlives the handler is rejected. This prevents an unhandled rejection if it is never awaited.
       read.catch(() => {});
       return read;
     },

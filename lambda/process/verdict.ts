@@ -11,7 +11,7 @@ export type Failure =
   /** The commit may have been applied, so this failure never parks the event. */
   | { readonly kind: 'unanswered'; readonly error: unknown };
 
-/** What a commit outside DynamoDB leaves for the inbox and the outbox. */
+/** The data that is written to the inbox and the outbox after a commit outside DynamoDB. */
 export type Output = Pick<CommitRequest, 'result' | 'messages' | 'alsoOnce'>;
 
 /** Why an ordered event is not applied. */
@@ -28,10 +28,16 @@ export type FinalVerdict =
   | OutOfOrder
   | TwinFound
   | Failure
-  /** The store cannot be used, and may hold the event's commit. Retried with growing waits, uncounted. */
+  /**
+   * The store cannot be used, and may hold the event's commit. The event is retried with backoff, without counting an
+   * attempt.
+   */
   | { readonly kind: 'unavailable'; readonly error: unknown }
   | { readonly kind: 'park'; readonly reason: ParkReason; readonly error: FailureSummary }
-  /** The event is not at fault. The claim is released uncounted, and the caller decides from `outcome` how to retry. */
+  /**
+   * The event is not at fault. The claim is released without counting an attempt, and the caller decides from `outcome`
+   * how to retry.
+   */
   | { readonly kind: 'withdraw'; readonly error: unknown; readonly outcome: EventOutcome };
 
 /** The result of an attempt. `applied` means committed outside DynamoDB, and not yet marked as processed. */

@@ -1,9 +1,10 @@
 /**
- * A delivery of a list as an event of its own.
+ * Treats a whole batch delivery as one event, so that its unusable entries can be parked.
  *
- * Its entries are events, and what is left for it are those that cannot be used: its body says which and why. So they
- * are kept as any event is that was given up, in one dead letter, with a row that has the same states, the same fence
- * and the same crashes. Only the delivery's own redelivery is no new attempt: nobody has corrected anything by it.
+ * The usable entries are separate events. The body of this event lists the unusable ones and the reasons. They are
+ * parked in one dead letter, with an inbox row that has the same states, token condition and crash recovery as any
+ * other. The one difference is that a redelivery of the batch does not start a new attempt, because it contains the
+ * same entries.
  */
 
 import type { EventRule } from '../core/handler/handler.ts';
@@ -11,7 +12,7 @@ import { Permanent } from '../core/handler/handler-errors.ts';
 import type { QueuedCopy } from '../core/inbox/claim-decision.ts';
 import { days, type EpochMs, plus } from '../core/time.ts';
 
-/** Done when there are no such entries (any more). */
+/** Fails permanently while the batch has unusable entries, and otherwise succeeds. */
 export const wholeDeliveryRule: EventRule<never> = {
   async handle(event) {
     const unusable: string | undefined = event.body;
@@ -19,12 +20,12 @@ export const wholeDeliveryRule: EventRule<never> = {
   },
 };
 
-/** How long the dead-letter queue keeps what work put there. */
+/** The retention period of the dead-letter queue. */
 const DEAD_LETTERS_KEPT = days(14);
 
 /**
- * A delivery that comes again counts as a copy from before its parking, unless its dead letter can be gone by now: then
- * it is parked anew.
+ * Describes a redelivered batch as a message that was sent before the batch was parked, so that it is not parked twice.
+ * Once the dead letter may have expired, the batch is parked again.
  */
 export const redeliveredCopy = (receivedAt: EpochMs): QueuedCopy => ({
   sentAt: plus(receivedAt, -DEAD_LETTERS_KEPT),

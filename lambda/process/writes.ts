@@ -3,7 +3,7 @@ import { OncehookError } from '../core/errors.ts';
 import type { TransactWriteItem } from '../core/handler/handler.ts';
 import type { EncodedWrite } from '../core/inbox/commit-request.ts';
 
-/** The key attributes of a table, where they are known: the user's own tables are, imported ones are not. */
+/** Returns a table's key attributes. They are known for tables defined in the stack, but not for imported ones. */
 export type KeysOf = (table: string) => readonly string[] | undefined;
 
 export const invalidWork = (message: string): OncehookError =>
@@ -11,13 +11,13 @@ export const invalidWork = (message: string): OncehookError =>
 
 const OPERATIONS = ['Put', 'Update', 'Delete', 'ConditionCheck'] as const;
 
-/** A table's name, also where its ARN was given. */
+/** Returns the table name from a name or an ARN. */
 export const tableName = (nameOrArn: string): string => nameOrArn.replace(/^arn:[^/]*:table\//, '');
 
 /**
- * The writes of one handler, in the form in which they will be sent: what the handler does to its
- * objects afterwards changes nothing. Refuses at once what DynamoDB would refuse for the whole
- * transaction, so that the error points at the line that asked for it.
+ * Collects and encodes a handler's writes, so that changing an object afterwards has no effect on them. A write that
+ * would make DynamoDB reject the whole transaction throws immediately, so that the stack trace points to the offending
+ * line.
  *
  * @param check Rejects a write by throwing.
  */
@@ -67,7 +67,7 @@ function encodeWrite(item: TransactWriteItem): EncodedWrite {
       operation,
       table,
       attributes,
-      // Every condition returns the old item, whatever the handler asked for.
+      // A failed condition always returns the old item, regardless of the handler's setting.
       input: {
         ...write,
         [part]: attributes,
@@ -81,8 +81,8 @@ function encodeWrite(item: TransactWriteItem): EncodedWrite {
   }
 }
 
-// A Put does not say which of its attributes are the key. It is known from the table's definition,
-// or from another write to the table that has a Key. Two Puts to a table nobody knows are left to DynamoDB.
+// A Put does not say which of its attributes form the key. The key comes from the table's definition, or from another
+// write to the table that has a Key. If neither is available, DynamoDB detects two Puts of the same item.
 function keyNamesOf(write: EncodedWrite, other: EncodedWrite, keysOf: KeysOf): readonly string[] | undefined {
   if (write.operation !== 'Put') return Object.keys(write.attributes);
   if (other.operation !== 'Put') return Object.keys(other.attributes);
@@ -98,7 +98,7 @@ function isSameItem(write: EncodedWrite, other: EncodedWrite, keysOf: KeysOf): b
 const keyNames = ({ operation, table, attributes }: EncodedWrite, keysOf: KeysOf): string =>
   (keysOf(tableName(table)) ?? (operation === 'Put' ? ['unknown'] : Object.keys(attributes))).join(', ');
 
-// A key is a text, a number or bytes.
+// A key attribute is a string, a number or binary.
 export function isSameKey(one: AttributeValue | undefined, other: AttributeValue | undefined): boolean {
   if (one === undefined || other === undefined) return false;
   if ('S' in one && 'S' in other) return one.S === other.S;

@@ -24,15 +24,15 @@ const EARLIER_VERSIONS = [2, 1];
 /** The parts of a delivery that IDs depend on. */
 export interface IdContext extends Pick<InboundEvent, 'headers' | 'receivedAt'> {
   readonly source: Source;
-  /** Including those that handlers do not see. */
+  /** All request headers, including those that handlers do not see. */
   readonly allHeaders: InboundEvent['headers'];
   /** The whole parsed body. */
   readonly value: unknown;
   /** SHA-256 of the signed body, of the signed text, and of the signed text of the original request. Usually all equal. */
   readonly hashes: { readonly body: string; readonly signed: string; readonly original: string };
-  /** Set for a delivery that an earlier release queued. Every ID it may have had is wanted then. */
+  /** Set for a delivery that an earlier release queued. Every ID that it may have had is then computed. */
   readonly isUpgrade: boolean;
-  /** How many entries so far had each content hash. Present only where equal entries are numbered. */
+  /** The number of entries seen so far with each content hash. Present only if the preset numbers identical entries. */
   readonly occurrences: Map<string, number> | undefined;
 }
 

@@ -4,8 +4,8 @@ import type { EventTime, Location } from '../providers/engine/preset.ts';
 import { firstTextAt, isSeveral, valueAt } from '../providers/engine/read-location.ts';
 
 /**
- * When the provider says it happened. A value that names no moment after 1970 counts as absent: the
- * event is then as old as its first copy, and no genuine event is lost for a field that few look at.
+ * Returns the provider's timestamp for the event. A value that is not a valid time after 1970 is treated as absent, so
+ * that a bad timestamp never causes a genuine event to be lost. The event's age then counts from its first receipt.
  */
 export function eventTimeAt(
   time: EventTime,
@@ -16,13 +16,13 @@ export function eventTimeAt(
   const text = firstTextAt(locations, headers, body) ?? fractionAt(locations, body);
   if (text === undefined) return undefined;
   const at = Math.floor(toMilliseconds(text, time.unit));
-  // Of a number that no date can have, getTime() is NaN, which is not above anything.
+  // `getTime()` is NaN for a number outside the range of dates, so the comparison rejects that too.
   return new Date(at).getTime() > 0 ? epochMs(at) : undefined;
 }
 
 /**
- * The unit says how a number is meant. A date is understood in its place, and a number in the place of a date: a sender
- * that writes its time anew, as Stripe did, would otherwise switch off the rule for old events without a word.
+ * Parses a timestamp. `unit` applies to numbers, but either a date or a number is accepted for any unit. Otherwise a
+ * provider that changes its format, as Stripe did, would silently disable the check for old events.
  */
 function toMilliseconds(text: string, unit: EventTime['unit']): number {
   if (BEGINS_WITH_DATE.test(text)) return Date.parse(HAS_NO_ZONE.test(text) ? `${text}Z` : text);
@@ -39,18 +39,18 @@ function toMilliseconds(text: string, unit: EventTime['unit']): number {
   }
 }
 
-/** From 2001 to 2286 the two differ in length. */
+/** Between 2001 and 2286, epoch seconds have 10 digits and epoch milliseconds have 13. */
 const IS_SECONDS = /^\d{10}(\.\d+)?$/;
 const IS_MILLISECONDS = /^\d{13}$/;
 
-/** A time may be a number with a fraction, which no id and no type is. */
+/** Reads a fractional number. `firstTextAt` skips those, because they are not valid IDs or types. */
 function fractionAt(locations: readonly Location[], body: unknown): string | undefined {
   const numbers = locations.map((location) => ('json' in location ? valueAt(body, location.json) : undefined));
   return numbers.find((value) => typeof value === 'number')?.toString();
 }
 
-/** Senders that leave the zone out mean UTC; `Date.parse` would take the machine's. */
+/** A timestamp without a time zone is treated as UTC. `Date.parse` would use the local zone. */
 const HAS_NO_ZONE = /T[\d:.]+$/;
 
-/** `Date.parse` takes much that is no ISO 8601: to it, `0` is the year 2000. */
+/** `Date.parse` accepts many strings that are not ISO 8601. For example, it reads `0` as the year 2000. */
 const BEGINS_WITH_DATE = /^\d{4}-\d{2}-\d{2}/;

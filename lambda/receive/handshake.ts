@@ -1,11 +1,12 @@
 /**
- * Handshake: a provider asks whether the endpoint is ours, or alive, and no event is in the request.
+ * Responds to handshakes: requests without an event, by which a provider verifies the endpoint or checks that it is up.
  *
- * Only what the preset describes is answered. Some providers sign nothing while they ask; an endpoint
- * that sends back what anybody asked for must not become a page, so such an answer is text of visible
- * characters without angle brackets, never HTML, and no longer than a challenge can be. Where the
- * provider signs, its signature was verified before anything here looks at the body. Nothing is
- * written: an event must not be able to hide behind a handshake, nor a handshake leave a row.
+ * Only the handshakes that the preset declares get a response. Some are unsigned, and an endpoint that echoes arbitrary
+ * input could be used to serve a web page. So an echoed challenge is limited in length, must be printable ASCII without
+ * angle brackets, and is never served as HTML. The body of a signed handshake is read only after its signature has been
+ * verified.
+ *
+ * A handshake writes nothing, so it leaves no inbox row and cannot be used to submit an event.
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
@@ -20,8 +21,8 @@ import { textAt, valueAt } from '../providers/engine/read-location.ts';
 import { decodeSecret } from '../providers/engine/secret-key.ts';
 
 /**
- * Characters of a challenge. Those of the providers have up to about 300; this is the largest that
- * still cannot carry anything else.
+ * The longest accepted challenge. Providers' challenges have up to about 300 characters, and the limit stops the
+ * endpoint from echoing large content.
  */
 export const MAX_CHALLENGE_CHARACTERS = 1024;
 
@@ -30,7 +31,7 @@ export type HandshakeEnding = HandshakeAnswer | { readonly kind: 'rejected'; rea
 type Unsigned = Extract<Handshake, { kind: 'echo-query' }>;
 type Signed = Extract<Handshake, { mark: HandshakeMark }>;
 
-/** Answers an unsigned handshake. @returns `undefined` when the request is none of this source. */
+/** Responds to an unsigned handshake. @returns `undefined` if the request is not one of the source's handshakes. */
 export function answerUnsigned(source: Source, request: InboundRequest): HandshakeEnding | undefined {
   const query = new URLSearchParams(request.query);
   const handshake = (source.provider.handshake ?? []).find(
@@ -51,7 +52,7 @@ export function answerUnsigned(source: Source, request: InboundRequest): Handsha
   return echo(challenge);
 }
 
-/** Whether the source has handshakes that are signed, so that every verified body has to be looked at. */
+/** Whether the source has signed handshakes, in which case every verified body must be checked for one. */
 export const hasSignedHandshake = (source: Source): boolean =>
   (source.provider.handshake ?? []).some((one) => 'mark' in one);
 
@@ -61,9 +62,9 @@ export interface HandshakeDeps {
 }
 
 /**
- * Answers a verified handshake. @returns `undefined` when the delivery is none.
+ * Responds to a verified handshake. @returns `undefined` if the delivery is not a handshake.
  *
- * @param secretIndex The place of the secret that verified the delivery.
+ * @param secretIndex The index of the secret that verified the delivery.
  */
 export async function answerSigned(
   deps: HandshakeDeps,
@@ -160,10 +161,13 @@ function isToken(given: readonly string[], sha256: string): boolean {
   return more.length === 0 && expected.length === hash.length && timingSafeEqual(hash, expected);
 }
 
-/** Printable ASCII but angle brackets: nothing that any reader could take for markup. */
+/** Printable ASCII except angle brackets, so that no client can interpret the response as markup. */
 const VISIBLE = new RegExp(`^[\\x20-\\x3b\\x3d\\x3f-\\x7e]{1,${MAX_CHALLENGE_CHARACTERS}}$`);
 
-/** What no signed text of a delivery looks like. */
+/**
+ * Only base64 tokens are signed. A delivery's signed text never looks like one, so the response cannot be used to forge
+ * a signature.
+ */
 const PROVABLE = /^[A-Za-z0-9+/=_-]+$/;
 
 const echo = (challenge: string): HandshakeAnswer => ({

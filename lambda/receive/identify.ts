@@ -19,7 +19,7 @@ import { describeUnusable } from './unusable-entries.ts';
 
 export type IdentifiedItem =
   | { readonly kind: 'event'; readonly event: InboundEvent }
-  /** `reason` is for operators alone. */
+  /** `reason` is shown only to operators. */
   | {
       readonly kind: 'unusable';
       readonly reason: string;
@@ -29,28 +29,30 @@ export type IdentifiedItem =
 
 export interface IdentifiedDelivery {
   readonly kind: 'identified';
-  /** In the delivery's order; one that is an event where the source sends no lists. */
+  /** The entries in delivery order. A delivery that is not a batch has exactly one. */
   readonly items: readonly IdentifiedItem[];
   readonly isBatch: boolean;
-  /** The delivery itself; its `body` says which entries cannot be used and why, and is absent when all can. */
+  /**
+   * The delivery as one event. Its `body` lists the unusable entries and the reasons, and is absent if there are none.
+   */
   readonly whole: InboundEvent;
 }
 
 export type Identified =
   | IdentifiedDelivery
   | { readonly kind: 'too-large' }
-  /** `reason` is for the log alone. */
+  /** `reason` is only logged. */
   | { readonly kind: 'malformed'; readonly reason: string };
 
-/** What all events of a delivery have in common. */
+/** The fields that all events of a delivery share. */
 type Delivery = Pick<
   InboundEvent,
   'source' | 'rawBody' | 'packedBody' | 'bodyHash' | 'contentEncoding' | 'queryHash' | 'headers' | 'receivedAt'
 >;
 
-/** What is known about a delivery besides its bytes. */
+/** Information about a delivery that is not in its body or headers. */
 export interface IdentifyOptions {
-  /** From verification, where the signed text is not the body. */
+  /** Set by the verifier if the signed text is not the body. */
   readonly signedText?: string | undefined;
   readonly originalText?: string | undefined;
   /** The hash of `signedText`, for a queued delivery: the text itself is not kept. */
@@ -63,7 +65,7 @@ export interface IdentifyOptions {
   readonly isUpgrade?: boolean;
 }
 
-/** @param plainBytes The body after inflating. */
+/** @param plainBytes The decompressed body. */
 export function identify(
   source: Source,
   request: Pick<InboundRequest, 'headers' | 'body' | 'receivedAt'>,

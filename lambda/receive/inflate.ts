@@ -6,7 +6,7 @@ export type Inflated =
   | { readonly kind: 'unknown-encoding' }
   | { readonly kind: 'malformed'; readonly reason: string };
 
-// A map, because the sender chooses the name: an object would also answer to `constructor`.
+// A Map, because the sender controls the key. An object would also match `constructor`.
 const DECODERS: ReadonlyMap<string, 'gunzip' | 'inflate'> = new Map([
   ['gzip', 'gunzip'],
   ['deflate', 'inflate'],
@@ -17,8 +17,8 @@ export const isKnownEncoding = (encoding: string | undefined): boolean =>
   nameOf(encoding) === 'identity' || DECODERS.has(nameOf(encoding));
 
 /**
- * Undoes `Content-Encoding`. Memory stays bounded: a body that inflates beyond `maxBytes` is cut off
- * there, however small it was on the wire.
+ * Decompresses a body according to `Content-Encoding`. Decompression stops at `maxBytes`, so a small compressed body
+ * cannot exhaust memory.
  */
 export async function inflate(bytes: Uint8Array, encoding: string | undefined, maxBytes: number): Promise<Inflated> {
   const name = nameOf(encoding);

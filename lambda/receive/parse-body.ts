@@ -4,9 +4,9 @@ import { formFields, formObject, looksLikeJson } from '../providers/engine/form.
 import type { BodyFormat, ProviderPreset } from '../providers/engine/preset.ts';
 
 export type ParsedBody =
-  /** The items of a batch, or the one body. */
+  /** `items` holds the entries of a batch, or the body of a single event. */
   | { readonly kind: 'parsed'; readonly items: readonly unknown[]; readonly isBatch: boolean; readonly value: unknown }
-  /** `reason` is for the log alone. */
+  /** `reason` is only logged. */
   | { readonly kind: 'malformed'; readonly reason: string };
 
 /** A verifier's payload as JSON. Even the first attempt parses these bytes, so that all attempts see the same value. */
@@ -39,10 +39,10 @@ export function parseBody(
 }
 
 /**
- * The body as a whole; `undefined` when it is not what the preset says.
+ * Parses the whole body. Returns `undefined` if it is not in the preset's format.
  *
- * The preset and the signed bytes decide what it is, not the content type: senders post JSON as text/plain, and a header
- * that nobody signed must not turn one event into another.
+ * The preset and the signed bytes determine the format, and `Content-Type` is ignored. Some senders post JSON as
+ * text/plain, and an unsigned header must not be able to change how an event is read.
  */
 export function readBody(
   provider: Pick<ProviderPreset, 'body'>,
@@ -68,5 +68,5 @@ function decodeBody(format: BodyFormat, bytes: Uint8Array): { readonly value: un
 
 const UTF_8 = new TextDecoder('utf-8', { fatal: true });
 
-/** No JSON begins so. */
+/** Valid JSON never starts with this prefix. */
 const FORM_START = 'payload=';

@@ -1,11 +1,12 @@
 /**
- * The events of a verified delivery: worked on before the answer, or queued and answered.
+ * Processes the events of a verified delivery before the response, or queues them.
  *
- * Success is answered for what is committed (now, before or by a newer event), queued or parked, and where nothing is to be
- * done: there is no handler, or its source drops what is too old. Where a source keeps what has no handler, such an event is
- * queued, and the worker parks it: by then a handler may be deployed. A copy of an event whose
- * first one runs is queued until that one must have ended: if it dies, the copy applies the event, and if not, the copy
- * finds a duplicate.
+ * An event is acknowledged only if it is committed (now, earlier or by a newer event), queued or parked, or if there is
+ * nothing to do because it has no handler or its source drops old events.
+ *
+ * If the source parks unhandled events, such an event is queued and the worker parks it, because a handler may have
+ * been deployed by then. A duplicate of an event that is still running is queued until the lease expires. It then
+ * applies the event if the first attempt crashed, and is otherwise recognized as a duplicate.
  */
 
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
@@ -34,29 +35,33 @@ export interface ReceiveEventsDeps extends Pick<RetryDelayDeps, 'chance' | 'retr
   readonly telemetry: Telemetry;
 }
 
-/** How an event ended, and after how long. */
+/** An event's outcome, and how long it took to reach. */
 export interface TimedEnding {
   readonly event: InboundEvent;
   readonly outcome: EventOutcome;
   readonly duration: DurationMs;
-  /** Events that it stands for; more than one where a delivery is queued as a whole. */
+  /** The number of events that the outcome covers. It is more than one if a batch was queued as one message. */
   readonly count: number;
 }
 
 /** Reports the outcomes of a delivery's events to the history. Never rejects. */
 export type OnEndings = (source: Source, endings: readonly Pick<TimedEnding, 'event' | 'outcome'>[]) => Promise<void>;
 
-/** Told of each ending as it comes: what telling takes is time that the events behind it do not have. */
+/**
+ * Reports each outcome as soon as it is known, so that the cost of reporting counts against the time left for later
+ * events.
+ */
 type Tell = (ending: TimedEnding) => void;
 
 /**
- * Most events that are queued by themselves: ten requests to SQS. More are queued as one message with their whole
- * delivery, which `work` takes apart. So queueing takes the same time for 5,000, and there always is enough left for it: a
- * function that was killed while it queues would queue the same beginning again at every redelivery.
+ * The most events that are queued as individual messages, which takes ten SQS requests. A larger batch is queued as one
+ * message, which the worker splits. Queueing 5,000 events therefore takes no longer, and always fits in the remaining
+ * time. Otherwise a function that timed out while queueing would queue the same first events on every redelivery, and
+ * never reach the rest.
  */
 const MAX_OWN_MESSAGES = 100;
 
-/** What cannot be used of the delivery is an event as well, the last one. */
+/** If the delivery has unusable entries, the delivery itself is handled as one more event, after the others. */
 export async function receiveEvents(
   deps: ReceiveEventsDeps,
   source: Source,
@@ -75,7 +80,7 @@ export async function receiveEvents(
   return workOnEvents(deps, source, others, whole, invocation, tell);
 }
 
-/** One after another: two events of one delivery may concern one item, and would conflict. */
+/** Processes the events sequentially, because two events of one delivery may write the same item and conflict. */
 async function workOnEvents(
   deps: ReceiveEventsDeps,
   source: Source,
@@ -93,14 +98,17 @@ async function workOnEvents(
   }
 }
 
-/** Failures that heal by themselves. A misconfiguration does not, so it still gets a 503 response. */
+/** Transient failures. A misconfiguration is not transient, so it still gets a 503 response. */
 const OUTAGES: readonly string[] = [
   'STORE_THROTTLED',
   'STORE_CONFLICT',
   'STORE_UNAVAILABLE',
 ] satisfies OncehookErrorCode[];
 
-/** The outcome of queueing this event with the rest of its delivery, if they would all fail in the same way. */
+/**
+ * Decides whether to queue this event and the rest of its delivery, because all would fail in the same way. If so,
+ * returns their outcome.
+ */
 function deferralAfter(outcome: EventOutcome): EventOutcome | undefined {
   if (outcome.kind === 'too-little-time') return queued('too-little-time');
   if (outcome.kind !== 'store-down' || !OUTAGES.includes(outcome.reason)) return undefined;
@@ -117,7 +125,7 @@ async function queueEvents(
 ): Promise<void> {
   const begun = deps.clock.now();
   const wanted = events.filter((event) => isWanted(source, event));
-  // What cannot be used is found again when the delivery is taken apart.
+  // The worker finds the unusable entries again when it splits the batch.
   const isWhole = wanted.includes(whole) || (wanted.length > 0 && events.length > MAX_OWN_MESSAGES);
   const sent = isWhole ? [whole] : wanted;
   const accepted = await deps.events.sendAll(sent.map(toEnvelope));
@@ -145,7 +153,7 @@ async function workOn(
     case 'claim-lost':
       return queueCopy(deps, event, outcome, outcome.kind, retryDelay(deps, context, outcome));
     case 'failed':
-      // One that failed within an attempt was queued there, or could not be.
+      // If an attempt ran, it has already queued the event or failed to queue it.
       return source.onFailure === 'ask-provider' || outcome.attempt > 0
         ? outcome
         : queueCopy(deps, event, outcome, 'failed', retryDelay(deps, context, outcome));
@@ -179,7 +187,7 @@ const contextOf = (deps: ReceiveEventsDeps, source: Source, event: InboundEvent)
   park: (reason, lastError) => deps.deadLetters.send({ ...toEnvelope(event), parked: { reason, lastError } }),
 });
 
-/** @returns `otherwise`, which asks the sender to come back, when the queue did not take it. */
+/** @returns `otherwise`, which makes the sender retry, if the event could not be queued. */
 async function queueCopy(
   deps: ReceiveEventsDeps,
   event: InboundEvent,

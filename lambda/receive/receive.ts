@@ -1,6 +1,6 @@
 /**
- * One delivery, from request to outcome: verify → identify → for each event claim → handle → commit, or queue.
- * Nothing is written before the signature over the raw bytes is verified.
+ * Handles one delivery: verifies it, identifies its events, and then either processes each one (claim → handle →
+ * commit) or queues it. Nothing is written until the signature over the raw bytes has been verified.
  */
 
 import type { Sources } from '../authoring/define-sources.ts';
@@ -22,7 +22,7 @@ import { verify } from './verify.ts';
 
 export interface ReceiveDeps extends ReceiveEventsDeps, HandshakeDeps {
   readonly sources: Sources;
-  /** Bytes of a body, on the wire after base64 and again after inflating. */
+  /** The size limit for a body. It applies after base64 decoding, and again after decompression. */
   readonly maxBodyBytes: number;
   readonly onEndings?: OnEndings | undefined;
 }
@@ -45,7 +45,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
     const encoding = request.headers['content-encoding'];
     if (!isKnownEncoding(encoding)) return reject({ kind: 'unknown-encoding' });
 
-    // Bytes are inflated before the check only where the inflated bytes are what is signed.
+    // An unverified body is decompressed only if the signature covers the decompressed bytes.
     const inflatedFirst =
       source.provider.scheme.signs === 'inflated'
         ? await inflate(request.body, encoding, deps.maxBodyBytes)
@@ -108,5 +108,5 @@ export function createReceive(deps: ReceiveDeps): Receive {
   };
 }
 
-/** In the answer; what cannot be used of a delivery comes last. */
+/** An event's position in the response. The result for a batch's unusable entries comes last. */
 const placeOf = ({ itemIndex = 0 }: InboundEvent): number => (itemIndex === 'all' ? MAX_EVENTS : itemIndex);

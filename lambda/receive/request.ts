@@ -1,13 +1,14 @@
 /**
- * Request: API Gateway's event becomes an {@link InboundRequest}, and nothing is believed that is
- * not there.
+ * Converts an API Gateway event to an {@link InboundRequest}. Every field is type-checked, and none is assumed to
+ * exist.
  *
- * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-develop-integrations-lambda.html (payload format 2.0)
+ * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-develop-integrations-lambda.html (payload
+ * format 2.0)
  */
 import type { InboundRequest } from '../core/event.ts';
 import type { EpochMs } from '../core/time.ts';
 
-/** `undefined` for anything that is not a request of an HTTP API in payload format 2.0. */
+/** Returns `undefined` unless the event is an HTTP API request in payload format 2.0. */
 export function readRequest(event: unknown, receivedAt: EpochMs): InboundRequest | undefined {
   if (!isRecord(event) || event['version'] !== '2.0') return undefined;
   const context = isRecord(event['requestContext']) ? event['requestContext'] : {};
@@ -23,22 +24,21 @@ export function readRequest(event: unknown, receivedAt: EpochMs): InboundRequest
   };
 }
 
-// Base64 only when the flag is literally true: a string "true" is somebody else's event, and its
-// body is taken as the text it is.
+// Only the boolean `true` means base64. API Gateway never sends the string "true", so such a body is read as text.
 function bodyBytes(event: Readonly<Record<string, unknown>>): Uint8Array {
   const body = text(event['body']);
   return event['isBase64Encoded'] === true ? Buffer.from(body, 'base64') : Buffer.from(body, 'utf8');
 }
 
-// The last part of the path, whatever comes before it: a stage, or a `path` of the construct.
+// The source name is the last path segment, regardless of any stage or `path` prefix before it.
 function sourceOf(event: Readonly<Record<string, unknown>>): string {
   const parameters = isRecord(event['pathParameters']) ? event['pathParameters'] : {};
   if (typeof parameters['source'] === 'string') return parameters['source'];
   return /\/([^/]+)$/.exec(text(event['rawPath']))?.[1] ?? '';
 }
 
-// Two names that differ only in case are one header sent twice; joined with a comma, as API Gateway
-// joins them, so that a doubled signature is seen as one.
+// Header names that differ only in case are one repeated header. The values are joined with a comma, as API Gateway
+// does, so that a repeated signature header is detected.
 function lowerCase(headers: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
   const lowered = new Map<string, string>();
   for (const [name, value] of Object.entries(headers)) {

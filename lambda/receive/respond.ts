@@ -1,14 +1,14 @@
 /**
- * Respond: outcome to HTTP. A status answers one question: should the provider send this again?
- * 2xx: no. Anything else: yes, or it was never ours. Never 3xx, 403, 406, 409 or 410: some senders
- * stop for good on those.
+ * Converts an outcome to an HTTP response. The status tells the provider whether to retry: 2xx means no, and any other
+ * status means that it should retry or that the request was rejected. Statuses 3xx, 403, 406, 409 and 410 are never
+ * used, because some senders stop permanently after them.
  */
 
 import { OUTCOME_HEADER } from '../contract.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { DeliveryOutcome, EventOutcome, HandshakeAnswer, Rejection } from '../core/outcome.ts';
 
-/** What API Gateway takes as an answer in payload format 2.0. */
+/** A Lambda response for API Gateway, in payload format 2.0. */
 export interface HttpAnswer {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string>>;
@@ -17,18 +17,18 @@ export interface HttpAnswer {
 
 interface Reply {
   readonly status: number;
-  /** The fixed word the sender sees; nothing in it tells why a signature failed. */
+  /** The fixed value that the sender sees. It never reveals why a signature was rejected. */
   readonly outcome: string;
   readonly retryAfterSeconds?: number;
 }
 
-/** A pause for what is expected to pass within moments, in seconds. */
+/** The `Retry-After` value, in seconds, for transient conditions. */
 const SOON = 5;
 
-/** Last resort, for what nobody foresaw. */
+/** The response to an unexpected error. */
 export const unexpected = (): HttpAnswer => toAnswer({ status: 500, outcome: 'failed' }, { outcome: 'failed' });
 
-/** An invocation that is no HTTP request. */
+/** The response to an invocation that is not an HTTP request. */
 export const notARequest = (): HttpAnswer => toAnswer({ status: 400, outcome: 'malformed' }, { outcome: 'malformed' });
 
 export function respond(delivery: DeliveryOutcome): HttpAnswer {
@@ -118,7 +118,7 @@ function replyToRejection(rejection: Rejection): Reply {
   }
 }
 
-// A failure outweighs a wait, and a wait a success; of two waits the longer one.
+// A batch responds with its highest-ranked status: a failure, then the longest `Retry-After`, then a success.
 const rank = (reply: Reply): number =>
   reply.status === 500 ? 1_000_000 : reply.status >= 500 ? 1000 + (reply.retryAfterSeconds ?? 0) : reply.status;
 

@@ -2,8 +2,8 @@ import type { Source } from '../authoring/define-sources.ts';
 import type { InboundRequest } from '../core/event.ts';
 
 /**
- * The URL that the provider signed: the configured one, and the query as it was sent where the
- * configuration names none. Providers add parameters of their own, and those are signed too.
+ * Returns the URL that the provider signed: `publicUrl`, plus the request's query string unless `publicUrl` has its
+ * own. Providers add query parameters, and sign them too.
  *
  * @returns `undefined` for a source without a `publicUrl`.
  */

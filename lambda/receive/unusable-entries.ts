@@ -1,12 +1,12 @@
 type Entry = { readonly kind: 'event' } | { readonly kind: 'unusable'; readonly reason: string };
 
-/** Which entries of a list nobody can use, by their places from 0, and why; `undefined` when there are none. */
+/** Lists a batch's unusable entries by zero-based index, with the reasons. Returns `undefined` if there are none. */
 export function describeUnusable(items: readonly Entry[]): string | undefined {
   const runs: { readonly reason: string; readonly from: number; to: number }[] = [];
   for (const [place, item] of items.entries()) {
     if (item.kind === 'event') continue;
     const last = runs.at(-1);
-    // Neighbours are told together, because an error is cut at 300 characters.
+    // Adjacent entries with the same reason are reported as a range, because errors are truncated to 300 characters.
     if (last !== undefined && last.reason === item.reason && last.to === place - 1) last.to = place;
     else runs.push({ reason: item.reason, from: place, to: place });
   }

@@ -22,7 +22,7 @@ export async function runAsyncVerifier(
       ? verdict
       : unavailable("returned neither kind: 'verified' nor kind: 'rejected'");
   } catch (error) {
-    // Libraries put tokens and payloads in their messages.
+    // The error's message is omitted, because libraries put tokens and payloads in it.
     const code = valueAt(error, ['code']);
     const suffix = typeof code === 'string' && /^E[A-Z\d_]{2,60}$/.test(code) ? ` ${code}` : '';
     return unavailable(`threw ${summarise(error).name}${suffix}`);

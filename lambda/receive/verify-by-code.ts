@@ -7,7 +7,7 @@ import type { Invocation } from '../core/ports.ts';
 import type { CodeScheme } from '../providers/engine/code-scheme.ts';
 import { type CodeVerdict, runAsyncVerifier } from './verify-async.ts';
 
-/** A document for each of two secrets, and room for one more of each. */
+/** The most documents for one verification: one for each of two secrets, and one spare for each. */
 const MOST_DOCUMENTS = 4;
 
 export async function verifyByCode(

@@ -1,9 +1,9 @@
 /**
- * Verify: is the delivery from who the source says, unchanged and fresh?
+ * Verifies that a delivery is authentic, unmodified and recent.
  *
- * Cheap checks come first, and a request without a signature costs no secret read. When nothing
- * matches, the secrets may just have been rotated, so they are asked for once more; the secret source
- * grants that only so often, and a flood of bad signatures never becomes a load.
+ * Cheap checks come first, so a request without a signature never reads a secret. If no secret matches, the secrets may
+ * just have been rotated, so they are read once more. That refresh is rate-limited, so a flood of bad signatures cannot
+ * overload Secrets Manager.
  */
 import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import type { SecretAnswer, SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
@@ -20,7 +20,7 @@ import { verifyByCode } from './verify-by-code.ts';
 
 export type Verified =
   | Extract<Verification, { readonly kind: 'verified' }>
-  /** For a scheme that looks into the body before it is proven. */
+  /** The body is too large for a scheme that must parse it before verifying it. */
   | { readonly kind: 'too-large' }
   | { readonly kind: 'unauthenticated'; readonly reason: RejectionReason }
   | { readonly kind: 'no-secret'; readonly reason: string }
@@ -28,11 +28,11 @@ export type Verified =
 
 export interface VerifyDeps {
   readonly secrets: SigningSecrets;
-  /** Only a scheme that is code asks for any. */
+  /** Used only by code schemes. */
   readonly documents: ProviderDocuments;
 }
 
-/** @param signedBytes What the scheme signs: the bytes on the wire, or the inflated ones. */
+/** @param signedBytes The bytes that the scheme signs: the body as received, or the decompressed body. */
 export async function verify(
   { secrets: secretSource, documents }: VerifyDeps,
   source: Source,
@@ -78,13 +78,13 @@ export async function verify(
   return isSame(cached, fresh) ? first : await check(fresh.secrets);
 }
 
-/** Whether the scheme looks into a body that anybody may have sent. */
+/** Whether the scheme parses the body before it is verified. */
 function opensBody(scheme: AnyPreset['scheme']): boolean {
   if (scheme.kind === 'code') return scheme.leavesBodyClosed !== true;
   return scheme.kind !== 'token' && scheme.field !== undefined;
 }
 
-// A secret that cannot be decoded is the operator's mistake and not the sender's: 503, not 401.
+// A secret that cannot be decoded is a configuration error, so the sender gets 503 instead of 401.
 function toVerified(source: Source, verification: CodeVerdict): Verified {
   if (verification.kind !== 'rejected') return verification;
   return verification.reason === 'no_usable_secret'

@@ -1,11 +1,12 @@
 /**
- * The extra attempt that `events retry` asks for.
+ * Runs the extra attempt that `events retry` requests.
  *
- * Its message does not keep the event: the event's own message, or its provider, still holds the schedule. So it can be
- * deleted after any outcome, and any number of them add no schedule. The attempt claims only a failed row, and is not counted.
+ * The retry message is not responsible for the event: the event's own message, or its provider, still drives the
+ * scheduled retries. So the retry message can be deleted after any outcome, and sending several creates no additional
+ * schedule. The attempt claims only a failed row, and is not counted.
  *
- * After a crash the message returns, finds a row that is not failed, and is deleted. The scheduled attempt takes over
- * the lapsed claim, which counts as a crash like any other.
+ * After a crash, SQS redelivers the retry message, which is deleted because the row is no longer failed. The scheduled
+ * attempt takes over the lapsed claim, which counts as a crash like any other.
  */
 import { type EventOutcome, summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
@@ -24,7 +25,10 @@ export interface ExtraAttemptDeps extends Omit<WorkDeps, 'events' | 'window'> {
   readonly load: ((key: string) => Promise<Envelope | undefined>) | undefined;
 }
 
-/** A message that was obstructed this often is deleted, far below the receives at which SQS would dead-letter it. */
+/**
+ * A retry message whose attempt is still blocked after this many receives is deleted, long before SQS would dead-letter
+ * it.
+ */
 const MAX_RECEIVES = 10;
 
 export const createExtraAttempt =
@@ -71,10 +75,10 @@ async function attempt(
   return outcome;
 }
 
-/** These say nothing about a delivery, so they are neither logged nor counted. */
+/** Outcomes that mean the event was not waiting for a retry. They are neither logged nor counted. */
 const NOT_WAITING = new Set<EventOutcome['kind']>(['claim-lost', 'in-progress', 'duplicate', 'ignored']);
 
-/** What kept the event from getting its attempt, if it will pass soon. */
+/** Returns the cause if a transient condition prevented the attempt. */
 function obstacleIn(outcome: EventOutcome | undefined): RetryCause | undefined {
   if (outcome?.kind === 'store-down' || outcome?.kind === 'too-little-time') return outcome;
   return outcome?.kind === 'retry-later' && outcome.isContended === true ? outcome : undefined;

@@ -1,9 +1,9 @@
 /**
- * Opens an envelope: its delivery is fetched and parsed, and the event's own part taken out.
+ * Opens an envelope: fetches and parses its delivery, and extracts the envelope's event.
  *
- * Thousands of events may share one delivery. Their messages cannot bring their own parts alone, because a handler may
- * read `rawBody`, which is all of it. So a worker remembers the deliveries that it fetched last: the events of one follow
- * each other in the queue, and each of the few workers reads it once instead of once an event.
+ * Thousands of events may share one delivery. Their messages cannot carry only their own entry, because a handler may
+ * read `rawBody`, which is the whole delivery. So each worker caches the deliveries that it fetched most recently. The
+ * events of a batch are adjacent in the queue, so a worker reads the body once instead of once per event.
  */
 
 import type { Source } from '../authoring/define-sources.ts';
@@ -19,32 +19,35 @@ import { hashesUrl, needsUpgrade, upgradeEnvelope } from './upgrade-envelope.ts'
 
 export type Opened =
   | { readonly kind: 'event'; readonly event: InboundEvent }
-  /** A delivery that was queued as a whole, identified by the source as it is now. */
+  /** A batch that was queued as one message, identified with the source's current configuration. */
   | IdentifiedDelivery
   | { readonly kind: 'body-gone' | 'malformed' };
 
 export interface OpenEnvelope {
   (source: Source, envelope: Envelope): Promise<Opened>;
-  /** Re-identifies an envelope of an earlier release, and returns any other as it is. @throws OncehookError `QUEUE_UNAVAILABLE` */
+  /**
+   * Re-identifies an envelope that an earlier release queued, and returns any other unchanged. @throws OncehookError
+   * `QUEUE_UNAVAILABLE`
+   */
   upgrade(source: Source, envelope: Envelope): Promise<Envelope>;
 }
 
 /**
- * So many, because deliveries of several senders mix in the queue; no more, because the largest takes some 30 MB with
- * what is parsed of it.
+ * The cache size. It is more than one because batches from several senders interleave in the queue, and small because
+ * the largest delivery takes about 30 MB once parsed.
  */
 const REMEMBERED_DELIVERIES = 3;
 
-/** Above every `maxBodyBytes` there can be. */
+/** A decompression limit that is higher than any valid `maxBodyBytes`. */
 const MOST_BYTES = 64 * 1024 * 1024;
 
 interface Delivery extends UnpackedBody {
   readonly bodyHash: string;
-  /** After inflating. */
+  /** The decompressed body. */
   readonly plainBytes: Uint8Array;
-  /** What is in it, event by event; absent until the first is wanted. */
+  /** The parsed entries. Absent until the first one is needed. */
   events?: readonly unknown[];
-  /** Its events as re-identified for the envelopes of one request. */
+  /** Caches the re-identified events for the envelopes that came from one request. */
   upgraded?: { readonly request: string; readonly opened: Opened };
 }
 
@@ -63,7 +66,7 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
       if (fetched === 'malformed') return fetched;
       delivery = fetched;
     }
-    // The one that was used last is the last to go.
+    // Reinserting the entry makes the map evict the least recently used delivery first.
     remembered.delete(name);
     remembered.set(name, delivery);
     for (const oldest of [...remembered.keys()].slice(0, -REMEMBERED_DELIVERIES)) remembered.delete(oldest);
@@ -92,7 +95,7 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
     const place = itemIndex ?? 0;
     if (!(place in delivery.events)) return { kind: 'malformed' };
     const body = copyOf(delivery.events[place]) ?? eventsIn(source, delivery)[place];
-    // The preset may split a batch in another way by now, and another item may be in this one's place.
+    // The preset may have changed how it splits batches, in which case this index points to a different entry.
     const isAnother =
       itemIndex !== undefined && typesAt(source.provider, envelope.headers, body)[0] !== envelope.types[0];
     return isAnother ? { kind: 'malformed' } : { kind: 'event', event: fromEnvelope(envelope, delivery, body) };
@@ -102,9 +105,9 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
 }
 
 /**
- * What a handler changes in its body must not be there at the next attempt.
+ * Clones a cached entry, so that a handler's changes to its body are not visible to the next attempt.
  *
- * @returns `undefined` for what is nested more deeply than can be copied, as JSON may be: that is parsed again.
+ * @returns `undefined` if the entry is nested too deeply to clone. The caller then parses it again.
  */
 function copyOf(item: unknown): unknown {
   try {
@@ -114,7 +117,10 @@ function copyOf(item: unknown): unknown {
   }
 }
 
-/** Gives the same IDs as at receipt: the headers in them were kept, and the hash of a signed URL is in the envelope's ID. */
+/**
+ * Reproduces the IDs from the time of receipt. The envelope keeps the headers that they depend on, and its ID contains
+ * the hash of a signed URL.
+ */
 function identifyAgain(
   source: Source,
   envelope: Envelope,
@@ -133,7 +139,7 @@ function identifyAgain(
 async function read(envelope: Envelope, bytes: Uint8Array): Promise<Delivery | 'malformed'> {
   const parts = unpackBody(envelope, bytes);
   const { rawBody } = parts;
-  // The limit was held when it was received; a lower one since then is no reason to lose the event.
+  // The size limit was enforced on receipt. Lowering it later must not lose an event that is already queued.
   const inflated = await inflate(rawBody, envelope.contentEncoding, MOST_BYTES);
   if (inflated.kind !== 'inflated') return 'malformed';
   return { ...parts, bodyHash: sha256Hex(rawBody), plainBytes: inflated.bytes };

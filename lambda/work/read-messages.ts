@@ -2,9 +2,9 @@ import type { QueueMessage } from '../core/queue/queue-message.ts';
 import { type EpochMs, epochMs } from '../core/time.ts';
 
 /**
- * The messages of an SQS event.
+ * Parses the messages of an SQS event.
  *
- * @throws TypeError when it is none: then nothing is deleted.
+ * @throws TypeError if the event is not from SQS. The invocation then fails, so no message is deleted.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-sqs.html
  */
 export function readMessages(event: unknown): readonly QueueMessage[] {
@@ -12,7 +12,8 @@ export function readMessages(event: unknown): readonly QueueMessage[] {
   if (!Array.isArray(records)) throw new TypeError('not an event of an SQS queue');
   return records.map((record: unknown) => {
     const system = at(record, 'attributes');
-    // Messages of a standard queue may have a group too. There it says whose they are, and they do not wait for each other.
+    // Messages in a standard queue can have a group ID too, but there it identifies a tenant and does not imply
+    // ordering.
     const groupId = text(at(record, 'eventSourceARN')).endsWith('.fifo') ? at(system, 'MessageGroupId') : undefined;
     return {
       messageId: text(at(record, 'messageId')),
@@ -42,7 +43,7 @@ const at = (value: unknown, name: string): unknown =>
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-/** SQS writes milliseconds as text. */
+/** SQS sends timestamps as strings of epoch milliseconds. */
 const instant = (value: unknown): EpochMs | undefined => {
   const digits = text(value);
   return /^\d{1,15}$/.test(digits) ? epochMs(Number(digits)) : undefined;

@@ -30,13 +30,13 @@ export const isFromExpiredBatch = ({ parked }: Envelope): boolean =>
   parked?.reason === EXPIRED_BATCH.reason && parked.lastError?.name === EXPIRED_BATCH.lastError.name;
 
 /**
- * Puts the events of a delivery that was queued as a whole into the queue, each by itself. It is whole because it was too
- * long to be taken apart while its sender waited, or because some of its entries cannot be used; a redrive of those
- * brings all of it. Events that were queued or applied before are duplicates.
+ * Splits a batch that was queued as one message, and queues each event separately. A batch is queued that way if it was
+ * too large to split while its sender waited, or if it has unusable entries. Redriving those entries also sends the
+ * whole batch. Events that were already queued or applied become duplicates.
  *
  * A redrive omits discarded entries. Entries never inherit `force`: an operator decides about each one separately.
  *
- * @returns whether the queue has all of them. If not, or after a crash, the message of the delivery comes again.
+ * @returns Whether all events were queued. If not, or after a crash, SQS redelivers the batch's message.
  */
 export async function takeApart(
   { events, clock, telemetry, onEndings, window, omitDiscarded }: TakeApartDeps,

@@ -1,16 +1,16 @@
 import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
 
-/** The answer for a batch of a queue or a stream: what is named here comes again. */
+/** The partial batch response for a queue or a stream. Lambda retries the listed items. */
 export interface BatchResponse {
   readonly batchItemFailures: readonly { readonly itemIdentifier: string }[];
 }
 
 /**
- * Gives each message to `settle`, one after another. Of a FIFO group, nothing after a message that is kept is looked
- * at: it comes again behind it.
+ * Passes each message to `settle`, sequentially. Once a message of a FIFO group is kept for a retry, the group's later
+ * messages are skipped, and SQS redelivers them after it.
  *
- * @param letGo Called with each message that was not looked at, after the one that holds it. A hidden message locks its
- * group, so one that stays hidden would make the wait of the kept one longer.
+ * @param letGo Called for each skipped message, to make it visible again. An invisible message blocks its group, so
+ * leaving it invisible would delay the retry of the kept message.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-errorhandling.html
  */
 export async function workThrough(

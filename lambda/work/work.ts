@@ -1,16 +1,17 @@
 /**
- * Work: a queued event, from its message to its end.
+ * Processes one message from the events queue.
  *
- * The message is the event's safety: it is deleted only when the event is finished, or kept somewhere else. What was
- * verified before it was queued is not verified again, nor identified, but for a delivery that was queued as a whole: its
- * events are named and queued here. The same claim → handle → commit as everywhere decides what becomes of an event, so a
- * message that comes twice, or beside a redelivery, is a duplicate.
+ * The message may be the only durable record of the event, so it is deleted only when the event is finished or stored
+ * elsewhere. The event was verified and identified before it was queued, and neither step is repeated. The exception is
+ * a batch that was queued as one message, whose events are identified and queued here. The worker uses the same claim →
+ * handle → commit as the receiver, so a message that is delivered twice, or that races with a provider's redelivery, is
+ * a duplicate.
  *
- * Attempts are counted on the row and never by receives: a receive may be a throttled invocation, a wait for another's
- * lease, or DynamoDB that does not answer, and none of these is the event's fault.
+ * Attempts are counted on the inbox row, never from the receive count. A receive may be spent on a throttled
+ * invocation, a wait for another worker's lease or a DynamoDB outage, and none of those is the event's fault.
  *
- * A crash leaves the message where it is. It becomes visible when the queue's time-out ends, which is longer than any
- * invocation lives, and so after the lease of what died.
+ * A crash leaves the message in the queue. It reappears after the visibility timeout, which is longer than any
+ * invocation, so the crashed attempt's lease has expired by then.
  */
 
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
@@ -52,7 +53,9 @@ export interface WorkDeps
   readonly retryAfterSeconds: number;
 }
 
-/** What is unreadable now may be what a newer version sent before it was rolled back: time to deploy it again. */
+/**
+ * An unreadable message may come from a newer release that was rolled back. This delay leaves time to deploy it again.
+ */
 const UNREADABLE_WAIT = hours(1);
 
 export type Work = (message: QueueMessage, invocation: Invocation) => Promise<MessageFate>;
@@ -132,7 +135,7 @@ async function workOn(
   const hasHandler = source !== undefined && ruleFor(source, envelope) !== undefined;
   if (!hasHandler && isUnstartedBackfill(message)) return { kind: 'ignored' };
   if (source === undefined) return await parkUnread(deps, envelope, 'unknown-source');
-  // It was queued for a handler that was rolled back or renamed, or its source keeps what has none.
+  // Either the handler was removed or renamed after the event was queued, or the source parks unhandled events.
   if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
   const opened = await deps.open(source, envelope);
   const context = contextOf(deps, source, envelope, message);
@@ -145,7 +148,7 @@ async function workOn(
     }
     case 'identified':
       if (!(await takeApart(deps, source, envelope, opened))) return NOT_QUEUED;
-      // A redrive ends the row of what could not be used; there is none where all could from the beginning.
+      // A batch has its own inbox row only if it has, or once had, unusable entries. A redrive must finish that row.
       if (opened.whole.body === undefined && envelope.parked === undefined) {
         await deps.onUnclaimed?.(envelope, undefined);
         return undefined;
@@ -165,7 +168,7 @@ const isUnstartedBackfill = ({ attributes, receives }: QueueMessage): boolean =>
 
 const NOT_QUEUED: EventOutcome = { kind: 'store-down', reason: 'QUEUE_UNAVAILABLE' };
 
-/** Parks what has no row, because nobody could begin to work on it. */
+/** Parks an event that could not be claimed, and therefore gets no inbox row. */
 async function parkUnread(deps: WorkDeps, envelope: Envelope, reason: ParkReason): Promise<EventOutcome> {
   await deps.onUnclaimed?.(envelope, reason);
   await park(deps, envelope, reason, undefined);
@@ -190,11 +193,11 @@ function copyOf({ parked, force, itemIndex, receivedAt }: Envelope, { sentAt }: 
   return sentAt === undefined ? undefined : { sentAt, isRedrive, receivedAt, resendsUnconfirmed };
 }
 
-/** Whatever is dropped at the door, this was acknowledged: that it grew old in our queue is no reason to lose it. */
+/** A queued event has been acknowledged, so it is parked instead of dropped if it becomes too old while it waits. */
 const olderThanWindow = (source: Source, envelope: Envelope): EventContext['olderThanWindow'] =>
   source.olderThanWindow === 'drop' || isFromExpiredBatch(envelope) ? 'park' : source.olderThanWindow;
 
-/** In the form in which a redrive puts it back: as it first was. */
+/** Parks the envelope as it was first received, without its retry state, so that a redrive starts afresh. */
 const park = (
   deps: WorkDeps,
   envelope: Envelope,
@@ -242,7 +245,8 @@ async function postpone(deps: WorkDeps, envelope: Envelope, wait: DurationMs): P
   const now = deps.clock.now();
   try {
     const later = { notBefore: plus(now, wait), postponedSince: envelope.postponedSince ?? now };
-    // If it was a redrive, its attempts have begun anew by now: its successor must not begin them once more.
+    // `parked` is removed because a redrive has already reset the attempt count, and the new message must not reset it
+    // again.
     await deps.events.send({ ...envelope, ...later, parked: undefined }, wait);
     return true;
   } catch (error) {
