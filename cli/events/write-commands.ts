@@ -118,7 +118,8 @@ export async function erase(
   const found: KnownEvent[] = [];
   if (source !== undefined && id !== undefined) found.push(await requireEvent(services, source, id));
   else for await (const page of searchHistory(services, await filterOf(options, services))) found.push(...page.events);
-  const selected = found.filter(({ record }) => record?.erased === undefined);
+  // The CLI of a release that stored no responses leaves them behind.
+  const selected = found.filter(({ record }) => record?.erased === undefined || record.responses !== undefined);
   const siblings = await findBatchSiblings(services, selected);
   if (siblings.length > 0 && options.wholeBatch !== true) {
     throw new UserError(
@@ -142,7 +143,7 @@ export async function erase(
   }
   await confirm(
     terminal,
-    `Permanently erase the payload, errors and tags of ${countOf(events.length)}?`,
+    `Permanently erase the payload, errors, responses and tags of ${countOf(events.length)}?`,
     options.yes === true,
   );
   return runBulk(context, options, 'erased', events.length, events, async (event) => {

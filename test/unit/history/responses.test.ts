@@ -112,6 +112,17 @@ describe("a route's response", () => {
     expect((await h.show('--responses')).responseBodies).toEqual({});
   });
 
+  it('is erased from a record that the CLI of an earlier release has already erased', async () => {
+    const h = await aForwardingHistory(failing);
+    const record = await h.services.history?.read('shop#e1');
+    if (record !== undefined)
+      await h.services.history?.save({ ...record, erased: { at: h.clock.now(), by: 'ada', reason: 'test' } });
+
+    await h.run('events erase shop e1 --reason test --yes');
+
+    expect(asText(await h.items())).not.toContain('canary');
+  });
+
   it('does not outlive its retention in an expired item that a new delivery reuses', async () => {
     const h = await aForwardingHistory((response) => response.end('canary'));
     h.clock.advance(days(31));

@@ -104,3 +104,12 @@ it.each([
     warnings.map((text) => ({ detail: expect.stringContaining(text) })),
   );
 });
+
+it("skips the sweep's metric on a stack that was just created", async () => {
+  const { deployment, clock } = await anOperatorOfADeployment();
+  const inspection = { alarms: async () => [], confirmedSubscribers: async () => 0 };
+
+  const [sweep] = await checkMonitoring({ ...deployment, createdAt: clock.now() }, inspection, clock.now());
+
+  expect(sweep).toMatchObject({ check: 'metrics and schedule', verdict: 'skip' });
+});
