@@ -16,7 +16,7 @@ const { customerKeyArn, removalPolicy } = settings;
 const stack = new Stack(app, `Oncehook-${stage}`, { description: 'Oncehook webhook receiver', env: { region } });
 
 function addAccounts(): TableV2 {
-  // The logical ID of deployed stacks; any other would replace the table.
+  // Keeps the logical ID that deployed stacks have. Changing it would replace the table.
   stack.renameLogicalId('AccountsBE8A900E', 'StorageTablesaccounts8A29DA60');
   return new TableV2(stack, 'Accounts', {
     partitionKey: { name: 'accountId', type: AttributeType.STRING },

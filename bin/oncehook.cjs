@@ -1,13 +1,14 @@
 #!/usr/bin/env node
-// What `npx oncehook` runs, plain enough for any Node: it names one that is too old, and starts the program.
+// The entry point of `npx oncehook`. It uses only syntax that old Node versions can parse, so that it can report an
+// unsupported version before it starts the CLI.
 'use strict';
 
 require('./require-node.cjs');
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 
-// Most of a short command's time is compiling. Not in the folder for temporary files, where other users could leave code for us.
-// Node 20 cannot.
+// Short commands spend most of their time compiling, so cache the compiled code. The cache is kept out of the shared
+// temporary folder, where other users could plant code. Node 20 has no compile cache.
 if (enableCompileCache) enableCompileCache(join(__dirname, '../node_modules/.cache/node'));
 const program = './oncehook.ts';
 if (program.endsWith('.ts') && /[\\/]node_modules[\\/]/.test(__dirname)) {

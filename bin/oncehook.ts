@@ -1,6 +1,4 @@
-/**
- * The command line: joins the commands of `cli/` to this process, and ends with their exit code.
- */
+/** Runs the commands in `cli/` in this process and sets the exit code from their result. */
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
@@ -19,7 +17,7 @@ import { seconds } from '../lambda/core/time.ts';
 const project = findProject(process.cwd());
 const readState = () => readLocalState(process.env['ONCEHOOK_STATE_FILE'] ?? resolve(project, '.oncehook/local.json'));
 
-/** As long as an HTTP API takes at most. */
+/** Matches the maximum integration timeout of an API Gateway HTTP API. */
 const ANSWER_TIMEOUT = seconds(30);
 
 const terminal = createProcessTerminal();
@@ -58,7 +56,7 @@ void run(process.argv.slice(2), {
   apiKey: () => process.env['ONCEHOOK_API_KEY'],
   openResendLog: () => openResendLog(resolve(project, '.oncehook/sent-again'), systemClock),
   untilInterrupted: interruption.untilInterrupted,
-  // The AWS SDK is large; only commands that need it wait for it.
+  // The AWS SDK is slow to load, so only the commands that need it import it.
   async openSession(options) {
     const { openSession } = await import('../cli/aws/session.ts');
     return openSession(options, { project, home: homedir(), terminal });

@@ -1,4 +1,5 @@
-// Plain enough for any Node: on an old one everything else fails with a message that says nothing.
+// Reports an unsupported Node version, which would otherwise fail with a confusing error. This file must use only
+// syntax that old versions can parse.
 'use strict';
 
 const { engines } = require('../package.json');

@@ -1,7 +1,7 @@
 import type { Endpoints } from './endpoints.ts';
 import type { Credentials } from './local-aws.ts';
 
-/** Who calls the services here, and where they find them. */
+/** The credentials, region and endpoints that a client uses to call the emulator. */
 export interface LocalCaller {
   readonly region: string;
   readonly endpoints: Endpoints;
@@ -9,7 +9,7 @@ export interface LocalCaller {
 }
 
 /**
- * Environment variables by which an unmodified AWS tool or SDK calls the services here as it would call AWS.
+ * Returns the environment variables that point an unmodified AWS tool or SDK at the emulator.
  *
  * @see https://docs.aws.amazon.com/sdkref/latest/guide/feature-ss-endpoints.html
  */

@@ -1,8 +1,10 @@
-/** What has to be undone, in the opposite order of being done. */
+/** A list of cleanup steps, which run in reverse order of registration. */
 export interface Cleanup {
-  /** When everything is undone already, `undo` runs at once: something came to be too late. */
+  /**
+   * Registers a step. If cleanup has already started, the step still runs, so a resource created late does not leak.
+   */
   add(undo: () => unknown): void;
-  /** Undoes everything once, whatever fails on the way; a second call waits for the first. */
+  /** Runs every step once, even if some fail. A second call waits for the first. */
   run(): Promise<void>;
 }
 

@@ -10,30 +10,30 @@ import { stackIdOf } from './template/stack-id.ts';
 import { readTableSpecs, type TableSpec } from './template/table-specs.ts';
 import type { Template } from './template/template.ts';
 
-/** The stack that runs here, for who asks AWS about it. */
+/** The deployed stack, as the emulator's AWS APIs describe it. */
 export interface DeployedStack {
   readonly name: string;
   readonly id: string;
   /** The template's `Metadata` section. */
   readonly metadata: unknown;
   readonly createdAtMs: number;
-  /** Of the latest deploy but for the first. */
+  /** The time of the latest update, or `undefined` if the stack has been deployed only once. */
   readonly updatedAtMs: number | undefined;
   readonly functions: readonly FunctionSpec[];
   readonly mappings: readonly ListedMapping[];
   readonly tables: readonly TableSpec[];
   readonly logGroups: LogGroups;
-  /** Those that have a meaning here, with queue URLs that begin with `sqsUrl`. */
+  /** Returns the outputs that can be resolved locally. Queue URLs begin with `sqsUrl`. */
   outputs(sqsUrl?: string): readonly Output[];
   /**
-   * A managed policy of the stack by logical id or ARN, every reference resolved.
+   * Returns one of the stack's managed policies, by logical ID or ARN, with all references resolved.
    *
-   * @throws UserError when there is none, or it names what has no ARN here.
+   * @throws UserError if the policy does not exist or refers to a resource that has no local ARN.
    */
   managedPolicy(idOrArn: string): Readonly<Record<string, unknown>>;
 }
 
-/** @param before the same stack as it was until now */
+/** @param before the previous deployment of this stack, if any */
 export function readDeployedStack(
   template: Template,
   place: Place,

@@ -22,12 +22,12 @@ import { readStackSpec } from './template/stack-spec.ts';
 import { importedTable, type TableKeys, type TableSpec } from './template/table-specs.ts';
 
 export interface DeploymentDeps {
-  /** As the functions see it. */
+  /** The account, region and URLs that the functions use. */
   readonly place: Place;
-  /** As people see it. */
+  /** The account, region and URLs that users and their tools use. */
   readonly peoplesPlace: Place;
   readonly dynamodb: DynamoDBClient;
-  /** Whether that is the one of the local emulator. */
+  /** Whether `dynamodb` points at the embedded DynamoDB. */
   readonly isEmbedded: boolean;
   readonly secrets: SecretStore;
   readonly sqs: Pick<SqsServer, 'createQueues' | 'urlOf'>;
@@ -36,34 +36,34 @@ export interface DeploymentDeps {
   readonly fleet: FunctionFleet;
   readonly front: HttpFront;
   readonly eventSources: Pick<EventSources, 'replace'>;
-  /** Tables that are made elsewhere, by their keys in the receiver. */
+  /** The key schemas of imported tables, by their keys in the receiver. */
   readonly importedTables: Readonly<Record<string, TableKeys>>;
-  /** Values of secrets that are made elsewhere, by their keys in the receiver. */
+  /** The values of imported secrets, by their keys in the receiver. */
   readonly secretValues: Readonly<Record<string, string>>;
   /** The first debugger port, with `--inspect`. */
   readonly inspectPort: number | undefined;
   readonly onWarning: (text: string) => void;
 }
 
-/** The stack as it stands here now. */
+/** The currently deployed stack. */
 export interface Deployment {
   /**
-   * Brings what runs here to what the template says. Tables, queues, buckets and secrets are only ever added,
-   * as a deploy of a stack that retains them does.
+   * Updates the emulator to match the template. Tables, queues, buckets and secrets are never deleted, as if their
+   * removal policy were `RETAIN`.
    *
-   * @throws UserError when the template asks for what cannot run here; what runs stays.
+   * @throws UserError if the template uses an unsupported feature. The previous deployment keeps running.
    */
   deploy(stack: BuiltStack): Promise<void>;
-  /** As people see it. @throws Error before the first deploy. */
+  /** Returns the stack with user-facing URLs. @throws Error before the first deploy. */
   stack(): DeployedStack;
   sources(): readonly SourceDescription[];
-  /** What comes before a source's name in the path of its webhook, and the slash between them. */
+  /** Returns the part of a webhook's path that precedes `/<source name>`. */
   webhooksPath(): string;
-  /** The user's module, where the app says it. */
+  /** Returns the path of the user's entry module, if the app declares one. */
   entry(): string | undefined;
   loadWith(): unknown;
   tables(): Readonly<Record<string, string>>;
-  /** URLs for people and tests, past the gateway. */
+  /** Returns queue URLs for users and tests. These URLs bypass the gateway. */
   queues(): Readonly<Record<string, string>>;
   buckets(): Readonly<Record<string, string>>;
   signingSecrets(): SigningSecrets;
@@ -105,7 +105,7 @@ export function createDeployment({
     metricNamespace: '',
   };
 
-  /** Makes the tables of the stack, and of those that it only imports the ones whose keys are known. */
+  /** Creates the stack's own tables, and any imported table whose key schema is known. */
   async function makeTables(made: readonly TableSpec[]): Promise<void> {
     const imported = Object.entries(names.tables).filter(([, name]) => !made.some((table) => table.name === name));
     const known = imported.flatMap(([key, name]) => {

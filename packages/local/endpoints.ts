@@ -6,7 +6,7 @@ export interface FunctionEndpoints {
   readonly secretsmanager: string;
 }
 
-/** Base URLs of the services that run here. */
+/** Base URLs of all emulated services. */
 export interface Endpoints extends FunctionEndpoints {
   readonly cloudformation: string;
   /** CloudWatch Logs. */

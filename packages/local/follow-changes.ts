@@ -1,26 +1,28 @@
 import { oneLine } from '../../lambda/core/user-error.ts';
 import type { BuiltStack, StackSource } from './synth/stack-source.ts';
 
-/** Something to tell the person who started it. */
+/** A status message for the user who started the emulator. */
 export interface Notice {
   readonly kind: 'progress' | 'warning' | 'reloaded' | 'failure';
   readonly text: string;
 }
 
 export interface ChangeActions {
-  /** Resolves with whether there was anything new. */
+  /** Redeploys a function's code, and resolves with whether it had changed. */
   readonly redeploy: (functionKey: string) => Promise<boolean>;
-  /** Resolves with the webhook URLs that are new. */
+  /** Deploys a changed stack, and resolves with any new webhook URLs. */
   readonly deploy: (stack: BuiltStack) => Promise<readonly string[]>;
   readonly onNotice: (notice: Notice) => void;
 }
 
-/** Brings changes of the code into what runs, one after the other; returns what ends it. */
+/**
+ * Watches the code and applies changes to the running emulator, one at a time. Returns a function that stops watching.
+ */
 export async function followChanges(stack: StackSource, actions: ChangeActions): Promise<() => Promise<void>> {
   const { onNotice } = actions;
   let applying: Promise<unknown> = Promise.resolve();
 
-  /** `change` resolves with what to say of it, if anything. */
+  /** Queues a change. `change` resolves with the notice to print, if any. */
   const apply = (change: () => Promise<string | undefined>): void => {
     applying = applying.then(change).then(
       (text) => text !== undefined && onNotice({ kind: 'reloaded', text }),

@@ -5,23 +5,23 @@ import type { AppStackOptions } from './synth/app-stack.ts';
 import type { StackSource } from './synth/stack-source.ts';
 import type { TableKeys } from './template/table-specs.ts';
 
-/** How the local emulator is run. */
+/** Options for starting the local emulator. */
 export interface LocalAwsOptions {
-  /** 0 picks a free one. @default 0 */
+  /** The port of the HTTP API; 0 picks a free one. @default 0 */
   readonly port?: number;
   /** The folder of the CDK app. @default the working directory */
   readonly directory?: string;
-  /** Settings on top of `cdk.json`, as `-c key=value` gives them to CDK. */
+  /** CDK context values that override `cdk.json`, like `-c key=value`. */
   readonly context?: Readonly<Record<string, string>>;
   /** Path of the receiver's construct, such as `Shop/Webhooks`. @default the app's only one */
   readonly receiver?: string;
-  /** Keys of the tables that the app only names, by the keys under which handlers know them. */
+  /** The key schemas of imported tables, by the keys that handlers use for them. */
   readonly tables?: Readonly<Record<string, TableKeys>>;
-  /** Values of secrets, by the keys under which handlers know them. */
+  /** Secret values, by the keys that handlers use for them. */
   readonly secrets?: Readonly<Record<string, string>>;
-  /** Keeps tables and secrets here between runs. @default in memory */
+  /** The directory in which tables and secrets are persisted between runs. @default in memory */
   readonly dataDirectory?: string;
-  /** Another DynamoDB, such as a DynamoDB Local that runs already. @default the embedded one */
+  /** The URL of an external DynamoDB, such as a running DynamoDB Local. @default the embedded DynamoDB */
   readonly dynamodbEndpoint?: string;
   /** The first of three debugger ports; 0 picks free ones. @default no debugger */
   readonly inspectPort?: number;
@@ -31,17 +31,19 @@ export interface LocalAwsOptions {
   readonly console?: boolean;
   /** Rebuilds and redeploys when the code changes. @default false */
   readonly watch?: boolean;
-  /** Where to say how to reach it; `false` for nowhere. @default `.oncehook/local.json` */
+  /** The file to which connection details are written, or `false` for none. @default `.oncehook/local.json` */
   readonly stateFile?: string | false;
-  /** `false` runs what is scheduled on request alone. @default true */
+  /** With `false`, scheduled functions run only when triggered explicitly. @default true */
   readonly schedules?: boolean;
-  /** Milliseconds before a stream's batch that failed comes again; doubles with each retry. @default 100 */
+  /** The delay before a failed stream batch is first retried. It doubles with each retry. @default 100 */
   readonly streamRetryMs?: number;
   readonly pool?: Partial<PoolSettings>;
-  /** Where a proof run ends an instance between its work and its answer. */
+  /**
+   * A hook for fault tests that can kill an instance after its handler finishes and before its response is delivered.
+   */
   readonly beforeAnswer?: BeforeAnswer;
-  /** Another stack than that of the app in {@link directory}. */
+  /** Supplies a stack to run instead of the app in {@link directory}. */
   readonly stack?: (run: Pick<AppStackOptions, 'workDirectory' | 'context' | 'guardian'>) => StackSource;
-  /** Called with what people may want to know while it starts and runs. */
+  /** Called with progress messages, warnings and failures. */
   readonly onNotice?: (notice: Notice) => void;
 }

@@ -14,75 +14,76 @@ export interface Credentials {
 
 /** A running local emulator. */
 export interface LocalAws {
-  /** Without a trailing slash. */
+  /** The base URL of the HTTP API, without a trailing slash. */
   readonly apiUrl: string;
-  /** What comes before a source's name in its URL, and the slash between them. */
+  /** The part of a webhook URL that precedes `/<source name>`. */
   readonly webhooksUrl: string;
   /** `undefined` when the console page is switched off. */
   readonly consoleUrl: string | undefined;
   readonly region: string;
   readonly credentials: Credentials;
-  /** Where the services listen: what people and tests use, past the gateway that stands before the functions. */
+  /** The service URLs for users and tests. They bypass the gateway that functions go through. */
   readonly endpoints: Endpoints;
-  /** What CloudFormation here knows it by. */
+  /** The stack's name in the emulated CloudFormation. */
   readonly stackName: string;
   /** The sources that have a webhook URL here, with the types that have a handler. */
   readonly sources: readonly SourceDescription[];
-  /** The module that declares them, where the app says it. */
+  /** The path of the module that declares the sources, if the app specifies it. */
   readonly entry: string | undefined;
   /** The environment and bundling options with which the CLI imports the entry module. */
   readonly loadWith?: unknown;
-  /** Where deliveries of a source go. */
+  /** Returns a source's webhook URL. */
   webhookUrl(source: string): string;
-  /** Names of the tables by `inbox`, `outbox`, `sequences` and the keys of the user's tables. */
+  /** Table names, keyed by `inbox`, `outbox`, `sequences` and the keys of the user's tables. */
   readonly tables: Readonly<Record<string, string>>;
-  /** URLs of the queues by `events`, `eventsDlq`, `outbox`, `outboxDlq`, …. Their messages are in memory. */
+  /** Queue URLs, keyed by `events`, `eventsDlq`, `outbox`, `outboxDlq` and so on. Messages are kept in memory. */
   readonly queues: Readonly<Record<string, string>>;
-  /** Names of the buckets: `bodies`. Their objects are in memory. */
+  /** Bucket names, keyed by `bodies`. Objects are kept in memory. */
   readonly buckets: Readonly<Record<string, string>>;
-  /** The signing secrets each source was given when it was first seen here. */
+  /** Each source's signing secrets, which are generated when the source is first deployed. */
   readonly secrets: Readonly<Record<string, readonly string[]>>;
-  /** The Secrets Manager secret that holds them. */
+  /** The Secrets Manager secret that holds the signing secrets. */
   readonly signingSecretId: string;
-  /** The one that holds the API keys of providers, where one is asked what it sent. */
+  /** The secret that holds providers' API keys, if a source queries its provider for the events that it sent. */
   readonly apiKeysId: string | undefined;
   /** CloudWatch namespace of the receiver's own metrics. */
   readonly metricNamespace: string;
-  /** What the functions and their platform have logged. */
+  /** The log lines of the functions and the platform. */
   readonly logs: LogFeed;
-  /** What the functions ask of the services, what they may, and what goes wrong with it. */
+  /** The gateway for the functions' AWS calls: the call log, IAM and fault injection. */
   readonly gateway: Gateway;
   /**
-   * Ports of their own for someone who is held against a policy, as a function is against its role.
+   * Starts separate endpoints whose calls are checked against a policy, as a function's calls are checked against its
+   * role.
    *
-   * @throws UserError for a policy that cannot be judged here.
+   * @throws UserError for a policy that the emulator cannot evaluate.
    */
   asPrincipal(options: PrincipalOptions): Promise<Principal>;
   /**
-   * The document of a managed policy of the stack, by logical id or ARN, every reference resolved.
+   * Returns one of the stack's managed policies, by logical ID or ARN, with all references resolved.
    *
-   * @throws UserError when there is none, or it names what has no ARN here.
+   * @throws UserError if the policy does not exist or refers to a resource that has no local ARN.
    */
   managedPolicy(idOrArn: string): Readonly<Record<string, unknown>>;
   /**
-   * Runs a function once with an event of the caller's, past the HTTP API; by its key, such as `receive`.
+   * Invokes a function directly, bypassing the HTTP API. `functionKey` is its short name, such as `receive`.
    *
-   * @param trace the trace header, by which a chain of calls goes on
+   * @param trace a trace header, to continue an existing chain of invocations
    */
   invoke(functionKey: string, event: unknown, trace?: string): Promise<InvocationResult>;
   /** Runs a schedule now, by its rule's logical id or its function's key, such as `sweep`. */
   fireSchedule(ruleOrFunctionKey: string): Promise<InvocationResult>;
-  /** The streams and queues that lead to functions. */
+  /** Controls the event source mappings from streams and queues to functions. */
   readonly mappings: Mappings;
   /** The instances that are alive now. */
   instances(): readonly InstanceView[];
   /** Kills (SIGKILL) the instances of one function, or all, and returns how many there were. */
   killInstances(functionKey?: string): Promise<number>;
   /**
-   * Takes the embedded DynamoDB away for a second; resolves when it answers again, with everything that it has
-   * answered before. Meanwhile every call is cut.
+   * Makes the embedded DynamoDB drop every connection for one second. Resolves when it is available again, with all
+   * acknowledged writes intact.
    *
-   * @throws Error without a data directory, because it would come back empty, and with a DynamoDB of somebody else.
+   * @throws Error if DynamoDB is external, or if there is no data directory, because the restart would lose all data.
    */
   restartDynamoDb(): Promise<void>;
   /** Ends every process and frees every port. A second call waits for the first. */

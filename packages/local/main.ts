@@ -17,11 +17,11 @@ async function main(flags: StartFlags): Promise<void> {
   let stopping = false;
 
   const stop = (status: number): void => {
-    // A second signal does not wait; the guardian ends whatever is left.
+    // A second signal exits immediately. The guardian process kills any remaining children.
     if (stopping) process.exit(1);
     stopping = true;
     if (aws === undefined) {
-      // Still starting: the guardian ends what there is so far.
+      // Startup has not finished, so the guardian process kills whatever has been started.
       removeStateFile(STATE_FILE);
       process.exit(status);
     }

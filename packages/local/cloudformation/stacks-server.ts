@@ -7,14 +7,14 @@ import type { Output } from '../template/outputs.ts';
 
 export interface StacksServerDeps {
   readonly accessKeyId: string;
-  /** The one stack there is. */
+  /** Returns the emulator's only stack. */
   readonly stack: () => DeployedStack;
-  /** Its outputs, for who asks here. */
+  /** Returns the stack outputs, with the URLs that this server's clients should use. */
   readonly outputs: () => readonly Output[];
 }
 
 /**
- * Answers CloudFormation's `DescribeStacks`, `GetTemplateSummary` and `ListStacks`.
+ * Serves CloudFormation's `DescribeStacks`, `GetTemplateSummary` and `ListStacks`.
  *
  * @see https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_DescribeStacks.html
  */

@@ -41,6 +41,6 @@ export function startConsoleServer(aws: LocalAws, dynamodb: DynamoDBClient): Pro
 
 const OURS = ['outbox', 'inbox', 'sequences', 'event-history'];
 
-/** The user's tables first, then ours. */
+/** Sorts the user's tables before Oncehook's. */
 const inOrder = (tables: Readonly<Record<string, string>>): readonly (readonly [string, string])[] =>
   Object.entries(tables).toSorted(([a], [b]) => OURS.indexOf(a) - OURS.indexOf(b));

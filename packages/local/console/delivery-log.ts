@@ -11,7 +11,7 @@ export interface DeliveryLog {
   counts(): Readonly<Record<string, number>>;
 }
 
-/** Older events are in the Events view. */
+/** The number of deliveries to keep. The console's Events view shows older events. */
 const KEPT = 100;
 
 export function createDeliveryLog(logs: LogFeed): DeliveryLog {

@@ -10,9 +10,9 @@ import { UserError } from '../../../lambda/core/user-error.ts';
 import type { TableSpec } from '../template/table-specs.ts';
 
 /**
- * Creates the tables that are not there yet.
+ * Creates the tables that do not exist yet.
  *
- * @throws UserError for one that is there with other keys or indexes.
+ * @throws UserError if a table exists with different keys or indexes.
  */
 export async function createTables(client: DynamoDBClient, tables: readonly TableSpec[]): Promise<void> {
   for (const table of tables) {
@@ -32,7 +32,7 @@ export async function createTables(client: DynamoDBClient, tables: readonly Tabl
   }
 }
 
-/** Whether a table is there, for one that the stack only imports. */
+/** Whether a table exists. Used to check imported tables. */
 export const tableExists = async (client: DynamoDBClient, name: string): Promise<boolean> =>
   (await describeTable(client, name)) !== undefined;
 

@@ -1,15 +1,15 @@
 import { DynamoDBClient, ListTablesCommand } from '@aws-sdk/client-dynamodb';
 import type { Credentials } from '../local-aws.ts';
 
-/** How to sign for a database: DynamoDB Local keeps one for each access key and region. */
+/** The credentials and region for requests. DynamoDB Local keeps a separate database for each access key and region. */
 export interface DynamoDbAccess {
   readonly credentials: Credentials;
   readonly region: string;
 }
 
-/** Whether DynamoDB answers at a URL, asked once. */
+/** Whether DynamoDB responds at a URL. Sends one request, without retries. */
 export async function isAnswering(url: string, { credentials, region }: DynamoDbAccess): Promise<boolean> {
-  // A copy of the credentials, because the client adds a field to those it is given.
+  // Copy the credentials, because the client mutates the object that it receives.
   const client = new DynamoDBClient({ endpoint: url, region, credentials: { ...credentials }, maxAttempts: 1 });
   try {
     await client.send(new ListTablesCommand({}));

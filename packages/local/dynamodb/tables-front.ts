@@ -9,14 +9,14 @@ import { recordOf } from '../template/template.ts';
 
 export interface TablesFrontDeps {
   readonly accessKeyId: string;
-  /** Of DynamoDB Local. */
+  /** The URL of DynamoDB Local. */
   readonly target: string;
   readonly tables: () => readonly TableSpec[];
 }
 
 /**
- * Stands before DynamoDB Local for people, and answers `DescribeContinuousBackups` itself: DynamoDB Local does not
- * know it. It says what the template says, and nothing is backed up here. Everything else goes through as it is.
+ * Starts a proxy in front of DynamoDB Local for users' tools. It serves `DescribeContinuousBackups`, which DynamoDB
+ * Local lacks, from the template's settings; no backups are actually made. All other requests are forwarded unchanged.
  */
 export async function startTablesFront({ accessKeyId, target, tables }: TablesFrontDeps): Promise<ServiceServer> {
   const backEnd = createBackEnd();

@@ -1,6 +1,8 @@
 import type { TableSpec } from '../template/table-specs.ts';
 
-/** A table as the embedded DynamoDB can have it: an index that it does not know is no reason not to start. */
+/**
+ * Removes the indexes that the embedded DynamoDB does not support, with a warning, so that they do not prevent startup.
+ */
 export function withoutUnknownIndexes(table: TableSpec, warn: (text: string) => void): TableSpec {
   const { LocalSecondaryIndexes: local = [], GlobalSecondaryIndexes: global = [], ...create } = table.create;
   const known = global.filter(({ Projection: projection }) => projection?.ProjectionType !== 'INCLUDE');

@@ -4,18 +4,18 @@ import type { Answer, GatewayService } from '../gateway/gateway-service.ts';
 import type { Call, Wait } from './fault.ts';
 import type { ChosenFault } from './faults.ts';
 
-/** The call that meets a fault, and what can be done with it. */
+/** The call that a fault is injected into, and the operations available on it. */
 export interface FaultyCall {
   readonly service: GatewayService;
   readonly caller: Caller;
   readonly call: Call;
-  /** Has the service apply it, or this in its place. */
+  /** Forwards the call to the service, optionally with a different body. */
   readonly forward: (body?: Buffer) => Promise<Answer>;
-  /** Waits, and tells whether there is nobody left to go on for. */
+  /** Waits, then returns whether the gateway has closed in the meantime. */
   readonly hasClosedAfter: (wait: Wait) => Promise<boolean>;
 }
 
-/** Lets a fault happen; `none` when the caller gets no answer. */
+/** Injects a fault into a call. Returns `'none'` if the caller must get no response. */
 export async function applyFault(
   chosen: ChosenFault,
   { service, caller, call, forward, hasClosedAfter }: FaultyCall,

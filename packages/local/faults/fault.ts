@@ -1,30 +1,33 @@
 import type { Caller } from '../gateway/callers.ts';
 import type { ServiceCall } from '../gateway/gateway-service.ts';
 
-/** One call of a function, as rules and records see it. */
+/** One AWS call made by a function, as fault rules and the call log see it. */
 export interface Call extends ServiceCall {
   readonly functionKey: string;
   readonly instanceId: string;
   /** The invocation it belongs to; `undefined` for one made while the module loads. */
   readonly invocationId: string | undefined;
-  /** Which call it is, from 1: of all, of its instance, of its invocation. */
+  /** The call's number, starting at 1, counted overall, within its instance and within its invocation. */
   readonly n: { readonly total: number; readonly ofInstance: number; readonly ofInvocation: number };
 }
 
-/** Milliseconds, or until a promise resolves. */
+/** A delay in milliseconds, or a promise to wait for. */
 export type Wait = number | Promise<unknown>;
 
-/** What befalls one call. */
+/** A fault to inject into one call. */
 export type Fault =
-  /** Not applied, and answered with an error of the service; `code` such as `InternalServerError`. */
+  /** The call is not applied, and fails with the service error `code`, such as `InternalServerError`. */
   | { readonly kind: 'refuse'; readonly code: string; readonly message?: string }
-  /** Not applied for want of capacity. `at` cancels a transaction for the item at that place, from 0. */
+  /** The call is throttled and not applied. In a transaction, `at` is the zero-based index of the throttled item. */
   | { readonly kind: 'throttle'; readonly at?: number }
-  /** Not applied because a transaction holds the item, in a transaction that at place `at`, from 0. */
+  /**
+   * The call fails with a transaction conflict. In a transaction, `at` is the zero-based index of the conflicting item.
+   */
   | { readonly kind: 'conflict'; readonly at?: number }
   /**
-   * Of a batch, the entries at these places, from 0, are not applied and answered in `Failed`, by no fault of
-   * the sender; `code` is `InternalError` unless given. Those of `unanswered` are applied and in neither list.
+   * Part of a batch fails. The entries at the zero-based indexes in `failed` are not applied, and are listed under
+   * `Failed` as server errors with `code` (default `InternalError`). The entries in `unanswered` are applied, but
+   * appear in neither list of the response.
    */
   | {
       readonly kind: 'partial';
@@ -32,13 +35,13 @@ export type Fault =
       readonly code?: string;
       readonly unanswered?: readonly number[];
     }
-  /** Not applied, and the connection cut: at once, or after a wait for which nobody answers. */
+  /** The call is not applied, and the connection is closed without a response, immediately or after `wait`. */
   | { readonly kind: 'cut'; readonly wait?: Wait }
-  /** Applied, if need be after its sender has given up on it or died. */
+  /** The call is applied after the delay, even if the caller has timed out or died by then. */
   | { readonly kind: 'delay-before'; readonly wait: Wait }
-  /** Applied at once and answered late. */
+  /** The call is applied immediately, but the response is delayed. */
   | { readonly kind: 'delay-after'; readonly wait: Wait }
-  /** Applied, and the connection cut in the place of an answer. */
+  /** The call is applied, but the connection is closed without a response. */
   | { readonly kind: 'drop-answer' }
   /** The instance is killed, and the call not applied. */
   | { readonly kind: 'kill-before' }
@@ -62,7 +65,7 @@ export const FAULT_KINDS = [
 
 export type FaultCounts = Readonly<Record<FaultKind, number>>;
 
-/** Decides on one call. It is asked about every call in the order in which they arrive. */
+/** Chooses the fault, if any, for a call. It is invoked for calls in the order in which they arrive. */
 export type FaultSource = (call: Call) => Fault | undefined;
 
 /** An instance that a fault has killed. */

@@ -1,33 +1,33 @@
 import type { Caller } from '../gateway/callers.ts';
 import type { Call, Fault, FaultCounts, FaultKind, FaultSource, Killed } from './fault.ts';
 
-/** One source of faults that is in use. */
+/** A registered fault source. */
 export interface FaultUse {
-  /** What it has done so far. */
+  /** The number of faults that this source has injected, by kind. */
   readonly injected: FaultCounts;
-  /** No call meets it any more; those it holds are still held. */
+  /** Unregisters the source. Calls that it is already delaying stay delayed. */
   end(): void;
 }
 
-/** What goes wrong between the functions and the services. */
+/** Injects faults into the calls that functions make to AWS services. */
 export interface Faults {
-  /** Adds a source; of several, the one added first that has a fault for a call decides. */
+  /** Registers a source. If several sources return a fault for a call, the one registered first wins. */
   use(source: FaultSource): FaultUse;
-  /** What all sources have done so far. */
+  /** The number of faults that all sources have injected, by kind. */
   readonly injected: FaultCounts;
   readonly killed: readonly Killed[];
 }
 
-/** The side of the faults that the gateway asks. */
+/** The interface through which the gateway looks up the fault for a call. */
 export interface FaultInjector {
   choose(call: Call): ChosenFault | undefined;
 }
 
 export interface ChosenFault {
   readonly fault: Fault;
-  /** Counts the fault as done. */
+  /** Counts the fault as injected. */
   done(): void;
-  /** Kills the caller and counts that, unless it was dead by then. */
+  /** Kills the calling instance and counts the fault, unless the instance has already exited. */
   kill(caller: Caller, when: 'before' | 'after'): void;
 }
 

@@ -1,15 +1,15 @@
 import type { Call, Fault, FaultSource } from './fault.ts';
 
-/** Which calls meet a fault: those that satisfy everything that is given. */
+/** Selects the calls that get a fault. A call must match every property that is set. */
 export interface FaultRule {
-  /** As in an ARN, such as `dynamodb`. */
+  /** The service name as it appears in an ARN, such as `dynamodb`. */
   readonly service?: string;
-  /** As on the wire, such as `TransactWriteItems`. */
+  /** The API action name, such as `TransactWriteItems`. */
   readonly action?: string;
   readonly functionKey?: string;
   /** The name of a table, queue or secret that the call touches. */
   readonly resource?: string;
-  /** Anything else, such as what the request says. */
+  /** An additional predicate, for example on the request body. */
   readonly when?: (call: Call) => boolean;
   /** Lets this many matching calls pass first. @default 0 */
   readonly skip?: number;
@@ -45,5 +45,5 @@ const satisfies = ({ service, action, functionKey, resource, when }: FaultRule, 
   (resource === undefined || call.needs.some((need) => namesResource(need.resource, resource))) &&
   (when === undefined || when(call));
 
-/** Whether an ARN is that of `name`, or of a part of it such as an index. */
+/** Whether an ARN refers to the resource `name` or to one of its subresources, such as an index. */
 const namesResource = (arn: string, name: string): boolean => arn.split(/[:/]/).includes(name);

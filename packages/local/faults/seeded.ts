@@ -6,22 +6,22 @@ import { type Call, FAULT_KINDS, type Fault, type FaultKind, type FaultSource } 
 export interface SeededFaults {
   /** The same seed gives the same faults to the same calls. */
   readonly seed: string;
-  /** The share of calls, from 0 to 1, that meet each kind; together at most 1. */
+  /** The probability of each kind of fault per call, from 0 to 1. The sum must not exceed 1. */
   readonly chances: Partial<Readonly<Record<FaultKind, number>>>;
-  /** Which calls it is about. @default all */
+  /** Limits faults to the calls that match this predicate. @default all calls */
   readonly only?: (call: Call) => boolean;
-  /** Milliseconds. @default 200 */
+  /** The maximum duration of a delay fault. @default 200 */
   readonly longestDelayMs?: number;
-  /** Errors of `refuse`, one as likely as another. @default InternalServerError */
+  /** The error codes for `refuse` faults, chosen with equal probability. @default InternalServerError */
   readonly errors?: readonly string[];
 }
 
 /**
- * A source of random faults that can be replayed.
+ * Creates a reproducible source of random faults.
  *
- * What befalls a call depends on the seed, on what the call is about and on how many such calls
- * there were, not on when it arrives: the order of calls that run at once is never the same twice,
- * and one event's faults must not depend on another's.
+ * A call's fault depends on the seed, the call's subject and the number of earlier calls with that subject, but not on
+ * arrival order. Concurrent calls arrive in a different order on every run, and one event's faults must not depend on
+ * another's.
  */
 export function seededFaults(options: SeededFaults): FaultSource {
   const { chances, only, seed } = options;
@@ -52,7 +52,7 @@ function faultOf(kind: FaultKind, call: Call, random: () => number, options: See
     case 'refuse':
       return { kind, code: errors[below(errors.length)] ?? 'InternalServerError' };
     case 'throttle':
-      // A transaction is refused as a whole or for one of its items.
+      // A transaction can be throttled either entirely or on one of its items.
       return call.items > 1 && random() < 0.5 ? { kind, at: below(call.items) } : { kind };
     case 'conflict':
       return call.items === 0 ? undefined : { kind, at: below(call.items) };
@@ -75,7 +75,7 @@ function faultOf(kind: FaultKind, call: Call, random: () => number, options: See
   }
 }
 
-/** Numbers from 0 up to, not including, 1 that follow from a text: bytes of its SHA-256. */
+/** Returns a generator of pseudorandom numbers in [0, 1), derived from the SHA-256 hash of `text`. */
 function drawsOf(text: string): () => number {
   const hash = createHash('sha256').update(text).digest();
   let at = 0;

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { SessionCredentials } from '../gateway/callers.ts';
 import type { FunctionSpec } from './function-spec.ts';
 
-/** What the function's surroundings are here, beyond its own settings. */
+/** The region and service endpoints that the emulator provides to every function. */
 export interface Surroundings {
   readonly region: string;
   /** Base URLs by service. */
@@ -10,7 +10,8 @@ export interface Surroundings {
 }
 
 /**
- * The environment of an instance as Lambda makes it. Of this process it inherits only `PATH` and `NODE_EXTRA_CA_CERTS`.
+ * Builds the environment variables that Lambda gives an instance. Only `PATH` and `NODE_EXTRA_CA_CERTS` are inherited
+ * from this process.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html
  */

@@ -8,22 +8,24 @@ import type { InvocationResult } from './invocation.ts';
 
 /** Every function of the stack, each with its pool of instances. */
 export interface FunctionFleet {
-  /** @param trace the header by which the function's calls are known as this invocation's */
+  /** @param trace the trace header, which links the function's AWS calls to this invocation */
   invoke(functionName: string, payload: string, trace?: string): Promise<InvocationResult>;
-  /** The same by the function's key, such as `receive`. */
+  /** Invokes a function by its key, such as `receive`. */
   invokeByKey(functionKey: string, payload: string, trace?: string): Promise<InvocationResult>;
   instances(): readonly InstanceView[];
   killInstances(functionKey?: string): Promise<number>;
-  /** Takes the functions of a changed stack; instances of the code before finish and end. */
+  /**
+   * Deploys the functions of a changed stack. Instances of the old code finish their current invocation and then exit.
+   */
   deploy(specs: readonly FunctionSpec[]): Promise<void>;
-  /** Takes the bundle that is in the function's folder now; tells whether it is another than before. */
+  /** Redeploys a function from its bundle folder, and returns whether the bundle had changed. */
   redeploy(functionKey: string): Promise<boolean>;
   close(): Promise<void>;
 }
 
 /**
- * @param codeDirectory gets a copy of each bundle for each deploy, so that an instance which
- * starts during the next build never reads half a file
+ * @param codeDirectory receives a copy of each bundle on every deploy, so that an instance that starts during the next
+ * build never reads a partially written file
  */
 export function createFunctionFleet(codeDirectory: string, settings: PoolSettings, deps: PoolDeps): FunctionFleet {
   const deployed = new Map<

@@ -5,25 +5,28 @@ import type { InvocationResult } from './invocation.ts';
 import { systemTimers, type Timers } from './timers.ts';
 
 export interface PoolSettings {
-  /** Most instances of one function at a time. */
+  /** The maximum number of concurrent instances of one function. */
   readonly maxInstances: number;
-  /** How long a call may wait in line while all of them are busy, before it is throttled; 0 is Lambda's way. */
+  /**
+   * How long an invocation waits for a free instance before it is throttled. With 0 it is throttled immediately, as in
+   * Lambda.
+   */
   readonly waitMs: number;
-  /** How long an instance may be without a call before it is ended. */
+  /** How long an instance can be idle before it is shut down. */
   readonly idleMs: number;
 }
 
 export const DEFAULT_POOL: PoolSettings = {
-  // What a small laptop carries: some 45 MB each.
+  // Each instance uses about 45 MB, so this fits on a small laptop.
   maxInstances: 20,
-  // An HTTP API gives up after 30 s, and `receive` may take 10 s by default: whoever waits longer than
-  // the rest would be run with nobody left to answer.
+  // An HTTP API times out after 30 s, and `receive` can take 10 s by default. An invocation that waited longer than the
+  // remaining 20 s could finish after its client had already timed out.
   waitMs: 20_000,
-  // Lambda says no figure; people see about this.
+  // AWS does not document Lambda's idle timeout. This is roughly the observed value.
   idleMs: 5 * 60_000,
 };
 
-/** A start is all processor time: too many at once, and none is ready soon. */
+/** Starting an instance is CPU-bound, so too many concurrent starts delay all of them. */
 const STARTS_AT_ONCE = Math.max(4, 2 * availableParallelism());
 
 /** Every instance of one function. */
@@ -31,22 +34,22 @@ export interface FunctionPool {
   /** Runs the function once, on an idle instance if there is one and on a new one otherwise. */
   invoke(payload: string, trace?: string): Promise<InvocationResult>;
   instances(): readonly InstanceView[];
-  /** SIGKILL to every instance; returns how many there were. Later calls start new ones. */
+  /** Sends SIGKILL to every instance and returns their number. Later invocations start new instances. */
   killInstances(): Promise<number>;
-  /** From now on starts instances of this code; older ones finish what they are doing and end. */
+  /** Starts all future instances from new code. Existing instances finish their current invocation and then exit. */
   replace(spec: FunctionSpec): void;
-  /** Kills every instance and answers whoever is waiting. */
+  /** Kills every instance and throttles the invocations that are still queued. */
   close(): Promise<void>;
 }
 
-/** What every instance of a pool is given alike. */
+/** The dependencies that all instances of a pool share. */
 export type PoolDeps = Omit<InstanceDeps, 'spec' | 'events' | 'timers'>;
 
 interface Waiting {
   readonly payload: string;
   readonly trace: string | undefined;
   readonly answer: (result: InvocationResult) => void;
-  /** Called when it leaves the line. */
+  /** Cancels the throttling timer. Called when the invocation leaves the queue. */
   stopWaiting: () => void;
 }
 
@@ -56,8 +59,8 @@ interface Idle {
 }
 
 /**
- * Scales a function as Lambda does: one invocation per instance, a new instance when none is
- * idle, and the one that was used last taken first, so that a quiet function settles on one.
+ * Scales a function as Lambda does. Each instance runs one invocation at a time, and a new instance starts when none is
+ * idle. The most recently used instance is reused first, so a function with little traffic shrinks to one instance.
  */
 export function createFunctionPool(
   spec: FunctionSpec,
@@ -71,7 +74,7 @@ export function createFunctionPool(
   const idle: Idle[] = [];
   const alive = new Map<Instance, FunctionSpec>();
   const starting = new Set<Promise<unknown>>();
-  /** Instances that have been asked for and are not ready yet. */
+  /** The number of instances that are starting and not yet ready. */
   let onTheWay = 0;
   /** Code that failed to start is started again only for an invocation. */
   let failedToStart = false;
@@ -103,7 +106,7 @@ export function createFunctionPool(
     return last?.instance;
   }
 
-  /** Refuses a call for which there is neither an instance nor one that can be started. */
+  /** Throttles a queued invocation, unless an instance is starting for it or can still be started. */
   function throttle(call: Waiting): void {
     const place = waiting.indexOf(call);
     if (place < onTheWay + mayStart()) return;
@@ -123,7 +126,7 @@ export function createFunctionPool(
     const attempt = startInstance({ ...deps, timers, spec: startedFor, events: { onIdle, onEnded } })
       .then(
         (instance) => {
-          // It may have ended before this line, and then must not be counted as alive.
+          // The instance may already have exited, and must then not be counted as alive.
           if (instance.view().state !== 'ended') alive.set(instance, startedFor);
           if (closed) void instance.kill();
         },
@@ -169,7 +172,7 @@ export function createFunctionPool(
     if (initFailure !== undefined) {
       onTheWay -= 1;
       failedToStart = startedFor === code;
-      // One failed start answers one request, so a module that cannot load is not started for ever.
+      // Each failed start fails one queued invocation, so a module that cannot load is not restarted forever.
       takeFirst()?.answer(initFailure);
     }
     if (!closed) serve();

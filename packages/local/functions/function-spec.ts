@@ -1,7 +1,7 @@
-/** What the local emulator needs to know of one Lambda function. */
+/** The settings of one Lambda function that the emulator uses. */
 export interface FunctionSpec {
   readonly logicalId: string;
-  /** The folder name of its bundle, such as `receive`: what people call it. */
+  /** The function's short name, such as `receive`. It is the folder name of its bundle. */
   readonly key: string;
   readonly name: string;
   readonly arn: string;
@@ -13,7 +13,7 @@ export interface FunctionSpec {
   readonly memoryMb: number;
   /** Port of Node's inspector; 0 picks a free one. Such a function is always running and never frozen. */
   readonly inspectPort?: number;
-  /** Whether it may go on calling itself. */
+  /** Whether recursive loops are allowed (`RecursiveLoop: Allow`). */
   readonly mayLoop: boolean;
   readonly logGroup: string;
   readonly logFormat: 'Text' | 'JSON';

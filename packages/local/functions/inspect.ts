@@ -5,10 +5,13 @@ import { closeServer, listenOnLoopback } from '../http/loopback-server.ts';
 import type { StackSpec } from '../template/stack-spec.ts';
 import type { PoolSettings } from './function-pool.ts';
 
-/** In port order. */
+/** The functions that get a debugger, in port order. */
 const INSPECTED = ['receive', 'work', 'consume'];
 
-/** Finite, because an event's lease lasts as long: a process killed at a breakpoint blocks its event until then. */
+/**
+ * The function timeout while debugging. It must be finite because an event's lease lasts as long: if a process is
+ * killed at a breakpoint, its event is blocked until the lease expires.
+ */
 const TIMEOUT_MS = 60 * 60_000;
 
 /** A second instance could not open the port, so invocations wait for the first. */

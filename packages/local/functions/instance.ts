@@ -17,7 +17,7 @@ import type { Timers } from './timers.ts';
 
 export type InstanceState = 'starting' | 'idle' | 'busy' | 'ended';
 
-/** An instance as others may see it. */
+/** A read-only snapshot of an instance. */
 export interface InstanceView {
   readonly id: string;
   readonly functionKey: string;
@@ -30,24 +30,24 @@ export interface Instance {
   view(): InstanceView;
   /** Runs one invocation. Only for an instance that is `idle`. */
   invoke(payload: string, trace?: string): Promise<InvocationResult>;
-  /** SIGKILL; resolves when the process has gone. */
+  /** Sends SIGKILL, and resolves when the process has exited. */
   kill(): Promise<void>;
 }
 
-/** The invocation that an instance is at. */
+/** The invocation that an instance is currently running. */
 interface Running {
   readonly requestId: string;
   /** Set when the runtime has reported it. */
   result: InvocationResult | undefined;
-  /** `ending` counts when there is no result. */
+  /** Completes the invocation. The argument is used only if the runtime has not reported a result. */
   readonly end: (ending?: InvocationResult) => void;
 }
 
-/** What an instance tells its pool. */
+/** The callbacks through which an instance notifies its pool. */
 export interface InstanceEvents {
-  /** It can take an invocation: after its start, and after each one. */
+  /** Called when the instance is ready for an invocation: after startup, and after each invocation. */
   onIdle(instance: Instance): void;
-  /** It will take no more. `initFailure` is set when it never came to take one. */
+  /** Called when the instance has exited. `initFailure` is set if it exited before becoming ready. */
   onEnded(instance: Instance, initFailure: InvocationResult | undefined): void;
 }
 
@@ -57,14 +57,16 @@ export interface InstanceDeps {
   readonly callers: Callers;
   readonly guardian: Guardian;
   readonly logs: WritableLogFeed;
-  /** Of the function's time-out. */
+  /** The timers that enforce the function's timeout. */
   readonly timers: Timers;
-  /** Asked when the runtime has handed in a result and nobody has it yet; `kill` loses it. */
+  /**
+   * Called after the runtime reports a result and before the caller receives it. Returning `kill` discards the result.
+   */
   readonly beforeAnswer?: BeforeAnswer | undefined;
   readonly events: InstanceEvents;
 }
 
-/** A place to end an instance between its work and its answer. */
+/** A hook that can kill an instance after its handler has finished and before its response is delivered. */
 export type BeforeAnswer = (answer: {
   readonly functionKey: string;
   /** The result as JSON. */
@@ -74,14 +76,14 @@ export type BeforeAnswer = (answer: {
 const RUNTIME = fileURLToPath(new URL('runtime.mjs', import.meta.url));
 
 /**
- * Starts a process with AWS's own runtime client and the function's bundle in it.
+ * Starts a process that runs the function's bundle under AWS's runtime client.
  *
- * An invocation is over when the runtime asks for the next one, right after its result: whoever
- * then invokes again finds this instance idle. Until then its process is frozen (SIGSTOP): what the
- * handler left running goes on in the next invocation, or never.
+ * An invocation ends when the runtime requests the next one, just after posting its result, so a caller that invokes
+ * again immediately finds this instance idle. An idle process is frozen with SIGSTOP: background work that the handler
+ * left running resumes in the next invocation, if there is one.
  *
- * An instance ends when its process exits, by itself or by a kill; an invocation without a result
- * by then is `crashed` or `timed-out`. One that is over the function's memory is killed, and has no result.
+ * An instance ends when its process exits or is killed. An invocation that has no result by then is `crashed` or
+ * `timed-out`. An instance that exceeds the function's memory limit is killed, and its result is discarded.
  */
 export async function startInstance(deps: InstanceDeps): Promise<Instance> {
   const { spec, events, logs } = deps;
@@ -101,7 +103,7 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
       state = 'idle';
       current?.end();
       events.onIdle(instance);
-      // By now it may have been given the next invocation.
+      // `onIdle` may already have started the next invocation.
       if (state === 'idle' && !isInspected) child.kill('SIGSTOP');
     },
     onResponse(requestId, payload, memoryMb) {
@@ -118,7 +120,7 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
   const flags = lambdaNodeFlags(spec.environment['NODE_OPTIONS']);
   const child = spawn(process.execPath, [...flags, ...heapOptions(spec.memoryMb), ...inspect, RUNTIME], {
     cwd: spec.codeDirectory,
-    // Its own group: Ctrl-C in the terminal is for the runner, which then ends its instances.
+    // Use a separate process group, so that Ctrl-C reaches only the emulator, which then stops its instances.
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: buildFunctionEnvironment(spec, deps.surroundings, {
@@ -163,11 +165,11 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
   });
 
   function finish(requestId: string, result: InvocationResult, memoryMb = 0): void {
-    // A result does not help an instance that Lambda would have killed before it.
+    // Discard the result if the instance is over its memory limit, because Lambda would already have killed it.
     if (current?.requestId === requestId && !killOverMemory(memoryMb)) current.result ??= result;
   }
 
-  /** @param reportedMb counts where the system does not say */
+  /** @param reportedMb the runtime's own figure, used where the operating system provides none */
   function killOverMemory(reportedMb: number): boolean {
     const usedMb = readPrivateMemoryMb(child.pid ?? 0) ?? reportedMb;
     if (usedMb <= spec.memoryMb) return false;

@@ -1,6 +1,6 @@
 /** One line that a function, or the platform on its behalf, has written. */
 export interface LogEntry {
-  /** Which line of all, from 1. */
+  /** The line number across all functions, starting at 1. */
   readonly n: number;
   /** When it arrived, in milliseconds since the epoch. */
   readonly atMs: number;
@@ -19,8 +19,8 @@ export interface LogFeed {
   /** Calls `listener` for each new line until the returned function is called. */
   subscribe(listener: (entry: LogEntry) => void): () => void;
   /**
-   * Resolves with the first line, past or future, that satisfies `matches`. Lines cross a pipe,
-   * so one that belongs to a response may come a moment after it.
+   * Resolves with the first past or future line that satisfies `matches`. Lines arrive through a pipe, so an
+   * invocation's log line can arrive shortly after its response.
    */
   waitFor(matches: (entry: LogEntry) => boolean, signal?: AbortSignal): Promise<LogEntry>;
 }
@@ -29,7 +29,7 @@ export interface WritableLogFeed extends LogFeed {
   write(entry: Omit<LogEntry, 'n' | 'atMs' | 'fields'>): void;
 }
 
-/** Enough for a long test run, little enough to leave running all day. */
+/** Large enough for a long test run, and small enough to bound memory when the emulator runs all day. */
 const KEPT_ENTRIES = 20_000;
 
 export function createLogFeed(now: () => number = Date.now): WritableLogFeed {

@@ -1,12 +1,15 @@
 import { readFileSync } from 'node:fs';
 
-/** How often a busy instance is looked at: often enough to stop a leak before the machine feels it. */
+/**
+ * How often a busy instance's memory is checked. The interval is short, so that a leak is stopped before it slows the
+ * machine.
+ */
 export const MEMORY_CHECK_MS = 100;
 
 /**
- * The sizes that Lambda's own start script for Node.js gives V8: a tenth of the memory for new objects,
- * in two halves, and the rest for those that stay. An instance whose objects outgrow them aborts itself,
- * on any system.
+ * Returns the V8 heap flags that Lambda's Node.js bootstrap script sets: a tenth of the memory for the young generation
+ * (two semi-spaces), and the rest for the old generation. V8 aborts an instance that exceeds them, on any operating
+ * system.
  *
  * @see https://gallery.ecr.aws/lambda/nodejs (`/var/runtime/bootstrap` in the image)
  */
@@ -15,14 +18,15 @@ export function heapOptions(memoryMb: number): readonly string[] {
   return [`--max-semi-space-size=${Math.floor(newSpace / 2)}`, `--max-old-space-size=${memoryMb - newSpace}`];
 }
 
-/** With each result an instance says how many bytes its objects take: not every system tells it of another process. */
+/** The header in which an instance reports its memory use with each result, for systems that have no `/proc`. */
 export const MEMORY_HEADER = 'oncehook-memory-bytes';
 
 /**
- * What a process has in memory for itself, in MB as Lambda counts them (2^20 bytes); `undefined` where the
- * system does not say (there is no `/proc`) or the process has gone.
+ * Returns a process's private memory in Lambda's MB (2^20 bytes), or `undefined` if there is no `/proc` or the process
+ * has exited.
  *
- * Pages of files are left out, such as the program text of Node.js: Linux takes those back before it kills.
+ * File-backed pages, such as the Node.js executable, are excluded because Linux reclaims them before it kills a
+ * process.
  *
  * @see https://man7.org/linux/man-pages/man5/proc_pid_status.5.html
  */

@@ -1,23 +1,26 @@
 import { LOG_FIELDS, OUTCOME_MESSAGE } from '../../../lambda/contract.ts';
 import type { LogEntry } from './log-feed.ts';
 
-/** The fields of a line that tells what became of an event, a delivery or an outbox message. */
+/** The fields of a log line that reports the outcome of an event, a delivery or an outbox message. */
 export interface OutcomeLine {
   readonly outcome: string;
   readonly source: string;
-  /** Of a message, its topic. */
+  /** The event type, or the topic of an outbox message. */
   readonly type: string;
-  /** Of a message, its outbox id. */
+  /** The event ID, or the ID of an outbox message. */
   readonly eventId: string;
-  /** Why, where it did not go well: the reason, and the error. */
+  /** The reason and the error, for an unsuccessful outcome. */
   readonly reason: string;
   readonly durationMs: number | undefined;
 }
 
-/** Oncehook's own lines. A handler's logger may have an `outcome` field too. */
+/**
+ * The messages of Oncehook's own outcome lines. Checking them is necessary because a handler can also log an `outcome`
+ * field.
+ */
 const MESSAGES: readonly unknown[] = [OUTCOME_MESSAGE, 'message outcome', 'delivery rejected'];
 
-/** Reads a line if it is one that has an outcome; texts it does not have are empty. */
+/** Parses an outcome line, or returns `undefined` for any other line. Missing text fields become empty strings. */
 export function readOutcomeLine({ fields }: LogEntry): OutcomeLine | undefined {
   const outcome = fields?.[LOG_FIELDS.outcome];
   if (fields === undefined || typeof outcome !== 'string' || !MESSAGES.includes(fields['message'])) return undefined;

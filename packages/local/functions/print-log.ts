@@ -5,7 +5,7 @@ import { type OutcomeLine, readOutcomeLine } from './outcome-line.ts';
 
 type Style = Parameters<typeof styleText>[0];
 
-/** What `formatLogEntry` uses of a terminal. */
+/** Applies a terminal style to text. */
 export type Paint = (style: Style, text: string) => string;
 
 export const paintPlain: Paint = (_, text) => text;

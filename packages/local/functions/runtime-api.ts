@@ -3,39 +3,39 @@ import { closeServer, listenOnLoopback } from '../http/loopback-server.ts';
 import { MAX_PAYLOAD_BYTES } from './invocation.ts';
 import { MEMORY_HEADER } from './memory.ts';
 
-/** An invocation as the runtime is told of it. */
+/** The invocation data that is sent to the runtime. */
 export interface RuntimeInvocation {
   readonly requestId: string;
   readonly functionArn: string;
   /** Epoch milliseconds at which the process will be killed. */
   readonly deadlineMs: number;
   readonly payload: string;
-  /** The trace header, which the SDK sends along with the function's calls. */
+  /** The trace header, which the SDK forwards with the function's AWS calls. */
   readonly trace: string | undefined;
 }
 
-/** What the runtime in the instance reports. */
+/** Callbacks for the runtime's requests to the Runtime API. */
 export interface RuntimeEvents {
   /** The runtime is ready for work; it stays waiting until {@link RuntimeApi.deliver}. */
   onReady(): void;
-  /** @param memoryMb what the runtime says that its process has for its objects */
+  /** @param memoryMb the heap and external memory that the runtime reports for its process */
   onResponse(requestId: string, payload: string, memoryMb: number): void;
   onError(requestId: string, reason: string): void;
   onInitError(reason: string): void;
 }
 
-/** Lambda's Runtime API, for the one instance that knows its address. */
+/** Lambda's Runtime API for a single instance. */
 export interface RuntimeApi {
   /** `host:port` */
   readonly address: string;
-  /** Answers the runtime's waiting request for work. Call it only after `onReady`. */
+  /** Responds to the runtime's pending request for the next invocation. Call it only after `onReady`. */
   deliver(invocation: RuntimeInvocation): void;
   close(): Promise<void>;
 }
 
 /**
- * Serves one instance on a server of its own. It answers only who shows the instance's session token, because other users
- * of this machine, and pages in a browser, can reach the port as well.
+ * Starts a dedicated Runtime API server for one instance. Requests must carry the instance's session token, because
+ * other users of this machine and web pages can also reach the port.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html
  */
@@ -45,7 +45,7 @@ export async function startRuntimeApi(sessionToken: string, events: RuntimeEvent
   const server = createServer((request, response) => {
     route(request, response).catch(() => response.destroy());
   });
-  // Between two invocations the connection stays idle for as long as the handler runs.
+  // Disable the idle timeout, because the connection is idle for as long as the handler runs.
   server.keepAliveTimeout = 0;
 
   async function route(request: IncomingMessage, response: ServerResponse): Promise<void> {

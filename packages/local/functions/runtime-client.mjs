@@ -1,6 +1,6 @@
 /**
- * What AWS's runtime client expects of its native half, three calls, and of `node:http`, by which it reports a module
- * that does not load. Every request shows whose it is.
+ * Replaces two modules that AWS's runtime client uses: its native addon (`next`, `done` and `error`), and `node:http`,
+ * through which it reports a module that fails to load. Every request carries the instance's session token.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html
  */
@@ -12,23 +12,23 @@ const [host, port] = (process.env.AWS_LAMBDA_RUNTIME_API ?? '').split(':');
 const authorization = process.env.AWS_SESSION_TOKEN ?? '';
 const agent = new Agent({ keepAlive: true });
 
-/** Resolves when everything posted so far has been taken; the native client blocks instead. */
+/** Resolves when all earlier posts have been accepted. The native client blocks instead. */
 let posted = Promise.resolve();
 
-/** Waits for the next invocation. Ends this process when the runtime API has gone. */
+/** Waits for the next invocation. Exits the process if the Runtime API is unreachable. */
 export async function next() {
   await posted;
   const { headers, body } = await call('GET', '/2018-06-01/runtime/invocation/next').catch(endProcess);
   return { headers, bodyJson: body };
 }
 
-/** As that of `node:http`. */
+/** Wraps `request` from `node:http` to add the session token. */
 export const request = (options, onResponse) =>
   httpRequest({ ...options, headers: { ...options.headers, authorization } }, onResponse);
 
 export function done(requestId, body) {
   const { heapTotal, external } = process.memoryUsage();
-  // `MEMORY_HEADER` of memory.ts.
+  // Must match `MEMORY_HEADER` in memory.ts.
   const headers = { 'oncehook-memory-bytes': String(heapTotal + external) };
   post(`/2018-06-01/runtime/invocation/${requestId}/response`, body, headers);
 }

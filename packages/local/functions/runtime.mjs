@@ -1,9 +1,9 @@
 /**
- * The program of an instance: AWS's runtime client (`aws-lambda-ric`), whose native half is not compiled here. Its requests
- * for `./rapid-client.node`, and for `node:http`, are answered with a client of ours. The package `oncehook-local` has one
- * file in the place of this one, which `scripts/build-local.ts` makes of both.
+ * The entry point of an instance. It runs AWS's runtime client (`aws-lambda-ric`) without compiling its native addon:
+ * the client's imports of `./rapid-client.node` and `node:http` resolve to `runtime-client.mjs`. For the
+ * `oncehook-local` package, `scripts/build-local.ts` bundles both clients into one file that replaces this one.
  *
- * In JavaScript, because each instance starts a tenth of a second sooner when Node.js has no types to take out.
+ * This file is JavaScript because an instance starts about 100 ms faster when Node.js has no types to strip.
  */
 import { createRequire, Module, registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';

@@ -1,10 +1,10 @@
-/** Where waits come from, so that a test can let time pass without waiting. */
+/** Injectable timers, so that tests can advance time without waiting. */
 export interface Timers {
-  /** Calls `run` once after so many milliseconds, unless the returned function is called before. */
+  /** Calls `run` once after `ms` milliseconds. The returned function cancels the timer. */
   after(ms: number, run: () => void): () => void;
 }
 
-/** Real time. A wait does not keep the process alive. */
+/** Real timers, which do not keep the process alive. */
 export const systemTimers: Timers = {
   after(ms, run) {
     const timer = setTimeout(run, ms).unref();

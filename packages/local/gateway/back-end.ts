@@ -2,22 +2,22 @@ import { Agent, type IncomingMessage, request } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import type { Answer, ServiceRequest } from './gateway-service.ts';
 
-/** Hands requests on to the servers behind the gateway, over connections that stay open. */
+/** Forwards requests to the servers behind the gateway, over keep-alive connections. */
 export interface BackEnd {
   /**
-   * Resolves with the whole answer, whether or not the caller still waits for it.
+   * Resolves with the complete response, even if the original caller has disconnected.
    *
-   * @param headers names and values in turn
-   * @throws when there is no answer.
+   * @param headers alternating names and values
+   * @throws if the server does not respond.
    */
   send(target: string, request: ServiceRequest, headers: readonly string[]): Promise<Answer>;
   close(): void;
 }
 
-/** Less than any server waits before it closes an idle connection, so that none is reused too late. */
+/** Shorter than every server's idle timeout, so that a connection is never reused just as the server closes it. */
 const IDLE_MS = 4000;
 
-/** Headers that are about one connection and not about the message. */
+/** Headers that apply to a single connection and must not be forwarded. */
 const OF_CONNECTION = new Set(['connection', 'keep-alive', 'transfer-encoding', 'expect', 'host', 'content-length']);
 
 export function createBackEnd(): BackEnd {
@@ -50,7 +50,7 @@ export function createBackEnd(): BackEnd {
   };
 }
 
-/** The answer to a HEAD says the length of what it leaves out. */
+/** A HEAD response has no body, but keeps the `Content-Length` of the omitted body. */
 const lengthOf = (response: IncomingMessage, answer: Buffer, method: string): string =>
   (method === 'HEAD' ? response.headers['content-length'] : undefined) ?? String(answer.length);
 

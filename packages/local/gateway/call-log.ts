@@ -2,22 +2,22 @@ import type { Call } from '../faults/fault.ts';
 import type { Caller } from './callers.ts';
 import type { ServiceCall } from './gateway-service.ts';
 
-/** The calls that have reached the gateway, with whatever became of them. */
+/** A log of all calls that reached the gateway, whatever their result. */
 export interface CallLog {
-  /** How many there were. */
+  /** The number of calls so far. */
   readonly total: number;
-  /** Those since the last time, or since the start, in order of arrival; of very many the latest. */
+  /** Returns and clears the logged calls, in order of arrival. The oldest calls are dropped when the log is full. */
   take(): readonly Call[];
   /** Resolves with the first call from now on that satisfies `matches`. */
   next(matches: (call: Call) => boolean): Promise<Call>;
 }
 
 export interface WritableCallLog extends CallLog {
-  /** Counts a call and notes it. */
+  /** Numbers and records a call. */
   add(caller: Caller, call: ServiceCall): Call;
 }
 
-/** Enough for a long test run, little enough to leave running all day. */
+/** Large enough for a long test run, and small enough to bound memory when the emulator runs all day. */
 const KEPT_CALLS = 20_000;
 
 export function createCallLog(): WritableCallLog {

@@ -1,39 +1,39 @@
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 
-/** Credentials as Lambda gives them to an instance: of a role, for a session. */
+/** Temporary role credentials, like those that Lambda gives an instance. */
 export interface SessionCredentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken: string;
 }
 
-/** An instance, toward the services that it calls. */
+/** A function instance in its role as a client of AWS services. */
 export interface Caller {
   readonly functionKey: string;
   readonly instanceId: string;
-  /** Nobody else's, so that a call says whose it is. */
+  /** Unique to this instance, so that the gateway can identify the sender of a call. */
   readonly credentials: SessionCredentials;
   readonly pid: number | undefined;
-  /** The invocation it is at or was at last: what it does in the background belongs to that one. */
+  /** The current or most recent invocation. Background calls are attributed to it. */
   readonly invocationId: string | undefined;
-  /** Its process has been started. */
+  /** Records the instance's process once it has started. */
   runsIn(child: ChildProcess): void;
-  /** It is given an invocation. */
+  /** Records the start of an invocation. */
   begins(invocationId: string): void;
-  /** SIGKILL; tells whether there was a process to kill. */
+  /** Sends SIGKILL, and returns whether the process was still running. */
   kill(): boolean;
 }
 
-/** Every instance there is or has been. */
+/** A registry of all current and past instances. */
 export interface Callers {
   admit(instance: { readonly functionKey: string; readonly instanceId: string }): Caller;
   find(accessKeyId: string, sessionToken: string): Caller | undefined;
 }
 
 /**
- * Credentials outlive their instance: a call that it sent before it was killed is still its call,
- * and is applied as AWS would apply it.
+ * Credentials stay valid after their instance exits, so a call sent just before a kill is still attributed and applied,
+ * as in AWS.
  */
 export function createCallers(): Callers {
   const byAccessKey = new Map<string, Caller>();

@@ -1,14 +1,14 @@
 /** The access key in a signature's credential, which reads `<access key>/<date>/<region>/<service>/aws4_request`. */
 const CREDENTIAL = /Credential=([^/,\s]+)\//;
 
-/** Whose signature an `Authorization` header holds. */
+/** Extracts the access key ID from an `Authorization` header. */
 export const accessKeyOf = (authorization: string): string | undefined => CREDENTIAL.exec(authorization)?.[1];
 
 /**
- * The headers as they came but under another access key and without a session: the signature no
- * longer fits, and no service here checks it.
+ * Replaces the access key in the headers and removes the session token. This invalidates the signature, but no local
+ * service verifies it.
  *
- * @param headers names and values in turn
+ * @param headers alternating names and values
  */
 export function signedBy(accessKeyId: string, headers: readonly string[]): readonly string[] {
   const signed: string[] = [];

@@ -1,80 +1,82 @@
 import type { Context } from '../iam/condition.ts';
 
-/** A request to a service, read to its end. */
+/** A request to a service, with its body fully read. */
 export interface ServiceRequest {
   readonly method: string;
-  /** With its query. */
+  /** The path, including the query string. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly body: Buffer;
 }
 
-/** What a request asks for. */
+/** A parsed service request. */
 export interface ServiceCall {
   readonly service: string;
-  /** As on the wire, such as `TransactWriteItems`. */
+  /** The API action name, such as `TransactWriteItems`. */
   readonly action: string;
-  /** What IAM must allow for it, all of it. */
+  /** The IAM permissions that the call requires. All of them must be allowed. */
   readonly needs: readonly { readonly action: string; readonly resource: string; readonly context?: Context }[];
-  /** What IAM must allow besides for the answer to say that the thing is not there. */
+  /**
+   * The additional permission that the caller needs to get a 404 for a missing resource. Without it, access is denied.
+   */
   readonly toSeeAbsence?: { readonly action: string; readonly resource: string };
   /** The request's fields. */
   readonly input: Readonly<Record<string, unknown>>;
-  /** What it is about, such as a key: the same each time that a request is made again. */
+  /** Identifies the call's target, such as an item key. It stays the same when the request is retried. */
   readonly subject: string;
-  /** Its items that a running transaction can be in the way of; 0 for none. */
+  /** The number of items in the call that can conflict with a concurrent transaction. */
   readonly items: number;
 }
 
-/** An error of a service, as its documentation names it. */
+/** A service error, with the code from the AWS documentation. */
 export interface ServiceError {
   readonly code: string;
   readonly message: string;
-  /** What this error says besides, if the service's errors do. */
+  /** Additional fields of the error response, if the service has any. */
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
-/** A whole HTTP answer. */
+/** A complete HTTP response. */
 export interface Answer {
   readonly status: number;
-  /** Names and values in turn, as they were on the wire. */
+  /** Alternating names and values, as sent on the wire. */
   readonly headers: readonly string[];
   readonly body: Buffer;
 }
 
-/** What befalls the entries of a batch, by their places from 0; the others are applied and answered. */
+/** Selects the entries of a batch that get a fault, by zero-based index. The other entries succeed. */
 export interface BatchPart {
-  /** Not applied, and answered as failed with this code. */
+  /** Entries that are not applied, and are reported as failed with `code`. */
   readonly failed: readonly number[];
   readonly code: string;
-  /** Applied, and not spoken of in the answer. */
+  /** Entries that are applied but omitted from the response. */
   readonly unanswered: readonly number[];
 }
 
 /** A batch of which only some entries are applied. */
 export interface PartialBatch {
-  /** The request with the entries that are applied; `undefined` when there are none. */
+  /** The request body with only the entries to apply, or `undefined` if there are none. */
   readonly body: Buffer | undefined;
-  /** What is answered instead of what the service said of those. */
+  /** Builds the caller's response from the service's response for the applied entries. */
   answer(applied: Answer | undefined): Answer;
 }
 
-/** One service behind the gateway. Adding a service is writing one of these. */
+/** One service behind the gateway. To add a service, implement this interface. */
 export interface GatewayService {
-  /** As in an ARN and in `Endpoints`, such as `dynamodb`. */
+  /** The service name used in ARNs and in `Endpoints`, such as `dynamodb`. */
   readonly name: string;
-  /** The base URL of what answers for it here. */
+  /** The base URL of the local server that implements the service. */
   readonly target: string;
-  /** `undefined` for an action that nobody has written down here: then nothing is known of the grants it needs. */
+  /** Parses a request. Returns `undefined` for an unsupported action, whose required permissions are unknown. */
   read(request: ServiceRequest): ServiceCall | undefined;
-  /** Told what the service has answered. */
+  /** Called with each response from the service. */
   readonly onAnswer?: (request: ServiceRequest, answer: Answer) => void;
-  /** An error in the service's own form. */
+  /** Formats an error in the service's protocol. */
   describeError(error: ServiceError): Answer;
-  /** The answer to a call for which there is no capacity; `at` as in the fault. */
+  /** Builds the response to a throttled call. In a transaction, `at` is the index of the throttled item. */
   describeThrottling(call: ServiceCall, at: number | undefined): Answer;
-  /** The answer to a call whose item a transaction holds; `undefined` where none can. */
+  /** Builds a transaction conflict response, or returns `undefined` if the call cannot conflict. */
   describeConflict(call: ServiceCall, at: number): Answer | undefined;
-  /** How a batch goes through in part. Left out by a service that has no such batches. */
+  /** Makes part of a batch fail. Omitted by services that have no such batch actions. */
   readonly applyPart?: (call: ServiceCall, part: BatchPart) => PartialBatch | undefined;
 }

@@ -1,9 +1,9 @@
 /**
- * Stands between the functions and the services, and is where the local emulator is as unkind as the real one.
+ * A proxy between the functions and the services that enforces IAM and injects faults.
  *
- * A call comes in with the credentials of one instance. It is counted, held against the role of the
- * function, given to the faults, and handed on under the credentials that everything here shares,
- * byte for byte. People and tests reach the services past it, as administrators.
+ * Each call carries one instance's credentials. The gateway logs the call, checks it against the function's role,
+ * applies any fault, and forwards the unchanged body under the emulator's shared credentials. Users and tests bypass
+ * the gateway and have administrator access.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
@@ -20,14 +20,14 @@ import { type Caller, type Callers, createCallers } from './callers.ts';
 import { accessKeyOf, signedBy } from './credential.ts';
 import type { Answer, GatewayService, ServiceCall, ServiceRequest } from './gateway-service.ts';
 
-/** What tests and demonstrations see of it and do with it. */
+/** The gateway's interface for tests and demos. */
 export interface Gateway {
   readonly calls: CallLog;
   readonly faults: Faults;
   readonly iam: Iam;
-  /** Resolves when no call is under way any more, not even one whose sender has given up or died. */
+  /** Resolves when no call is in flight, including calls whose sender has timed out or died. */
   settled(): Promise<void>;
-  /** Closes every connection of the functions, as a service does with one that was quiet for long. */
+  /** Closes all connections from functions, as a service does with long-idle connections. */
   closeConnections(): void;
 }
 
@@ -40,10 +40,10 @@ export interface RunningGateway extends Gateway {
 
 export interface GatewayDeps {
   readonly services: readonly GatewayService[];
-  /** The access key that the services know. */
+  /** The access key that the services accept. */
   readonly accessKeyId: string;
   readonly iam: Iam & Authorizer;
-  /** Told what a person should know: of a call that nothing here can judge, and of a service that is gone. */
+  /** Called with a warning when a call is unsupported or a service does not respond. */
   readonly onTrouble: (caller: Caller, text: string) => void;
 }
 
@@ -70,7 +70,7 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
       else send(response, answer);
     } catch (error) {
       response.destroy();
-      // A caller that is killed while it sends leaves half a request, which is no trouble of ours.
+      // An incomplete request means that the caller was killed while sending, which needs no warning.
       if (caller !== undefined && incoming.complete)
         onTrouble(caller, `no answer from ${service.name}: ${oneLine(error)}`);
     }
@@ -134,7 +134,7 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
       const served = serve(service, incoming, response).finally(() => underWay.delete(served));
       underWay.add(served);
     });
-    // A frozen instance keeps its connections for as long as it is frozen.
+    // Disable the idle timeout, so that a frozen instance keeps its connections.
     server.keepAliveTimeout = 0;
     const port = await listenOnLoopback(server, 0);
     return { server, url: `http://${LOOPBACK}:${port}` };
@@ -163,7 +163,7 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
 
 const NOT_JSON = { code: 'SerializationException', message: 'the request is not JSON' };
 
-/** What AWS says to who signs with credentials that it does not know, or does not sign. */
+/** The error that AWS returns for an unsigned request or for unknown credentials. */
 const strangerError = (authorization: string) =>
   authorization === ''
     ? { code: 'MissingAuthenticationTokenException', message: 'Request is missing Authentication Token' }

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import type { Answer } from './gateway-service.ts';
 
-/** JSON as AWS writes it: bytes in base64. */
+/** Serializes JSON as AWS does, with binary values in base64. */
 export const writeJson = (value: object): string =>
   JSON.stringify(value, (_, member: unknown) =>
     member instanceof Uint8Array ? Buffer.from(member).toString('base64') : member,
   );
 
-/** An answer of a service that speaks JSON, with the headers that AWS gives one. */
+/** Builds a response in the AWS JSON protocol, with the usual AWS headers. */
 export function jsonAnswer(status: number, contentType: string, fields: Readonly<Record<string, unknown>>): Answer {
   const body = Buffer.from(writeJson(fields));
   return {
@@ -30,5 +30,5 @@ const STATUS: Readonly<Record<string, number>> = {
   ServiceUnavailable: 503,
 };
 
-/** The status of an error by its code: 400, unless the fault is the service's. */
+/** Returns the HTTP status for an error code: 5xx for server errors, otherwise 400. */
 export const statusOf = (code: string): number => STATUS[code] ?? 400;

@@ -11,11 +11,11 @@ export interface ServiceServer {
 
 export interface ServiceServerDeps {
   readonly accessKeyId: string;
-  /** An error in the service's own form. */
+  /** Formats an error in the service's protocol. */
   readonly describeError: (error: ServiceError) => Answer;
   /**
-   * @param rawHeaders names and values in turn
-   * @throws SyntaxError for a body that is not what the service speaks; after any other the caller gets no answer.
+   * @param rawHeaders alternating names and values
+   * @throws SyntaxError for a malformed body. Any other error closes the connection without a response.
    */
   readonly answer: (
     request: ServiceRequest,
@@ -24,8 +24,8 @@ export interface ServiceServerDeps {
 }
 
 /**
- * Serves on the loopback address what stands in for one AWS service. It answers only who signs with our access
- * key, because other users of this machine can reach the port as well.
+ * Serves one emulated AWS service on the loopback address. Requests must use the emulator's access key, because other
+ * users of this machine can also reach the port.
  */
 export async function startServiceServer({
   accessKeyId,

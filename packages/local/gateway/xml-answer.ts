@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import type { Answer, ServiceError } from './gateway-service.ts';
 
-/** An element with elements in it, or with a text. A list is written as AWS's query protocol does. */
+/**
+ * XML content: text, child elements, or a list, which is written as `<member>` elements as in the AWS query protocol.
+ */
 export type Xml = string | readonly Xml[] | { readonly [name: string]: Xml | undefined };
 
-/** What CloudFormation calls the gateway's errors. */
+/** Maps the gateway's error codes to CloudFormation's. */
 const CODES: Readonly<Record<string, string>> = {
   AccessDeniedException: 'AccessDenied',
   MissingAuthenticationTokenException: 'MissingAuthenticationToken',
@@ -14,15 +16,17 @@ const CODES: Readonly<Record<string, string>> = {
 };
 const FORBIDDEN = new Set(['AccessDenied', 'InvalidClientTokenId', 'MissingAuthenticationToken']);
 
-/** An answer in AWS's query protocol.
- * @see https://smithy.io/2.0/aws/protocols/aws-query-protocol.html */
+/**
+ * Builds a success response in the AWS query protocol.
+ * @see https://smithy.io/2.0/aws/protocols/aws-query-protocol.html
+ */
 export const xmlAnswer = (namespace: string, action: string, result: Xml): Answer =>
   answer(200, namespace, `${action}Response`, {
     [`${action}Result`]: result,
     ResponseMetadata: { RequestId: randomUUID() },
   });
 
-/** A refusal in AWS's query protocol. */
+/** Builds an error response in the AWS query protocol. */
 export function xmlRefusal(namespace: string, { code, message }: ServiceError): Answer {
   const known = CODES[code] ?? code;
   const isOurs = code === 'InternalFailure' || code === 'ServiceUnavailable';

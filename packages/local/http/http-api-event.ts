@@ -1,18 +1,18 @@
 import type { APIGatewayProxyEventV2 } from 'aws-lambda';
 
-/** What an HTTP request is to the front, before it becomes an event. */
+/** An incoming HTTP request, before it is converted to a Lambda event. */
 export interface FrontRequest {
   readonly method: string;
-  /** Path and query as they stand in the request line. */
+  /** The path and query string, exactly as in the request line. */
   readonly target: string;
-  /** Names and values by turns, in the order they came. */
+  /** Alternating names and values, in the order received. */
   readonly rawHeaders: readonly string[];
   readonly body: Buffer;
   readonly httpVersion: string;
   readonly sourceIp: string;
 }
 
-/** What API Gateway adds of its own. */
+/** The request context that API Gateway adds to the event. */
 export interface FrontContext {
   readonly accountId: string;
   readonly apiId: string;
@@ -24,7 +24,7 @@ export interface FrontContext {
 }
 
 /**
- * Makes the event of payload format 2.0 that an HTTP API gives to a function.
+ * Builds the payload format 2.0 event that an HTTP API passes to a function.
  *
  * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-develop-integrations-lambda.html
  */
@@ -71,7 +71,9 @@ export function buildHttpApiEvent(request: FrontRequest, context: FrontContext):
   };
 }
 
-/** The decoded path, as an HTTP API routes by it and hands it on, and the query as it stands. */
+/**
+ * Splits a request target into the decoded path, which an HTTP API routes by and passes on, and the raw query string.
+ */
 export function splitTarget(target: string): { readonly path: string; readonly query: string } {
   const mark = target.indexOf('?');
   const raw = mark < 0 ? target : target.slice(0, mark);
@@ -96,7 +98,7 @@ const CONNECTION_HEADERS = new Set([
   'expect',
 ]);
 
-/** Lower-case names, repeated headers joined with commas, cookies apart. */
+/** Lowercases header names, joins repeated headers with commas, and returns cookies separately. */
 function readHeaders(raw: readonly string[]): { headers: Record<string, string>; cookies: readonly string[] } {
   const headers: Record<string, string> = {};
   const cookies: string[] = [];
@@ -119,9 +121,9 @@ function readQuery(query: string): Record<string, string> {
 }
 
 /**
- * Whether the body is passed on as base64. AWS documents that it depends on the content type
- * but not how; observed is text for `text/*` and the three types here, and base64 for
- * everything else, forms and a missing type among them.
+ * Whether the body is base64-encoded in the event. AWS documents only that this depends on the content type. In
+ * practice, `text/*` and the three `TEXT_TYPES` are passed as text, and everything else is encoded, including forms and
+ * bodies without a content type.
  *
  * @see https://github.com/ministackorg/ministack/pull/766
  */
@@ -136,7 +138,7 @@ const TEXT_TYPES = new Set(['application/json', 'application/xml', 'application/
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-/** `07/Aug/2026:01:37:53 +0000` */
+/** Formats a time in Common Log Format, such as `07/Aug/2026:01:37:53 +0000`. */
 function commonLogTime(atMs: number): string {
   const iso = new Date(atMs).toISOString();
   return `${iso.slice(8, 10)}/${MONTHS[Number(iso.slice(5, 7)) - 1]}/${iso.slice(0, 4)}:${iso.slice(11, 19)} +0000`;

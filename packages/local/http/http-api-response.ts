@@ -1,6 +1,6 @@
 import type { InvocationResult } from '../functions/invocation.ts';
 
-/** An answer ready to be sent. */
+/** An HTTP response that is ready to be sent. */
 export interface FrontResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
@@ -9,7 +9,7 @@ export interface FrontResponse {
   readonly body: Buffer;
 }
 
-/** An answer of API Gateway's own. */
+/** Builds a response that API Gateway generates itself. */
 export const gatewayAnswer = (status: number, message: string): FrontResponse => ({
   status,
   headers: { 'content-type': 'application/json' },
@@ -17,7 +17,7 @@ export const gatewayAnswer = (status: number, message: string): FrontResponse =>
   body: Buffer.from(JSON.stringify({ message })),
 });
 
-/** How an HTTP API answers for what became of an invocation. */
+/** Converts an invocation result to the response that an HTTP API would send. */
 export function buildFrontResponse(result: InvocationResult): FrontResponse {
   switch (result.kind) {
     case 'returned':
@@ -35,8 +35,8 @@ export const INTERNAL_SERVER_ERROR = gatewayAnswer(500, 'Internal Server Error')
 export const SERVICE_UNAVAILABLE = gatewayAnswer(503, 'Service Unavailable');
 
 /**
- * Reads a function's result by payload format 2.0. A result without a status code is the body
- * itself, as JSON; one with a status code but the wrong shape is an internal server error.
+ * Parses a function's result in payload format 2.0. A result without a status code becomes the JSON body of a 200
+ * response. A malformed result with a status code becomes a 500 response.
  *
  * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-develop-integrations-lambda.html
  */

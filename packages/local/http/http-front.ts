@@ -12,20 +12,22 @@ import {
 import { closeServer, LOOPBACK, listenOnLoopback } from './loopback-server.ts';
 import { matchRoute, type Route } from './routes.ts';
 
-/** Largest body an HTTP API takes, in bytes.
- * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-quotas.html */
+/**
+ * The maximum request body size of an HTTP API.
+ * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-quotas.html
+ */
 export const MAX_BODY_BYTES = 10 * 1024 * 1024;
 
-/** Also for what fits API Gateway and not an invocation: Lambda's own answer to that is a 413. */
+/** Also used for a request that is within API Gateway's limit but exceeds Lambda's, because Lambda returns 413 too. */
 const TOO_LARGE = gatewayAnswer(413, 'Request Entity Too Large');
 
-/** Which function a route leads to, and how long the API waits for it. */
+/** The function that a route invokes, and the integration timeout. */
 export interface RouteTarget {
   readonly functionName: string;
   readonly timeoutMs: number;
 }
 
-/** The HTTP API as its template has it. */
+/** The HTTP API's settings from the template. */
 export interface HttpApiSpec {
   readonly apiId: string;
   readonly accountId: string;
@@ -35,15 +37,15 @@ export interface HttpApiSpec {
 
 export interface HttpFront {
   readonly url: string;
-  /** Takes the API of a template; until the first, every path is unknown. */
+  /** Replaces the API definition. Until the first call, every path returns 404. */
   replace(spec: HttpApiSpec): void;
   close(): Promise<void>;
 }
 
-/** What runs a function for the front; `event` is JSON. */
+/** Invokes a function for the HTTP API. `event` is a JSON string. */
 export type Invoke = (functionName: string, event: string) => Promise<InvocationResult>;
 
-/** Serves an HTTP API on the loopback address: request to event, function's result to response. */
+/** Serves an HTTP API on the loopback address, converting requests to Lambda events and results to responses. */
 export async function startHttpFront(
   port: number,
   invoke: Invoke,
@@ -105,7 +107,7 @@ export async function startHttpFront(
   };
 }
 
-/** The answer, or API Gateway's own when its time for the integration has passed. */
+/** Returns the function's response, or API Gateway's 503 if the integration times out first. */
 async function within(timeoutMs: number, answer: Promise<FrontResponse>): Promise<FrontResponse> {
   let timer: NodeJS.Timeout | undefined;
   const tooLate = new Promise<FrontResponse>((resolve) => {
@@ -118,7 +120,7 @@ async function within(timeoutMs: number, answer: Promise<FrontResponse>): Promis
   }
 }
 
-/** Reads to the end even what is too large, so that the sender gets the answer and not a reset. */
+/** Reads even an oversized body to the end, so that the sender gets a 413 response instead of a connection reset. */
 async function readBody(request: IncomingMessage): Promise<Buffer | 'too large'> {
   const chunks: Buffer[] = [];
   let size = 0;

@@ -3,7 +3,7 @@ import type { Server } from 'node:http';
 import type { Server as TcpServer } from 'node:net';
 import { UserError } from '../../../lambda/core/user-error.ts';
 
-/** Loopback, so that nothing here can be reached from another machine. */
+/** All servers bind to this address, so that other machines cannot reach them. */
 export const LOOPBACK = '127.0.0.1';
 
 /**
@@ -28,7 +28,7 @@ export async function listenOnLoopback(server: TcpServer, port: number): Promise
   return address.port;
 }
 
-/** Stops listening and cuts every connection, waiting ones too. */
+/** Stops listening and closes every connection, including those waiting for a response. */
 export async function closeServer(server: Server): Promise<void> {
   if (!server.listening) return;
   const closed = once(server, 'close');

@@ -1,20 +1,20 @@
-/** A route of the HTTP API, as API Gateway writes it: `ANY /webhooks/{source}` or `$default`. */
+/** A route of the HTTP API. `key` is an API Gateway route key, such as `ANY /webhooks/{source}` or `$default`. */
 export interface Route<Target> {
   readonly key: string;
   readonly target: Target;
 }
 
-/** A route that fits a request, and the values of its path's variables. */
+/** The route that matches a request, with the values of its path parameters. */
 export interface RouteMatch<Target> {
   readonly route: Route<Target>;
   readonly pathParameters: Readonly<Record<string, string>>;
 }
 
 /**
- * Picks the route that fits best: the literal path first, then variables, then a greedy
- * variable, then `$default`; for the same path the method before `ANY`.
+ * Selects the most specific route: literal segments win over path variables, then greedy variables, then `$default`.
+ * For the same path, an explicit method wins over `ANY`.
  *
- * @param path decoded, beginning with a slash; a slash at the end makes it another path
+ * @param path the decoded path, starting with a slash. A trailing slash is significant.
  * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-develop-routes.html
  */
 export function matchRoute<Target>(

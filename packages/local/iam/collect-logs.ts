@@ -3,16 +3,16 @@ import type { Place } from '../template/physical-names.ts';
 import type { Authorizer } from './iam.ts';
 
 /**
- * Collects a function's own lines only if its role may write them: Lambda sends them to CloudWatch
- * with the function's role, and without the grant they are silently gone. What the platform says of
- * the function is kept in any case, the refusal among it.
+ * Keeps a function's log lines only if its role is allowed to write logs. Lambda writes to CloudWatch with the
+ * function's role, and silently drops the lines if the permission is missing. Platform messages, including the denial,
+ * are always kept.
  */
 export function collectWithGrant(
   logs: WritableLogFeed,
   iam: Authorizer,
   { region, accountId }: Place,
 ): WritableLogFeed {
-  /** Instances whose lines are refused; said once of each. */
+  /** Instances whose logging was denied, so that each denial is reported only once. */
   const refused = new Set<string>();
 
   return {

@@ -1,7 +1,7 @@
 import { recordOf } from '../template/template.ts';
 import { matches, matchesArn, textsOf } from './statement.ts';
 
-/** What is known of a call, by condition key. */
+/** The request context: values by IAM condition key. */
 export type Context = Readonly<Record<string, string | string[]>>;
 
 type Comparison = (wanted: string, actual: string) => boolean;
@@ -9,7 +9,7 @@ type Comparison = (wanted: string, actual: string) => boolean;
 const sameText: Comparison = (wanted, actual) => wanted === actual;
 const sameIgnoringCase: Comparison = (wanted, actual) => wanted.toLowerCase() === actual.toLowerCase();
 
-/** By operator, of which there is a `Not` and an `IfExists` as well. */
+/** Comparisons by operator name. The `Not` and `IfExists` variants are derived from these. */
 const COMPARISONS: Readonly<Record<string, Comparison | undefined>> = {
   StringEquals: sameText,
   StringEqualsIgnoreCase: sameIgnoringCase,
@@ -20,8 +20,8 @@ const COMPARISONS: Readonly<Record<string, Comparison | undefined>> = {
 };
 
 /**
- * Whether all conditions of a statement hold. Of a key that is not known here none holds, but for those that ask
- * for something else (`StringNotEquals`), and those that do without it (`IfExists`, `ForAllValues`).
+ * Whether all conditions of a statement are met. A condition on a key that is missing from the context fails, unless
+ * its operator is negated (`StringNotEquals`) or allows a missing key (`IfExists`, `ForAllValues`).
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements_condition_operators.html
  */
@@ -36,7 +36,7 @@ function holdsFor(operator: string, wanted: readonly string[], actual: Context[s
   if (operator === 'Null') return wanted.includes(String(actual === undefined));
   const isNegated = operator.includes('Not');
   if (actual === undefined) {
-    // Of all values there are none, and none of them is any.
+    // A missing key is an empty set, for which `ForAllValues` is true and `ForAnyValue` is false.
     if (operator.startsWith('For')) return operator.startsWith('ForAllValues:');
     return isNegated || operator.endsWith('IfExists');
   }
@@ -46,6 +46,6 @@ function holdsFor(operator: string, wanted: readonly string[], actual: Context[s
   return operator.startsWith('ForAllValues:') ? textsOf(actual).every(passes) : textsOf(actual).some(passes);
 }
 
-/** Names of keys are the same in any case. */
+/** Condition key names are case-insensitive. */
 const contextValueOf = (key: string, context: Context): Context[string] | undefined =>
   Object.entries(context).find(([known]) => sameIgnoringCase(known, key))?.[1];

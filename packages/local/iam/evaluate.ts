@@ -1,6 +1,6 @@
 /**
- * IAM's verdict on a call, by the policies of its role alone: there are no resource policies, boundaries or
- * organisations here. Our tests hold it to an engine that is kept up with IAM's own rules.
+ * Evaluates a call against its role's identity policies. Resource policies, permissions boundaries and organization
+ * policies are not modelled. The tests compare the results with an independent IAM policy simulator.
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
  */
@@ -13,7 +13,7 @@ import { matches, matchesArn, type Statement, statementsOf, textsOf } from './st
 
 export type Verdict = 'Allowed' | 'ExplicitlyDenied' | 'ImplicitlyDenied';
 
-/** The session of a function's role, as AWS names it in a refusal. */
+/** Returns the assumed-role ARN that AWS shows in an access denied error. */
 export const sessionArn = ({ roleName, functionName }: FunctionRole, { accountId }: Place): string =>
   `arn:aws:sts::${accountId}:assumed-role/${roleName}/${functionName}`;
 
@@ -48,9 +48,9 @@ export function evaluate(
 }
 
 /**
- * Makes sure that a role's policies are such as can be judged here.
+ * Checks that the emulator can evaluate a role's policies.
  *
- * @throws UserError with the first statement that is not.
+ * @throws UserError for the first unsupported statement.
  */
 export function checkPolicies({ roleName, policies }: FunctionRole): void {
   for (const { name, document } of policies) {

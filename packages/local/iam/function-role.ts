@@ -1,10 +1,10 @@
-/** A policy document as IAM evaluates it: every reference resolved. */
+/** A policy document with all template references resolved. */
 export interface Policy {
   readonly name: string;
   readonly document: Readonly<Record<string, unknown>>;
 }
 
-/** What one function may do. */
+/** A function's execution role and its policies. */
 export interface FunctionRole {
   /** The function's key, such as `receive`. */
   readonly functionKey: string;

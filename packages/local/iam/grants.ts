@@ -1,7 +1,7 @@
 import type { Access, FunctionRole, Policy } from './function-role.ts';
 import { matches, type Statement, statementsOf, textsOf } from './statement.ts';
 
-/** Each action on each resource that a role's statements name, once for each statement. */
+/** Lists every pair of action and resource in a role's `Allow` statements, once per statement. */
 export function grantsOf(role: FunctionRole): readonly Access[] {
   return role.policies
     .flatMap(allowsOf)
@@ -12,7 +12,7 @@ export function grantsOf(role: FunctionRole): readonly Access[] {
     );
 }
 
-/** The role with one grant taken out of every statement that names it, and everything else as it was. */
+/** Returns a copy of the role with one grant removed from every statement that lists it. Other grants are unchanged. */
 export function withoutGrant(role: FunctionRole, grant: Access): FunctionRole {
   if (grant.functionKey !== role.functionKey) return role;
   return {
@@ -24,7 +24,7 @@ export function withoutGrant(role: FunctionRole, grant: Access): FunctionRole {
   };
 }
 
-/** Whether a grant, with its wildcards, is one that allows this access. */
+/** Whether a grant, which can contain wildcards, allows an access. */
 export const covers = (grant: Access, access: Access): boolean =>
   grant.functionKey === access.functionKey &&
   matches(grant.action.toLowerCase(), access.action.toLowerCase()) &&

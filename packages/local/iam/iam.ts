@@ -7,34 +7,36 @@ import { covers, grantsOf, withoutGrant } from './grants.ts';
 /** A call that was not allowed. */
 export interface Denial extends Access {
   readonly instanceId: string;
-  /** As AWS words it: who, what, on which resource, and why not. */
+  /** The error message in AWS's wording, with the principal, action, resource and reason. */
   readonly message: string;
 }
 
-/** What the functions may do, and what they did. */
+/** The functions' permissions, and a record of the accesses that they attempted. */
 export interface Iam {
-  /** What the policies allow by name; a statement without named actions or resources is left out. */
+  /**
+   * The action and resource pairs that the policies allow. Statements with `NotAction` or `NotResource` are omitted.
+   */
   readonly grants: readonly Access[];
-  /** The accesses that were allowed, each once. */
+  /** The distinct accesses that were allowed. */
   readonly used: readonly Access[];
-  /** The accesses that were refused, each once. */
+  /** The distinct accesses that were denied. */
   readonly denied: readonly Access[];
   /** The grants that no call has needed since the start, or since {@link Iam.forgetAccesses}. */
   unusedGrants(): readonly Access[];
   /** Empties `used` and `denied`. */
   forgetAccesses(): void;
-  /** Takes a grant away from now on, across deploys; call what it returns to give it back. */
+  /** Revokes a grant, even across deploys. The returned function restores it. */
   withhold(grant: Access): () => void;
 }
 
-/** The side of IAM that asks. */
+/** The interface through which the emulator checks permissions and deploys roles. */
 export interface Authorizer {
-  /** Whether a function may do this: `undefined` if it may, and how AWS words the refusal if not. */
+  /** Returns `undefined` if the function is allowed this access, and otherwise the denial. */
   authorize(access: Access & { readonly instanceId: string; readonly context?: Context }): Denial | undefined;
   /**
-   * From now on these roles count, for running instances too.
+   * Replaces the roles, with immediate effect on running instances too.
    *
-   * @throws UserError for a policy that cannot be judged here; the roles before stay.
+   * @throws UserError for a policy that the emulator cannot evaluate. The previous roles stay in effect.
    */
   replace(roles: readonly FunctionRole[]): Promise<void>;
   roleOf(functionKey: string): FunctionRole | undefined;
@@ -45,7 +47,7 @@ export function createIam(place: Place, onDenial: (denial: Denial) => void): Iam
   let deployed: readonly FunctionRole[] = [];
   let roles = new Map<string, FunctionRole>();
   const withheld = new Set<Access>();
-  /** Verdicts by function, action, resource and context: a function makes the same few calls over and over. */
+  /** Caches verdicts by function, action, resource and context, because a function repeats the same few calls. */
   const verdicts = new Map<string, Verdict>();
   const used = new Map<string, Access>();
   const denied = new Map<string, Access>();

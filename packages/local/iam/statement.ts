@@ -1,19 +1,19 @@
 import { listOf, recordOf } from '../template/template.ts';
 
-/** One statement of a policy, as its document has it. */
+/** One statement of a policy document. */
 export type Statement = Readonly<Record<string, unknown>>;
 
-/** A document may have one statement outside a list. */
+/** Returns a policy's statements. `Statement` can be a single object or a list. */
 export const statementsOf = (document: Statement): readonly Statement[] => {
   const statements = document['Statement'];
   return (Array.isArray(statements) ? statements : [statements]).map(recordOf);
 };
 
-/** The texts of an element, of which there may be one outside a list. */
+/** Returns the strings of a policy element, which can be a single string or a list. */
 export const textsOf = (value: unknown): readonly string[] =>
   typeof value === 'string' ? [value] : listOf(value).filter((each) => typeof each === 'string');
 
-/** `*` stands for any text and `?` for one character. */
+/** Matches an IAM pattern, in which `*` matches any text and `?` matches one character. */
 export function matches(pattern: string, text: string): boolean {
   const expression = pattern
     .replaceAll(/[.+^${}()|[\]\\]/g, '\\$&')
@@ -22,7 +22,7 @@ export function matches(pattern: string, text: string): boolean {
   return new RegExp(`^${expression}$`, 's').test(text);
 }
 
-/** Part by part: a wildcard stays within its part, but for the last one, which may have colons. */
+/** Matches an ARN segment by segment. A wildcard cannot span segments, but the last segment can contain colons. */
 export function matchesArn(pattern: string, arn: string): boolean {
   const [patterns, parts] = [partsOf(pattern), partsOf(arn)];
   if (pattern === '*') return true;

@@ -14,8 +14,10 @@ export interface LambdaServerDeps {
   readonly invoke: (functionName: string, payload: string) => Promise<InvocationResult>;
 }
 
-/** Most mappings of a page, and how many there are unless asked otherwise.
- * @see https://docs.aws.amazon.com/lambda/latest/api/API_ListEventSourceMappings.html */
+/**
+ * The default and maximum number of mappings per page.
+ * @see https://docs.aws.amazon.com/lambda/latest/api/API_ListEventSourceMappings.html
+ */
 const PAGE = 100;
 
 /** Describes the stack's functions and mappings, enables and disables mappings, and invokes functions synchronously. */

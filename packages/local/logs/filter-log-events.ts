@@ -3,7 +3,7 @@ import type { ServiceError } from '../gateway/gateway-service.ts';
 import { listOf } from '../template/template.ts';
 import { readFilterPattern } from './filter-pattern.ts';
 
-/** A page of what was found, as CloudWatch Logs writes it. */
+/** One page of a `FilterLogEvents` response. */
 export interface FoundEvents {
   readonly events: readonly Readonly<Record<string, unknown>>[];
   readonly searchedLogStreams: readonly [];
@@ -11,14 +11,19 @@ export interface FoundEvents {
   readonly nextToken?: string;
 }
 
-/** Most events of a page.
- * @see https://docs.aws.amazon.com/AmazonCloudWatchLogs/latest/APIReference/API_FilterLogEvents.html */
+/**
+ * The maximum number of events per page.
+ * @see https://docs.aws.amazon.com/AmazonCloudWatchLogs/latest/APIReference/API_FilterLogEvents.html
+ */
 const MAX_LIMIT = 10_000;
 
-/** Few enough that who does not follow the token of a page with nothing on it finds out here. */
+/**
+ * The number of lines searched per page. It is small so that a client that stops at an empty page, instead of following
+ * `nextToken`, fails locally too.
+ */
 const LINES_PER_PAGE = 1000;
 
-/** Answers one request about lines of one log group, oldest first. */
+/** Serves one `FilterLogEvents` request from a log group's lines, oldest first. */
 export function filterLogEvents(
   entries: readonly LogEntry[],
   input: Readonly<Record<string, unknown>>,

@@ -1,11 +1,13 @@
 import { type LineTest, readJsonPattern } from './json-pattern.ts';
 
-/** `?` makes a term one of several, `-` one that must not be there; quoted, it may hold anything. */
+/**
+ * Matches one term. A `?` prefix marks an alternative, and `-` an exclusion. A quoted term can contain any character.
+ */
 const TERM = /\s*(?<sign>[?-]?)(?:"(?<quoted>(?:[^"\\]|\\.)*)"|(?<word>\w+))(?=\s|$)/y;
 
 /**
- * Reads a filter pattern: terms, which are found as they are written, or `{ … }` on the fields of a JSON line.
- * `undefined` for one that CloudWatch Logs would not take, and for the forms in `[ ]` and `% %`.
+ * Parses a filter pattern: either literal terms, or a `{ … }` expression on the fields of a JSON line. Returns
+ * `undefined` for an invalid pattern, and for the unsupported `[ ]` and `% %` forms.
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html
  */

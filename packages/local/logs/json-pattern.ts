@@ -1,7 +1,7 @@
 import type { LogEntry } from '../functions/log-feed.ts';
 import { recordOf } from '../template/template.ts';
 
-/** Whether a pattern fits a line. */
+/** Tests whether a log line matches a pattern. */
 export type LineTest = (line: Pick<LogEntry, 'text' | 'fields'>) => boolean;
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -13,8 +13,8 @@ const TOKEN =
 type Token = Readonly<Record<string, string | undefined>>;
 
 /**
- * Reads `{ $.outcome = "duplicate" && $.attempt > 1 }`: comparisons with texts, in which `*` stands for anything,
- * and with numbers, joined by `&&`, `||` and brackets. A line without the field fits no comparison.
+ * Parses a pattern such as `{ $.outcome = "duplicate" && $.attempt > 1 }`. It supports string comparisons with `*`
+ * wildcards, numeric comparisons, `&&`, `||` and parentheses. A comparison on a missing field is false.
  */
 export function readJsonPattern(pattern: string): LineTest | undefined {
   const tokens = pattern.endsWith('}') ? readTokens(pattern.slice(1, -1).trim()) : undefined;
@@ -49,7 +49,7 @@ function readBoth(tokens: Token[]): FieldsTest | undefined {
   return tests === undefined ? undefined : (fields) => tests.every((test) => test(fields));
 }
 
-/** Takes tests from the front for as long as this sign stands between them. */
+/** Consumes a sequence of expressions separated by the operator `sign`. */
 function readJoined(
   tokens: Token[],
   sign: string,

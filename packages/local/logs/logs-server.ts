@@ -12,7 +12,7 @@ export interface LogsServerDeps {
   readonly logGroups: () => LogGroups;
 }
 
-/** Answers CloudWatch Logs' `FilterLogEvents` from the lines that the functions have written. */
+/** Serves CloudWatch Logs' `FilterLogEvents` from the functions' log lines. */
 export const startLogsServer = ({ accessKeyId, logs, logGroups }: LogsServerDeps): Promise<ServiceServer> =>
   startServiceServer({
     accessKeyId,
@@ -29,7 +29,7 @@ export const startLogsServer = ({ accessKeyId, logs, logGroups }: LogsServerDeps
       const functionKeys = logGroups().get(logGroupOf(input));
       if (functionKeys === undefined)
         return { code: 'ResourceNotFoundException', message: 'The specified log group does not exist.' };
-      // What the platform says here has no line in AWS.
+      // Exclude the emulator's platform messages, which do not exist in AWS.
       const found = filterLogEvents(
         logs.entries.filter(({ from, functionKey }) => from === 'function' && functionKeys.includes(functionKey)),
         input,

@@ -1,22 +1,22 @@
 import type { InvocationResult } from '../functions/invocation.ts';
 import { readItemFailures } from './item-failures.ts';
 
-/** What a function's answer means for the batch it was given. */
+/** The meaning of a function's response for the stream batch that it received. */
 export type BatchAnswer =
   | { readonly kind: 'done' }
-  /** What is before the record at this place is done, and the rest comes again. */
+  /** The records before `index` succeeded, and the rest are retried. */
   | { readonly kind: 'failed-from'; readonly index: number }
-  /** The whole batch has failed, by an error of the function. */
+  /** The invocation failed, so the entire batch failed. */
   | { readonly kind: 'failed' }
   /** The function was not run. */
   | { readonly kind: 'throttled' };
 
 /**
- * Reads how a batch of a stream ended. With partial answers, an empty answer and an empty list are
- * success, and of several failures the lowest counts. An answer in another form, or with a number that
- * is not in the batch, fails the whole batch.
+ * Interprets the result of a stream batch. With `ReportBatchItemFailures`, an empty response or an empty list means
+ * success, and the lowest failed sequence number is where the retry starts. A malformed response, or a sequence number
+ * that is not in the batch, fails the entire batch.
  *
- * @param sequenceNumbers of the batch, in order
+ * @param sequenceNumbers the batch's sequence numbers, in order
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-ddb-batchfailurereporting.html
  */
 export function readBatchAnswer(
@@ -30,7 +30,7 @@ export function readBatchAnswer(
   const failures = readItemFailures(result.payload);
   if (failures === 'malformed') return { kind: 'failed-from', index: 0 };
   if (failures.length === 0) return { kind: 'done' };
-  // A number that is not in the batch is at -1, before all others.
+  // An unknown sequence number has index -1, so the entire batch is retried.
   const lowest = Math.min(...failures.map((failure) => sequenceNumbers.indexOf(failure)));
   return { kind: 'failed-from', index: Math.max(0, lowest) };
 }

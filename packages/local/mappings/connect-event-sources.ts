@@ -21,18 +21,18 @@ export interface EventSourceServices {
   readonly iam: Pick<Authorizer, 'authorize'>;
   readonly sqs: Pick<SqsServer, 'send' | 'receive' | 'deleteMessages'>;
   readonly invoke: (functionName: string, payload: string, trace?: string) => Promise<InvocationResult>;
-  /** Most batches that a queue's function has in hand at a time, whatever its mapping says. */
+  /** An upper limit on each queue mapping's concurrency, whatever the template says. */
   readonly mostBatches: number;
-  /** Whether schedules run by themselves. */
+  /** Whether schedules run automatically. */
   readonly schedules: boolean;
-  /** Keeps how far the streams have been read; `undefined` keeps it in memory. */
+  /** The file that stores stream positions. If it is `undefined`, they are kept in memory. */
   readonly positionsFile: string | undefined;
-  /** Before a batch that failed comes again for the first time. */
+  /** The delay before the first retry of a failed batch. */
   readonly firstWaitMs: number;
   readonly say: (functionKey: string, text: string) => void;
 }
 
-/** Streams, queues and schedules on the services that run here. */
+/** Connects stream mappings, queue mappings and schedules to the local services. */
 export function connectEventSources(services: EventSourceServices): EventSources {
   const { place, dynamodb, streams, iam, sqs, invoke, say, mostBatches } = services;
   const positionsOf = openPositions(services.positionsFile);

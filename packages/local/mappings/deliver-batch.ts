@@ -1,10 +1,9 @@
 /**
- * What becomes of one batch of a stream, up to the point where the shard may go on.
+ * Delivers one stream batch, retrying until the shard can advance.
  *
- * A batch that fails comes again until it works, or its retries or its age are at their end; then where
- * it is goes to the failure destination, and it is passed. An answer that names the first record that
- * failed has moved on to it, and the retries are counted anew from there. A split does not count as
- * a retry. A throttled batch is no attempt at all.
+ * A failed batch is retried until it succeeds or reaches its retry or age limit. Its position is then sent to the
+ * failure destination, and the batch is skipped. When a partial batch response reports progress, the checkpoint moves
+ * to the first failed record and the retry count is reset. Neither bisecting nor throttling counts as a retry.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-ddb-params.html
  */
@@ -17,16 +16,16 @@ import type { StreamRecord } from './stream-record.ts';
 
 export interface BatchDeps {
   readonly now: () => number;
-  /** Resolves with whether to go on: at once, after a pause, or never with `true` again after the end. */
+  /** Resolves with `true` once the mapping is not paused, or with `false` if it has been stopped. */
   readonly mayGoOn: () => Promise<boolean>;
-  /** Resolves after so many milliseconds, or earlier at the end. */
+  /** Resolves after `ms` milliseconds, or earlier if the mapping is stopped. */
   readonly wait: (ms: number) => Promise<void>;
-  /** Before the first retry; doubles with each. */
+  /** The delay before the first retry. It doubles with each retry. */
   readonly firstWaitMs: number;
   readonly invoke: (records: readonly StreamRecord[]) => Promise<InvocationResult>;
-  /** Asked once of a batch that has worked: whether the function is given it again all the same. */
+  /** Whether to deliver a successful batch a second time, as an injected fault. Checked once per batch. */
   readonly repeats: () => boolean;
-  /** These records are done with: after a restart they do not come again. */
+  /** Checkpoints the records up to `last`, so that they are not redelivered after a restart. */
   readonly passed: (last: StreamRecord) => void;
   readonly discard: (
     records: readonly StreamRecord[],
@@ -38,10 +37,12 @@ type Limits = Pick<StreamMappingSpec, 'bisectsOnError' | 'reportsItemFailures' |
 
 const LONGEST_WAIT_MS = 5000;
 
-/** DynamoDB Local cuts a record's time to the minute; nothing is discarded for being younger than it seems. */
+/**
+ * DynamoDB Local truncates record times to the minute. This margin prevents a record from being discarded too early.
+ */
 const CUT_MS = 60_000;
 
-/** Resolves when the batch is done or discarded, or at the end. */
+/** Resolves when the batch has succeeded or been discarded, or when the mapping is stopped. */
 export async function deliverBatch(
   records: readonly StreamRecord[],
   limits: Limits,
@@ -65,7 +66,7 @@ export async function deliverBatch(
     }
 
     const result = await deps.invoke(batch);
-    // An instance that is killed at the end has failed at nothing.
+    // An instance that is killed during shutdown does not count as a failure.
     if (result.kind !== 'returned' && !(await deps.mayGoOn())) return;
     const answer = readBatchAnswer(result, batch.map(sequenceNumberOf), limits.reportsItemFailures);
     if (answer.kind !== 'throttled') invokeCount += 1;

@@ -10,15 +10,15 @@ export interface DiscardedBatch {
   readonly streamArn: string;
   readonly shardId: string;
   readonly records: readonly StreamRecord[];
-  /** How often the function was run with it. */
+  /** The number of times that the function was invoked with this batch. */
   readonly invokeCount: number;
-  /** Whether the last of them ended in an error, and not in an answer. */
+  /** Whether the last invocation failed, rather than returning a partial batch response. */
   readonly functionError: boolean;
 }
 
 /**
- * The body of the message that Lambda sends to a mapping's failure destination: where the records
- * are in the stream, and not what is in them.
+ * Builds the message that Lambda sends to a mapping's failure destination. It contains the records' positions in the
+ * stream, but not their contents.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-dynamodb-errors.html
  */

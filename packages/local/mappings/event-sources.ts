@@ -4,41 +4,41 @@ import { createMappingFaults, type MappingFaults, type MappingTroubles } from '.
 import type { MappingSpec } from './mapping-spec.ts';
 import type { Schedule, ScheduleSpec } from './schedule.ts';
 
-/** What tests and demonstrations do with the mappings of the stack. */
+/** Controls the stack's event source mappings, for tests and demos. */
 export interface Mappings {
   /**
-   * Stops the mappings to a function, by its key, or those of a {@link MappingChoice}, or all; what comes
-   * meanwhile waits in the stream or the queue. Resolves when the batches that were under way have been
-   * answered: for a queue after a second at most, when its poll has come back.
+   * Pauses the mappings selected by a function key or a {@link MappingChoice}, or all mappings by default. New records
+   * wait in the stream or queue. Resolves when in-flight batches have finished and any queue poll has returned, which
+   * takes up to a second.
    *
-   * @throws Error when there is none.
+   * @throws Error if no mapping matches.
    */
   pause(which?: string | MappingChoice): Promise<void>;
-  /** @throws Error when there is none. */
+  /** @throws Error if no mapping matches. */
   resume(which?: string | MappingChoice): void;
-  /** What goes wrong between the streams or queues and the functions. */
+  /** Injects faults between the streams or queues and the functions. */
   readonly faults: MappingFaults;
 }
 
-/** Some of the mappings: those that satisfy everything that is given. */
+/** Selects the mappings that match every property that is set. */
 export interface MappingChoice {
   readonly functionKey?: string;
   readonly from?: MappingSpec['from'];
 }
 
-/** What runs the functions without a request: streams, queues and schedules. */
+/** The triggers that invoke functions without an HTTP request: streams, queues and schedules. */
 export interface EventSources extends Mappings {
-  /** Takes those of a template; a stream that is read already goes on where it was. */
+  /** Applies a template's mappings and schedules. An existing stream mapping continues from its current position. */
   replace(mappings: readonly MappingSpec[], schedules: readonly ScheduleSpec[]): Promise<void>;
   /** The state of a mapping, by its logical ID. It is `Disabling` until its running batches have ended. */
   stateOf(logicalId: string): 'Enabled' | 'Disabling' | 'Disabled';
   /** Stops or starts one mapping, as `UpdateEventSourceMapping` does. Returns false if the template has switched it off. */
   setEnabled(logicalId: string, isEnabled: boolean): boolean;
-  /** Runs a schedule now, by its rule's logical id or its function's key. @throws Error when there is none. */
+  /** Runs a schedule now, given its rule's logical ID or its function's key. @throws Error if no schedule matches. */
   fire(ruleOrFunctionKey: string): Promise<InvocationResult>;
-  /** Begins nothing any more. */
+  /** Stops starting new batches and scheduled runs. */
   stop(): void;
-  /** Resolves when nothing runs any more. */
+  /** Resolves when all stopped mappings have finished their work. */
   ended(): Promise<void>;
 }
 
@@ -56,7 +56,7 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
   let mappings: readonly Running[] = [];
   let schedules: readonly { readonly spec: ScheduleSpec; readonly schedule: Schedule }[] = [];
   const ending = new Set<Promise<void>>();
-  /** By logical id. */
+  /** The logical IDs of the paused mappings. */
   const paused = new Set<string>();
   const draining = new Set<string>();
   const { faults, troublesOf } = createMappingFaults();
@@ -70,7 +70,7 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
   }
 
   async function start(spec: MappingSpec, before: Running | undefined): Promise<Running> {
-    // One batch at a time, also across a deploy.
+    // Wait for the old mapping to finish, so that its batches never overlap with the new mapping's.
     if (before !== undefined) await end(before);
     const mapping = startMapping(spec, troublesOf(spec));
     if (paused.has(spec.logicalId)) void mapping.pause();
@@ -114,7 +114,7 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
         }),
       );
       if (stopped) return;
-      // One that is the same is left alone: whoever saves a file every half minute still has it run.
+      // Keep unchanged schedules running. Restarting their timers on every reload could prevent them from ever firing.
       const kept = schedules.filter(({ spec }) => wantedSchedules.some((each) => isSame(each, spec)));
       for (const each of schedules) if (!kept.includes(each)) each.schedule.stop();
       schedules = wantedSchedules.map(

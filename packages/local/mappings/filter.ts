@@ -1,15 +1,14 @@
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { listOf, recordOf } from '../template/template.ts';
 
-/** Whether a function gets a record. */
+/** Tests whether a record is passed to the function. */
 export type Filter = (record: unknown) => boolean;
 
 /**
- * Reads the filter patterns of an event source mapping: a record passes that fits any of them, and
- * every record if there is none. A pattern is an object like the record, with lists of the values that
- * are allowed in the place of values.
+ * Compiles the filter patterns of an event source mapping. A record passes if it matches any pattern, or if there are
+ * no patterns. A pattern has the same structure as the record, with a list of allowed values in place of each value.
  *
- * @param patterns JSON texts
+ * @param patterns JSON strings
  * @throws UserError for a rule other than equality and `exists`, such as `prefix`.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-eventfiltering.html
  */
@@ -49,5 +48,5 @@ function readValues(values: readonly unknown[], where: string): Filter {
   return (value) => rules.some((passes) => passes(value));
 }
 
-/** Of a list in the record, one value has to fit. */
+/** An array in the record matches if any of its elements does. */
 const listFrom = (value: unknown): readonly unknown[] => (Array.isArray(value) ? listOf(value) : [value]);

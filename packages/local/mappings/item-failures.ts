@@ -1,10 +1,10 @@
 import { recordOf } from '../template/template.ts';
 
 /**
- * The items that a function names as failed in a partial answer, in its order: none for an empty answer, an
- * empty list, or none at all. What is not a name comes out as a text that names nothing.
+ * Returns the identifiers in a partial batch response's `batchItemFailures`, in order. A missing or empty response or
+ * list has no failures. An invalid identifier becomes a string that matches no item.
  *
- * @returns `malformed` for an answer in another form.
+ * @returns `malformed` if the response has any other shape.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-errorhandling.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-ddb-batchfailurereporting.html
  */

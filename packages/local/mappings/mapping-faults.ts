@@ -1,34 +1,35 @@
 import type { MappingSpec } from './mapping-spec.ts';
 
 /**
- * What can go wrong between a stream or a queue and its function: a read fails, and the mapping stands still
- * for a second; a batch that the function has answered well is given to it again at once, as Lambda does when
- * it loses what it knew; what the function is done with is not deleted from the queue, and comes again.
+ * The faults that can be injected into an event source mapping:
+ * - `read-fails`: a read fails, and the mapping stalls for a second.
+ * - `batch-repeats`: a successful batch is immediately delivered again, as when Lambda loses its checkpoint.
+ * - `delete-fails`: processed messages are not deleted from the queue, and are redelivered.
  */
 export type MappingFaultKind = 'read-fails' | 'batch-repeats' | 'delete-fails';
 
-/** The moment at which one of them can happen. */
+/** A point at which a mapping fault can be injected. */
 export interface MappingMoment {
   readonly kind: MappingFaultKind;
   readonly functionKey: string;
   readonly from: MappingSpec['from'];
-  /** Which such moment of this mapping, from 1. */
+  /** How many times this mapping has reached a point of this kind, starting at 1. */
   readonly n: number;
 }
 
 export type MappingFaultCounts = Readonly<Record<MappingFaultKind, number>>;
 
-/** What goes wrong with the mappings. */
+/** Injects faults into event source mappings. */
 export interface MappingFaults {
   /**
-   * Adds a source, which says of each moment whether it goes wrong.
+   * Registers a predicate that decides at each point whether to inject the fault.
    *
    * @example faults.use(({ kind, functionKey }) => kind === 'batch-repeats' && functionKey === 'dispatch');
    */
   use(source: (moment: MappingMoment) => boolean): { readonly injected: MappingFaultCounts; end(): void };
 }
 
-/** The side that a mapping asks. */
+/** The interface through which a mapping checks whether to inject a fault. */
 export interface MappingTroubles {
   befalls(kind: MappingFaultKind): boolean;
 }
@@ -39,7 +40,7 @@ export function createMappingFaults(): {
 } {
   type Source = (moment: MappingMoment) => boolean;
   const uses = new Map<Source, Record<MappingFaultKind, number>>();
-  /** By logical id, so that a mapping goes on counting when it is started anew. */
+  /** Counters are kept by logical ID, so that they survive a restart of the mapping. */
   const moments = new Map<string, Record<MappingFaultKind, number>>();
 
   return {

@@ -1,30 +1,30 @@
 /** An event source mapping to a function. */
 export type MappingSpec = StreamMappingSpec | QueueMappingSpec;
 
-/** From a table's stream. */
+/** A mapping from a table's stream to a function. */
 export interface StreamMappingSpec {
   readonly from: 'stream';
   readonly logicalId: string;
   readonly tableName: string;
-  /** As the template knows it: what roles allow and records say. */
+  /** The stream ARN from the template, which IAM policies and records use. */
   readonly streamArn: string;
   readonly functionKey: string;
   readonly functionName: string;
   readonly functionArn: string;
   readonly startAt: 'TRIM_HORIZON' | 'LATEST';
-  /** Filter patterns, as JSON; a record passes that fits one. Every record without any. */
+  /** Filter patterns as JSON. A record passes if it matches any of them, or if there are none. */
   readonly patterns: readonly string[];
   readonly batchSize: number;
   readonly bisectsOnError: boolean;
   readonly reportsItemFailures: boolean;
-  /** Without end when `undefined`. */
+  /** `undefined` means unlimited retries. */
   readonly maxRetries: number | undefined;
   readonly maxAgeMs: number | undefined;
-  /** ARN of a queue. */
+  /** The ARN of the queue that is the failure destination. */
   readonly onFailure: string | undefined;
 }
 
-/** From a queue. */
+/** A mapping from a queue to a function. */
 export interface QueueMappingSpec {
   readonly from: 'queue';
   readonly logicalId: string;
@@ -33,11 +33,11 @@ export interface QueueMappingSpec {
   readonly functionKey: string;
   readonly functionName: string;
   readonly batchSize: number;
-  /** How long a batch that is not full waits for more; 0 for not at all. */
+  /** The batching window: how long a partial batch waits for more messages. 0 disables it. */
   readonly windowMs: number;
-  /** Most batches that the function has in hand at a time. */
+  /** The maximum number of batches that the function processes concurrently. */
   readonly maxConcurrency: number;
   readonly reportsItemFailures: boolean;
-  /** Whether the function may go on calling itself by messages. */
+  /** Whether recursive loops through the queue are allowed. */
   readonly mayLoop: boolean;
 }

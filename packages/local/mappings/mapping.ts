@@ -1,10 +1,10 @@
-/** An event source mapping that runs. */
+/** A running event source mapping. */
 export interface Mapping {
-  /** No batch is begun any more; resolves when those that run have been answered. */
+  /** Stops starting new batches, and resolves when the in-flight batches have finished. */
   pause(): Promise<void>;
   resume(): void;
-  /** Ends it without waiting for the batches that run. */
+  /** Stops the mapping without waiting for in-flight batches. */
   stop(): void;
-  /** Resolves when nothing of it runs any more. */
+  /** Resolves when the mapping has stopped and its in-flight batches have finished. */
   readonly ended: Promise<void>;
 }

@@ -1,22 +1,22 @@
 /**
- * How Lambda notices that a function goes on calling itself by messages: the trace header of an invocation says how often
- * each function has run on the way to it. The SDK sends it along with a message, SQS keeps it there, and the invocation that
- * the message leads to counts on.
+ * Emulates Lambda's recursive loop detection. An invocation's trace header counts how often each function has run in
+ * the chain so far. The SDK attaches the header to outgoing messages, SQS stores it, and the invocation triggered by
+ * such a message increments the count.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html
  */
 
-/** AWS says "approximately 16". */
+/** The number of invocations after which Lambda stops a loop. AWS documents it as "approximately 16". */
 export const MOST_ROUNDS = 16;
 
 export interface Round {
-  /** How often the function has run in this chain with this invocation, from 1. */
+  /** How many times the function has run in this chain, including this invocation. */
   readonly round: number;
   /** The trace header of the invocation. */
   readonly trace: string;
 }
 
-/** @param traces the headers of the messages in a batch, of which the longest chain counts */
+/** @param traces the trace headers of a batch's messages. The longest chain is continued. */
 export function nextRound(functionKey: string, traces: readonly (string | undefined)[]): Round {
   const lineages = traces.map((trace = '') => new Map([...trace.matchAll(STATION)].map(([, key = '', n]) => [key, n])));
   const [longest = new Map()] = lineages.toSorted((a, b) => roundsIn(b, functionKey) - roundsIn(a, functionKey));
@@ -25,7 +25,7 @@ export function nextRound(functionKey: string, traces: readonly (string | undefi
   return { round, trace: `Lineage=${lineage.join('|')}` };
 }
 
-/** AWS has a hash in the place of the key. */
+/** Matches one lineage entry. AWS uses a hash where the emulator uses the function key. */
 const STATION = /1:([^:|]+):(\d+)/g;
 
 const roundsIn = (lineage: ReadonlyMap<string, string | undefined>, functionKey: string): number =>

@@ -1,16 +1,16 @@
 import type { Timers } from '../functions/timers.ts';
 
-/** What a poller can be told from outside: to pause, to go on, to end; and its waits, which none of these waits for. */
+/** Pause, resume and stop controls for a poller, with an interruptible wait. */
 export interface Pausable {
   readonly isStopped: boolean;
-  /** While it is paused: resolves when it goes on or ends. */
+  /** Set only while the poller is paused. Resolves when it is resumed or stopped. */
   readonly resumed: Promise<void> | undefined;
-  /** Resolves after so many milliseconds, or sooner when it is woken. */
+  /** Resolves after `ms` milliseconds, or earlier if `wake` or `stop` is called. */
   wait(ms: number): Promise<void>;
   wake(): void;
   pause(): void;
   resume(): void;
-  /** It is woken, and its pause ends. */
+  /** Stops the poller, ending any current wait or pause. */
   stop(): void;
 }
 

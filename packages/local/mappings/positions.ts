@@ -2,17 +2,17 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { DATA_VERSION, damagedFile, readDataFile, requireVersion } from '../data-format.ts';
 import type { ShardPosition } from './stream-source.ts';
 
-/** How far a mapping has come in each shard. */
+/** A mapping's checkpoint in each shard. */
 export interface Positions {
   get(shardId: string): ShardPosition | 'ended' | undefined;
   set(shardId: string, position: ShardPosition | 'ended'): void;
 }
 
 /**
- * The positions of every mapping, by its logical id.
+ * Opens the stream positions of all mappings, by logical ID.
  *
- * @param file keeps them between runs, as Lambda does: without it a kept stream would be read, and its
- * messages sent, from its start again
+ * @param file persists the positions between runs. Without it, a persisted stream would be reread from the start and
+ * its messages sent again.
  */
 export function openPositions(file: string | undefined): (logicalId: string) => Positions {
   const kept = new Map<string, ShardPosition | 'ended'>(file === undefined ? [] : read(file));

@@ -1,13 +1,15 @@
 import type { Authorizer } from '../iam/iam.ts';
 
-/** What Lambda does in the name of the function.
- * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html */
+/**
+ * The actions that Lambda's poller performs with the function's role.
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
+ */
 const NEEDED = ['ReceiveMessage', 'DeleteMessage', 'GetQueueAttributes'];
 
 /**
- * Makes sure that the role of a function allows its queue to be polled.
+ * Checks that a function's role is allowed to poll its queue.
  *
- * @throws Error in AWS's words when it does not.
+ * @throws Error with AWS's access denied message if it is not.
  */
 export function requireQueueAccess(
   iam: Pick<Authorizer, 'authorize'>,

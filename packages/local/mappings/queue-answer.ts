@@ -2,9 +2,9 @@ import type { InvocationResult } from '../functions/invocation.ts';
 import { readItemFailures } from './item-failures.ts';
 
 /**
- * The messages of a batch that the function is done with, by their ids. With partial answers those that it
- * names have failed; an answer in another form, or with an id that is not in the batch, fails all of them, as
- * does a function that did not return.
+ * Returns the IDs of the messages that the function processed successfully. With `ReportBatchItemFailures`, the listed
+ * messages have failed. The entire batch fails if the invocation fails, the response is malformed, or it lists an ID
+ * that is not in the batch.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-errorhandling.html
  */

@@ -1,11 +1,11 @@
 import { MAX_PAYLOAD_BYTES } from '../functions/invocation.ts';
 import type { QueueRecord } from './queue-record.ts';
 
-/** `{"Records":[]}`, and a comma for each record. */
+/** The size of the `{"Records":[]}` envelope. Commas are counted with each record. */
 const FRAME_BYTES = 14;
 
 /**
- * Divides records so that each part fits an invocation: ten messages can be larger than an event may be.
+ * Splits records into batches that fit Lambda's payload limit, which ten large messages can exceed.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-eventsourcemapping.html
  */

@@ -1,10 +1,9 @@
 /**
- * Brings the messages of a queue to a function, as Lambda's pollers do: with the function's role, and some
- * batches at a time.
+ * Polls a queue and invokes a function, as Lambda does: with the function's role, and with several batches in flight.
  *
- * A message is deleted when the function is done with it. Any other becomes visible again by the queue's own
- * visibility timeout, whatever became of the function, and so comes again or goes to the DLQ. That no two
- * batches of a FIFO queue hold messages of one group is the queue's doing.
+ * Successfully processed messages are deleted. All others reappear after the queue's visibility timeout, and are
+ * redelivered or moved to the DLQ. In a FIFO queue, the queue itself ensures that no two in-flight batches contain
+ * messages of the same group.
  */
 import type { Message } from '@aws-sdk/client-sqs';
 import { oneLine } from '../../../lambda/core/user-error.ts';
@@ -19,9 +18,9 @@ import { readQueueAnswer } from './queue-answer.ts';
 import { splitToFit } from './queue-batches.ts';
 import { buildQueueRecord, type QueueRecord } from './queue-record.ts';
 
-/** A queue, as its poller uses it. Every method throws what the SDK throws. */
+/** The queue operations that a poller uses. They throw the SDK's errors. */
 export interface PolledQueue {
-  /** Messages with all their attributes; waits so long for the first. */
+  /** Receives messages with all their attributes, waiting up to `waitSeconds` for the first. */
   receive(
     queueName: string,
     options: { readonly max: number; readonly waitSeconds: number; readonly signal: AbortSignal },
@@ -32,22 +31,27 @@ export interface PolledQueue {
 export interface QueueMappingDeps {
   readonly queue: PolledQueue;
   readonly region: string;
-  /** @throws Error in AWS's words when the function's role does not allow it. */
+  /** @throws Error with AWS's access denied message if the function's role cannot poll the queue. */
   readonly requireAccess: () => void;
   readonly invoke: (functionName: string, payload: string, trace: string) => Promise<InvocationResult>;
   readonly now: () => number;
   readonly timers: Timers;
-  /** What goes wrong on purpose. */
+  /** The faults to inject. */
   readonly troubles: MappingTroubles;
   readonly say: (text: string) => void;
 }
 
-/** So short that a pause is prompt: what a poll brings when nobody waits for it any more is invisible for long. */
+/**
+ * Polls are short so that a pause can wait for the current one. Abandoning a poll would hide its messages for the whole
+ * visibility timeout.
+ */
 const POLL_SECONDS = 1;
-/** Most messages that one poll brings.
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ReceiveMessage.html */
+/**
+ * The maximum number of messages per poll.
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ReceiveMessage.html
+ */
 const MAX_PER_POLL = 10;
-/** After a failure, which most often is a grant that is missing. */
+/** The delay after a failed poll, which usually means a missing permission. */
 const TROUBLE_MS = 1000;
 
 export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps): Mapping {
@@ -73,7 +77,7 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
     await Promise.all(running);
   }
 
-  /** Begins one batch, if there is any; fails never. */
+  /** Polls once and starts a batch if there are messages. Never rejects. */
   async function poll(): Promise<void> {
     try {
       deps.requireAccess();

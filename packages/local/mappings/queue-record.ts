@@ -1,11 +1,11 @@
 import type { Message } from '@aws-sdk/client-sqs';
 
-/** A message as a function gets it in its event. */
+/** An SQS message as it appears in a Lambda event. */
 export interface QueueRecord {
   readonly messageId: string;
   readonly receiptHandle: string;
   readonly body: string;
-  /** `ApproximateReceiveCount`, `SentTimestamp` and the rest, as texts. */
+  /** System attributes such as `ApproximateReceiveCount` and `SentTimestamp`, as strings. */
   readonly attributes: Readonly<Record<string, string>>;
   readonly messageAttributes: Readonly<Record<string, QueueRecordAttribute>>;
   readonly md5OfBody: string;
@@ -25,7 +25,7 @@ interface QueueRecordAttribute {
 }
 
 /**
- * Makes Lambda's record of a message that SQS gave out.
+ * Converts a received SQS message to a Lambda event record.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-sqs.html
  */

@@ -3,21 +3,21 @@ import type { InvocationResult } from '../functions/invocation.ts';
 import type { Timers } from '../functions/timers.ts';
 import type { Place } from '../template/physical-names.ts';
 
-/** A rule that runs a function at a rate. */
+/** An EventBridge rule that invokes a function at a fixed rate. */
 export interface ScheduleSpec {
   readonly logicalId: string;
   readonly ruleArn: string;
   readonly functionKey: string;
   readonly functionName: string;
   readonly everyMs: number;
-  /** Given to the function in the place of the event, as JSON. */
+  /** Constant JSON input that the function receives instead of the scheduled event. */
   readonly input: string | undefined;
-  /** How often a run that failed is tried again. */
+  /** The maximum number of retries for a failed run. */
   readonly maxRetries: number;
 }
 
 export interface Schedule {
-  /** Runs the function now, once, and leaves the timer as it is. */
+  /** Invokes the function once, immediately, without resetting the timer. */
   fire(): Promise<InvocationResult>;
   stop(): void;
 }
@@ -25,7 +25,7 @@ export interface Schedule {
 export interface ScheduleDeps {
   readonly place: Place;
   readonly invoke: (functionName: string, payload: string) => Promise<InvocationResult>;
-  /** `false` runs it on request alone. */
+  /** With `false`, the schedule runs only when `fire` is called. */
   readonly byItself: boolean;
   readonly now: () => number;
   readonly timers: Timers;

@@ -7,7 +7,10 @@ export type Item = Readonly<Record<string, AttributeValue>>;
 const VALUE_TYPES = ['S', 'N', 'B', 'BOOL', 'NULL', 'M', 'L', 'SS', 'NS', 'BS'] as const;
 export type ValueType = (typeof VALUE_TYPES)[number];
 
-/** Levels of values, an attribute's own included. @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */
+/**
+ * The maximum nesting depth, counting the attribute itself. @see
+ * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ */
 export const MAX_NESTING = 32;
 
 const INVALID = 'One or more parameter values were invalid: ';
@@ -48,8 +51,8 @@ function checkSet<Member>(kind: string, members: readonly Member[], identity: (m
 }
 
 /**
- * Copies a value out of a request, checked and in the service's own form (numbers without superfluous digits).
- * @throws ValidationException for what the service refuses, SerializationException for what it can not read.
+ * Validates a value from a request and returns a normalized copy, with redundant zeros removed from numbers.
+ * @throws ValidationException for an invalid value, SerializationException for a value of the wrong JSON type.
  */
 export function readValue(raw: AttributeValue, depth = 0): AttributeValue {
   const given = Object.entries(raw).filter(([, content]) => content !== undefined);
@@ -86,5 +89,5 @@ function readAttributes(raw: Item, depth: number): Record<string, AttributeValue
 /** {@link readValue} for each attribute of an item or key. */
 export const readItem = (raw: Item): Item => readAttributes(raw, 0);
 
-/** A copy the caller may change without reaching the store. */
+/** Returns a deep copy that the caller can modify without affecting the store. */
 export const copyItem = (item: Item): Record<string, AttributeValue> => structuredClone({ ...item });

@@ -9,9 +9,9 @@ export interface Change extends Circumstances {
 }
 
 export interface Circumstances {
-  /** Its place among all changes, of any table, from 1. */
+  /** The change's sequence number across all tables, starting at 1. */
   readonly n: number;
   readonly atMs: number;
-  /** Whether the item went because its time to live was over. */
+  /** Whether the item was deleted because its TTL expired. */
   readonly isExpiry: boolean;
 }

@@ -19,7 +19,9 @@ export function orderOf(left: AttributeValue, right: AttributeValue): number | u
   return undefined;
 }
 
-/** Whether two values are the same to `=`: same type and content; sets without regard to order. */
+/**
+ * Compares two values as the `=` operator does: type and content must match, and the order of set members is ignored.
+ */
 export function isEqual(left: AttributeValue, right: AttributeValue): boolean {
   const order = orderOf(left, right);
   if (order !== undefined) return order === 0;

@@ -5,7 +5,7 @@ import { isEqual, orderOf } from './comparison.ts';
 import { valueAt } from './document-path.ts';
 import type { Comparator, Condition, Operand } from './expression.ts';
 
-/** What `size()` is of a value; `undefined` for types that have none. */
+/** Evaluates `size()` for a value. Returns `undefined` for types that have no size. */
 function sizeOf(value: AttributeValue): number | undefined {
   if (value.S !== undefined) return value.S.length;
   if (value.B !== undefined) return value.B.length;

@@ -3,9 +3,9 @@ import { validationException } from './errors.ts';
 
 /** @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.NamingRulesDataTypes.html */
 export const MAX_SIGNIFICANT_DIGITS = 38;
-/** Largest power of ten of a number's first digit: 9.99…E+125. Same source. */
+/** The largest exponent of a DynamoDB number (9.99…E+125), from the page linked above. */
 const MAX_MAGNITUDE = 125;
-/** Smallest power of ten of a number's first digit: 1E-130. Same source. */
+/** The smallest exponent of a DynamoDB number (1E-130), from the page linked above. */
 const MIN_MAGNITUDE = -130;
 
 /** @throws ValidationException unless the value fits a DynamoDB number. */
@@ -28,8 +28,8 @@ export function checkRange(decimal: Big): Big {
 }
 
 /**
- * Reads the text of a DynamoDB number.
- * @throws ValidationException when it is no number, has more than 38 significant digits, or is out of range.
+ * Parses a DynamoDB number.
+ * @throws ValidationException if the text is not a number, has more than 38 significant digits, or is out of range.
  */
 export function parseDecimal(text: string): Big {
   let decimal: Big;

@@ -27,7 +27,10 @@ function pick(value: AttributeValue, paths: readonly Path[]): AttributeValue | u
   return { L: picked.toSorted((a, b) => Number(a.segment) - Number(b.segment)).map(({ part }) => part) };
 }
 
-/** The parts of an item that the paths name, in their maps; chosen list elements close up. Missing paths are left out. */
+/**
+ * Applies a projection to an item. Nested values keep their enclosing maps, selected list elements are renumbered
+ * without gaps, and missing paths are omitted.
+ */
 export function project(item: Item, paths: readonly Path[]): Item {
   return pick({ M: { ...item } }, paths)?.M ?? {};
 }

@@ -1,6 +1,6 @@
 /**
- * The part of dynalite that this folder uses: its expression parsers, with the service's reserved words and
- * operand rules, behind one function.
+ * Types for the only dynalite function that this folder uses. It parses expressions and enforces DynamoDB's reserved
+ * words and operand rules.
  */
 declare module 'dynalite/validations/index.js' {
   /**

@@ -12,27 +12,27 @@ import { createStore, type Store } from './store.ts';
 
 export interface EmbeddedDynamoDb extends ServiceServer {
   /**
-   * Is away for a while, cutting every call, and then comes back with what its file has.
+   * Simulates a restart: drops every connection for a short time, then reloads the tables from disk.
    *
-   * @throws Error in memory, because everything would be gone.
+   * @throws Error if there is no data directory, because the restart would lose all data.
    */
   restart(): Promise<void>;
 }
 
 export interface EmbeddedDynamoDbOptions {
   readonly accessKeyId: string;
-  /** Keeps the tables here; in memory when left out. */
+  /** The directory in which tables are persisted. If it is `undefined`, they are kept in memory. */
   readonly dataDirectory: string | undefined;
   readonly onWarning?: (text: string) => void;
 }
 
-/** As long as a small database takes to start. */
+/** The simulated downtime of a restart, roughly the startup time of a small database. */
 const RESTART_MS = 1000;
 
-/** How often items are looked for whose time to live is over. */
+/** The interval between scans for items whose TTL has expired. */
 const EXPIRY_MS = 10_000;
 
-/** Serves DynamoDB and its streams on the loopback address, out of this process. */
+/** Serves DynamoDB and DynamoDB Streams from this process, on the loopback address. */
 export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): Promise<EmbeddedDynamoDb> {
   const file = options.dataDirectory === undefined ? undefined : join(options.dataDirectory, 'dynamodb.jsonl');
   let store = file === undefined ? createStore() : openWithImport(file, options);

@@ -1,6 +1,6 @@
 import type { AttributeValue, CancellationReason } from '@aws-sdk/client-dynamodb';
 
-/** An error as the service answers it: its name, its message, and the fields that this kind has beside them. */
+/** A DynamoDB error response: a name, a message, and any fields specific to the error type. */
 export class DynamoDbError extends Error {
   override readonly name: string;
 
@@ -25,7 +25,7 @@ export class NotModelled extends DynamoDbError {
 export const validationException = (message: string): DynamoDbError =>
   new DynamoDbError('ValidationException', message);
 
-/** A value whose JSON shape is not what the service can read, such as a number in place of the text of `N`. */
+/** A value has the wrong JSON type, such as a number instead of a string in `N`. */
 export const serializationException = (message: string): DynamoDbError =>
   new DynamoDbError('SerializationException', message);
 

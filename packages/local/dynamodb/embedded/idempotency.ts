@@ -8,7 +8,7 @@ import { idempotentParameterMismatch, validationException } from './errors.ts';
 export const TOKEN_WINDOW_MS = 10 * 60 * 1000;
 const MAX_TOKEN_LENGTH = 36;
 
-/** Text that is equal for equal parameters, whatever the order of their names. */
+/** Serializes request parameters so that the result does not depend on property order. */
 function canonical(value: unknown): string {
   if (value instanceof Uint8Array) return `b${JSON.stringify(Buffer.from(value).toString('base64'))}`;
   if (Array.isArray(value)) return `[${value.map(canonical).join()}]`;

@@ -3,19 +3,25 @@ import type { Item } from './attribute-value.ts';
 import { parseDecimal } from './decimal.ts';
 
 /**
- * Bytes of the largest item, names and values together.
+ * The maximum item size in bytes, including attribute names and values.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
  */
 export const MAX_ITEM_BYTES = 409_600;
 
-/** Fixed bytes of a list or map. @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/CapacityUnitCalculations.html */
+/**
+ * The fixed overhead of a list or map, in bytes. @see
+ * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/CapacityUnitCalculations.html
+ */
 const DOCUMENT_BYTES = 3;
-/** Bytes each element adds to its list or map. Same source. */
+/** The overhead of each element of a list or map, in bytes, from the page linked above. */
 const ELEMENT_BYTES = 1;
 
 const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0);
 
-/** Two digits to a byte, aligned at the decimal point, one byte for the magnitude and one for a minus sign. */
+/**
+ * A number takes one byte per two digits (paired from the decimal point), one byte for the exponent, and one more if it
+ * is negative.
+ */
 function numberSize(text: string): number {
   const { c: digits, e: magnitude, s: sign } = parseDecimal(text);
   if (digits[0] === 0) return 1;

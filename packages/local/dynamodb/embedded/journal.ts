@@ -4,7 +4,7 @@ import { writeJson } from '../../gateway/json-answer.ts';
 import type { Item } from './attribute-value.ts';
 import { readJson } from './read-json.ts';
 
-/** What has made the tables what they are, in order. */
+/** One journal entry. Replaying the entries in order rebuilds the tables. */
 export type Entry =
   | { readonly kind: 'action'; readonly action: string; readonly input: object }
   | {
@@ -30,7 +30,7 @@ const HEADER = { v: DATA_VERSION, kind: 'action', action: 'ListTables', input: {
 type Line = Entry & { readonly v?: number; readonly hasImported?: boolean };
 
 /**
- * Reads a journal, without a last line that was only partly written.
+ * Reads a journal, ignoring a partially written last line.
  *
  * @throws UserError if it is damaged or has a newer format.
  */
@@ -53,11 +53,11 @@ function parseLine(text: string): Line | undefined {
   }
 }
 
-/** Adds what one request did in a single write, which no end of this process can divide. */
+/** Appends all entries of one request in a single write, so that killing the process cannot split them. */
 export const appendToJournal = (file: string, entries: readonly Entry[]): void =>
   appendFileSync(file, textOf(entries), { mode: 0o600 });
 
-/** Replaces the journal whole or not at all. */
+/** Replaces the journal atomically. */
 export function rewriteJournal(file: string, { entries, hasImported }: Journal): void {
   writeFileSync(`${file}.new`, textOf([{ ...HEADER, hasImported }, ...entries]), { mode: 0o600 });
   renameSync(`${file}.new`, file);
@@ -66,16 +66,18 @@ export function rewriteJournal(file: string, { entries, hasImported }: Journal):
 const textOf = (entries: readonly Line[]): string => entries.map((entry) => `${writeJson(entry)}\n`).join('');
 
 /**
- * The entries that still matter: how each item was left, and every later change that a stream still has.
+ * Compacts the journal. Keeps every change that is still within stream retention, and each item's last change before
+ * that.
  *
- * @param oldest epoch milliseconds; streams have forgotten what came before
+ * @param oldest the start of the stream retention window, in epoch milliseconds
  */
 export function compact(entries: readonly Entry[], oldest: number): readonly Entry[] {
   const seen = new Set<string>();
   return entries
     .toReversed()
     .filter((entry, n) => {
-      // Numbers go on from the last one: whoever reads a stream remembers how far he has come.
+      // Always keep the last entry. Sequence numbers continue from it, and stream consumers store their position by
+      // number.
       if (entry.kind === 'action' || entry.atMs > oldest || n === 0) return true;
       const place = JSON.stringify([entry.table, entry.key]);
       if (seen.has(place)) return false;

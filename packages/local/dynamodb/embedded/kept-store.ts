@@ -2,14 +2,14 @@ import { appendToJournal, compact, type Entry, readJournal, rewriteJournal } fro
 import { createStore, type Store } from './store.ts';
 import { RETENTION_MS } from './stream.ts';
 
-/** Actions that make a table what it is, beside the changes of its items. */
+/** Actions that define a table. They are journaled in addition to item changes. */
 const OF_TABLES = new Set(['CreateTable', 'UpdateTimeToLive']);
 
 /**
- * A store that is as it was when it was last open: what a request changed is in the file before it is answered.
- * Client tokens are forgotten.
+ * Opens a persistent store. Each request's changes are written to the file before the response is returned. Client
+ * tokens are not persisted.
  *
- * @param importOnce adds data from elsewhere, atomically and once in the life of the file
+ * @param importOnce imports external data atomically, at most once per file
  */
 export function openKeptStore(
   file: string,

@@ -14,9 +14,12 @@ export interface KeySchema {
   readonly sort: KeyAttribute | undefined;
 }
 
-/** Bytes. @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */
+/**
+ * The maximum size of a partition key. @see
+ * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ */
 export const MAX_PARTITION_KEY_BYTES = 2048;
-/** Bytes. Same source. */
+/** The maximum size of a sort key, from the page linked above. */
 export const MAX_SORT_KEY_BYTES = 1024;
 
 const INVALID = 'One or more parameter values were invalid: ';
@@ -80,7 +83,7 @@ export function checkItemHasKey(schema: KeySchema, item: Item): void {
   checkNotEmpty(schema, item);
 }
 
-/** @throws ValidationException when an item to be put has its key in another type or too long. */
+/** @throws ValidationException if a key attribute of the item has the wrong type or is too long. */
 export function checkItemKeyValues(schema: KeySchema, item: Item): void {
   for (const { name, type } of attributesOfKey(schema)) {
     const value = item[name];
@@ -91,7 +94,7 @@ export function checkItemKeyValues(schema: KeySchema, item: Item): void {
   checkKeySizes(schema, item);
 }
 
-/** One key value as text; equal texts are equal values. */
+/** Encodes a key value as a string. Two values are equal exactly when their encodings are. */
 export function encodeKeyValue(value: AttributeValue | undefined): string {
   if (value?.B !== undefined) return `B${Buffer.from(value.B).toString('base64')}`;
   return value?.N === undefined ? `S${value?.S}` : `N${value.N}`;

@@ -7,7 +7,10 @@ import type { Condition, Path } from './expression.ts';
 import { itemSize } from './item-size.ts';
 import type { View } from './view.ts';
 
-/** Bytes of items one Query or Scan reads. @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Query.Pagination.html */
+/**
+ * The maximum number of bytes that one Query or Scan reads. @see
+ * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Query.Pagination.html
+ */
 export const MAX_PAGE_BYTES = 1024 * 1024;
 
 export interface PageRequest {
@@ -19,7 +22,7 @@ export interface PageRequest {
 
 export type Page = Omit<QueryCommandOutput, '$metadata'>;
 
-/** The place from which a page goes on. @throws ValidationException for what is no place of this view. */
+/** Reads `ExclusiveStartKey`. @throws ValidationException if it does not match the keys of the table or index. */
 export function readStart({ placeNames }: View, start: Item | undefined): Item | undefined {
   if (start === undefined) return undefined;
   const place = readItem(start);

@@ -1,6 +1,9 @@
 import { NotModelled } from './errors.ts';
 
-/** Fails on a parameter that would otherwise be silently without effect. Absent ones may be set to `undefined`. */
+/**
+ * Rejects unsupported parameters, which would otherwise be silently ignored. Parameters set to `undefined` count as
+ * absent.
+ */
 export function refuseUnknown(what: string, input: object, known: readonly string[]): void {
   for (const [name, value] of Object.entries(input)) {
     if (value === undefined || known.includes(name)) continue;

@@ -38,8 +38,8 @@ const EXPRESSIONS = [
 const base64 = (raw: Uint8Array): string => Buffer.from(raw).toString('base64');
 
 /**
- * What the parser needs to see of a value to check operand types and BETWEEN bounds. The parser wants binary in
- * base64, and never looks into documents.
+ * Reduces a value to the outline that the parser needs to check operand types and BETWEEN bounds. The parser expects
+ * binary values in base64, and never inspects the contents of maps and lists.
  */
 function outlineOf(value: AttributeValue): Record<string, unknown> {
   if (value.B !== undefined) return { B: base64(value.B) };
@@ -90,17 +90,19 @@ function readExpressionValues(values: Item): Item {
 }
 
 interface Parsed {
-  /** What the parser left of the request. */
+  /** The request object, to which the parser has added its syntax trees. */
   readonly trees: Readonly<Record<string, unknown>>;
-  /** As they are in the trees, by the names of the values. */
+  /** The value outlines that the trees refer to, by placeholder name. */
   readonly outlines: Readonly<Record<string, unknown>>;
 }
 
-/** A program sends the same few expressions again and again, and to parse one takes longer than all the rest of a request. */
+/**
+ * Caches parse results. Programs reuse a few expressions, and parsing one takes longer than the rest of the request.
+ */
 const parsedBefore = new Map<string, Parsed>();
 const MOST_REMEMBERED = 1000;
 
-/** Of these the parser also looks at the value, and not at its type alone. */
+/** Expressions with these operators are not cached, because the parser checks their values as well as their types. */
 const BY_VALUE = /between|attribute_type/i;
 
 function parse(input: ExpressionInput, values: Item): Parsed {
@@ -125,9 +127,9 @@ function parse(input: ExpressionInput, values: Item): Parsed {
 }
 
 /**
- * Parses all expressions of a request with its names and values put in.
- * @throws ValidationException for bad syntax, reserved words, undefined or unused names and values, overlapping
- * paths, and operands of a wrong type, with the service's message.
+ * Parses all expressions of a request and substitutes their name and value placeholders.
+ * @throws ValidationException for bad syntax, reserved words, undefined or unused names and values, overlapping paths,
+ * and operands of a wrong type, with the service's message.
  */
 export function parseExpressions(input: ExpressionInput): Expressions {
   checkUse(input);

@@ -25,7 +25,7 @@ function pathOf(raw: unknown): Path {
   );
 }
 
-/** Turns what the parser returns into our own expressions, and fails on every node it does not know. */
+/** Converts dynalite's syntax trees to this folder's expression types. Throws on an unknown node. */
 export function createTreeReader(valueByOutline: ReadonlyMap<unknown, AttributeValue>) {
   function leafOf(raw: unknown): Extract<Operand, { kind: 'path' | 'value' }> | undefined {
     if (Array.isArray(raw)) return { kind: 'path', path: pathOf(raw) };
@@ -41,7 +41,7 @@ export function createTreeReader(valueByOutline: ReadonlyMap<unknown, AttributeV
     return { kind: 'size', of: operandOf(listOf(node['args'])[0]) };
   }
 
-  /** Literals without an order are refused before any item is read. */
+  /** Rejects literals of a type that cannot be ordered, before any item is read. */
   function checkOrdered(operator: string, args: readonly unknown[]): void {
     for (const arg of args) {
       const value = valueByOutline.get(arg);

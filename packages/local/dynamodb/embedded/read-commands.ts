@@ -51,7 +51,7 @@ export function getItem(tables: Tables, input: GetItemCommandInput): { readonly 
 /** @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_BatchGetItem.html */
 const MAX_KEYS_PER_BATCH = 100;
 
-/** All that is asked for is answered: that the service stops at 16 MB is not modelled. */
+/** Always returns every requested item. DynamoDB's 16 MB response limit is not modelled. */
 export function batchGetItem(tables: Tables, input: BatchGetItemCommandInput): object {
   refuseUnknown('BatchGetItem', input, ['RequestItems']);
   const requests = Object.entries(input.RequestItems ?? {});

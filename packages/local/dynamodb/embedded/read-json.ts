@@ -1,7 +1,7 @@
-/** Reads DynamoDB's JSON: of an attribute value, `B` and the members of `BS` are base64, and become bytes. */
+/** Parses DynamoDB JSON, decoding the base64 in `B` and `BS` values to bytes. */
 export const readJson = (text: string): unknown =>
   JSON.parse(text, (name, value: unknown) => {
-    // An attribute of this name has an object for its value, and so stays what it is.
+    // A user attribute named `B` or `BS` has an object as its value, so it is left unchanged.
     if (name === 'B' && typeof value === 'string') return bytesOf(value);
     return name === 'BS' && Array.isArray(value) ? value.map(bytesOf) : value;
   });

@@ -3,7 +3,7 @@ import { isEqual } from './comparison.ts';
 
 const isBytes = (member: Uint8Array, other: Uint8Array): boolean => isEqual({ B: member }, { B: other });
 
-/** The union of two sets of one type; `undefined` when either is no set or the types differ. */
+/** Returns the union of two sets, or `undefined` unless both values are sets of the same type. */
 export function withMembers(set: AttributeValue, added: AttributeValue): AttributeValue | undefined {
   if (set.SS !== undefined && added.SS !== undefined) return { SS: [...new Set([...set.SS, ...added.SS])] };
   if (set.NS !== undefined && added.NS !== undefined) return { NS: [...new Set([...set.NS, ...added.NS])] };
@@ -12,7 +12,10 @@ export function withMembers(set: AttributeValue, added: AttributeValue): Attribu
   return { BS: [...present, ...added.BS.filter((member) => !present.some((other) => isBytes(member, other)))] };
 }
 
-/** A set less the removed members, or `empty`; `undefined` when either is no set or the types differ. */
+/**
+ * Returns the difference of two sets, `'empty'` if no member remains, or `undefined` unless both values are sets of the
+ * same type.
+ */
 export function withoutMembers(set: AttributeValue, removed: AttributeValue): AttributeValue | 'empty' | undefined {
   if (set.SS !== undefined && removed.SS !== undefined) {
     const gone = removed.SS;

@@ -20,39 +20,39 @@ import { transactWriteItems } from './transaction.ts';
 import { deleteItem, putItem, updateItem } from './write-commands.ts';
 
 export interface StoreOptions {
-  /** Epoch milliseconds, for the ten minutes a client token is remembered. @default Date.now */
+  /** Returns the time in epoch milliseconds, used for client tokens, TTL and stream records. @default Date.now */
   readonly now?: () => number;
-  /** Told of every change when it is made. */
+  /** Called synchronously for every item change. */
   readonly onChange?: (change: Change) => void;
 }
 
-/** Tables in memory, and what one can ask of them. */
+/** In-memory tables and the DynamoDB operations on them. */
 export interface Store {
   /**
    * Applies one request in one synchronous step.
    *
-   * @param action as on the wire, such as `PutItem`
-   * @param input as the SDK's commands take it: binary values are bytes
-   * @throws an error as the service answers it, {@link NotModelled} for an action or a parameter unknown here
+   * @param action the API action name, such as `PutItem`
+   * @param input the input in the SDK's format, with binary values as bytes
+   * @throws the error that DynamoDB would return, or {@link NotModelled} for an unsupported action or parameter
    */
   run(action: string, input: object): object;
-  /** @throws DynamoDbError when there is none of this name. */
+  /** @throws DynamoDbError if the table does not exist. */
   table(name: string | undefined): Table;
-  /** Deletes the items whose time to live is over. */
+  /** Deletes the items whose TTL has expired. */
   expire(): void;
 }
 
 /**
- * An item that ended longer ago than this, in seconds, is left alone: five years.
+ * DynamoDB does not delete an item whose TTL is more than five years in the past.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/time-to-live-ttl-before-you-start.html
  */
 const LONGEST_PAST_SECONDS = 5 * 365 * 24 * 60 * 60;
 
 /**
- * A DynamoDB in memory. It evaluates expressions as the service does, with its errors and limits; the contract tests
- * hold it to DynamoDB Local. A parameter that it does not know is an error, so nothing is silently without effect.
+ * Creates an in-memory DynamoDB. It evaluates expressions as the service does, with the same errors and limits, and the
+ * contract tests compare it with DynamoDB Local. An unknown parameter is an error, so nothing is silently ignored.
  *
- * Not modelled: capacity, throttling, conflicts, and eventual consistency: every read sees every earlier write.
+ * Not modelled: capacity, throttling, conflicts and eventual consistency. Every read sees every earlier write.
  */
 export function createStore({ now = Date.now, onChange = () => {} }: StoreOptions = {}): Store {
   const tables = new Map<string, Table>();
@@ -131,7 +131,7 @@ export function createStore({ now = Date.now, onChange = () => {} }: StoreOption
     run(name, input) {
       const action = byName.get(name);
       if (action === undefined) throw new NotModelled(`the operation ${name}`);
-      // Each action checks its own input; the name says which one this is.
+      // The cast is safe because each action validates its own input.
       return (action as (input: object) => object)(input);
     },
     table: (name) => findTable(tables, name),

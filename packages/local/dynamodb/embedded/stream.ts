@@ -14,24 +14,27 @@ import { attributesOfKey, type KeySchema } from './key-schema.ts';
  */
 export const RETENTION_MS = 24 * 60 * 60 * 1000;
 
-/** Records of one answer, unless it is asked for fewer. @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_streams_GetRecords.html */
+/**
+ * The default number of records in a `GetRecords` response. @see
+ * https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_streams_GetRecords.html
+ */
 const MAX_RECORDS = 1000;
 
-/** The stream has one shard, which never ends. */
+/** The stream has a single shard, which is never closed. */
 const SHARD_ID = 'shardId-00000000000000000000-00000001';
 
 /** The stream of one table. */
 export interface Stream {
   readonly arn: string;
   add(change: Change): void;
-  /** What the streams API answers. */
+  /** Returns the `DescribeStream` response. */
   describe(): object;
   iterator(input: Pick<GetShardIteratorCommandInput, 'ShardIteratorType' | 'SequenceNumber'>): string;
-  /** @param after the number that an iterator names */
+  /** @param after the sequence number encoded in the shard iterator */
   records(after: number, limit: number | undefined): object;
 }
 
-/** @param viewType what a record shows, such as `NEW_IMAGE` */
+/** @param viewType the `StreamViewType`, such as `NEW_IMAGE` */
 export function createStream(table: string, schema: KeySchema, viewType: string): Stream {
   const arn = streamArnOf(`arn:aws:dynamodb:${LOCAL_REGION}:${LOCAL_ACCOUNT_ID}:table/${table}`);
   const changes: Change[] = [];
@@ -69,7 +72,7 @@ export function createStream(table: string, schema: KeySchema, viewType: string)
   return {
     arn,
     add(change) {
-      // A write that leaves an item as it was has no record.
+      // A write that does not change the item produces no stream record.
       if (
         change.old !== undefined &&
         change.now !== undefined &&
@@ -101,7 +104,7 @@ export function createStream(table: string, schema: KeySchema, viewType: string)
       }
     },
     records(after, limit = MAX_RECORDS) {
-      // Pollers are near the end.
+      // Search backwards, because pollers are usually near the end of the stream.
       const start = changes.findLastIndex(({ n }) => n <= after) + 1;
       const read = changes.slice(start, start + limit);
       return { Records: read.map(recordOf), NextShardIterator: iteratorAfter(read.at(-1)?.n ?? after) };
@@ -109,10 +112,10 @@ export function createStream(table: string, schema: KeySchema, viewType: string)
   };
 }
 
-/** As long as the service's, whose numbers have 21 digits at least. */
+/** Pads to 21 digits, the minimum length of a real sequence number. */
 const sequenceNumberOf = (n: number): string => String(n).padStart(21, '0');
 
-/** The stream's ARN and the number that an iterator names. @throws DynamoDbError for what is no iterator. */
+/** Decodes a shard iterator into a stream ARN and a sequence number. @throws DynamoDbError if it is invalid. */
 export function readIterator(iterator: string | undefined): { readonly arn: string; readonly after: number } {
   const [arn, after] = (iterator ?? '').split('|');
   if (arn === undefined || after === undefined) throw new DynamoDbError('ValidationException', 'Invalid ShardIterator');

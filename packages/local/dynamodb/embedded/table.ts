@@ -20,7 +20,7 @@ export interface Index {
 
 export interface Table {
   readonly name: string;
-  /** As it was created. */
+  /** The `CreateTable` input. */
   readonly input: CreateTableCommandInput;
   readonly schema: KeySchema;
   readonly indexes: readonly Index[];
@@ -28,7 +28,7 @@ export interface Table {
   /** Current items by encoded key. Items are replaced, never changed. */
   readonly rows: ReadonlyMap<string, Item>;
   readonly stream: Stream | undefined;
-  /** Puts an item at a key, in the place of what is there; `undefined` leaves nothing there. */
+  /** Stores an item under a key, replacing any existing item. `undefined` deletes the item. */
   write(key: string, item: Item | undefined, circumstances?: Partial<Circumstances>): void;
 }
 
@@ -39,7 +39,7 @@ const KNOWN_PARAMETERS = [
   'KeySchema',
   'AttributeDefinitions',
   'GlobalSecondaryIndexes',
-  // Neither capacity nor streams are modelled, and neither changes what a request answers.
+  // Capacity settings are accepted but have no effect.
   'BillingMode',
   'ProvisionedThroughput',
   'StreamSpecification',
@@ -76,7 +76,7 @@ function readIndex(table: KeySchema, index: GlobalSecondaryIndex, definitions: r
   return { name: index.IndexName, schema, view: createView(table, { schema, projection }) };
 }
 
-/** An empty table. @param noteChange told of each; what it makes of it goes into the stream */
+/** Creates an empty table. @param noteChange called for each change; its result is added to the stream */
 export function createTable(
   input: CreateTableCommandInput,
   noteChange: (change: Omit<Change, keyof Circumstances>, known: Partial<Circumstances>) => Change,
@@ -125,7 +125,10 @@ export function findView(table: Table, indexName: string | undefined): View {
   return index.view;
 }
 
-/** Refuses values that an index could not hold; an item without the attribute is just not in that index. */
+/**
+ * Rejects index keys of the wrong type or size. An item without the key attribute is valid, and is left out of the
+ * index.
+ */
 export function checkIndexKeys(table: Table, item: Item, writtenBy: 'put' | 'update'): void {
   for (const index of table.indexes) {
     for (const { name, type } of attributesOfKey(index.schema)) {

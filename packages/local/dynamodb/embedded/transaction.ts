@@ -16,7 +16,7 @@ import {
 
 /** @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html */
 export const MAX_TRANSACTION_ITEMS = 100;
-/** Bytes of all items of one transaction. Same source. */
+/** The maximum total size of a transaction's items, from the page linked above. */
 export const MAX_TRANSACTION_BYTES = 4 * 1024 * 1024;
 
 const CONDITIONAL_PARAMETERS = [

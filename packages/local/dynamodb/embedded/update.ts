@@ -48,7 +48,7 @@ function resolve(assigned: Assigned, old: Item): AttributeValue {
 
 type Edit = { readonly path: Path; readonly value: AttributeValue | undefined };
 
-/** What an action puts at its path; an `undefined` value removes it. */
+/** Computes the value that an action writes to its path. An `undefined` value removes the attribute. */
 function editOf(action: UpdateAction, old: Item): Edit {
   const { path } = action;
   const existing = valueAt(old, path);

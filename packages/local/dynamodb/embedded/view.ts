@@ -4,25 +4,25 @@ import type { Item } from './attribute-value.ts';
 import { orderOf } from './comparison.ts';
 import { attributesOfKey, encodeKeyValue, type KeySchema } from './key-schema.ts';
 
-/** What to read of a view. */
+/** The range of a view to read. */
 export interface Range {
-  /** The partition's key; all partitions when left out. */
+  /** The partition key, or `undefined` to read all partitions. */
   readonly partition: AttributeValue | undefined;
-  /** An item's place, as {@link View.placeNames} names it: only what comes behind it. */
+  /** An exclusive start key, which has the attributes listed in {@link View.placeNames}. */
   readonly after: Item | undefined;
   readonly backwards: boolean;
 }
 
-/** A table or one of its indexes, in its order, as Query and Scan see it. */
+/** The sorted items of a table or index, as Query and Scan read them. */
 export interface View {
   readonly schema: KeySchema;
-  /** Names of the attributes that can be seen, or `undefined` for all of them. */
+  /** The names of the projected attributes, or `undefined` if all are projected. */
   readonly visible: readonly string[] | undefined;
-  /** Names of the attributes that identify an item's place: the view's key and the table's. */
+  /** The attributes that identify an item's position: the view's key and the table's key. */
   readonly placeNames: readonly string[];
   /** Items in the view's order, all attributes included. */
   items(range: Range): readonly Item[];
-  /** Follows a write: `undefined` where there was no item, or is none any more. */
+  /** Updates the view after a write. `old` is `undefined` for an insert, and `now` is `undefined` for a delete. */
   replace(old: Item | undefined, now: Item | undefined): void;
 }
 
@@ -33,7 +33,7 @@ interface Row {
   readonly item: Item;
 }
 
-/** Partitions are scattered, so that nobody comes to depend on their order. */
+/** Orders partitions by hash, so that callers cannot come to depend on their order. */
 function partitionPlace(value: AttributeValue | undefined): Place {
   const partition = encodeKeyValue(value);
   return [hash('md5', partition), partition];
@@ -44,7 +44,7 @@ const placeIn = ({ partition, sort }: KeySchema, item: Item): Place => [
   ...(sort === undefined ? [] : [item[sort.name]]),
 ];
 
-/** A place that ends early is equal to all that begin with it. */
+/** Compares two positions. A position that is a prefix of the other counts as equal to it. */
 function comparePlaces(left: Place, right: Place): number {
   for (const [index, one] of left.entries()) {
     const other = right[index];
@@ -58,7 +58,7 @@ function comparePlaces(left: Place, right: Place): number {
   return 0;
 }
 
-/** @param index the index's own key and what it shows; left out for the table itself */
+/** @param index the index's key schema and projection; omitted for the table itself */
 export function createView(
   table: KeySchema,
   index?: { readonly schema: KeySchema; readonly projection: 'ALL' | 'KEYS_ONLY' },
@@ -66,16 +66,16 @@ export function createView(
   const schema = index?.schema ?? table;
   const schemas = index === undefined ? [table] : [schema, table];
   const placeNames = [...new Set(schemas.flatMap((one) => attributesOfKey(one).map(({ name }) => name)))];
-  /** In order, so that a partition is found by halving and read without a look at the others. */
+  /** Kept sorted, so that a binary search finds a partition without scanning the others. */
   const rows: Row[] = [];
 
   const placeOf = (item: Item): Place => schemas.flatMap((one) => placeIn(one, item));
 
-  /** An item without a key attribute of an index is not in it. */
+  /** Indexes are sparse: an item that lacks one of the key attributes is left out. */
   const holds = (item: Item | undefined): item is Item =>
     item !== undefined && attributesOfKey(schema).every(({ name }) => item[name] !== undefined);
 
-  /** How many rows come before a place, those at it counted or not. */
+  /** Counts the rows before a position. With `withIt`, rows at that position count too. */
   function countBefore(place: Place, withIt: boolean): number {
     let [from, to] = [0, rows.length];
     while (from < to) {

@@ -38,8 +38,8 @@ export interface Write {
   /** Paths an update names, for `UPDATED_OLD` and `UPDATED_NEW`. */
   readonly paths: readonly Path[];
   /**
-   * The item after the write, `undefined` for none.
-   * @throws ValidationException for what only shows on the current item.
+   * Computes the item after the write, or `undefined` if there will be none.
+   * @throws ValidationException for errors that depend on the current item.
    */
   readonly next: (old: Item | undefined) => Item | undefined;
 }

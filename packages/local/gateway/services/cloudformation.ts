@@ -1,5 +1,5 @@
 /**
- * CloudFormation behind the gateway, by its query protocol.
+ * The gateway's adapter for CloudFormation, which uses the query protocol.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awscloudformation.html
  */
@@ -12,7 +12,7 @@ export const CLOUDFORMATION_XML = 'http://cloudformation.amazonaws.com/doc/2010-
 export const describeCloudFormationError = (error: ServiceError): Answer => xmlRefusal(CLOUDFORMATION_XML, error);
 
 export function cloudFormationService({ region, accountId }: Place, target: string): GatewayService {
-  /** Who asks by name asks for whatever stack has that name. */
+  /** A request by name is authorized against a wildcard ARN that covers any stack with that name. */
   const stackArn = (nameOrId: string): string =>
     nameOrId.startsWith('arn:') ? nameOrId : `arn:aws:cloudformation:${region}:${accountId}:stack/${nameOrId}/*`;
 

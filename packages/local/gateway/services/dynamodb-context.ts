@@ -4,7 +4,10 @@ import { listOf, recordOf } from '../../template/template.ts';
 const READS = ['GetItem', 'BatchGetItem', 'Query', 'Scan'];
 const WRITES = ['PutItem', 'UpdateItem', 'DeleteItem'];
 
-/** The first name of a document path: not a value, a nested name, a list index or a function. */
+/**
+ * Matches the top-level attribute of a document path, but not value placeholders, nested names, list indexes or
+ * functions.
+ */
 const TOP_LEVEL_NAME = /(?<![\w#:.[])#?\w+\b(?!\s*\()/g;
 const KEYWORD = /^(?:ADD|AND|BETWEEN|DELETE|IN|NOT|OR|REMOVE|SET)$/i;
 

@@ -1,5 +1,5 @@
 /**
- * DynamoDB behind the gateway.
+ * The gateway's adapter for DynamoDB.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazondynamodb.html
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Programming.LowLevelAPI.html
@@ -15,7 +15,7 @@ type Need = ServiceCall['needs'][number];
 
 const CONTENT_TYPE = 'application/x-amz-json-1.0';
 const MODELLED = 'com.amazonaws.dynamodb.v20120810#';
-/** Errors of the layer before the service have another prefix. */
+/** The type prefix of errors raised by AWS's request framework rather than by DynamoDB itself. */
 const CORAL = 'com.amazon.coral.service#';
 const CORAL_ERRORS = new Set([
   'AccessDeniedException',
@@ -27,7 +27,7 @@ const CORAL_ERRORS = new Set([
   'UnrecognizedClientException',
 ]);
 
-/** Actions on one table, that need what they are called. */
+/** Single-table actions that require the IAM action of the same name. */
 const ON_TABLE = new Set([
   'GetItem',
   'PutItem',
@@ -37,13 +37,13 @@ const ON_TABLE = new Set([
   'DescribeTable',
   'DescribeTimeToLive',
 ]);
-/** Of these, those that a running transaction can be in the way of. */
+/** Single-item actions that can conflict with a concurrent transaction. */
 const WRITES_ITEM = new Set(['PutItem', 'UpdateItem', 'DeleteItem']);
 /** Actions on a table or on one of its indexes. */
 const ON_INDEX = new Set(['Query', 'Scan']);
 const BATCHES = new Set(['BatchGetItem', 'BatchWriteItem']);
 
-/** What each part of a transaction needs: there is no action with the transaction's own name. */
+/** The IAM action that each operation in a transaction requires. IAM has no action for the transaction itself. */
 const TRANSACTIONS: Readonly<Record<string, Readonly<Record<string, string>> | undefined>> = {
   TransactWriteItems: {
     Put: 'PutItem',
@@ -119,7 +119,7 @@ export function dynamoDbService({ region, accountId }: Place, target: string): G
 
 const answer = (status: number, fields: Input): Answer => jsonAnswer(status, CONTENT_TYPE, fields);
 
-/** A transaction that did not happen because of the item at one place. */
+/** Builds the response for a transaction that was cancelled because of the item at index `at`. */
 function cancelled(items: number, at: number, code: string, message: string): Answer {
   if (at < 0 || at >= items) throw new RangeError(`a transaction of ${items} items has none at ${at}`);
   const reasons = Array.from({ length: items }, (_, n) =>
@@ -132,7 +132,7 @@ function cancelled(items: number, at: number, code: string, message: string): An
   });
 }
 
-/** The parts of a transaction: what is done, and how. */
+/** Lists a transaction's operations as pairs of kind (such as `Put`) and parameters. */
 const partsOf = (input: Input): readonly (readonly [string, Input])[] =>
   listOf(input['TransactItems']).flatMap((item) =>
     Object.entries(recordOf(item)).map(([kind, part]) => [kind, recordOf(part)] as const),
@@ -143,7 +143,7 @@ function itemsOf(action: string, input: Input): number {
   return action in TRANSACTIONS ? listOf(input['TransactItems']).length : 0;
 }
 
-/** Table and key of the first item; of a new item, whose key cannot be told, its `id`. */
+/** Identifies a call by the table and key of its first item. A put has no `Key`, so the item's `id` is used. */
 function subjectOf(input: Input): string {
   const [, first] = partsOf(input)[0] ?? ['', input];
   const key = first['Key'] ?? recordOf(first['Item'])['id'];

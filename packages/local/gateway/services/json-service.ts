@@ -1,10 +1,12 @@
 import type { Answer, GatewayService, ServiceCall, ServiceError, ServiceRequest } from '../gateway-service.ts';
 
-/** What differs between services that are asked by `x-amz-target` and have nothing to batch or to hold. */
+/**
+ * The service-specific parts of an adapter for a service that uses `x-amz-target` and has no batches or transactions.
+ */
 export interface JsonServiceParts {
   readonly name: string;
   readonly target: string;
-  /** Of a request without its action's prefix: what it asks for, or `undefined` when nobody wrote it down. */
+  /** Parses a request, given its action without the service prefix. Returns `undefined` for an unsupported action. */
   readonly read: (
     action: string,
     request: ServiceRequest,
@@ -12,7 +14,7 @@ export interface JsonServiceParts {
   readonly describeError: (error: ServiceError) => Answer;
 }
 
-/** A service behind the gateway that speaks AWS's JSON protocol. */
+/** Creates a gateway adapter for a service that uses the AWS JSON protocol. */
 export const jsonService = ({ name, target, read, describeError }: JsonServiceParts): GatewayService => ({
   name,
   target,
@@ -26,6 +28,6 @@ export const jsonService = ({ name, target, read, describeError }: JsonServicePa
   describeConflict: () => undefined,
 });
 
-/** The action of a request: what follows the service's name and version in `x-amz-target`. */
+/** Extracts the action from the `x-amz-target` header by removing the service name and version. */
 export const targetActionOf = ({ headers }: Pick<ServiceRequest, 'headers'>): string =>
   String(headers['x-amz-target']).replace(/^[^.]*\./, '');

@@ -1,5 +1,5 @@
 /**
- * Lambda behind the gateway: what functions and mappings are there.
+ * The gateway's adapter for the Lambda API: functions and event source mappings.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awslambda.html
  */
@@ -21,7 +21,7 @@ const STATUS: Readonly<Record<string, number>> = {
   UnrecognizedClientException: 403,
 };
 
-/** A request to Lambda that is known here. */
+/** The Lambda API requests that the emulator supports. */
 export type LambdaRequest =
   | { readonly action: 'GetAccountSettings' }
   | { readonly action: 'ListEventSourceMappings'; readonly parameters: URLSearchParams }
@@ -47,7 +47,7 @@ export function readLambdaRequest({ method, path }: ServiceRequest): LambdaReque
   return undefined;
 }
 
-/** A function's name, also where its ARN is given, whole or from the account on. */
+/** Extracts the function name from a name, a full ARN or a partial ARN. */
 export const plainFunctionName = (nameOrArn: string): string =>
   /(?:^|:)function:([^:]+)/.exec(nameOrArn)?.[1] ?? nameOrArn;
 

@@ -1,5 +1,5 @@
 /**
- * CloudWatch Logs behind the gateway.
+ * The gateway's adapter for CloudWatch Logs.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatchlogs.html
  */
@@ -27,14 +27,14 @@ export const logsService = ({ region, accountId }: Place, target: string): Gatew
       if (action !== 'FilterLogEvents') return undefined;
       const input = recordOf(JSON.parse(body.toString('utf8')));
       const subject = logGroupOf(input);
-      // IAM sees the group's streams, and none of them by name.
+      // IAM authorizes this action against the group's log stream ARN, with an empty stream name.
       const resource = `arn:aws:logs:${region}:${accountId}:log-group:${subject}:log-stream:`;
       return { needs: [{ action: 'logs:FilterLogEvents', resource }], input, subject };
     },
     describeError: describeLogsError,
   });
 
-/** The name of the log group that a request names, or has the ARN of. */
+/** Returns the name of the log group that a request identifies by name or ARN. */
 export const logGroupOf = (input: Readonly<Record<string, unknown>>): string =>
   String(input['logGroupName'] ?? input['logGroupIdentifier'] ?? '')
     .replace(/^arn:[^:]*:logs:[^:]*:[^:]*:log-group:/, '')

@@ -1,5 +1,5 @@
 /**
- * CloudWatch behind the gateway, by its JSON protocol.
+ * The gateway's adapter for CloudWatch, using its JSON protocol.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
  */
@@ -22,7 +22,7 @@ export const monitoringService = (target: string): GatewayService =>
     target,
     read(action, { body }) {
       if (action !== 'GetMetricData') return undefined;
-      // CloudWatch has no resources for it: who may read one metric may read all.
+      // This action has no resource-level permissions, so access to one metric means access to all.
       const needs = [{ action: 'cloudwatch:GetMetricData', resource: '*' }];
       return { needs, input: recordOf(JSON.parse(body.toString('utf8'))), subject: '' };
     },

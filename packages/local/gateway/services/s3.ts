@@ -1,7 +1,7 @@
 /**
- * S3 behind the gateway: objects one by one, and their list.
+ * The gateway's adapter for S3. It supports single-object operations and listing.
  *
- * Requests name their bucket in the path, which is how the SDK calls an endpoint that is an IP address.
+ * Requests are path-style, which is what the SDK uses when the endpoint is an IP address.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazons3.html
  * @see https://docs.aws.amazon.com/AmazonS3/latest/API/ErrorResponses.html
@@ -10,7 +10,7 @@
 import type { Answer, GatewayService, ServiceRequest } from '../gateway-service.ts';
 import { xmlError } from '../xml-error.ts';
 
-/** By method, with what IAM must allow. */
+/** The object action and its required IAM permission, by HTTP method. */
 const ON_OBJECT: Readonly<Record<string, { readonly action: string; readonly needed: string } | undefined>> = {
   PUT: { action: 'PutObject', needed: 's3:PutObject' },
   GET: { action: 'GetObject', needed: 's3:GetObject' },
@@ -19,7 +19,7 @@ const ON_OBJECT: Readonly<Record<string, { readonly action: string; readonly nee
 };
 const ON_BUCKET: Readonly<Record<string, string | undefined>> = { GET: 'ListObjectsV2', HEAD: 'HeadBucket' };
 
-/** Parameters that do not make another action of a request. */
+/** The supported query parameters. Any other parameter could select a different S3 action. */
 const OF_OBJECT = new Set(['x-id']);
 const OF_LIST = new Set([
   'continuation-token',
@@ -33,7 +33,7 @@ const OF_LIST = new Set([
   'x-id',
 ]);
 
-/** What the gateway's errors are called here, with their status. */
+/** Maps the gateway's error codes to S3's error codes and HTTP statuses. */
 const CODES: Readonly<Record<string, readonly [code: string, status: number] | undefined>> = {
   AccessDeniedException: ['AccessDenied', 403],
   InternalFailure: ['InternalError', 500],
@@ -88,7 +88,7 @@ function readBucketAction({ method, path }: ServiceRequest) {
   return action !== undefined && isKnown ? { action, needed: 's3:ListBucket' } : undefined;
 }
 
-/** A copy reads another object as well. */
+/** `CopyObject` is unsupported. It looks like a PUT, but also reads the source object. */
 const readObjectAction = ({ method, headers }: ServiceRequest) =>
   headers['x-amz-copy-source'] === undefined ? ON_OBJECT[method] : undefined;
 

@@ -1,5 +1,5 @@
 /**
- * Secrets Manager behind the gateway.
+ * The gateway's adapter for Secrets Manager.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awssecretsmanager.html
  */
@@ -11,7 +11,7 @@ import { jsonAnswer, statusOf } from '../json-answer.ts';
 
 const CONTENT_TYPE = 'application/x-amz-json-1.1';
 
-/** Each needs the action it is called by, on the secret. */
+/** Each action requires the IAM action of the same name on the secret. */
 const ACTIONS = new Set(['GetSecretValue', 'PutSecretValue', 'DescribeSecret']);
 
 export function secretsManagerService(
@@ -19,7 +19,7 @@ export function secretsManagerService(
   target: string,
   secrets: Pick<SecretStore, 'find'>,
 ): GatewayService {
-  /** IAM knows secrets by ARN, however the caller names one. */
+  /** IAM authorizes by ARN, even when the caller identifies the secret by name. */
   const arnOf = (id: string): string =>
     secrets.find(id)?.arn ??
     (id.startsWith('arn:') ? id : `arn:aws:secretsmanager:${region}:${accountId}:secret:${id}`);

@@ -1,5 +1,5 @@
 /**
- * SQS behind the gateway, by its JSON protocol.
+ * The gateway's adapter for SQS, using its JSON protocol.
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonsqs.html
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-making-api-requests-json.html
@@ -24,7 +24,7 @@ const CORAL_ERRORS = new Set([
   'UnrecognizedClientException',
 ]);
 
-/** What an error is called in the older protocol: SQS says both names. */
+/** Error codes in the older query protocol. SQS includes both the old and the new code in a response. */
 const QUERY_CODES: Readonly<Record<string, string>> = {
   AccessDeniedException: 'AccessDenied',
   QueueDoesNotExist: 'AWS.SimpleQueueService.NonExistentQueue',
@@ -32,7 +32,7 @@ const QUERY_CODES: Readonly<Record<string, string>> = {
   UnknownOperationException: 'InvalidAction',
 };
 
-/** What IAM must allow for an action: a batch has no action of its own. */
+/** The IAM action that each API action requires. Batch actions use the single-message permission. */
 const ACTIONS: Readonly<Record<string, string | undefined>> = {
   SendMessage: 'SendMessage',
   SendMessageBatch: 'SendMessage',
@@ -45,7 +45,7 @@ const ACTIONS: Readonly<Record<string, string | undefined>> = {
   GetQueueUrl: 'GetQueueUrl',
 };
 
-/** @param onSent told which messages were sent under a trace header */
+/** @param onSent called with the IDs of the messages that were sent with a trace header */
 export function sqsService(
   { region, accountId }: Place,
   target: string,
@@ -117,11 +117,11 @@ function refusal(type: string, code: string, message: string): Answer {
   return { ...answer, headers: [...answer.headers, 'x-amzn-query-error', queryError] };
 }
 
-/** The queue's name: the last part of its URL, or what is asked for by name. */
+/** Returns the queue name, from the last segment of `QueueUrl` or from `QueueName`. */
 const queueOf = (input: Input): string =>
   typeof input['QueueUrl'] === 'string' ? (input['QueueUrl'].split('/').at(-1) ?? '') : String(input['QueueName']);
 
-/** What tells the first message from others, as far as the request says. */
+/** Identifies the request's first message by its deduplication ID, body or receipt handle. */
 function messageOf(input: Input): string {
   const first = recordOf(listOf(input['Entries'])[0] ?? input);
   return String(first['MessageDeduplicationId'] ?? first['MessageBody'] ?? first['ReceiptHandle'] ?? '');
