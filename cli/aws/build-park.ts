@@ -6,7 +6,7 @@ import { toIso } from '../../lambda/core/time.ts';
 
 /**
  * Parks a failed row for an operator. The status stops it from overwriting a replay. The token stops it from parking an
- * event that was attempted after its dead letter was sent, because that attempt may have consumed the dead letter.
+ * event that was attempted meanwhile: the park would name an old token, so earlier messages would lift it.
  */
 export const buildPark = (
   table: string,

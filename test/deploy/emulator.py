@@ -69,6 +69,23 @@ wrap("AWS::SecretsManager::Secret", "update", update_secret)
 wrap("AWS::SecretsManager::Secret", "delete", lambda delete: lambda arn, props: delete(name_of(arn), props))
 wrap("AWS::DynamoDB::GlobalTable", "create", create_table)
 
+alarm_record = provisioners._cw_metric_alarm_record
+
+
+def record_with_metric_math(name, props):
+    """An alarm can watch an expression. It is created here on a metric without data, so it is never evaluated.
+
+    https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-cloudwatch-alarm.html
+    """
+    if "Metrics" not in props:
+        return alarm_record(name, props)
+    stats = [query["MetricStat"] for query in props["Metrics"] if "MetricStat" in query]
+    unevaluated = {"Metrics": None, "Namespace": stats[0]["Metric"]["Namespace"], "MetricName": "Expression"}
+    return alarm_record(name, {**props, **unevaluated})
+
+
+provisioners._cw_metric_alarm_record = record_with_metric_math
+
 extract_iam_action = iam_actions.extract_iam_action
 
 

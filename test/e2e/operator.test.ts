@@ -361,7 +361,8 @@ describe('the verbs', () => {
       if (grant.action !== 'cloudformation:GetTemplateSummary')
         expect(said, withheld).toContain(`Access denied: ${grant.action} on `);
       // What could only be looked at is named, and the rest is done; everything else is refused.
-      expect(code, withheld).toBe(IS_NAMED_ONLY.has(grant.action) ? 0 : 1);
+      const isWaitingCount = args[0] === 'stats' && grant.action === 'sqs:GetQueueAttributes';
+      expect(code, withheld).toBe(IS_NAMED_ONLY.has(grant.action) || isWaitingCount ? 0 : 1);
       expect(
         who.denied.some((deed) => isCovered(grant, deed)),
         withheld,

@@ -37,6 +37,8 @@ import { change, type State } from './state.ts';
 
 const KEY = 'shop#e1';
 
+const rowIn = ({ tables }: State) => [...(tables[config.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === KEY);
+
 /** The roles around one event of this type, whose first attempt has failed. */
 export function waitingEvent(type: string) {
   const body = JSON.stringify({ id: 'e1', type });
@@ -67,6 +69,10 @@ export function waitingEvent(type: string) {
       const inbox = inboxOf(hands);
       const services = { inbox, history, clock: hands.clock, deployment: { queue } } as unknown as HistoryServices;
       await create(services, hands)({ record, inbox: await inbox.read(KEY) });
+      const row = rowIn(hands.state);
+      const token = row?.['operatorPark']?.M?.['claimToken']?.S;
+      if (row?.['status']?.S === 'parked' && token !== undefined && token !== row['claimToken']?.S)
+        throw new Error('void park: the row is parked, but an earlier message would lift it');
     });
 
   function serve(hands: Hands, event: object) {
@@ -114,8 +120,8 @@ export function waitingEvent(type: string) {
 export const mend: Role = { name: 'mend', act: async (hands) => change(hands, { isMended: true }) };
 
 /** A clear that found the row failed came before any park, so no park may have been written. */
-export function clearStands({ tables }: State): readonly string[] {
-  const row = [...(tables[config.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === KEY);
+export function clearStands(state: State): readonly string[] {
+  const row = rowIn(state);
   const wasFailed = row?.['history']?.L?.some(({ M: entry }) => entry?.['was']?.S === 'failed');
   return wasFailed === true && row?.['operatorPark'] !== undefined ? ['overwritten: a park replaced a clear'] : [];
 }

@@ -157,7 +157,7 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'outbox: set aside while it is there': guard(condition('attribute_exists(id)', at('outbox', 'Update')), 'a message of another version', 'none', 'I4'),
   'clear: still the claim that was shown': guard(condition('claimToken = :token', clears), 'two clears of one event', 'killed after', 'I1'),
   'clear: still as it was shown': guard(condition('#status = :seen', clears), CLEARED, 'frozen before', 'I1'),
-  "operator's park: no attempt since the letter was sent": guard(condition('claimToken = :token', parks), 'a park against a redrive', 'none', 'I2'),
+  "operator's park: no attempt since the letter was sent": guard(condition('claimToken = :token', parks), 'a park against a redrive', 'none', 'void park'),
   "operator's park: still failed": guard(condition('#status = :failed', parks), 'a park against a clear', 'none', 'overwritten'),
   "an operator's letter is sent, then its row parked": guard({ order: sends('/events-dlq') }, 'a park while the outage lasts', 'killed after', 'I2'),
   'a letter is sent, then its row parked': guard({ order: sends('/events-dlq') }, PARKED, 'killed after', 'I2'),
