@@ -53,6 +53,20 @@ describe('the app of this repository', () => {
     await app.becomes('github', eventId, 'processed');
   });
 
+  it('holds a queued event during a pause, and applies it after resume', async () => {
+    const eventId = randomUUID();
+    await app.succeed('npx oncehook pause --reason migration --by ada --no-wait --stack Oncehook-dev');
+
+    expect(await app.send('github', 'push', `--id ${eventId}`)).toEqual(['queued']);
+    expect(await app.findings()).toContainEqual(expect.stringMatching(/^warn .*paused by ada since .*\(migration\)/));
+    await expect(app.succeed(`npx oncehook inbox show github ${eventId} --stack Oncehook-dev`)).rejects.toThrow(
+      'No event has the ID',
+    );
+
+    await app.succeed('npx oncehook resume --stack Oncehook-dev');
+    await app.becomes('github', eventId, 'processed');
+  });
+
   it('has its message consumed', async () => {
     expect(await app.send('stripe', 'invoice.paid', '--id evt_consumed')).toEqual(['processed']);
     await app.becomes('outbox:', 'stripe#evt_consumed#1', 'processed');
