@@ -3,7 +3,7 @@ import { github, type Handler, hmac, standardWebhooks, stripe } from '../../../l
 import { sdkError } from '../../support/protocol.ts';
 import { createReceiver } from '../../support/receiver.ts';
 
-/** What the handlers were given since the receiver was made. */
+/** The events that the handlers have received since the receiver was created. */
 export const handled: {
   body: unknown;
   id: string;
@@ -27,7 +27,7 @@ const fail: Handler<never> = async () => {
   throw new Error('boom');
 };
 
-/** A sender with an HMAC of the body. */
+/** The options of a provider that signs the body with an HMAC. */
 export const SHOP = {
   header: 'X-Signature',
   prefix: 'sha256=',
@@ -76,13 +76,13 @@ const secrets = {
   twins: ['test-secret-1'],
 };
 
-/** A receiver whose handlers have seen nothing yet. */
+/** Creates a receiver and clears `handled`. */
 export const make = async () => {
   handled.length = 0;
   return createReceiver(sources, secrets);
 };
-/** Secrets Manager’s own failure. */
+/** A server-side error from Secrets Manager. */
 export const outage = sdkError('InternalServiceError', { $fault: 'server' });
-/** The body of an event. */
+/** Builds the JSON body of a `note` event. */
 export const event = (id: string, more: object = {}) => JSON.stringify({ id, type: 'note', ...more });
 export const bodyOf = (answer: { readonly body: string }): unknown => JSON.parse(answer.body);

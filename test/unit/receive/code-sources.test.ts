@@ -96,7 +96,7 @@ describe.each(codeSenders)('a source of %s', (name, sender) => {
   });
 
   it('reads a new secret when nothing matches, and takes what is signed with it', async () => {
-    // The key of Plaid does not depend on the secret; who may ask for it does.
+    // Plaid's verification key does not depend on the secret, which only authorizes the request for the key.
     if (name === 'plaid') return;
     const { receiver } = await make(sender);
     await receiver.send('source', sender.send('e1', sender.secret, T0));
@@ -112,10 +112,10 @@ describe.each(codeSenders)('a source of %s', (name, sender) => {
 describe('a thousand forged deliveries', () => {
   const FORGED = 1000;
   const body = '{"id":"WH-1","event_type":"X"}';
-  // Signed once: what a delivery asks for is not covered by its signature.
+  // One signature is enough, because it does not cover the certificate URL that each delivery changes.
   const paypalHeaders = signPaypal(body, 'a webhook id of others', T0);
   const snsForged = snsMessage({ MessageId: snsMessageId('f') });
-  /** How each of them names a document that nobody has read yet. */
+  /** Per provider, builds a forged delivery that names a key or certificate that is not cached. */
   const floods: Readonly<Record<string, (n: number) => { headers: Readonly<Record<string, string>>; body: string }>> = {
     paypal: (n) => ({
       headers: { ...paypalHeaders, 'paypal-cert-url': PAYPAL_CERTIFICATE.replace('CERT-', `CERT-${n}-`) },

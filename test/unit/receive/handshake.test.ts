@@ -88,7 +88,7 @@ function discordHeaders(body: string, at: number): Readonly<Record<string, strin
   return { 'x-signature-timestamp': timestamp, 'x-signature-ed25519': signature };
 }
 
-/** A signed handshake and its documented answer. */
+/** A signed handshake and its documented response. */
 interface Signed {
   readonly source: string;
   readonly body: (challenge: string) => object;

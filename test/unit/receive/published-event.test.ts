@@ -16,7 +16,7 @@ beforeAll(async () => {
   const sources = defineSources({ stripe: { provider: stripe(), on: { 'invoice.paid': async () => {} } } });
   receiver = await createReceiver(sources, { stripe: [SECRET] });
   receiver.clock.set(epochMs(Date.now()));
-  // The example of API Gateway's documentation, unchanged.
+  // The unchanged example from the API Gateway documentation:
   // https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-develop-integrations-lambda.html
   example = JSON.parse(
     await readFile(new URL('../../golden/api-gateway/http-api-event-2.0.json', import.meta.url), 'utf8'),
@@ -26,7 +26,7 @@ beforeAll(async () => {
 const asText = ({ body }: SignedDelivery) => ({ body, isBase64Encoded: false });
 const asBase64 = ({ body }: SignedDelivery) => ({ body: Buffer.from(body).toString('base64'), isBase64Encoded: true });
 
-/** The answer to the published event for the webhook of Stripe, with the body in one of its forms. */
+/** Sends the example event as a Stripe delivery. `form` holds the body as text or as base64. */
 async function answerTo({ headers }: SignedDelivery, form: object) {
   const event = {
     ...example,

@@ -6,7 +6,7 @@ import { sdkError } from '../../support/protocol.ts';
 import { createReceiver, DEAD_LETTERS, EVENTS, MAX_ATTEMPTS } from '../../support/receiver.ts';
 
 let failuresLeft = 0;
-/** What the handler does first: a test may make it stand still. */
+/** Runs at the start of the handler. Tests replace it to block the handler or to advance the clock. */
 let first = async (): Promise<void> => {};
 const note: Handler<never> = async (event, work) => {
   await first();
@@ -144,7 +144,7 @@ describe('a delivery whose handler fails', () => {
 });
 
 describe('a copy of an event that runs', () => {
-  /** The first copy stands still in its handler. */
+  /** Starts a first delivery and blocks it in its handler until `thaw` is called. */
   async function whileOneRuns(source: string) {
     const receiver = await make();
     const { promise: running, resolve: run } = Promise.withResolvers<void>();
@@ -326,7 +326,7 @@ describe('a batch that is worked on before the answer', () => {
   it('has what there is no time for queued together, and the redelivery is all duplicates', async () => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: 30 }, (_, n) => `e${n}`);
-    // Each takes a second of the ten; with less than two left nothing is begun.
+    // Each event takes 1 s of the 10 s available. No event starts with less than 2 s left.
     first = async () => receiver.clock.advance(1000);
     let requests = 0;
     receiver.queues.before = () => {

@@ -9,13 +9,13 @@ const HOUR_MS = 3_600_000;
 const nothing = async (): Promise<void> => {};
 const sources = defineSources({
   strict: { provider: stripe(), on: { 'invoice.paid': nothing } },
-  // Of a sender that signs once and sends the same headers for a day.
+  // For a provider that signs once and resends the same headers for a day.
   patient: { provider: stripe(), on: { 'invoice.paid': nothing }, toleranceSeconds: 86_400 },
 });
 
 const body = '{"id":"evt_1","type":"invoice.paid","livemode":false}';
 
-/** Headers that were signed so long before now. */
+/** Returns headers that were signed `seconds` ago. */
 const signedBefore = ({ clock }: Receiver, seconds: number) =>
   signDelivery(stripe().scheme, SECRET, {
     id: 'evt_1',

@@ -27,7 +27,7 @@ const make = ({ preset, publicUrl, secret }: Sender) =>
 const mailgunPayload = signedPayload('mailgun-delivered.json');
 const MAILGUN: Sender = { preset: mailgun(), secret: mailgunPayload.secret };
 
-/** White space after JSON changes nothing of it. */
+/** Pads a JSON body to `bytes` with trailing spaces, which do not change its value. */
 const padded = (body: string, bytes: number): string => body + ' '.repeat(bytes - Buffer.byteLength(body));
 
 describe('a body that has to be read before it is proven', () => {

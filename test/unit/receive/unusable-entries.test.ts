@@ -5,7 +5,7 @@ import { type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { sdkError } from '../../support/protocol.ts';
 import { createReceiver, DEAD_LETTERS } from '../../support/receiver.ts';
 
-/** Whether the source can name an entry by now that it could not when it came. */
+/** Whether the source's `id` override has been fixed, so that it returns an ID for the entry `odd`. */
 let isMended = false;
 const note: Handler<never> = async (event, work) => work.emit('noted', { id: event.id });
 const list = {
