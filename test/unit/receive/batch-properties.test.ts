@@ -123,7 +123,7 @@ describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) 
   it.each([
     [1, 8, 15],
     [101, 105, 1],
-  ])('with %i to %i entries has each applied, parked or counted as ignored', async (least, most, numRuns) => {
+  ])('with %i to %i entries accounts for every entry as applied, parked or ignored', async (least, most, numRuns) => {
     // One scheme for all, since some providers' own schemes cannot sign malformed entries.
     const provider = { ...preset, scheme: hmac(SHOP).scheme };
     const property = fc.asyncProperty(batches(least, most), async (batch) => {

@@ -12,7 +12,7 @@ const BATCH = { ...SHOP, batch: '$' } as const;
 describe('a batch', () => {
   const item = (id: string | undefined, type = 'note') => ({ id, type });
 
-  it('applies each event once, also one that is in it twice, and answers for each', async () => {
+  it('applies each event once, even one that it contains twice, and reports each outcome', async () => {
     const receiver = await make();
     await receiver.sendSigned('batch', { body: JSON.stringify([item('e2')]) });
 
@@ -38,7 +38,7 @@ describe('a batch', () => {
   it.each([
     [MAX_EVENTS, 200, 'queued'],
     [MAX_EVENTS + 1, 413, 'too-large'],
-  ])('of %d events is answered %d', async (count, status, outcome) => {
+  ])('of %d events gets status %d', async (count, status, outcome) => {
     const sources = defineSources({ batch: { provider: hmac(BATCH), on: { note: async () => {} } } });
     const receiver = await createReceiver(sources, { batch: ['test-secret-1'] }, 1_000_000);
     const body = `[${Array.from({ length: count }, (_, n) => `{"id":"${n}","type":"note"}`).join(',')}]`;
@@ -49,7 +49,7 @@ describe('a batch', () => {
     expect(receiver.queued()).toHaveLength(status === 200 ? 1 : 0);
   });
 
-  it('answers the worst of its events, and the redelivery finds the others done', async () => {
+  it('gets a 500 if one event fails, and its redelivery finds the other events to be duplicates', async () => {
     const receiver = await make();
     const body = JSON.stringify([item('e1'), item('e2', 'fail'), item('e3')]);
 
@@ -77,7 +77,7 @@ describe('a batch', () => {
     });
   });
 
-  it('with entries that nobody can use applies the others, keeps those, and asks for no redelivery', async () => {
+  it('with unusable entries applies the valid ones, parks the unusable ones and gets a 200', async () => {
     const receiver = await make();
     const body = JSON.stringify([item('e1'), { id: 'e2' }, null, item('e3'), 7]);
 
@@ -114,7 +114,7 @@ describe('a batch', () => {
     ['gives no text', { object: { name: 7 } }, 'the id override of the source did not return a non-empty string'],
     ['gives a blank', { object: { name: ' ' } }, 'the id override of the source did not return a non-empty string'],
     ['throws', {}, 'the id override of the source failed: TypeError'],
-  ])('loses none of its events to one for which the id override %s', async (_case, more, reason) => {
+  ])('applies the other events and parks the one for which the id override %s', async (_case, more, reason) => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('batch-twins', {
@@ -131,7 +131,7 @@ describe('a batch', () => {
     expect(receiver.parked()).toMatchObject([{ parked: { lastError: { message: expect.stringContaining(reason) } } }]);
   });
 
-  it('with a failed event beside an entry that nobody can use answers the failure', async () => {
+  it('with a failed event and an unusable entry gets a 500', async () => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('batch', { body: JSON.stringify([{ id: 'e1' }, item('e2', 'fail')]) });
@@ -140,7 +140,7 @@ describe('a batch', () => {
   });
 
   it.each(['[7]', '[{"id":"e1"},7]', '{}', '{"id":"e1","type":"note"}', 'no JSON'])(
-    'in which nothing is an event is kept, and asks for no redelivery: %s',
+    'without any valid event is parked and gets a 200: %s',
     async (body) => {
       const receiver = await make();
 
@@ -151,17 +151,20 @@ describe('a batch', () => {
     },
   );
 
-  it.each(['batch', 'queued-batch'])('that is empty is a success of %s, and writes nothing', async (source) => {
-    const receiver = await make();
+  it.each(['batch', 'queued-batch'])(
+    'that is empty gets a 200 from source %s, and nothing is written',
+    async (source) => {
+      const receiver = await make();
 
-    const answer = await receiver.sendSigned(source, { body: '[]' });
+      const answer = await receiver.sendSigned(source, { body: '[]' });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([200, { outcome: 'ignored', events: [] }]);
-    expect(receiver.stage.calls).toEqual([]);
-    expect([...receiver.queued(), ...receiver.parked()]).toEqual([]);
-  });
+      expect([answer.statusCode, bodyOf(answer)]).toEqual([200, { outcome: 'ignored', events: [] }]);
+      expect(receiver.stage.calls).toEqual([]);
+      expect([...receiver.queued(), ...receiver.parked()]).toEqual([]);
+    },
+  );
 
-  it('of three events, two of them of one account, applies all three', async () => {
+  it('applies all three events when two of them update the same account', async () => {
     const credit: Handler<{ readonly account: string; readonly amount: number }> = async ({ id, body }, work) => {
       work.write({
         Update: {

@@ -38,7 +38,7 @@ describe('a body', () => {
     ['a form payload', () => github(), 'payload=%7B%22a%22%3A%22Caf%E9%22%7D'],
     ['a form', () => hmac({ ...BARE, body: 'json-or-form' }), 'a=Caf%E9'],
     ['text', () => hmac({ ...BARE, body: 'text' }), Buffer.from('Café', 'latin1')],
-  ])('that is %s in Latin-1 is rejected with the cause', async (_name, provider, sent) => {
+  ])('that is %s in Latin-1 is rejected as not being UTF-8', async (_name, provider, sent) => {
     const { deliver, receiver } = await receiverOf(provider());
 
     await deliver(sent, { 'x-github-event': 'push' });
@@ -46,7 +46,7 @@ describe('a body', () => {
     expect(receiver.rejections).toEqual([{ kind: 'malformed', reason: 'the body is not UTF-8' }]);
   });
 
-  it.each(['UTF-8', 'utf8', 'ISO-8859-1'])('with Content-Encoding: %s is uncompressed', async (encoding) => {
+  it.each(['UTF-8', 'utf8', 'ISO-8859-1'])('with Content-Encoding: %s is treated as uncompressed', async (encoding) => {
     const { deliver, types } = await receiverOf(hmac({ ...SHOP, redelivers: false }));
 
     await deliver({ id: 1, type: 'a' }, { 'content-encoding': encoding });
@@ -63,7 +63,7 @@ describe('a body', () => {
   });
 
   it.each([{ id: '$.id' }, { type: '$.type' }, { batch: '$' }] as const)(
-    'that is not parsed cannot have %j',
+    'in an unparsed format cannot be combined with the option %j',
     (option) => {
       expect(() => hmac({ ...BARE, body: 'text', ...option })).toThrow("cannot read fields of a 'text' body");
     },
@@ -95,7 +95,7 @@ describe('an event without a type field', () => {
     expect(receiver.parked()).toMatchObject([{ parked: { reason: 'no-handler' } }]);
   });
 
-  it('cannot take its type from a header that authenticates', () => {
+  it('cannot take its type from a signature header', () => {
     expect(() => svix({ type: 'header:svix-signature' })).toThrow('it authenticates');
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { bodyOf, event, handled, make } from './a-receiver.ts';
 
-describe('bytes', () => {
+describe('a raw body', () => {
   const sign = (bytes: string | Uint8Array): string =>
     createHmac('sha256', 'test-secret-1').update(bytes).digest('hex');
 
@@ -13,7 +13,7 @@ describe('bytes', () => {
     ['an emoji', '{"id":"evt_4","type":"note","msg":"deploy 🚢 ŁÓDŹ"}'],
     ['CRLF and a final line feed', '{\r\n  "id": "evt_7", "type": "note"\r\n}\n'],
     ['a byte order mark', '\uFEFF{"id":"evt_8","type":"note"}'],
-  ])('with %s are verified and hashed as they came, as text and as base64', async (_case, text) => {
+  ])('with %s is verified and hashed unchanged, whether it arrives as text or as base64', async (_case, text) => {
     const receiver = await make();
     const headers = { 'x-signature': `sha256=${sign(text)}` };
 
@@ -28,7 +28,7 @@ describe('bytes', () => {
     expect((await receiver.stage.items('inbox'))[0]).toMatchObject({ bodyHash: sha256Hex(Buffer.from(text)) });
   });
 
-  it('that lost their carriage returns on the way are refused', async () => {
+  it('that lost its carriage returns in transit gets a 401', async () => {
     const receiver = await make();
     const headers = { 'x-signature': `sha256=${sign('{\r\n"id":"evt_7","type":"note"}')}` };
 
@@ -38,7 +38,7 @@ describe('bytes', () => {
     expect(receiver.stage.calls).toEqual([]);
   });
 
-  it.each(['true', 1, undefined])('are not decoded when isBase64Encoded is %j', async (flag) => {
+  it.each(['true', 1, undefined])('is not base64-decoded when isBase64Encoded is %j', async (flag) => {
     const receiver = await make();
     const body = event('e1');
 
@@ -47,7 +47,7 @@ describe('bytes', () => {
     expect(bodyOf(answer)).toMatchObject({ outcome: 'processed' });
   });
 
-  it('keep every digit of an integer beyond 2^53', async () => {
+  it('keeps every digit of an integer beyond 2^53', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('plain', { body: '{"id":9123456789654321,"type":"note","price":0.1}' });
@@ -55,7 +55,7 @@ describe('bytes', () => {
     expect(handled[0]).toMatchObject({ id: '9123456789654321', body: { id: 9_123_456_789_654_321n, price: 0.1 } });
   });
 
-  it('with a repeated key mean the last one, for identity and handler alike', async () => {
+  it('with a repeated key uses the last value, both for the event ID and in the handler', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('plain', { body: '{"id":"x","id":"evt_5b","type":"note"}' });
@@ -63,7 +63,7 @@ describe('bytes', () => {
     expect(handled[0]).toMatchObject({ id: 'evt_5b', body: { id: 'evt_5b' } });
   });
 
-  it('with __proto__ in them change no other object', async () => {
+  it('with a __proto__ key does not pollute other objects', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('plain', {
@@ -83,7 +83,7 @@ describe('bytes', () => {
     ['white space', '   '],
     ['half an object', '{"id":'],
     ['bytes that are not UTF-8', Buffer.from([0x7b, 0xff, 0x7d])],
-  ])('that are %s are malformed and write nothing', async (_case, body) => {
+  ])('that is %s is rejected as malformed, and nothing is written', async (_case, body) => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('plain', { body });
@@ -95,7 +95,7 @@ describe('bytes', () => {
   it.each([
     [1000, 200],
     [1001, 413],
-  ])('of %d decoded bytes are answered %d', async (size, status) => {
+  ])('of %d decoded bytes gets status %d', async (size, status) => {
     const receiver = await make();
     const body = Buffer.from(event('e1', { pad: '' }));
     const padded = Buffer.from(event('e1', { pad: 'x'.repeat(size - body.length) }));
@@ -106,9 +106,9 @@ describe('bytes', () => {
   });
 });
 
-describe('JSON', () => {
+describe('a JSON body', () => {
   it.each([{ 'content-type': 'text/plain; charset=UTF-8' }, {}])(
-    'is read whatever the content type says: %j',
+    'is parsed regardless of the content type: %j',
     async (headers) => {
       const receiver = await make();
 

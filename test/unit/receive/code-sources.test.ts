@@ -43,8 +43,8 @@ async function make({ preset, publicUrl, secret, type, publish }: CodeSender, ex
 
 const bodyOf = (answer: { readonly body: string }): unknown => JSON.parse(answer.body);
 
-describe.each(codeSenders)('a source of %s', (name, sender) => {
-  it('applies an event once over two deliveries, and two events twice', async () => {
+describe.each(codeSenders)('a source for %s', (name, sender) => {
+  it('applies a redelivered event once, and applies a different event too', async () => {
     const { receiver, asked } = await make(sender);
     const send = (id: string) => receiver.send('source', sender.send(id, sender.secret, receiver.clock.now()));
 
@@ -61,7 +61,7 @@ describe.each(codeSenders)('a source of %s', (name, sender) => {
     expect(asked).toHaveLength(sender.publish === undefined ? 0 : 1);
   });
 
-  it('shows a handler nothing that authenticates', async () => {
+  it('does not pass authentication headers to the handler', async () => {
     const { receiver } = await make(sender);
 
     await receiver.send('source', sender.send('e1', sender.secret, T0));
@@ -73,7 +73,7 @@ describe.each(codeSenders)('a source of %s', (name, sender) => {
     expect(Object.keys(seen[0]?.headers ?? {}).filter((header) => secretHeaders.includes(header))).toEqual([]);
   });
 
-  it('answers 401 to what is not genuine, and writes nothing', async () => {
+  it('responds 401 to a forged delivery, and writes nothing', async () => {
     const { receiver } = await make(sender);
     const { body, headers } = sender.send('e1', sender.otherSecret, T0);
     const forged = name === 'plaid' ? { body: body.replace('e1', 'e2'), headers } : { body, headers };
@@ -84,7 +84,7 @@ describe.each(codeSenders)('a source of %s', (name, sender) => {
     expect(receiver.stage.calls).toEqual([]);
   });
 
-  it('refuses what lacks a header that authenticates without reading a secret', async () => {
+  it('rejects a delivery without its authentication header before reading a secret', async () => {
     const [header] = sender.preset.scheme.requires;
     if (header === undefined) return;
     const { receiver } = await make(sender);
@@ -95,7 +95,7 @@ describe.each(codeSenders)('a source of %s', (name, sender) => {
     expect(receiver.secretReads()).toBe(0);
   });
 
-  it('reads a new secret when nothing matches, and takes what is signed with it', async () => {
+  it('reloads the secrets after a mismatch, and accepts a delivery signed with the new one', async () => {
     // Plaid's verification key does not depend on the secret, which only authorizes the request for the key.
     if (name === 'plaid') return;
     const { receiver } = await make(sender);
@@ -125,36 +125,36 @@ describe('a thousand forged deliveries', () => {
     'aws-sns': (n) => ({ headers: {}, body: snsForged.replace(/Service-[^.]+/, `Service-${n}`) }),
   };
 
-  it.each(Object.entries(floods))('of %s ask its host no more often than the budget allows', async (name, forge) => {
-    const sender = codeSenders.find(([one]) => one === name)?.[1];
-    if (sender === undefined) throw new Error(`no sender ${name}`);
-    const { receiver, asked } = await make(sender);
-
-    const statuses = new Set<number>();
-    for (let n = 0; n < FORGED; n += 1) statuses.add((await receiver.send('source', forge(n))).statusCode);
-
-    expect(asked).toHaveLength(UNKNOWN_OF_SENDER.most);
-    expect([...statuses]).toEqual([401, 503]);
-    expect(receiver.stage.calls).toEqual([]);
-    expect(receiver.secretReads()).toBeLessThanOrEqual(5);
-  });
-
   it.each(Object.entries(floods))(
-    'of %s keep out nothing that is genuine once its key is known',
+    'for %s cause no more key requests than the rate limit allows',
     async (name, forge) => {
       const sender = codeSenders.find(([one]) => one === name)?.[1];
       if (sender === undefined) throw new Error(`no sender ${name}`);
-      const { receiver } = await make(sender);
-      await receiver.send('source', sender.send('before', sender.secret, T0));
+      const { receiver, asked } = await make(sender);
 
-      for (let n = 0; n < FORGED; n += 1) await receiver.send('source', forge(n));
-      const answered = await receiver.send('source', sender.send('after', sender.secret, T0));
+      const statuses = new Set<number>();
+      for (let n = 0; n < FORGED; n += 1) statuses.add((await receiver.send('source', forge(n))).statusCode);
 
-      expect(answered.statusCode).toBe(200);
+      expect(asked).toHaveLength(UNKNOWN_OF_SENDER.most);
+      expect([...statuses]).toEqual([401, 503]);
+      expect(receiver.stage.calls).toEqual([]);
+      expect(receiver.secretReads()).toBeLessThanOrEqual(5);
     },
   );
 
-  it('of SNS for other topics ask nothing at all', async () => {
+  it.each(Object.entries(floods))('for %s do not block a genuine delivery whose key is cached', async (name, forge) => {
+    const sender = codeSenders.find(([one]) => one === name)?.[1];
+    if (sender === undefined) throw new Error(`no sender ${name}`);
+    const { receiver } = await make(sender);
+    await receiver.send('source', sender.send('before', sender.secret, T0));
+
+    for (let n = 0; n < FORGED; n += 1) await receiver.send('source', forge(n));
+    const answered = await receiver.send('source', sender.send('after', sender.secret, T0));
+
+    expect(answered.statusCode).toBe(200);
+  });
+
+  it('for other SNS topics cause no certificate request', async () => {
     const { receiver, asked } = await make(CODE_SENDERS['aws-sns']);
 
     for (let n = 0; n < FORGED; n += 1) {
@@ -166,7 +166,7 @@ describe('a thousand forged deliveries', () => {
   });
 });
 
-describe('a sender that says the same again when something changed again', () => {
+describe('a provider that sends identical bodies for different events', () => {
   const { plaid: plaidSender, 'microsoft-graph': graphSender } = CODE_SENDERS;
   const graphBody = JSON.stringify({
     value: [{ changeType: 'updated', clientState: graphSender.secret, resource: 'users/1' }],
@@ -175,7 +175,7 @@ describe('a sender that says the same again when something changed again', () =>
   it.each([
     ['plaid', plaidSender, () => plaidSender.send('e1', '', T0)],
     ['microsoft-graph', graphSender, () => ({ headers: {}, body: graphBody })],
-  ] as const)('%s is heard every time, over equal bytes', async (_name, sender, send) => {
+  ] as const)('%s has both of two identical deliveries applied', async (_name, sender, send) => {
     const { receiver } = await make(sender);
 
     await receiver.send('source', send());
@@ -187,8 +187,8 @@ describe('a sender that says the same again when something changed again', () =>
   });
 });
 
-describe('a key that cannot be had', () => {
-  it('is answered 503 with a pause, and the delivery applied when it comes again', async () => {
+describe('an unavailable verification key', () => {
+  it('causes a 503 with Retry-After, and the redelivery is applied', async () => {
     const sender = CODE_SENDERS.paypal;
     let isDown = true;
     const { receiver } = await make(sender, async (request) =>
@@ -210,8 +210,8 @@ describe('a key that cannot be had', () => {
   });
 });
 
-describe('a payload on file', () => {
-  it('of Adyen is two events, each applied once over two deliveries', async () => {
+describe('a golden payload', () => {
+  it('from Adyen contains two events, each applied once over two deliveries', async () => {
     const payload = signedPayload('adyen-batch.json');
     const sources = defineSources({ adyen: { provider: adyen(), on: { AUTHORISATION: note, CAPTURE: note } } });
     const receiver = await createReceiver(sources, { adyen: [payload.secret] }, 10_000);
@@ -227,7 +227,7 @@ describe('a payload on file', () => {
     );
   });
 
-  it('of Twilio is one event, whatever token its resend has', async () => {
+  it('from Twilio is applied once, even if its redelivery has another idempotency token', async () => {
     const payload = signedPayload('twilio-sms-inbound.form.txt');
     const publicUrl = 'https://hooks.example/twilio/sms';
     const sources = defineSources({ sms: { provider: twilio(), publicUrl, on: { received: note } } });
@@ -252,7 +252,7 @@ describe('a payload on file', () => {
   });
 });
 
-it('an Adyen delivery with one forged item is refused as a whole', async () => {
+it('rejects an entire Adyen delivery that contains one forged item', async () => {
   const { preset, secret, otherSecret } = CODE_SENDERS.adyen;
   const { receiver } = await make(CODE_SENDERS.adyen);
   const notificationItems = [adyenItem(secret), adyenItem(otherSecret, { pspReference: 'psp-2' })];

@@ -18,13 +18,16 @@ describe('a compressed body', () => {
     ['plain', json, 401],
     ['inflated', json, 200],
     ['inflated', zipped, 401],
-  ])('is verified over what the source %s says is signed', async (source, over, status) => {
-    const receiver = await make();
+  ])(
+    'is verified over the compressed or the inflated bytes, as source %s is configured',
+    async (source, over, status) => {
+      const receiver = await make();
 
-    expect((await receiver.send(source, { body: zipped, headers: signed(over) })).statusCode).toBe(status);
-  });
+      expect((await receiver.send(source, { body: zipped, headers: signed(over) })).statusCode).toBe(status);
+    },
+  );
 
-  it('without an id is named by what is signed, however it is compressed', async () => {
+  it('without an event ID is identified by its signed bytes, regardless of the compression level', async () => {
     const receiver = await make();
     const unnamed = Buffer.from('{"type":"note"}');
     const send = (level: number) =>
@@ -39,7 +42,7 @@ describe('a compressed body', () => {
     ]);
   });
 
-  it.each(['plain', 'inflated'])('that inflates past the limit is cut off with 413 at %s', async (source) => {
+  it.each(['plain', 'inflated'])('that inflates past the size limit gets a 413 from source %s', async (source) => {
     const receiver = await make();
     const bomb = gzipSync(Buffer.alloc(500_000));
 
@@ -52,7 +55,7 @@ describe('a compressed body', () => {
   it.each([
     [1000, 200],
     [1001, 413],
-  ])('of %d inflated bytes is answered %d', async (size, status) => {
+  ])('of %d inflated bytes gets status %d', async (size, status) => {
     const receiver = await make();
     const body = gzipSync(event('e1', { pad: 'x'.repeat(size - Buffer.byteLength(event('e1', { pad: '' }))) }));
 
@@ -60,7 +63,7 @@ describe('a compressed body', () => {
   });
 
   it.each(['br', 'gzip, gzip', 'constructor', '__proto__', 'hasOwnProperty', 'tostring'])(
-    'in the encoding %s, which nobody knows, is answered 415 before anything is read',
+    'with the unknown encoding %s gets a 415 before any secret is read',
     async (encoding) => {
       const receiver = await make();
 
@@ -77,7 +80,7 @@ describe('a compressed body', () => {
     },
   );
 
-  it('that is not what it says is malformed', async () => {
+  it('that is not valid gzip gets a 400', async () => {
     const receiver = await make();
 
     expect((await receiver.sendSigned('plain', { body: event('e1'), headers })).statusCode).toBe(400);

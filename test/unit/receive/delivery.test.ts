@@ -4,7 +4,7 @@ import { sdkError } from '../../support/protocol.ts';
 import { bodyOf, event, make } from './a-receiver.ts';
 
 describe('a delivery', () => {
-  it('is applied once and its copy is a duplicate, both with 200', async () => {
+  it('is applied once, and both it and its duplicate get a 200', async () => {
     const receiver = await make();
 
     const first = await receiver.sendSigned('plain', { body: event('e1') });
@@ -16,7 +16,7 @@ describe('a delivery', () => {
     expect(await receiver.stage.items('outbox')).toHaveLength(1);
   });
 
-  it('is one event however often it is signed anew and whatever its other headers say', async () => {
+  it('is a duplicate even with a new signature and different headers', async () => {
     const receiver = await make();
     const body = event('in_1', { type: 'invoice.paid' });
 
@@ -30,7 +30,7 @@ describe('a delivery', () => {
     expect(bodyOf(copy)).toEqual({ outcome: 'duplicate', eventId: 'in_1' });
   });
 
-  it('is forty-six times one event over twenty-nine hours', async () => {
+  it('that is sent 46 times over 29 hours is applied once', async () => {
     const receiver = await make();
     const outcomes = new Map<unknown, number>();
 
@@ -48,7 +48,7 @@ describe('a delivery', () => {
     });
   });
 
-  it('of a type without a handler is acknowledged and leaves nothing behind', async () => {
+  it('of a type without a handler is acknowledged, and nothing is stored', async () => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('plain', { body: event('e1', { type: 'user.foo.v9' }) });
@@ -57,7 +57,7 @@ describe('a delivery', () => {
     expect(receiver.stage.calls).toEqual([]);
   });
 
-  it('whose handler fails is answered 500 with nothing of the reason where the provider is asked to retry', async () => {
+  it("whose handler fails gets a 500 without error details under onFailure: 'ask-provider'", async () => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('asking', { body: event('e1', { type: 'fail' }) });
@@ -66,14 +66,14 @@ describe('a delivery', () => {
     expect(receiver.outcomes).toMatchObject([{ kind: 'failed', error: { message: 'boom' } }]);
   });
 
-  it('is never taken for unauthenticated because an AWS request signature was stale', async () => {
+  it('is queued, not rejected as unauthenticated, if DynamoDB reports an InvalidSignatureException', async () => {
     const receiver = await make();
     receiver.stage.intercept(() => ({ before: sdkError('InvalidSignatureException') }));
 
     expect(bodyOf(await receiver.sendSigned('plain', { body: event('e1') }))).toMatchObject({ outcome: 'queued' });
   });
 
-  it('gets an empty answer where the provider wants 204', async () => {
+  it('gets an empty response if the provider expects a 204', async () => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('quiet', { body: event('e1') });

@@ -24,11 +24,11 @@ describe('the time of an event', () => {
     ['iso8601', 1_700_000_000.5, 1_700_000_000_500],
     ['iso8601', 1_700_000_000_123, 1_700_000_000_123],
     ['iso8601', '1700000000123', 1_700_000_000_123],
-  ])('in %s is read from %j', (unit, at, ms) => {
+  ])('in unit %s is read from %j', (unit, at, ms) => {
     expect(read(unit, at)).toBe(ms);
   });
 
-  it('is read from the first of several places that has one', () => {
+  it('is read from the first configured field that is present', () => {
     const from = [{ json: ['a'] }, { json: ['b'] }];
 
     expect(eventTimeAt({ from, unit: 's' }, {}, { b: 5 })).toBe(5000);
@@ -36,7 +36,7 @@ describe('the time of an event', () => {
     expect(eventTimeAt({ from, unit: 's' }, {}, {})).toBeUndefined();
   });
 
-  it('may be in a header', () => {
+  it('can be read from a header', () => {
     expect(eventTimeAt({ from: { header: 'x-time' }, unit: 'ms' }, { 'x-time': '5' }, {})).toBe(5);
   });
 
@@ -59,7 +59,7 @@ describe('the time of an event', () => {
     ['iso8601', '2023-13-14T00:00:00Z'],
     ['iso8601', '1969-12-31T00:00:00Z'],
     ['iso8601', 'Tue, 14 Nov 2023 22:13:20 GMT'],
-  ])('in %s counts as absent when it is %j', (unit, at) => {
+  ])('in unit %s counts as absent when it is %j', (unit, at) => {
     expect(read(unit, at)).toBeUndefined();
   });
 });

@@ -29,7 +29,7 @@ describe('a successful response', () => {
     }
   });
 
-  it('is not imitated by a failure', async () => {
+  it('is not sent when the delivery fails, which gets a JSON 503', async () => {
     const { deliver, receiver } = await receiverOf(twilio());
     receiver.queues.refuses = () => true;
 
@@ -50,7 +50,7 @@ describe('a URL check', () => {
     ['POST', 'webhook_id=7', woo],
     ['GET', '', svix({ urlCheck: 'GET' })],
     ['OPTIONS', '', standardWebhooks({ urlCheck: ['GET', 'OPTIONS'] })],
-  ])('by %s %s gets an empty 200 and leaves nothing behind', async (method, body, provider) => {
+  ])('by %s %s gets an empty 200, and nothing is stored', async (method, body, provider) => {
     const { receiver } = await receiverOf(provider);
 
     const response = await receiver.send('s', { method, body });

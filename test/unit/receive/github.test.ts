@@ -4,7 +4,7 @@ import { github, type Handler } from '../../../lambda/oncehook.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { bodyOf, handled, make } from './a-receiver.ts';
 
-describe('GitHub', () => {
+describe('a GitHub delivery', () => {
   const send = async (body: string, headers: Record<string, string>) => {
     const receiver = await make();
     const answer = await receiver.sendSigned('github', { body, headers: { 'x-github-delivery': 'd-1', ...headers } });
@@ -13,7 +13,7 @@ describe('GitHub', () => {
   };
 
   it.each(['application/x-www-form-urlencoded', 'application/json'])(
-    'may post a form with one field payload, even as %s',
+    'can be a form with a single payload field, even with content type %s',
     async (contentType) => {
       const answer = await send('payload=%7B%22ref%22%3A%22x%22%7D', {
         'x-github-event': 'push',
@@ -25,7 +25,7 @@ describe('GitHub', () => {
     },
   );
 
-  it('cannot be read as another event by a content type that nobody signed', async () => {
+  it('is not parsed as a different event when its unsigned content type is changed', async () => {
     const json = `{"ref":"x","title":"a&payload=${encodeURIComponent('{"ref":"forged"}')}&b"}`;
 
     await send(json, { 'x-github-event': 'push', 'content-type': 'application/x-www-form-urlencoded' });
@@ -33,17 +33,20 @@ describe('GitHub', () => {
     expect(handled[0]?.body).toEqual(JSON.parse(json));
   });
 
-  it.each(['payload=', 'payload=%7B', 'x=1&payload=%7B%7D'])('with the form %s is malformed', async (form) => {
-    expect((await send(form, { 'x-github-event': 'push' })).statusCode).toBe(400);
-  });
+  it.each(['payload=', 'payload=%7B', 'x=1&payload=%7B%7D'])(
+    'with the form body %s is rejected as malformed',
+    async (form) => {
+      expect((await send(form, { 'x-github-event': 'push' })).statusCode).toBe(400);
+    },
+  );
 
-  it('posts an action, and the handler of the event as a whole sees it', async () => {
+  it('with an action reaches the handler that is registered for the event name', async () => {
     await send('{"action":"opened"}', { 'x-github-event': 'issues' });
 
     expect(handled[0]).toMatchObject({ type: 'issues.opened' });
   });
 
-  it('signs with the second of two secrets during a rotation', async () => {
+  it('is accepted when signed with the second of two secrets during a rotation', async () => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('github', {
@@ -56,7 +59,7 @@ describe('GitHub', () => {
     expect(receiver.ended).toMatchObject([{ eventId: 'd-2', secretIndex: 1 }]);
   });
 
-  it('sends an event again after a failed attempt, and it is applied once', async () => {
+  it('that is redelivered after a failed attempt is applied once', async () => {
     let attempts = 0;
     const push: Handler<never> = async ({ id }, work) => {
       attempts += 1;

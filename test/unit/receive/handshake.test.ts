@@ -123,7 +123,7 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
   const signWith = (receiver: Receiver, challenge: string, secret = SECRET) =>
     receiver.sendSigned(source, { ...delivery(challenge), id: 'message-1', secret });
 
-  it('is answered as documented and stored nowhere', async () => {
+  it('gets the documented response, and nothing is stored', async () => {
     const receiver = await make();
 
     const answered = await signWith(receiver, 'challenge-1');
@@ -133,7 +133,7 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
     expectNothingStored(receiver);
   });
 
-  it('is refused when it is not signed, or not with our secret', async () => {
+  it('gets a 401 if it is unsigned or signed with another secret', async () => {
     const receiver = await make();
 
     expect((await receiver.send(source, delivery('c'))).statusCode).toBe(401);
@@ -141,7 +141,7 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
     expectNothingStored(receiver);
   });
 
-  it('is answered up to the longest challenge and not beyond', async () => {
+  it('is accepted at the maximum challenge length, and gets a 413 above it', async () => {
     const receiver = await make();
 
     expect((await signWith(receiver, challengeOf(MAX_CHALLENGE_CHARACTERS))).statusCode).toBe(200);
@@ -157,7 +157,7 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
     expect((await signWith(receiver, '')).statusCode).toBe(400);
   });
 
-  it('goes by no other method', async () => {
+  it('gets a 405 with any method but POST', async () => {
     const receiver = await make();
 
     for (const method of ['GET', 'PUT', 'OPTIONS', 'DELETE']) {
@@ -166,8 +166,8 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
   });
 });
 
-describe('a handshake as it is on file', () => {
-  it('of Slack brings its challenge', async () => {
+describe('a golden handshake payload', () => {
+  it('from Slack gets its challenge back', async () => {
     const payload = signedPayload('slack-url-verification.json');
     const receiver = await createReceiver(sources, { slack: [payload.secret] });
     receiver.clock.set(epochMs(payload.nowSeconds * 1000));
@@ -176,7 +176,7 @@ describe('a handshake as it is on file', () => {
     expectNothingStored(receiver);
   });
 
-  it('of Zoom proves the secret', async () => {
+  it('from Zoom gets the HMAC of its token back', async () => {
     const payload = signedPayload('zoom-url-validation.json');
     const receiver = await createReceiver(sources, { zoom: [payload.secret] });
     receiver.clock.set(epochMs(payload.nowSeconds * 1000));
@@ -187,17 +187,20 @@ describe('a handshake as it is on file', () => {
     expectNothingStored(receiver);
   });
 
-  it.each(['v0:1:{}', 'a b', 'a.b', 'tokén', 'a\n'])('of Zoom proves nothing of the token %j', async (plainToken) => {
-    const receiver = await make();
-    const body = JSON.stringify({ event: 'endpoint.url_validation', payload: { plainToken } });
+  it.each(['v0:1:{}', 'a b', 'a.b', 'tokén', 'a\n'])(
+    'from Zoom gets a 400 instead of an HMAC for the invalid token %j',
+    async (plainToken) => {
+      const receiver = await make();
+      const body = JSON.stringify({ event: 'endpoint.url_validation', payload: { plainToken } });
 
-    const answered = await receiver.sendSigned('zoom', { body, secret: SECRET });
+      const answered = await receiver.sendSigned('zoom', { body, secret: SECRET });
 
-    expect([answered.statusCode, answered.body]).toEqual([400, '{"outcome":"malformed"}']);
-    expectNothingStored(receiver);
-  });
+      expect([answered.statusCode, answered.body]).toEqual([400, '{"outcome":"malformed"}']);
+      expectNothingStored(receiver);
+    },
+  );
 
-  it('of Discord is a ping', async () => {
+  it('from Discord gets the response to a ping', async () => {
     const payload = signedPayload('discord-interaction-ping.json');
     const receiver = await createReceiver(sources, { discord: [payload.secret] });
     receiver.clock.set(epochMs(payload.nowSeconds * 1000));
@@ -207,7 +210,7 @@ describe('a handshake as it is on file', () => {
   });
 });
 
-describe('the pings of Discord', () => {
+describe('a Discord ping', () => {
   const ping = async (body: string, headers?: Readonly<Record<string, string>>) => {
     const receiver = await make();
     const answer = await receiver.send('discord', {
@@ -217,14 +220,14 @@ describe('the pings of Discord', () => {
     return { receiver, answer };
   };
 
-  it('of webhook events is answered 204 without a body', async () => {
+  it('for webhook events gets an empty 204', async () => {
     const { receiver, answer } = await ping('{"version":1,"application_id":"1","type":0}');
 
     expectAnswer(answer, 204, '', undefined);
     expectNothingStored(receiver);
   });
 
-  it('is refused when its signature is wrong, as Discord tries on purpose', async () => {
+  it('gets a 401 if its signature is wrong, which Discord tests deliberately', async () => {
     const body = '{"version":1,"type":0}';
     const { receiver, answer } = await ping(body, discordHeaders(`${body} `, 0));
 
@@ -232,7 +235,7 @@ describe('the pings of Discord', () => {
     expectNothingStored(receiver);
   });
 
-  it('is not what an event of type 1 is taken for', async () => {
+  it('is not confused with a webhook event of type 1', async () => {
     const { receiver, answer } = await ping('{"type":1,"event":{"type":"APPLICATION_AUTHORIZED"}}');
 
     await receiver.workAll();
@@ -252,7 +255,7 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
   const ask = (receiver: Receiver, challenge: string, asked: string = method) =>
     get(receiver, source, `${before}${parameter}=${challenge}`, asked);
 
-  it('is answered with the decoded challenge as text and stored nowhere', async () => {
+  it('gets the decoded challenge back as text, and nothing is stored', async () => {
     const receiver = await make();
 
     const answered = await ask(receiver, 'Validation%3A+Testing%20123%26%25');
@@ -262,7 +265,7 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
     expect(receiver.secretReads()).toBe(0);
   });
 
-  it('is answered up to the longest challenge and not beyond', async () => {
+  it('is accepted at the maximum challenge length, and gets a 413 above it', async () => {
     const receiver = await make();
 
     expect((await ask(receiver, challengeOf(MAX_CHALLENGE_CHARACTERS))).statusCode).toBe(200);
@@ -270,7 +273,7 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
   });
 
   it.each(['', '%3Cscript%3Ealert(1)%3C/script%3E', 'a%0Ab', 'a%00b', '%E2%98%95', '%FF'])(
-    'sends nothing back for the challenge %j',
+    'gets a 400 that does not echo the invalid challenge %j',
     async (challenge) => {
       const receiver = await make();
 
@@ -282,13 +285,13 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
     },
   );
 
-  it('sends nothing back for two challenges', async () => {
+  it('gets a 400 if it has two challenges', async () => {
     const receiver = await make();
 
     expect((await ask(receiver, `a&${parameter}=b`)).statusCode).toBe(400);
   });
 
-  it('goes by no other method', async () => {
+  it('gets a 405 with any other method', async () => {
     const receiver = await make();
 
     for (const other of ['GET', 'PUT', 'OPTIONS', 'DELETE'].filter((one) => one !== method)) {
@@ -297,9 +300,9 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
   });
 });
 
-describe('a query', () => {
+describe('a query handshake', () => {
   it.each(['meta', 'meta-without', 'dropbox', 'slack', 'stripe', 'zoom', 'twitch', 'discord', 'sns'])(
-    'without a handshake is no GET of %s',
+    'is the only GET that is allowed, so another GET to %s gets a 405',
     async (source) => {
       const receiver = await make();
 
@@ -308,7 +311,7 @@ describe('a query', () => {
   );
 
   it.each(['meta-without', 'slack', 'stripe', 'zoom', 'sns', 'twitch', 'discord'])(
-    'with a challenge means nothing to %s, whose preset knows none',
+    'is ignored by %s, whose preset has no query handshake',
     async (source) => {
       const receiver = await make();
       const query = `hub.mode=subscribe&hub.verify_token=x&hub.challenge=c&challenge=c&validationToken=c`;
@@ -326,7 +329,7 @@ describe('a query', () => {
       'the token twice',
       `hub.verify_token=${encodeURIComponent(VERIFY_TOKEN)}&hub.verify_token=${encodeURIComponent(VERIFY_TOKEN)}`,
     ],
-  ])('of Meta with %s is answered 401 and never 403', async (_what, token) => {
+  ])('from Meta with %s gets a 401, never a 403', async (_what, token) => {
     const receiver = await make();
 
     const answered = await get(receiver, 'meta', `hub.mode=subscribe&${token}&hub.challenge=c`);
@@ -334,14 +337,14 @@ describe('a query', () => {
     expect([answered.statusCode, answered.body]).toEqual([401, '{"outcome":"unauthenticated"}']);
   });
 
-  it('of Meta that does not subscribe is none', async () => {
+  it('from Meta gets a 405 if its mode is not subscribe', async () => {
     const receiver = await make();
     const token = `hub.verify_token=${encodeURIComponent(VERIFY_TOKEN)}`;
 
     expect((await get(receiver, 'meta', `hub.mode=unsubscribe&${token}&hub.challenge=c`)).statusCode).toBe(405);
   });
 
-  it('with a token does not make a delivery genuine', async () => {
+  it('for Microsoft Graph does not let a delivery with a wrong clientState through', async () => {
     const receiver = await make();
 
     const body = '{"value":[{"id":"1","changeType":"updated","clientState":"wrong"}]}';
@@ -350,7 +353,7 @@ describe('a query', () => {
   });
 });
 
-it('refuses a verify token where its hash is due, without repeating it', () => {
+it('rejects a plain verify token as verifyTokenSha256, without quoting it in the error', () => {
   const wrongly = () => meta({ verifyTokenSha256: 'my-own-token' });
 
   expect(wrongly).toThrow(/64 hex digits/);
@@ -379,7 +382,7 @@ describe('the confirmation of an SNS subscription', () => {
     return { receiver, asked };
   };
 
-  it('asks SNS with the signed token for the configured topic, and is stored nowhere', async () => {
+  it('calls SNS with the signed token and the configured topic, and stores nothing', async () => {
     const { receiver, asked } = await sns();
 
     const answered = await receiver.send('sns', { body: confirmation() });
@@ -401,7 +404,7 @@ describe('the confirmation of an SNS subscription', () => {
     expect(asked.filter(({ url }) => !url.startsWith('https://sns.eu-central-1.amazonaws.com/'))).toEqual([]);
   });
 
-  it('asks nothing when it is not genuine', async () => {
+  it('does not call ConfirmSubscription if it is forged', async () => {
     const { receiver, asked } = await sns();
 
     const answered = await receiver.send('sns', { body: confirmation({}, { Token: 'forged' }) });
@@ -410,7 +413,7 @@ describe('the confirmation of an SNS subscription', () => {
     expect(asked.map(({ url }) => url)).toEqual([SNS_CERTIFICATE]);
   });
 
-  it('is answered 503 while SNS does not answer, and 400 for a token that SNS does not know', async () => {
+  it('gets a 503 while SNS is unavailable, and a 400 for a token that SNS does not know', async () => {
     const down = await sns({ kind: 'unavailable', reason: 'ETIMEDOUT' });
     const unknown = await sns({ kind: 'absent' });
 
@@ -420,7 +423,7 @@ describe('the confirmation of an SNS subscription', () => {
     expect((await unknown.receiver.send('sns', { body: confirmation() })).statusCode).toBe(400);
   });
 
-  it('takes a token up to 1,024 characters', async () => {
+  it('accepts a token of up to 1,024 characters', async () => {
     const { receiver, asked } = await sns();
 
     await receiver.send('sns', { body: confirmation({ Token: 't'.repeat(1024) }) });

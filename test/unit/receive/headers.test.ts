@@ -4,7 +4,7 @@ import { bodyOf, handled, make } from './a-receiver.ts';
 
 describe('headers', () => {
   it.each(['x-hub-signature-256', 'X-Hub-Signature-256', 'X-HUB-SIGNATURE-256'])(
-    'are found whatever their case: %s',
+    'are matched case-insensitively: %s',
     async (name) => {
       const receiver = await make();
       const body = '{"ref":"x"}';
@@ -20,7 +20,7 @@ describe('headers', () => {
   );
 
   it.each(['x-github-delivery', 'x-github-event'])(
-    'that name the event are refused when they came twice: %s',
+    'that identify the event cause a 400 if they are repeated: %s',
     async (name) => {
       const receiver = await make();
       const headers = { 'x-github-event': 'push', 'x-github-delivery': 'd-1', [name]: 'push,issues' };
@@ -32,7 +32,7 @@ describe('headers', () => {
     },
   );
 
-  it('may hold a comma in the id of a sender that is described by hand', async () => {
+  it('can hold an event ID with a comma for a custom hmac() provider', async () => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned('tickets', { body: '{"type":"note"}', headers: { 'x-ticket': 'A,1' } });
@@ -40,7 +40,7 @@ describe('headers', () => {
     expect(bodyOf(answer)).toEqual({ outcome: 'processed', eventId: 'A,1' });
   });
 
-  it('that authenticate never reach a handler', async () => {
+  it('with credentials or signatures never reach a handler', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('github', {

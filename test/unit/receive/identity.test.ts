@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { bodyOf, event, handled, make } from './a-receiver.ts';
 
-describe('identity', () => {
-  it('of events without an id is the hash of their bytes: different ones stay apart, a copy does not', async () => {
+describe('the event ID', () => {
+  it('defaults to the body hash, so different bodies are different events and an equal body is a duplicate', async () => {
     const receiver = await make();
 
     const answers = [
@@ -23,7 +23,7 @@ describe('identity', () => {
   });
 
   it.each(['undefined', 'null', ' NaN ', '[object Object]', 'None'])(
-    'is the hash of their bytes where %j stands for an id, as for a blank one',
+    'falls back to the body hash if the provider sends the placeholder %j',
     async (id) => {
       const receiver = await make();
 
@@ -43,19 +43,22 @@ describe('identity', () => {
     ['é'.repeat(129), `sha256_${sha256Hex('é'.repeat(129))}`],
     [`body_${'0'.repeat(64)}`, `sha256_${sha256Hex(`body_${'0'.repeat(64)}`)}`],
     ['sha256_x', `sha256_${sha256Hex('sha256_x')}`],
-  ])('by the id %.30s… is one name for answer, handler and row, and the copy has it too', async (id, name) => {
-    const receiver = await make();
+  ])(
+    'derived from %.30s… is the same in the response, the handler, the inbox row and a duplicate',
+    async (id, name) => {
+      const receiver = await make();
 
-    const first = await receiver.sendSigned('plain', { body: event(id) });
-    const copy = await receiver.sendSigned('plain', { body: event(id) });
+      const first = await receiver.sendSigned('plain', { body: event(id) });
+      const copy = await receiver.sendSigned('plain', { body: event(id) });
 
-    expect(bodyOf(first)).toEqual({ outcome: 'processed', eventId: name });
-    expect(bodyOf(copy)).toEqual({ outcome: 'duplicate', eventId: name });
-    expect(handled.map((one) => one.id)).toEqual([name]);
-    expect(await receiver.stage.items('inbox')).toMatchObject([{ id: `plain#${name}`, eventId: name }]);
-  });
+      expect(bodyOf(first)).toEqual({ outcome: 'processed', eventId: name });
+      expect(bodyOf(copy)).toEqual({ outcome: 'duplicate', eventId: name });
+      expect(handled.map((one) => one.id)).toEqual([name]);
+      expect(await receiver.stage.items('inbox')).toMatchObject([{ id: `plain#${name}`, eventId: name }]);
+    },
+  );
 
-  it('is scoped by the source: one id at two sources is two events', async () => {
+  it('is scoped by source, so the same ID at two sources is two events', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('plain', { body: event('e1') });
@@ -64,7 +67,7 @@ describe('identity', () => {
     expect(bodyOf(other)).toEqual({ outcome: 'processed', eventId: 'e1' });
   });
 
-  it('of two numbers that would round into one differs', async () => {
+  it('distinguishes two large integers that would round to the same number', async () => {
     const receiver = await make();
 
     const answers = [];
@@ -79,7 +82,7 @@ describe('identity', () => {
     ]);
   });
 
-  it('of two events about one object differs', async () => {
+  it('differs for two events about the same object', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('plain', { body: event('e1', { data: { id: 'A1' } }) });
@@ -88,7 +91,7 @@ describe('identity', () => {
     expect(bodyOf(second)).toEqual({ outcome: 'processed', eventId: 'e2' });
   });
 
-  it('may be given by the source for twins', async () => {
+  it('can be overridden by the source to deduplicate twins', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('twins', { body: event('e1', { object: 'sub_1' }) });
@@ -99,13 +102,10 @@ describe('identity', () => {
 });
 
 describe('the time of an event', () => {
-  it.each([0, 8_640_000_000_001, 'soon'])(
-    'that is %j is none, and the event is as old as its first copy',
-    async (at) => {
-      const receiver = await make();
+  it.each([0, 8_640_000_000_001, 'soon'])('is ignored if it is %j, and the event is still applied', async (at) => {
+    const receiver = await make();
 
-      expect((await receiver.sendSigned('timed', { body: event('e1', { at }) })).statusCode).toBe(200);
-      expect(handled[0]?.occurredAt).toBeUndefined();
-    },
-  );
+    expect((await receiver.sendSigned('timed', { body: event('e1', { at }) })).statusCode).toBe(200);
+    expect(handled[0]?.occurredAt).toBeUndefined();
+  });
 });

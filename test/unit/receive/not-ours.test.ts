@@ -2,14 +2,14 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { bodyOf, event, make } from './a-receiver.ts';
 
-describe('a request that is not ours', () => {
-  it('for an unknown source is answered 404', async () => {
+describe('a request that does not come from a provider', () => {
+  it('gets a 404 for an unknown source', async () => {
     const receiver = await make();
 
     expect((await receiver.send('nobody', { body: '{}' })).statusCode).toBe(404);
   });
 
-  it.each(['GET', 'PUT', 'DELETE', 'OPTIONS'])('by %s is answered 405', async (method) => {
+  it.each(['GET', 'PUT', 'DELETE', 'OPTIONS'])('with method %s gets a 405', async (method) => {
     const receiver = await make();
 
     const answer = await receiver.send('plain', { body: '', method });
@@ -25,7 +25,7 @@ describe('a request that is not ours', () => {
     `sha1=${'a'.repeat(40)}`,
     'a'.repeat(10_240),
     `sha256=${'0'.repeat(64)}`,
-  ])('with the signature %.20j is answered 401 without a DynamoDB call', async (signature) => {
+  ])('with the signature %.20j gets a 401 without a DynamoDB call', async (signature) => {
     const receiver = await make();
 
     const answer = await receiver.send('plain', {
@@ -47,7 +47,7 @@ describe('a request that is not ours', () => {
     });
   });
 
-  it('without a signature costs no secret read', async () => {
+  it('without a signature causes no secret read', async () => {
     const receiver = await make();
 
     await receiver.send('plain', { body: event('e1') });
@@ -55,7 +55,7 @@ describe('a request that is not ours', () => {
     expect(receiver.secretReads()).toBe(0);
   });
 
-  it('with a doubled signature header is refused', async () => {
+  it('with a repeated signature header gets a 401', async () => {
     const receiver = await make();
     const signature = `sha256=${createHmac('sha256', 'test-secret-1').update(event('e1')).digest('hex')}`;
 

@@ -31,17 +31,17 @@ async function send(source: 'square' | 'hubspot', signedUrl: string, rawQueryStr
 }
 
 describe('a signature over the URL', () => {
-  it('is checked against the configured one, whatever host and path the request came to', async () => {
+  it('is checked against publicUrl, not the host and path of the request', async () => {
     expect(await send('square', SQUARE_URL)).toBe(200);
     expect(await send('square', 'https://abc123.execute-api.us-east-1.amazonaws.com/webhooks/square')).toBe(401);
   });
 
-  it('covers the query that was sent, where the configuration names none', async () => {
+  it("covers the request's query if publicUrl has none", async () => {
     expect(await send('square', `${SQUARE_URL}?shop=7`, 'shop=7')).toBe(200);
     expect(await send('square', SQUARE_URL, 'shop=7')).toBe(401);
   });
 
-  it('covers the query of the configuration, where it names one', async () => {
+  it('covers the query of publicUrl if it has one', async () => {
     expect(await send('hubspot', HUBSPOT_URL, 'tenant=7')).toBe(200);
     expect(await send('hubspot', HUBSPOT_URL, 'tenant=%37')).toBe(200);
     expect(await send('hubspot', 'https://hooks.example/hubspot?tenant=8', 'tenant=8')).toBe(401);

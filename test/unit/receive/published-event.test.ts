@@ -41,8 +41,8 @@ async function answerTo({ headers }: SignedDelivery, form: object) {
 
 const sign = (id: string): SignedDelivery => stripeDelivery(SECRET, id, 'cus_é', 7);
 
-describe('the published event of API Gateway', () => {
-  it('has one outcome and one body hash as text and as base64', async () => {
+describe('the example event from the API Gateway documentation', () => {
+  it('has the same outcome and body hash whether its body is text or base64', async () => {
     const [one, other] = [sign('evt_text'), sign('evt_base64')];
 
     const answers = [await answerTo(one, asText(one)), await answerTo(other, asBase64(other))];
@@ -62,7 +62,7 @@ describe('the published event of API Gateway', () => {
     expect(await answerTo(one, asBase64(one))).toEqual({ statusCode: 200, outcome: 'duplicate' });
   });
 
-  it('in payload format 1.0 is answered 400', async () => {
+  it('in payload format 1.0 gets a 400', async () => {
     const delivery = sign('evt_old');
 
     expect(await answerTo(delivery, { ...asText(delivery), version: '1.0' })).toEqual({

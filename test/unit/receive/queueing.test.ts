@@ -61,7 +61,7 @@ const breakQueue = (receiver: Made, broken: string): void => {
 };
 
 describe('a delivery whose handler fails', () => {
-  it('is acknowledged once its event is in the events queue, which tells its own bytes', async () => {
+  it('is acknowledged once its event is in the events queue with the original body', async () => {
     const receiver = await make(1);
     const body = event('e1');
 
@@ -72,14 +72,14 @@ describe('a delivery whose handler fails', () => {
     expect(await receiver.stage.items('inbox')).toMatchObject([{ status: 'failed', attempts: 1, failures: 1 }]);
   });
 
-  it('is answered 500 when the queue does not take it', async () => {
+  it('gets a 500 if the event cannot be queued', async () => {
     const receiver = await make(1);
     breakQueue(receiver, EVENTS);
 
     expect(answerOf(await receiver.sendSigned('own', { body: event('e1') }))).toEqual([500, 'failed']);
   });
 
-  it('is answered 500 where the provider is asked to retry, and nothing is queued', async () => {
+  it("gets a 500 under onFailure: 'ask-provider', and nothing is queued", async () => {
     const receiver = await make(1);
 
     expect(answerOf(await receiver.sendSigned('asking', { body: event('e1') }))).toEqual([500, 'failed']);
@@ -87,25 +87,22 @@ describe('a delivery whose handler fails', () => {
     expect(answerOf(await receiver.sendSigned('asking', { body: event('e1') }))).toEqual([200, 'processed']);
   });
 
-  it.each(['own', 'asking'])(
-    'is acknowledged at the last attempt of %s, when it is in the dead-letter queue',
-    async (source) => {
-      const receiver = await make(MAX_ATTEMPTS);
-      const answers = [];
+  it.each(['own', 'asking'])('is parked and acknowledged at the last attempt, at source %s', async (source) => {
+    const receiver = await make(MAX_ATTEMPTS);
+    const answers = [];
 
-      for (let n = 0; n < MAX_ATTEMPTS; n += 1) {
-        answers.push(answerOf(await receiver.sendSigned(source, { body: event('e1') })));
-      }
+    for (let n = 0; n < MAX_ATTEMPTS; n += 1) {
+      answers.push(answerOf(await receiver.sendSigned(source, { body: event('e1') })));
+    }
 
-      const before = source === 'own' ? [200, 'queued'] : [500, 'failed'];
-      expect(answers).toEqual([before, before, [200, 'parked']]);
-      expect(receiver.parked()).toMatchObject([
-        { eventId: 'e1', parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'boom' } } },
-      ]);
-    },
-  );
+    const before = source === 'own' ? [200, 'queued'] : [500, 'failed'];
+    expect(answers).toEqual([before, before, [200, 'parked']]);
+    expect(receiver.parked()).toMatchObject([
+      { eventId: 'e1', parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'boom' } } },
+    ]);
+  });
 
-  it('for good is acknowledged at once, fifteen times, so no sender gives the endpoint up', async () => {
+  it('permanently is parked and acknowledged at once, so 15 in a row do not make the provider disable the endpoint', async () => {
     const receiver = await make();
     const answers = [];
 
@@ -117,7 +114,7 @@ describe('a delivery whose handler fails', () => {
     expect(receiver.parked()).toHaveLength(15);
   });
 
-  it('for good is answered 500 when the dead-letter queue does not take it', async () => {
+  it('permanently gets a 500 if the dead-letter queue is unavailable', async () => {
     const receiver = await make();
     breakQueue(receiver, DEAD_LETTERS);
 
@@ -128,7 +125,7 @@ describe('a delivery whose handler fails', () => {
     expect(await receiver.stage.items('inbox')).toMatchObject([{ status: 'failed' }]);
   });
 
-  it('for now is queued for later, or asks for a pause where the provider retries', async () => {
+  it("with RetryLater is queued with a delay, or gets a 503 with Retry-After under onFailure: 'ask-provider'", async () => {
     const receiver = await make();
 
     const own = await receiver.sendSigned('own', { body: event('e1', { type: 'later' }) });
@@ -143,7 +140,7 @@ describe('a delivery whose handler fails', () => {
   });
 });
 
-describe('a copy of an event that runs', () => {
+describe('a duplicate of an event that is in progress', () => {
   /** Starts a first delivery and blocks it in its handler until `thaw` is called. */
   async function whileOneRuns(source: string) {
     const receiver = await make();
@@ -160,7 +157,7 @@ describe('a copy of an event that runs', () => {
   }
 
   it.each(['own', 'asking'])(
-    'is no error at %s: it waits in the queue until the first one must have ended',
+    "is acknowledged by source %s and queued until the first attempt's lease has expired",
     async (source) => {
       const { receiver, answer, thaw } = await whileOneRuns(source);
 
@@ -177,7 +174,7 @@ describe('a copy of an event that runs', () => {
     },
   );
 
-  it('asks the sender to come back only when the queue does not take it', async () => {
+  it('gets a 503 with Retry-After only if it cannot be queued', async () => {
     const { receiver, answer, thaw } = await whileOneRuns('own');
     breakQueue(receiver, EVENTS);
 
@@ -188,7 +185,7 @@ describe('a copy of an event that runs', () => {
     await answer;
   });
 
-  it('applies the event when the first one died', async () => {
+  it('applies the event if the first attempt crashed', async () => {
     const { receiver } = await whileOneRuns('own');
     await receiver.sendSigned('own', { body: event('e1') });
 
@@ -199,8 +196,8 @@ describe('a copy of an event that runs', () => {
   });
 });
 
-describe('a source that answers before it works', () => {
-  it('makes no DynamoDB call before its answer', async () => {
+describe("a source with process: 'queued'", () => {
+  it('makes no DynamoDB call before it responds', async () => {
     const receiver = await make();
 
     expect(answerOf(await receiver.sendSigned('queued', { body: event('e1') }))).toEqual([200, 'queued']);
@@ -209,7 +206,7 @@ describe('a source that answers before it works', () => {
     expect(await receiver.stage.items('outbox')).toHaveLength(1);
   });
 
-  it('queues every copy, and the worker finds the duplicates', async () => {
+  it('queues every delivery, and the worker detects the duplicates', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('queued', { body: event('e1') });
@@ -220,7 +217,7 @@ describe('a source that answers before it works', () => {
     expect(receiver.outcomes.map(({ kind }) => kind)).toEqual(['queued', 'queued', 'processed', 'duplicate']);
   });
 
-  it('is answered 503 with a pause while the queue does not answer', async () => {
+  it('responds 503 with Retry-After while the queue is unavailable', async () => {
     const receiver = await make();
     breakQueue(receiver, EVENTS);
 
@@ -229,7 +226,7 @@ describe('a source that answers before it works', () => {
     expect([...answerOf(answer), answer.headers['retry-after']]).toEqual([503, 'store-unavailable', '5']);
   });
 
-  it('queues nothing that has no handler', async () => {
+  it('does not queue an event without a handler', async () => {
     const receiver = await make();
 
     expect(answerOf(await receiver.sendSigned('queued', { body: event('e1', { type: 'other' }) }))).toEqual([
@@ -239,7 +236,7 @@ describe('a source that answers before it works', () => {
     expect(receiver.queued()).toEqual([]);
   });
 
-  it('sends one message an event of a batch, and answers when all are accepted', async () => {
+  it('queues one message per event of a batch, and responds once SQS has accepted all of them', async () => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: 25 }, (_, n) => `e${n}`);
 
@@ -256,7 +253,7 @@ describe('a source that answers before it works', () => {
   it.each([
     [100, 100],
     [101, 1],
-  ])('sends a list of %d events as %d', async (count, messages) => {
+  ])('queues a batch of %d events as %d message(s)', async (count, messages) => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: count }, (_, n) => `e${n}`);
 
@@ -269,7 +266,7 @@ describe('a source that answers before it works', () => {
     expect((await receiver.stage.items('inbox')).map(({ eventId }) => eventId).toSorted()).toEqual(ids.toSorted());
   });
 
-  it('keeps the message of a long list until each of its events is in the queue by itself', async () => {
+  it('keeps the message of a large batch until each of its events has been queued separately', async () => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: 101 }, (_, n) => `e${n}`);
     await receiver.sendSigned('batch', {
@@ -286,7 +283,7 @@ describe('a source that answers before it works', () => {
     expect(receiver.endings().filter(({ kind }) => kind === 'ignored')).toEqual([{ eventId: 'x', kind: 'ignored' }]);
   });
 
-  it('answers 503 for a batch of which one event was not accepted, and the redelivery applies each once', async () => {
+  it('responds 503 if SQS rejects one event of a batch, and applies each event once after the redelivery', async () => {
     const receiver = await make();
     const body = `[${['e1', 'e2', 'e3'].map((id) => event(id)).join(',')}]`;
     receiver.queues.refuses = (message) => message.includes('"eventId":"e2"');
@@ -305,7 +302,7 @@ describe('a source that answers before it works', () => {
     expect(await receiver.stage.items('outbox')).toHaveLength(3);
   });
 
-  it('is GitHub by itself, which never sends again', async () => {
+  it('is the default for GitHub, which never redelivers, so the worker retries failures', async () => {
     const receiver = await make(2);
     const headers = { 'x-github-event': 'push', 'x-github-delivery': 'd-1' };
 
@@ -322,8 +319,8 @@ describe('a source that answers before it works', () => {
   });
 });
 
-describe('a batch that is worked on before the answer', () => {
-  it('has what there is no time for queued together, and the redelivery is all duplicates', async () => {
+describe('a batch that is processed inline', () => {
+  it('queues the events that remain when time runs out in SQS batches, and applies each once', async () => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: 30 }, (_, n) => `e${n}`);
     // Each event takes 1 s of the 10 s available. No event starts with less than 2 s left.
@@ -344,7 +341,7 @@ describe('a batch that is worked on before the answer', () => {
   });
 });
 
-describe('an event without a handler, at a source that keeps such', () => {
+describe("an event without a handler under unhandled: 'park'", () => {
   const other = (id: string): string => event(id, { type: 'other' });
 
   it('is acknowledged, kept in the dead-letter queue, and applied by a redrive once there is a handler', async () => {
@@ -363,7 +360,7 @@ describe('an event without a handler, at a source that keeps such', () => {
     expect(receiver.outcomes.at(-1)).toEqual({ kind: 'processed', attempt: 1 });
   });
 
-  it('is asked for again when the queue does not take it, and none of it was done', async () => {
+  it('gets a 503 if it cannot be queued', async () => {
     const receiver = await make();
     breakQueue(receiver, EVENTS);
 
@@ -375,7 +372,7 @@ describe('an event without a handler, at a source that keeps such', () => {
   it.each([
     ['keeping-batch', ['queued', 'queued', 'queued']],
     ['keeping-inline', ['processed', 'queued', 'processed']],
-  ])('takes none of its delivery with it at %s', async (source, outcomes) => {
+  ])('does not affect the other events of its batch at source %s', async (source, outcomes) => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned(source, { body: `[${event('e1')},${other('e2')},${event('e3')}]` });
@@ -387,7 +384,7 @@ describe('an event without a handler, at a source that keeps such', () => {
     expect(await receiver.stage.items('outbox')).toHaveLength(2);
   });
 
-  it('goes to the queue together with the others of its kind, however many they are', async () => {
+  it('is queued in SQS batches with the other unhandled events of its delivery', async () => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: 25 }, (_, n) => `e${n}`);
     let requests = 0;
@@ -401,7 +398,7 @@ describe('an event without a handler, at a source that keeps such', () => {
   });
 });
 
-it('a long list that is worked on before the answer has the rest queued in one request, however much is left', async () => {
+it('queues a large inline batch as a single message when time runs out, and applies each event once', async () => {
   const receiver = await make(0, 100_000);
   const ids = Array.from({ length: 200 }, (_, n) => `e${n}`);
   first = async () => receiver.clock.advance(1000);
@@ -415,14 +412,14 @@ it('a long list that is worked on before the answer has the rest queued in one r
   expect(await receiver.stage.items('outbox')).toHaveLength(200);
 }, 30_000);
 
-describe('an event that may be older than the window', () => {
+describe('an event that may be older than the deduplication window', () => {
   const old = (receiver: Made): string => event('e1', { at: Math.floor((receiver.clock.now() - days(14)) / 1000) });
 
   it.each([
     ['timed', 'expired', 1, 0],
     ['dropping', 'expired', 0, 0],
     ['applying', 'processed', 0, 1],
-  ])('is, as %s says, %s', async (source, outcome, deadLetters, messages) => {
+  ])('at source %s has the outcome %s', async (source, outcome, deadLetters, messages) => {
     const receiver = await make();
 
     const answer = await receiver.sendSigned(source, { body: old(receiver) });
@@ -433,7 +430,7 @@ describe('an event that may be older than the window', () => {
     expect(await receiver.stage.items('inbox')).toHaveLength(messages);
   });
 
-  it('is answered 503 when it could not be kept', async () => {
+  it('gets a 503 if it cannot be parked', async () => {
     const receiver = await make();
     breakQueue(receiver, DEAD_LETTERS);
 

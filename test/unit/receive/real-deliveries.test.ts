@@ -16,7 +16,7 @@ import { T0 } from '../../support/manual-clock.ts';
 import { PUBLIC_URL } from '../providers/contract/delivery.ts';
 import { receiverOf, SECRET } from './a-source.ts';
 
-describe('Meta', () => {
+describe('a Meta source', () => {
   it('applies changes and messages of one batch, and parks an entry with neither', async () => {
     const { deliver, types, receiver } = await receiverOf(meta());
 
@@ -59,7 +59,7 @@ describe('Meta', () => {
   });
 });
 
-describe('Twilio', () => {
+describe('a Twilio source', () => {
   const SMS = { MessageSid: 'SM1', SmsStatus: 'received', Body: 'hi' };
 
   async function typesAfter(
@@ -121,7 +121,7 @@ describe('Twilio', () => {
   });
 });
 
-it('applies equally named Adyen reports of two merchant accounts', async () => {
+it('applies Adyen reports with the same name from two merchant accounts as two events', async () => {
   const { deliver, handled } = await receiverOf(adyen());
 
   for (const merchantAccountCode of ['ShopEU', 'ShopUS', 'ShopEU']) {

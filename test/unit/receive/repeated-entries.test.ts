@@ -39,7 +39,7 @@ describe.each(['queued', 'inline'] as const)('an equal entry in another batch, %
     [['$.id', 'entry-hash'], [1]],
     ['batch-position', [2]],
     [['$.id', 'batch-position'], [2]],
-  ])('with id %j gives %j', async (id, expected) => {
+  ])('with id %j results in this applied count and parking reason: %j', async (id, expected) => {
     const { deliver, counts } = await start(id);
 
     await deliver(1, 1, 2);
@@ -58,7 +58,7 @@ describe.each(['queued', 'inline'] as const)('an equal entry in another batch, %
     expect(counts()).toEqual([3, 'ambiguous-id', 'ambiguous-id']);
   });
 
-  it('is kept while the first entry is parked', async () => {
+  it('is parked too while the first entry is parked', async () => {
     const { deliver, parked, state } = await start('body-hash');
     state.isBroken = true;
 

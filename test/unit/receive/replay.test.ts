@@ -25,7 +25,7 @@ const signedBefore = ({ clock }: Receiver, seconds: number) =>
 
 const make = () => createReceiver(sources, { strict: [SECRET], patient: [SECRET] });
 
-describe('headers that were signed a while ago', () => {
+describe("a signature's timestamp", () => {
   it.each([
     ['strict', 300, 200],
     ['strict', 301, 401],
@@ -33,7 +33,7 @@ describe('headers that were signed a while ago', () => {
     ['strict', -301, 401],
     ['patient', 86_400, 200],
     ['patient', 86_401, 401],
-  ])('at the source %s by %d s are answered %d', async (source, seconds, status) => {
+  ])('at source %s with an age of %d s results in status %d', async (source, seconds, status) => {
     const receiver = await make();
 
     const answer = await receiver.send(source, { body, headers: signedBefore(receiver, seconds) });
@@ -42,7 +42,7 @@ describe('headers that were signed a while ago', () => {
     if (status === 401) expect(receiver.stage.calls).toEqual([]);
   });
 
-  it('give another reason in the log than a wrong signature does, and the same answer', async () => {
+  it('that is too old gets the same response as a wrong signature, but a different logged reason', async () => {
     const receiver = await make();
     const wrong = { 'stripe-signature': `t=${Math.floor(receiver.clock.now() / 1000)},v1=${'0'.repeat(64)}` };
 
@@ -56,7 +56,7 @@ describe('headers that were signed a while ago', () => {
     ]);
   });
 
-  it('may come again within a wide tolerance, and then are a duplicate', async () => {
+  it('lets a replay within the tolerance through as a duplicate, and rejects a later one', async () => {
     const receiver = await make();
     const headers = signedBefore(receiver, 0);
     const first = await receiver.send('patient', { body, headers });

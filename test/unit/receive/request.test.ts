@@ -3,21 +3,21 @@ import { readRequest } from '../../../lambda/receive/request.ts';
 import { toApiEvent } from '../../support/api-event.ts';
 import { T0 } from '../../support/manual-clock.ts';
 
-describe('a request', () => {
+describe('readRequest', () => {
   it.each([
     ['a scheduler event', { source: 'aws.events' }],
     ['payload format 1.0', { version: '1.0', httpMethod: 'POST', body: '{}' }],
     ['nothing', null],
     ['a text', 'event'],
-  ])('is not %s', (_case, event) => {
+  ])('returns undefined for %s', (_case, event) => {
     expect(readRequest(event, T0)).toBeUndefined();
   });
 
-  it.each([null, undefined, ''])('with the body %j has no bytes', (body) => {
+  it.each([null, undefined, ''])('reads the body %j as empty', (body) => {
     expect(readRequest({ ...toApiEvent('stripe', { body: '' }), body }, T0)?.body).toHaveLength(0);
   });
 
-  it('without headers has none', () => {
+  it('reads missing headers as an empty object', () => {
     expect(readRequest({ ...toApiEvent('stripe', { body: '' }), headers: undefined }, T0)?.headers).toEqual({});
   });
 
@@ -26,13 +26,13 @@ describe('a request', () => {
     ['/prod/webhooks/stripe', 'prod'],
     ['/webhooks/prod', '$default'],
     ['/in/hooks/stripe', '$default'],
-  ])('at %s in stage %s names its source without the route parameter too', (rawPath, stage) => {
+  ])('takes the source from the path %s in stage %s if there is no route parameter', (rawPath, stage) => {
     const event = { ...toApiEvent('x', { body: '' }), rawPath, pathParameters: undefined, requestContext: { stage } };
 
     expect(readRequest(event, T0)?.source).toBe(rawPath.split('/').at(-1));
   });
 
-  it('trusts no forwarding header for the source', () => {
+  it('ignores forwarding headers when it determines the source', () => {
     const event = toApiEvent('stripe', {
       body: '',
       headers: { 'x-forwarded-host': 'evil.example', 'x-original-url': '/webhooks/github' },
@@ -41,13 +41,13 @@ describe('a request', () => {
     expect(readRequest(event, T0)?.source).toBe('stripe');
   });
 
-  it('joins names that differ only in case', () => {
+  it('joins headers whose names differ only in case', () => {
     const event = toApiEvent('stripe', { body: '', headers: { 'X-A': '1', 'x-a': '2' } });
 
     expect(readRequest(event, T0)?.headers).toEqual({ 'x-a': '1,2' });
   });
 
-  it('does not take a header named __proto__ for anything else', () => {
+  it('reads the other headers correctly if one is named __proto__', () => {
     const event = toApiEvent('stripe', { body: '', headers: JSON.parse('{"__proto__":"1","x-a":"2"}') });
 
     expect(readRequest(event, T0)?.headers['x-a']).toBe('2');

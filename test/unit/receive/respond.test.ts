@@ -6,7 +6,7 @@ const error = { name: 'Error', message: 'a secret detail' };
 const answer = (outcome: EventOutcome) =>
   respond({ kind: 'handled', isBatch: false, successStatus: 200, events: [{ eventId: 'e1', outcome }] });
 
-describe('an outcome as HTTP', () => {
+describe('the HTTP response', () => {
   it.each<[EventOutcome, number, string, string | undefined]>([
     [{ kind: 'processed', attempt: 1 }, 200, 'processed', undefined],
     [{ kind: 'duplicate', bodyMismatch: true }, 200, 'duplicate', undefined],
@@ -21,7 +21,7 @@ describe('an outcome as HTTP', () => {
     [{ kind: 'claim-lost' }, 503, 'claim-lost', '5'],
     [{ kind: 'too-little-time' }, 503, 'too-little-time', '5'],
     [{ kind: 'store-down', reason: 'STORE_THROTTLED' }, 503, 'store-unavailable', '5'],
-  ])('%j', (outcome, status, word, retryAfter) => {
+  ])('has the expected status, outcome and Retry-After for %j', (outcome, status, word, retryAfter) => {
     const { statusCode, headers, body } = answer(outcome);
 
     expect([statusCode, headers['x-oncehook-outcome'], headers['retry-after']]).toEqual([status, word, retryAfter]);
@@ -36,13 +36,13 @@ describe('an outcome as HTTP', () => {
     [{ kind: 'too-large' }, 413],
     [{ kind: 'unknown-encoding' }, 415],
     [{ kind: 'no-secret', reason: 'x' }, 503],
-  ])('%j says the word and nothing of the reason', (rejection, status) => {
+  ])('to the rejection %j names its kind but not its reason', (rejection, status) => {
     const { statusCode, body } = respond({ kind: 'rejected', rejection });
 
     expect([statusCode, JSON.parse(body)]).toEqual([status, { outcome: rejection.kind }]);
   });
 
-  it('takes the worst of a batch and the longest of its pauses', () => {
+  it('to a batch has the worst status and the longest Retry-After of its events', () => {
     const batch = (...outcomes: EventOutcome[]) => {
       const events = outcomes.map((outcome, n) => ({ eventId: `e${n}`, outcome }));
       const { statusCode, headers } = respond({ kind: 'handled', isBatch: true, successStatus: 200, events });

@@ -11,7 +11,7 @@ describe('secrets', () => {
     ['has a blank text', '{"plain":[" "]}'],
     ['is not JSON', 'generated-password'],
     ['cannot be read', outage],
-  ])('answer 503 and verify nothing when the secret %s', async (_case, text) => {
+  ])('cause a 503, and nothing is stored, when the secret %s', async (_case, text) => {
     const receiver = await make();
     receiver.secretText = text;
 
@@ -21,7 +21,7 @@ describe('secrets', () => {
     expect(receiver.stage.calls).toEqual([]);
   });
 
-  it('that cannot be decoded are the operator’s mistake and not the sender’s', async () => {
+  it("that cannot be decoded cause a 503 instead of a 401, because the fault is the operator's", async () => {
     const receiver = await make();
     receiver.secretText = JSON.stringify({ bazaar: ['whsec_not base64'] });
 
@@ -37,7 +37,7 @@ describe('secrets', () => {
     expect(receiver.secretReads()).toBe(1);
   });
 
-  it('are read again when nothing matches, and the new one is taken at once', async () => {
+  it('are reloaded after a signature mismatch, so a new secret works at once', async () => {
     const receiver = await make();
     await receiver.sendSigned('plain', { body: event('e1') });
     receiver.secretText = JSON.stringify({ plain: ['rotated', 'test-secret-1'] });
@@ -54,7 +54,7 @@ describe('secrets', () => {
     }
   };
 
-  it('are read five times and then once a second, however many bad signatures come', async () => {
+  it('are read five times and then once a second during a flood of bad signatures', async () => {
     const receiver = await make();
 
     await flood(receiver, 100, 100);
@@ -62,7 +62,7 @@ describe('secrets', () => {
     expect(receiver.secretReads()).toBe(5 + 9);
   });
 
-  it('that were added a second ago are known in the middle of a flood', async () => {
+  it('that were added a second ago work during a flood of bad signatures', async () => {
     const receiver = await make();
     await flood(receiver, 1000, 10);
     receiver.secretText = JSON.stringify({ plain: ['rotated', 'test-secret-1'] });
@@ -77,7 +77,7 @@ describe('secrets', () => {
     expect(new Set(answers)).toEqual(new Set([200]));
   });
 
-  it('that were taken out verify nothing after five minutes', async () => {
+  it('that were removed stop working after five minutes', async () => {
     const receiver = await make();
     await receiver.sendSigned('plain', { body: event('e1') });
     receiver.secretText = JSON.stringify({ plain: ['rotated'] });
@@ -88,7 +88,7 @@ describe('secrets', () => {
     expect((await receiver.sendSigned('plain', { body: event('e3') })).statusCode).toBe(401);
   });
 
-  it('still count while Secrets Manager does not answer, for an hour', async () => {
+  it('are served from the cache for an hour while Secrets Manager is unavailable', async () => {
     const receiver = await make();
     await receiver.sendSigned('plain', { body: event('e1') });
     receiver.secretText = outage;
@@ -118,7 +118,7 @@ describe('secrets', () => {
     ['a name that does not resolve', sdkError('Error', { code: 'ENOTFOUND' })],
     ['throttling', sdkError('ThrottlingException', { $fault: 'client', $metadata: { httpStatusCode: 400 } })],
     ['a 429', sdkError('Busy', { $fault: 'client', $metadata: { httpStatusCode: 429 } })],
-  ])('still count when a read fails for %s', async (_case, failure) => {
+  ])('are served from the cache when a read fails with %s', async (_case, failure) => {
     expect((await known(failure)).statusCode).toBe(200);
   });
 
@@ -133,7 +133,7 @@ describe('secrets', () => {
     ['a certificate of somebody else', sdkError('Error', { code: 'ERR_TLS_CERT_ALTNAME_INVALID' })],
     ['no credentials', new OncehookError('STORE_MISCONFIGURED', 'none', { retryable: false })],
     ['what nobody knows', new TypeError('x')],
-  ])('count no more when a read is refused with %s', async (_case, failure) => {
+  ])('are not served from the cache when a read fails with %s', async (_case, failure) => {
     const answer = await known(failure);
 
     expect([answer.statusCode, bodyOf(answer)]).toEqual([503, { outcome: 'no-secret' }]);

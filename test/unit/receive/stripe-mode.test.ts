@@ -27,7 +27,7 @@ describe('a Stripe source', () => {
     ['live', false, 400],
     ['both', true, 200],
     ['both', false, 200],
-  ])('%s answers an event whose livemode is %s with %i', async (source, livemode, status) => {
+  ])('in mode %s responds to an event whose livemode is %s with %i', async (source, livemode, status) => {
     const receiver = await createReceiver(sources, secrets);
 
     const answered = await receiver.sendSigned(source, { body: event('evt_1', livemode) });
@@ -36,7 +36,7 @@ describe('a Stripe source', () => {
     expect(await receiver.stage.items('inbox')).toHaveLength(status === 200 ? 1 : 0);
   });
 
-  it('of live events refuses a test event signed with the live secret, and says why to the operator alone', async () => {
+  it('in live mode rejects a test event signed with the live secret, and gives the reason only in the log', async () => {
     const receiver = await createReceiver(sources, secrets);
 
     const answered = await receiver.sendSigned('live', { body: event('evt_1', false), secret: LIVE_SECRET });
@@ -51,7 +51,7 @@ describe('a Stripe source', () => {
     expect(receiver.stage.calls).toEqual([]);
   });
 
-  it('refuses a live event that says it is one by anything but true', async () => {
+  it('in live mode rejects an event whose livemode is not the boolean true', async () => {
     const receiver = await createReceiver(sources, secrets);
 
     for (const livemode of ['true', 1, null, {}]) {
@@ -59,7 +59,7 @@ describe('a Stripe source', () => {
     }
   });
 
-  it('keeps the same id of two sources apart, so each mode has its own', async () => {
+  it('per mode treats the same event ID in test and live mode as two events', async () => {
     const receiver = await createReceiver(sources, secrets);
 
     await receiver.sendSigned('test', { body: event('evt_1', false) });
@@ -69,13 +69,13 @@ describe('a Stripe source', () => {
     expect((await receiver.stage.items('inbox')).map((row) => row['id'])).toEqual(['test#evt_1', 'live#evt_1']);
   });
 
-  it('takes an event that says nothing of a mode', async () => {
+  it('accepts an event without livemode', async () => {
     const receiver = await createReceiver(sources, secrets);
 
     expect((await receiver.sendSigned('live', { body: event('evt_1', undefined) })).statusCode).toBe(200);
   });
 
-  it('knows three modes', () => {
+  it('throws for an unknown mode', () => {
     expect(() => Reflect.apply(stripe, undefined, [{ mode: 'prod' }])).toThrow(
       /mode to be 'test' or 'live' or 'both', got "prod"/,
     );

@@ -24,21 +24,21 @@ function bodyOf(type: string, { clock }: Receiver, ageDays = 0, more: object = {
 const outcomeOf = async (receiver: Receiver, source: string, body: string) =>
   (await receiver.sendSigned(source, { body })).headers['x-oncehook-outcome'];
 
-describe('a thin event of Stripe', () => {
+describe('a Stripe thin event', () => {
   it('is applied by the handler of its own type', async () => {
     const receiver = await make();
 
     expect(await outcomeOf(receiver, 'thin', bodyOf('v1.invoice.paid', receiver))).toBe('processed');
   });
 
-  it('that may be older than the window waits for somebody to decide, as a snapshot event does', async () => {
+  it('that may be older than the deduplication window expires, like a snapshot event', async () => {
     const receiver = await make();
 
     expect(await outcomeOf(receiver, 'thin', bodyOf('v1.invoice.paid', receiver, 20))).toBe('expired');
     expect(await outcomeOf(receiver, 'snapshot', bodyOf('invoice.paid', receiver, 20))).toBe('expired');
   });
 
-  it('of the other mode is refused', async () => {
+  it('of the other mode gets a 400', async () => {
     const receiver = await make();
 
     const live = bodyOf('v1.invoice.paid', receiver, 0, { livemode: true });
@@ -46,7 +46,7 @@ describe('a thin event of Stripe', () => {
     expect((await receiver.sendSigned('thin', { body: live })).statusCode).toBe(400);
   });
 
-  it('is read as one by Stripe’s own SDK', async () => {
+  it("sample is parsed as a thin event by Stripe's SDK", async () => {
     const receiver = await make();
     const payload = bodyOf('v1.invoice.paid', receiver);
     const sdk = new Stripe('sk_test_never_used');
@@ -56,12 +56,12 @@ describe('a thin event of Stripe', () => {
   });
 });
 
-describe('of a change that is handled in one form, the other form', () => {
+describe('a Stripe event in the form (thin or snapshot) that has no handler', () => {
   it.each([
     ['snapshot', 'v1.invoice.paid'],
     ['thin', 'invoice.paid'],
     ['queued', 'v1.invoice.paid'],
-  ])('is parked by the source %s and not ignored: %s', async (source, type) => {
+  ])('is parked by source %s, which handles the other form: %s', async (source, type) => {
     const receiver = await make();
 
     await receiver.sendSigned(source, { body: bodyOf(type, receiver) });
@@ -71,7 +71,7 @@ describe('of a change that is handled in one form, the other form', () => {
     expect(await receiver.stage.items('outbox')).toEqual([]);
   });
 
-  it('is ignored as any other type is when neither has a handler', async () => {
+  it('is ignored if the other form has no handler either', async () => {
     const receiver = await make();
     const body = bodyOf('v1.invoice.paid', receiver, 0, { type: 'v1.invoice.sent' });
 

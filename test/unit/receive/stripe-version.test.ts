@@ -20,7 +20,7 @@ const receiverFor = (apiVersion?: string) =>
 const body = (more: object) => JSON.stringify({ id: 'evt_1', type: 'invoice.paid', livemode: false, ...more });
 
 describe('a Stripe source with an API version', () => {
-  it('parks an event of another version, and says which it is', async () => {
+  it('parks an event of another version, and names both versions in the error', async () => {
     const receiver = await receiverFor(PINNED);
 
     const answered = await receiver.sendSigned('stripe', { body: body({ api_version: '2025-04-30.basil' }) });
@@ -44,7 +44,7 @@ describe('a Stripe source with an API version', () => {
     expect(receiver.outcomes).toMatchObject([{ kind: 'processed' }]);
   });
 
-  it('is the choice of whoever writes the handlers', async () => {
+  it('is optional: without one, an event of any version is applied', async () => {
     const receiver = await receiverFor();
 
     await receiver.sendSigned('stripe', { body: body({ api_version: '2015-10-16' }) });
@@ -52,7 +52,7 @@ describe('a Stripe source with an API version', () => {
     expect(receiver.outcomes).toMatchObject([{ kind: 'processed' }]);
   });
 
-  it('refuses what is no version', () => {
+  it('throws for a malformed version', () => {
     expect(() => stripe({ apiVersion: 'latest' })).toThrow(/needs apiVersion to be as Stripe writes it/);
   });
 });

@@ -30,11 +30,11 @@ const MAILGUN: Sender = { preset: mailgun(), secret: mailgunPayload.secret };
 /** Pads a JSON body to `bytes` with trailing spaces, which do not change its value. */
 const padded = (body: string, bytes: number): string => body + ' '.repeat(bytes - Buffer.byteLength(body));
 
-describe('a body that has to be read before it is proven', () => {
+describe('the 1 MiB limit on a body that must be parsed before verification', () => {
   const { adyen, 'aws-sns': sns, 'microsoft-graph': graph, sslcommerz, twilio } = CODE_SENDERS;
 
   it.each(Object.entries({ adyen, sns, graph, sslcommerz, twilio, mailgun: MAILGUN }))(
-    'of %s is refused when it is over 1 MiB, without a look at it or at a secret',
+    'rejects a larger body for %s without parsing it or reading a secret',
     async (_name, sender) => {
       const receiver = await make(sender);
       const headers = { 'x-twilio-signature': `${'A'.repeat(27)}=` };
@@ -47,7 +47,7 @@ describe('a body that has to be read before it is proven', () => {
     },
   );
 
-  it('is taken at 1 MiB when it is genuine', async () => {
+  it('admits a genuine body of exactly 1 MiB', async () => {
     const receiver = await make(adyen);
     const { headers, body } = adyen.send('e1', adyen.secret);
 
@@ -56,7 +56,7 @@ describe('a body that has to be read before it is proven', () => {
     expect(answer.statusCode).toBe(200);
   });
 
-  it('is not one whose proof is beside it, which may have all the bytes of the setting', async () => {
+  it('does not apply to a provider that authenticates with a header', async () => {
     const { postmark } = CODE_SENDERS;
     const receiver = await make(postmark);
     const { headers, body } = postmark.send('e1', postmark.secret);

@@ -27,8 +27,8 @@ const noted = async ({ stage }: Made) => (await stage.items('outbox')).map(({ pa
 const statusOfWhole = async ({ stage }: Made) =>
   (await stage.items('inbox')).find(({ type }) => type === 'delivery')?.['status'];
 
-describe.each(['inline', 'queued'])('entries of a list that nobody can use, from a source that is %s,', (source) => {
-  it('are parked once, however often the delivery comes', async () => {
+describe.each(['inline', 'queued'])('unusable batch entries at the %s source', (source) => {
+  it('are parked once, however often the batch is redelivered', async () => {
     const receiver = await make();
 
     const answers = [];
@@ -43,7 +43,7 @@ describe.each(['inline', 'queued'])('entries of a list that nobody can use, from
     expect(await noted(receiver)).toEqual(['{"id":"e1"}', '{"id":"e3"}']);
   });
 
-  it('are parked again when the dead letter of the first time is there no longer', async () => {
+  it('are parked again if redelivered after the first dead letter has expired', async () => {
     const receiver = await make();
     await deliver(receiver, source);
     await receiver.workAll();
@@ -55,7 +55,7 @@ describe.each(['inline', 'queued'])('entries of a list that nobody can use, from
     expect(receiver.parked().filter(({ itemIndex }) => itemIndex === 'all')).toHaveLength(2);
   });
 
-  it('are applied by a redrive after the source was mended, and the others are not applied again', async () => {
+  it('are applied by a redrive after the source is fixed, without reapplying the other entries', async () => {
     const receiver = await make();
     await deliver(receiver, source);
     await receiver.workAll();
@@ -70,7 +70,7 @@ describe.each(['inline', 'queued'])('entries of a list that nobody can use, from
     expect(receiver.parked()).toEqual([]);
   });
 
-  it('are parked again by a redrive before that', async () => {
+  it('are parked again by a redrive before the source is fixed', async () => {
     const receiver = await make();
     await deliver(receiver, source);
     await receiver.workAll();
@@ -82,7 +82,7 @@ describe.each(['inline', 'queued'])('entries of a list that nobody can use, from
     expect(await statusOfWhole(receiver)).toBe('parked');
   });
 
-  it('are asked for again when they can be kept nowhere', async () => {
+  it('cause a 5xx response if they can be neither queued nor parked', async () => {
     const receiver = await make();
     receiver.queues.before = () => {
       throw sdkError('TimeoutError');
@@ -96,7 +96,7 @@ describe.each(['inline', 'queued'])('entries of a list that nobody can use, from
   });
 });
 
-it('entries that the dead-letter queue does not take are asked for again, or wait where their list was queued', async () => {
+it('responds 500 for an inline batch, and keeps a queued one, if its unusable entries cannot be parked', async () => {
   const receiver = await make();
   receiver.queues.before = (url) => {
     if (url === DEAD_LETTERS) throw sdkError('TimeoutError');

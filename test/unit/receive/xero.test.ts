@@ -19,7 +19,7 @@ const sources = defineSources({
 });
 
 /** @see https://developer.xero.com/documentation/webhooks/configuring-your-server */
-it('Xero finds an endpoint that tells its signatures from others, and answers without a body', async () => {
+it("passes Xero's endpoint check with an empty 401 for a wrong signature and an empty 200 for a valid one", async () => {
   const receiver = await createReceiver(sources, { xero: ['test-secret-1'] });
   const check = '{"events":[],"firstEventSequence":0,"lastEventSequence":0,"entropy":"S0m3r4Nd0mt3xt"}';
   const update = '{"events":[{"eventCategory":"INVOICE","eventType":"UPDATE","resourceId":"r1"}]}';
