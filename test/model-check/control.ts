@@ -69,10 +69,6 @@ export function waitingEvent(type: string) {
       const inbox = inboxOf(hands);
       const services = { inbox, history, clock: hands.clock, deployment: { queue } } as unknown as HistoryServices;
       await create(services, hands)({ record, inbox: await inbox.read(KEY) });
-      const row = rowIn(hands.state);
-      const token = row?.['operatorPark']?.M?.['claimToken']?.S;
-      if (row?.['status']?.S === 'parked' && token !== undefined && token !== row['claimToken']?.S)
-        throw new Error('void park: the row is parked, but an earlier message would lift it');
     });
 
   function serve(hands: Hands, event: object) {

@@ -27,7 +27,12 @@ export function zombieIn(
   old: Item | undefined,
   now: Item | undefined,
 ): readonly string[] {
-  if (old === undefined || now === undefined || writer.startsWith('operator')) return [];
+  if (old === undefined || now === undefined) return [];
+  if (writer.startsWith('operator park')) {
+    const isInForce = now['operatorPark']?.M?.['claimToken']?.S === now['claimToken']?.S;
+    return isInForce ? [] : [`void park: ${writer} parked a row that an earlier message would lift`];
+  }
+  if (writer.startsWith('operator')) return [];
   const id = old['id']?.S ?? '';
   const [before = '', after = ''] = [old['claimToken']?.S, now['claimToken']?.S];
   if (id.startsWith('also:')) return [];
