@@ -39,6 +39,7 @@ test('an issue is labeled and counted once, despite duplicates and crashes', asy
   const requests = fakeGitHub(t);
 
   await testSchedules({
+    strictSteps: true,
     receiver: createReceiver,
     events: [{ source: 'github', body: opened, ...delivery }],
     check(receiver) {

@@ -31,6 +31,7 @@ const invoice = { customer: 'cus_A', currency: 'eur', amount_paid: 4900 };
 
 test('each payment is counted once', () =>
   testSchedules({
+    strictSteps: true,
     receiver,
     events: [event('invoice.paid', invoice), event('invoice.paid', invoice)],
     check: ({ items }) => expect(items('billing')).toMatchObject([{ customerId: 'cus_A', total: 9800 }]),
@@ -47,6 +48,7 @@ test('an invoice without a customer is parked', async () => {
 
 test('a subscription ends with its latest status', () =>
   testSchedules({
+    strictSteps: true,
     receiver,
     events: [change('created', 'incomplete'), change('updated', 'past_due'), change('updated', 'active')],
     check: ({ items }) => expect(items('billing')).toMatchObject([{ status: 'active' }]),
@@ -54,6 +56,7 @@ test('a subscription ends with its latest status', () =>
 
 test('a write-off stops the renewal once', () =>
   testSchedules({
+    strictSteps: true,
     receiver,
     events: [change('created', 'active'), event('invoice.marked_uncollectible', invoice)],
     check: () => expect([...updates]).toEqual([expect.any(String)]),

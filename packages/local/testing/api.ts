@@ -172,6 +172,13 @@ export interface TestSchedulesOptions<Table extends string = string> {
   readonly maxSchedules?: number;
   /** Selects the sample. @default 1 */
   readonly seed?: number | string;
+  /**
+   * Fails if `check` rejects a schedule in which a crash repeats a step's call. Set it in every test of a handler that has
+   * steps. Without it, such a schedule is printed as a warning and returned in `warnings`.
+   *
+   * @default false
+   */
+  readonly strictSteps?: boolean;
 }
 
 /** What `testSchedules` ran. */
@@ -180,4 +187,6 @@ export interface TestSchedulesResult {
   readonly isSample: boolean;
   /** The races that could not be checked, such as those between SQL statements on PGlite. Absent if there are none. */
   readonly unchecked?: readonly string[];
+  /** The first failing schedule that `strictSteps` would have thrown. Absent if there is none. */
+  readonly warnings?: readonly string[];
 }

@@ -16,6 +16,7 @@ import { validateScheduleOptions } from './validate-options.ts';
  * await testSchedules({
  *   receiver: () => testReceiver({ sources, tables }),
  *   events: [{ source: 'stripe', body: created }, { source: 'stripe', body: canceled }],
+ *   strictSteps: true,
  *   check: (receiver) => assert.equal(receiver.get('plans', { id: 'sub_1' })?.status, 'canceled'),
  * });
  * @throws An error that describes the simplest failing schedule. Its `cause` is the error from `check`.
@@ -24,7 +25,8 @@ export const testSchedules: TestSchedules = async (options) => {
   validateScheduleOptions(options);
   const { events, maxSchedules = 200, seed = 1 } = options;
   const unchecked = new Set<string>();
-  const run = createRunner(options, unchecked);
+  const warnings: string[] = [];
+  const run = createRunner(options, unchecked, warnings);
   const shuffle = createShuffle(seed);
 
   // Schedules run from the simplest up, so the first failure is the one to report.
@@ -47,7 +49,13 @@ export const testSchedules: TestSchedules = async (options) => {
   }
   for (const schedule of all) if (chosen.has(schedule)) await run(schedule);
   for (const sentence of unchecked) console.warn(`testSchedules: ${sentence}`);
-  return unchecked.size === 0 ? result : { ...result, unchecked: [...unchecked] };
+  for (const warning of warnings)
+    console.warn(`testSchedules: ${warning}\nSet strictSteps: true to fail the test for this.`);
+  return {
+    ...result,
+    ...(unchecked.size > 0 && { unchecked: [...unchecked] }),
+    ...(warnings.length > 0 && { warnings }),
+  };
 };
 
 const isHeld = ({ fault }: Schedule): boolean => fault?.action === 'hold';
@@ -58,6 +66,7 @@ const STEP_ADVICE =
 function createRunner<Table extends string>(
   options: TestSchedulesOptions<Table>,
   unchecked: Set<string>,
+  warnings: string[],
 ): (schedule: Schedule) => Promise<Played> {
   const warned = new Set<string>();
   const warnOnce = (message: string, fields: object): void => {
@@ -75,10 +84,11 @@ function createRunner<Table extends string>(
       } catch (cause) {
         const steps = played.steps.map((step, n) => `  ${n + 1}. ${step}\n`).join('');
         const { action, point } = schedule.fault ?? {};
-        const advice = action === 'crash' && point === 'after-step' ? STEP_ADVICE : '';
-        throw new Error(`check failed after this schedule:\n${steps}\n${Object(cause).message ?? cause}${advice}`, {
-          cause,
-        });
+        const repeatsStep = action === 'crash' && point === 'after-step';
+        const message = `check failed after this schedule:\n${steps}\n${Object(cause).message ?? cause}${repeatsStep ? STEP_ADVICE : ''}`;
+        // A check that counts the calls of a harmless step cannot be told from one that finds a double refund.
+        if (!repeatsStep || options.strictSteps === true) throw new Error(message, { cause });
+        if (warnings.length === 0) warnings.push(message);
       }
       return played;
     } finally {

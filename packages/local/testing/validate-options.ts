@@ -51,6 +51,7 @@ const SCHEDULE_OPTIONS = options({
   ),
   check: v.function(),
   maxSchedules: v.optional(positiveInteger),
+  strictSteps: v.optional(v.boolean()),
   seed: v.optional(v.union([v.number(), v.string()])),
 });
 

@@ -10,6 +10,7 @@ const paid = (id: string, amount: number) => ({
 
 test('each invoice is credited once, in any order and despite duplicates and crashes', async () => {
   await testSchedules({
+    strictSteps: true,
     receiver: () => testReceiver({ sources, tables: { accounts: { partitionKey: 'accountId' } } }),
     events: [paid('evt_1', 4900), paid('evt_2', 100)],
     check: (receiver) => assert.deepEqual(receiver.items('accounts'), [{ accountId: 'cus_1', balance: 5000 }]),

@@ -95,10 +95,12 @@ describe.each(['inline', 'queued'] as const)('with %s events', (process) => {
       return count === 2;
     };
 
-    await expect(run({ handle: (_event, work) => work.step('refund', () => refund()) }, { check })).rejects.toThrow(
+    const ignoresKey: Parameters<typeof run>[0] = { handle: (_event, work) => work.step('refund', () => refund()) };
+    expect((await run(ignoresKey, { check })).warnings).toEqual([expect.stringContaining('after its step "refund"')]);
+    await expect(run(ignoresKey, { check, strictSteps: true })).rejects.toThrow(
       /event-1 crashes after its step "refund" has made its call, before the result is recorded.*idempotency key/s,
     );
-    expect(await run({ handle: (_event, work) => work.step('refund', refund) }, { check })).toEqual({
+    expect(await run({ handle: (_event, work) => work.step('refund', refund) }, { check, strictSteps: true })).toEqual({
       schedules: 20,
       isSample: false,
     });
