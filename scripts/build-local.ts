@@ -1,8 +1,8 @@
 /**
- * Writes the package `oncehook-local` into `dist/oncehook-local`, ready to be packed: `node scripts/build-local.ts`.
+ * Builds the `oncehook-local` package in `dist/oncehook-local`, ready to be packed: `node scripts/build-local.ts`.
  *
- * It is the local emulator in one file, and the two programs that it starts. Dependencies are bundled, and listed in
- * the notices and the SBOM.
+ * The package contains the emulator as one file, the two child programs that it starts, and the testing entry point.
+ * Dependencies are bundled, and listed in the notices and the SBOM.
  */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -31,7 +31,10 @@ const withoutModules = (names: readonly string[]): Plugin =>
     },
   });
 
-/** AWS's runtime client asks for its native half, and for `node:http`, in a way that esbuild does not follow. */
+/**
+ * Points AWS's runtime client at `runtime-client.mjs`. It loads its native addon and `node:http` in a way that esbuild
+ * cannot follow.
+ */
 const withRuntimeClient: Plugin = {
   name: 'with-runtime-client',
   setup: ({ onLoad }) =>
@@ -44,7 +47,7 @@ const withRuntimeClient: Plugin = {
     }),
 };
 
-/** What our compiler takes and the oldest Node.js has not. */
+/** APIs that pass type checking but are missing from the oldest supported Node.js version. */
 const TOO_NEW = /\b(?:RegExp\.escape|Promise\.try|Error\.isError|Float16Array|URLPattern)\b/;
 
 const { version, description, license }: Readonly<Record<'version' | 'description' | 'license', string>> = JSON.parse(
@@ -59,7 +62,7 @@ const manifest = {
   keywords: ['oncehook', 'webhooks', 'aws', 'lambda', 'dynamodb', 'sqs', 'local', 'emulator'],
   engines: { node: '>=22' },
   bin: { 'oncehook-local': './oncehook-local.cjs' },
-  // What `oncehook start` looks for.
+  // `oncehook start` finds the emulator through the `.` export.
   exports: {
     '.': './oncehook-local.cjs',
     './testing': { types: './testing.d.cts', default: './testing.cjs' },

@@ -1,9 +1,9 @@
 /**
- * Writes the package `oncehook` into `dist/package`, ready to be packed: `node scripts/build-package.ts`.
+ * Builds the `oncehook` package in `dist/package`, ready to be packed: `node scripts/build-package.ts`.
  *
- * It is CommonJS, because stacks are tested in Jest, which cannot `require` an ES module. What runs in Lambda is built
- * already, as ESM. Dependencies are bundled, and listed in the notices and the SBOM. It contains a copy of
- * `oncehook-postgres`, so that `init --forward` can supply that package however Oncehook was installed.
+ * The package is CommonJS because stacks are tested in Jest, which cannot `require` an ES module. The Lambda runtime is
+ * prebuilt as ESM. Dependencies are bundled, and listed in the notices and the SBOM. The package includes a copy of
+ * `oncehook-postgres`, so that `init --forward` can supply it however Oncehook was installed.
  */
 import './build-postgres.ts';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -50,7 +50,7 @@ const program = await build({
   entryPoints: ['bin/oncehook.ts'],
   outExtension: { '.js': '.mjs' },
   format: 'esm',
-  // A short command loads little: each client of the SDK is a file of its own.
+  // Each SDK client gets its own chunk, so that a command loads only the clients that it uses.
   splitting: true,
   plugins: [web.plugin],
   // The proxy agents are CommonJS, and call `require` for built-in modules.
@@ -58,7 +58,7 @@ const program = await build({
     js: "import{createRequire as createOncehookRequire}from'node:module';const require=createOncehookRequire(import.meta.url);",
   },
   chunkNames: 'cli/[name]-[hash]',
-  // Names stay: errors are known by them.
+  // Identifiers are not minified, because errors are recognized by name.
   minifyWhitespace: true,
   minifySyntax: true,
 });

@@ -8,18 +8,19 @@ import { requireMatches } from './require-matches.ts';
 const root = resolve(import.meta.dirname, '..');
 
 export interface BuildRuntimeOptions {
-  /** Is emptied first. */
+  /** The output folder, which is emptied first. */
   readonly outdir: string;
-  /** Run before the ones of the build itself: how a proof run takes a guard out of the code. */
+  /** Plugins that run before the standard ones. Fault tests use them to remove a guard from the code. */
   readonly plugins?: readonly Plugin[] | undefined;
 }
 
 /**
- * Builds all of the functions but the user's module, which `bundleFunctions` adds: a module for each function, the `oncehook`
- * that handlers import, the program that reads what is declared, and what these share. The AWS SDK is inside.
+ * Prebuilds the Lambda code, except the user's module, which `bundleFunctions` adds later. The output has a module for
+ * each function, the `oncehook` module that handlers import, the program that describes the declared sources, and their
+ * shared chunks. The AWS SDK is bundled.
  *
- * @returns what the modules are made of.
- * @throws esbuild's BuildFailure; its message names file and line.
+ * @returns esbuild's metafile, which lists the inputs of each module.
+ * @throws esbuild's BuildFailure, whose message names the file and line.
  */
 export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions): Promise<Metafile> {
   const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
@@ -64,7 +65,7 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       target: 'node20',
     }),
   ]);
-  // What a function does not use of these modules is left out of it, with all that they would do by themselves.
+  // Lets the final bundle drop the modules that a function does not use, including their side effects.
   await writeFile(join(outdir, 'package.json'), JSON.stringify({ sideEffects: false }));
   return {
     inputs: { ...metafile.inputs, ...s3.inputs, ...selfTest.inputs, ...bundler.inputs },
@@ -80,7 +81,7 @@ const COMMON = {
   platform: 'node',
   target: 'node24',
   format: 'esm',
-  // The SDK's ESM builds can be shaken; its CommonJS ones double the bundle.
+  // Prefer the SDK's ESM builds, which can be tree-shaken. Its CommonJS builds double the bundle size.
   mainFields: ['module', 'main'],
   legalComments: 'none',
 } satisfies BuildOptions;
@@ -94,7 +95,7 @@ export const environmentCredentials: Plugin = requireMatches({
     })),
 });
 
-/** The user's module, which the functions import by its place in this repository. */
+/** The path by which the functions import the user's module in this repository. */
 const ENTRY = join(root, 'lambda/webhooks.ts');
 
 const leaveEntry: Plugin = {
@@ -106,8 +107,8 @@ const leaveEntry: Plugin = {
 };
 
 /**
- * What few deployments ever load: a file of its own beside the functions that import it dynamically. A shared module would
- * carry to every cold start what only this file needs.
+ * Rarely used modules, which are built as separate files and imported dynamically. In a shared chunk, their
+ * dependencies would slow down every cold start.
  */
 const S3_CLIENT = join(root, 'lambda/adapters/s3/s3-client.ts');
 const SELF_TEST = join(root, 'lambda/self-test/self-test.ts');
@@ -123,9 +124,9 @@ const leaveOnDemand: Plugin = {
 };
 
 /**
- * What the SDK loads late: for operations that stream events, of which the functions use none, and in browsers. The client of
- * S3 wants the first at once, so it has a build without this. And what nothing here comes to: files to read a body from, and a
- * memory for endpoints, which no command of DynamoDB's asks.
+ * Stubs out SDK code that the functions never run: event streams, browser detection, request bodies read from files,
+ * and the endpoint discovery cache, which no DynamoDB command uses. The S3 client needs event streams at load time, so
+ * it is built without this plugin.
  */
 const withoutUnused: Plugin = {
   name: 'without-unused',
@@ -146,7 +147,7 @@ const withoutUnused: Plugin = {
   },
 };
 
-/** What stands in for another module in the functions; the files say why. */
+/** Modules that are replaced in the functions' bundles. Each replacement file explains why. */
 const STAND_INS = {
   'uuid/v4': 'lambda/adapters/sdk-uuid.ts',
   configLoader: 'lambda/adapters/environment-config.ts',
@@ -163,8 +164,8 @@ const standIns: Plugin = {
 };
 
 /**
- * Node's own modules, with what is used of them and nothing else. An `import` has such a module evaluate all that it exports,
- * and load some twenty others for that.
+ * Replaces imports of Node's built-in modules with reads of only the exports that are used. A real `import` evaluates
+ * every export of the module, which loads about twenty more modules.
  */
 const builtIns: Plugin = {
   name: 'built-ins',
@@ -186,7 +187,10 @@ const builtIns: Plugin = {
   },
 };
 
-/** A client reads its own version from its package file, which would be in the bundle with everything that npm writes there. */
+/**
+ * Reduces each SDK client's `package.json` to its version, the only field that the client reads. The entire file would
+ * otherwise be bundled.
+ */
 const versionOnly: Plugin = {
   name: 'version-only',
   setup: ({ onLoad }) =>

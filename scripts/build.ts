@@ -1,12 +1,12 @@
 /**
- * Builds what runs in Lambda into `dist/runtime`, which the construct bundles with the user's entry: `node scripts/build.ts`.
- * Every synth runs it first, so it builds only when one of the files has changed that the runtime is made of.
+ * Builds the Lambda code in `dist/runtime`, which the construct bundles with the user's entry: `node scripts/build.ts`.
+ * Every synthesis runs this script first, so it rebuilds only when an input file has changed.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 
 const FOLDER = 'dist/runtime';
-/** The files, and the hash of what is in them. */
+/** Records the last build's input files and the hash of their contents. */
 const MADE_OF = 'dist/runtime.json';
 
 interface MadeOf {
@@ -29,11 +29,11 @@ function isCurrent(): boolean {
 if (!isCurrent()) {
   rmSync(MADE_OF, { force: true });
   const begunAtMs = Date.now();
-  // Only now, because it loads esbuild.
+  // Imported only when a build is needed, because esbuild is slow to load.
   const { buildRuntime } = await import('./build-runtime.ts');
   const { inputs } = await buildRuntime({ outdir: FOLDER });
   const files = ['scripts/build-runtime.ts', ...Object.keys(inputs).filter((file) => existsSync(file))];
-  // What was saved meanwhile may be in it or not.
+  // A file saved during the build may not be in the output, so do not record such a build as current.
   if (files.every((file) => statSync(file).mtimeMs < begunAtMs)) {
     writeFileSync(MADE_OF, JSON.stringify({ files, hash: hashOf(files) } satisfies MadeOf));
   }

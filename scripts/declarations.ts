@@ -8,14 +8,14 @@ const root = resolve(import.meta.dirname, '..');
 export interface Declarations {
   /** The text of each `.d.ts` by its path in the package. */
   readonly files: ReadonlyMap<string, string>;
-  /** Packages that they take types from. */
+  /** The packages that the declarations import types from. */
   readonly packages: ReadonlySet<string>;
 }
 
 /**
- * The type declarations that can be reached from `modules`, and no others.
+ * Generates the type declarations that are reachable from `modules`.
  *
- * @param options More of the compiler's.
+ * @param options additional compiler flags
  */
 export function declarationsOf(modules: readonly string[], options: readonly string[] = []): Declarations {
   const written = mkdtempSync(join(tmpdir(), 'oncehook-declarations-'));

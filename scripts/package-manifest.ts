@@ -8,7 +8,9 @@ interface RootManifest {
   readonly license: string;
 }
 
-/** What can be imported, and the module behind it. The package has the same tree as this repository. */
+/**
+ * The package's entry points and their source modules. The package has the same folder structure as this repository.
+ */
 export const ENTRY_POINTS = {
   '.': 'lambda/oncehook.ts',
   './cdk': 'lib/oncehook.ts',
@@ -36,8 +38,8 @@ const conditionsOf = (module: string) => ({
 });
 
 /**
- * The repository whose workflow builds a release: the registry compares it with the proof of where the packages come from.
- * Empty elsewhere.
+ * Returns the `repository` field in a GitHub workflow, where the registry compares it with the provenance attestation.
+ * Elsewhere it returns an empty object.
  */
 export function repository(): { readonly repository?: { readonly type: 'git'; readonly url: string } } {
   const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: name } = process.env;
@@ -46,7 +48,7 @@ export function repository(): { readonly repository?: { readonly type: 'git'; re
     : { repository: { type: 'git', url: `git+${server}/${name}.git` } };
 }
 
-/** The `package.json` that is published: this repository's own stays private. */
+/** Returns the published `package.json`. The repository's own `package.json` stays private. */
 export function packageManifest() {
   const { version, description, license }: RootManifest = JSON.parse(
     readFileSync(resolve(import.meta.dirname, '../package.json'), 'utf8'),
@@ -71,9 +73,9 @@ export function packageManifest() {
       'inbox',
       'outbox',
     ],
-    // The oldest that the CDK runs on; the functions themselves run on 24.
+    // The oldest version that the CDK supports. The functions themselves run on Node 24.
     engines: { node: '>=20' },
-    // No "type": an ES module could not be required by Jest, and `.d.ts` would count as one.
+    // There is no "type" field, because Jest cannot `require` an ES module, and `.d.ts` files would be treated as ESM.
     bin: { oncehook: 'bin/oncehook.cjs' },
     main: codeOf(ENTRY_POINTS['.']),
     types: typesOf(ENTRY_POINTS['.']),

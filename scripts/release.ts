@@ -1,6 +1,6 @@
 /**
- * Packs the packages that are not published yet into `dist/release`, lists their files, and says what is
- * missing for a release: `npm run release`. .github/workflows/release.yml publishes them.
+ * Packs the unpublished packages into `dist/release`, lists their files, and reports anything that blocks a release:
+ * `npm run release`. .github/workflows/release.yml publishes them.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';

@@ -11,11 +11,11 @@ In a clone of this repository, set them under \`context\` in \`cdk.json\`, or ov
 Misspelled settings are errors. \`stage\` exists only there.
 `;
 
-/** A comment of the table and the name of the setting that follows it. */
+/** Matches a setting's doc comment and the setting name that follows it. */
 const ENTRY =
   /^ {2}\/\*\*\n(?<about>.+?)\n {3}\*\n {3}\* @default (?<fallback>.+?)\n {3}\*\/\n {2}(?:readonly )?(?<name>\w+)\??: /gms;
 
-/** The page about every setting, as Markdown. */
+/** Renders the settings reference page as Markdown. */
 export function renderSettings(): string {
   const read = (file: string): string => readFileSync(resolve(import.meta.dirname, '../lib', file), 'utf8');
   const table = read('config/known-settings.ts') + read('props.ts').split('interface SettingsProps')[1];

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// What `npx oncehook start` runs, plain enough for any Node: it names one that is too old, and starts the program.
+// The program that `npx oncehook start` runs. It reports an unsupported Node version before it starts the emulator, so
+// it must use only syntax that old versions can parse.
 'use strict';
 
 const { enableCompileCache } = require('node:module');
@@ -12,6 +13,6 @@ if (Number(process.versions.node.split('.')[0]) < NEEDED) {
   process.exit(1);
 }
 
-// Not in the folder for temporary files, where other users could leave code for us.
+// The compile cache is kept out of the shared temporary folder, where other users could plant code.
 enableCompileCache?.(join(__dirname, '../.cache/oncehook-local'));
 void import('./main.mjs');

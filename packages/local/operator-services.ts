@@ -16,7 +16,10 @@ export interface OperatorServicesDeps extends Pick<LambdaServerDeps, 'invoke' | 
   readonly cleanup: Cleanup;
 }
 
-/** Starts what only people ask, beside the services that functions call as well; all of it is for people. */
+/**
+ * Starts the services that only operators use, and returns all operator endpoints, including the services shared with
+ * functions.
+ */
 export async function startOperatorServices(deps: OperatorServicesDeps): Promise<Endpoints> {
   const { services, logs, stack, eventSources, invoke, cleanup } = deps;
   const { accessKeyId } = services.credentials;

@@ -17,7 +17,7 @@ import type { Place } from './template/physical-names.ts';
 export interface PlatformOptions {
   readonly place: Place;
   readonly services: Services;
-  /** Gets copies of the bundles. */
+  /** The folder that receives copies of the function bundles. */
   readonly codeDirectory: string;
   readonly pool: Partial<PoolSettings>;
   readonly beforeAnswer: BeforeAnswer | undefined;
@@ -25,18 +25,18 @@ export interface PlatformOptions {
   readonly cleanup: Cleanup;
 }
 
-/** What functions run on. */
+/** The emulated Lambda platform: logs, IAM, the gateway and the function instances. */
 export interface Platform {
   readonly logs: LogFeed;
   readonly iam: Iam & Authorizer;
   readonly gateway: RunningGateway;
-  /** To be closed by whoever starts the platform, at its time. */
+  /** The caller must close the fleet, because the order of shutdown matters. */
   readonly fleet: FunctionFleet;
-  /** Writes to the log what people should know of a function, or of one instance. */
+  /** Writes a platform message about a function or one of its instances to the log. */
   sayOf(instance: { readonly functionKey: string; readonly instanceId: string }, text: string): void;
 }
 
-/** Starts the gateway before the services, and makes ready for functions whose calls go through it. */
+/** Starts the gateway in front of the services, and creates an empty fleet of functions that call through it. */
 export async function startPlatform(options: PlatformOptions): Promise<Platform> {
   const { place, services, guardian, cleanup } = options;
   const { credentials, endpoints } = services;

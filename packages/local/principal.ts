@@ -17,43 +17,46 @@ import { createIam } from './iam/iam.ts';
 import type { SecretStore } from './secrets/secret-store.ts';
 import type { Place } from './template/physical-names.ts';
 
-/** Someone with a policy of their own, as AWS's IAM would let them do. */
+/** Describes an IAM principal, such as an operator, that has its own policy. */
 export interface PrincipalOptions {
-  /** As the JSON of a policy, every reference resolved. */
+  /** The policy document, with all references resolved. */
   readonly policy: Readonly<Record<string, unknown>>;
-  /** What refusals call them. @default 'operator' */
+  /** The principal's name in access denied messages. @default 'operator' */
   readonly name?: string;
 }
 
 type Deed = Pick<Access, 'action' | 'resource'>;
 
-/** How such a person reaches the services. */
+/** A principal's connection to the emulated services. */
 export interface Principal {
-  /** Theirs alone: each call is held against their policy, and queue URLs among the stack's outputs are theirs too. */
+  /**
+   * Dedicated endpoints that check each call against the principal's policy. Queue URLs in the stack outputs also point
+   * at them.
+   */
   readonly endpoints: Endpoints;
   readonly credentials: SessionCredentials;
-  /** What was allowed, each once. */
+  /** The distinct accesses that were allowed. */
   readonly used: readonly Deed[];
-  /** What was refused, each once. */
+  /** The distinct accesses that were denied. */
   readonly denied: readonly Deed[];
-  /** What goes wrong with their calls. */
+  /** Injects faults into this principal's calls. */
   readonly faults: Faults;
-  /** Frees the ports; the end of the local emulator does it as well. */
+  /** Closes the endpoints. Stopping the emulator also closes them. */
   stop(): Promise<void>;
 }
 
 export interface PrincipalDeps {
   readonly place: Place;
   readonly accessKeyId: string;
-  /** Those of people, which know no policy. */
+  /** The operator endpoints, which do not enforce any policy. */
   readonly endpoints: Endpoints;
   readonly secrets: Pick<SecretStore, 'find'>;
   readonly stack: () => DeployedStack;
-  /** Told of a call that nothing here can judge. */
+  /** Called with a warning when a call is unsupported or a service does not respond. */
   readonly onTrouble: (text: string) => void;
 }
 
-/** @throws UserError for a policy that cannot be judged here. */
+/** @throws UserError for a policy that the emulator cannot evaluate. */
 export async function startPrincipal(deps: PrincipalDeps, options: PrincipalOptions): Promise<Principal> {
   const { place, accessKeyId, endpoints, stack } = deps;
   const { policy, name = 'operator' } = options;

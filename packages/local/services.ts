@@ -13,9 +13,9 @@ import type { Place } from './template/physical-names.ts';
 
 export interface ServicesOptions {
   readonly place: Place;
-  /** Keeps tables and secrets here; in memory when left out. */
+  /** The directory in which tables and secrets are persisted. If it is `undefined`, they are kept in memory. */
   readonly dataDirectory: string | undefined;
-  /** Another DynamoDB in the place of the embedded one. */
+  /** The URL of an external DynamoDB to use instead of the embedded one. */
   readonly dynamodbEndpoint: string | undefined;
   readonly cleanup: Cleanup;
   readonly onWarning: (text: string) => void;
@@ -24,19 +24,19 @@ export interface ServicesOptions {
 /** The services that functions call. */
 export interface Services {
   readonly credentials: Credentials;
-  /** Past the gateway. */
+  /** The direct service URLs, which bypass the gateway. */
   readonly endpoints: FunctionEndpoints;
   readonly secrets: SecretStore;
   readonly sqs: SqsServer;
   readonly s3: ObjectStore;
-  /** Ends DynamoDB and starts it again. @throws Error when it would come back empty, or is not ours. */
+  /** Restarts DynamoDB. @throws Error if it is external or has no data directory. */
   restartDynamoDb(): Promise<void>;
 }
 
 /**
- * Starts the stand-ins of Secrets Manager, SQS, S3 and DynamoDB.
+ * Starts the emulated Secrets Manager, SQS, S3 and DynamoDB.
  *
- * @throws UserError when one cannot start.
+ * @throws UserError if a service cannot start.
  */
 export async function startServices(options: ServicesOptions): Promise<Services> {
   const { place, dataDirectory, cleanup, onWarning } = options;

@@ -1,13 +1,13 @@
 import type { Receiver } from './template/receiver.ts';
 import type { Resolver } from './template/resolver.ts';
 
-/** How the receiver's parts are called here. */
+/** The local names of the receiver's resources. */
 export interface StackNames {
-  /** Names of the tables by `inbox`, `outbox`, `sequences` and the keys of the user's tables. */
+  /** Table names, keyed by `inbox`, `outbox`, `sequences` and the keys of the user's tables. */
   readonly tables: Readonly<Record<string, string>>;
-  /** Names of the queues by `events`, `eventsDlq`, `outbox`, `outboxDlq`, … */
+  /** Queue names, keyed by `events`, `eventsDlq`, `outbox`, `outboxDlq` and so on. */
   readonly queues: Readonly<Record<string, string>>;
-  /** Names of the buckets: `bodies`. */
+  /** Bucket names, keyed by `bodies`. */
   readonly buckets: Readonly<Record<string, string>>;
   /** ARNs of the user's secrets by their keys. */
   readonly secrets: Readonly<Record<string, string>>;

@@ -25,12 +25,12 @@ import type { BuiltStack } from './synth/stack-source.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from './template/physical-names.ts';
 
 /**
- * Synthesizes the stack and runs it on this machine, from its own template.
+ * Synthesizes the stack and runs its template on this machine.
  *
- * Resolves when the first request can be sent. When it cannot start, everything that was
- * started for it has ended before it rejects.
+ * Resolves when the emulator is ready for requests. If startup fails, everything that was started is stopped before the
+ * promise rejects.
  *
- * @throws UserError for whatever a person can put right.
+ * @throws UserError for problems that the user can fix.
  */
 export async function startLocalAws(options: LocalAwsOptions = {}): Promise<LocalAws> {
   const cleanup = createCleanup();
@@ -51,11 +51,11 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
 
   const guardian = startGuardian();
   cleanup.add(() => guardian.stop());
-  // On macOS the folder for temporary files is behind a link, and esbuild and Node.js name what is in it by its real path.
+  // On macOS the temporary folder is behind a symlink, and esbuild and Node.js report real paths.
   const workDirectory = await mkdtemp(join(await realpath(tmpdir()), 'oncehook-'));
   guardian.removeAtEnd(workDirectory);
 
-  // The front takes its port first: a port in use should not cost a build to find out.
+  // Bind the port first, so that a port conflict is reported before the slow build.
   const front = await startHttpFront(options.port ?? 0, (name, event) => fleet.invoke(name, event), onWarning);
   cleanup.add(() => front.close());
 
@@ -69,7 +69,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     startServices({ place: PLACE, dataDirectory, dynamodbEndpoint, cleanup, onWarning }),
   ]);
 
-  // After the functions and before the server: what is in the queues then is gone with it.
+  // Runs after the functions stop and before the SQS server closes, so it counts exactly the messages that are lost.
   cleanup.add(async () => {
     const lost = sayLostMessages(await services.sqs.countMessages());
     if (lost !== undefined) onNotice({ kind: 'warning', text: lost });
@@ -88,7 +88,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   cleanup.add(() => eventSources.ended());
   cleanup.add(() => fleet.close());
 
-  // A copy of the credentials each time, because a client adds a field to those it is given.
+  // Copy the credentials for each client, because a client mutates the object that it receives.
   const access = () => ({
     endpoint: services.endpoints.dynamodb,
     region: PLACE.region,
@@ -109,11 +109,11 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     mostBatches: Math.min(MOST_BATCHES, pool.maxInstances ?? MOST_BATCHES),
     schedules: options.schedules ?? true,
     positionsFile: dataDirectory === undefined ? undefined : join(dataDirectory, 'stream-positions.json'),
-    // Long enough to read a log by; Lambda says no figure.
+    // AWS does not document this delay. 100 ms keeps retries from flooding the log.
     firstWaitMs: options.streamRetryMs ?? 100,
     say: (functionKey, text) => sayOf({ functionKey, instanceId: '' }, text),
   });
-  // It begins nothing any more; what it has begun ends with the functions.
+  // Stop new batches first. In-flight batches end when the functions are stopped.
   cleanup.add(() => eventSources.stop());
   const deployment = createDeployment({
     place,
@@ -219,7 +219,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   const sayWhereItIs = (): void => {
     if (stateFile !== false) writeStateFile(stateFile, stateOf(aws));
   };
-  /** @returns the webhook URLs of sources that were not here before. */
+  /** @returns the webhook URLs of newly added sources. */
   async function deploy(stack: BuiltStack): Promise<readonly string[]> {
     const before = deployment.sources().map(({ name }) => name);
     await deployment.deploy(stack);
@@ -242,12 +242,12 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
 
 export type { LocalAwsOptions };
 
-/** Half of the instances that a function may have: more than those would only stand in line. */
+/** Limits each queue mapping to half of a function's instances. More batches would only wait for a free instance. */
 const MOST_BATCHES = DEFAULT_POOL.maxInstances / 2;
 
 const PLACE = { region: LOCAL_REGION, accountId: LOCAL_ACCOUNT_ID };
 
-/** A change of the code deploys again, and nobody wants to read the same again. */
+/** Suppresses repeated warnings, which every redeploy after a code change would otherwise print again. */
 function sayOnce(say: (text: string) => void): (text: string) => void {
   const said = new Set<string>();
   return (text) => {

@@ -4,10 +4,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalAws } from './local-aws.ts';
 
-/** Where the CLI looks for the running local emulator, unless `ONCEHOOK_STATE_FILE` names another place. */
+/** The file in which the CLI finds the running emulator. `ONCEHOOK_STATE_FILE` overrides the default path. */
 export const STATE_FILE = process.env['ONCEHOOK_STATE_FILE'] ?? resolve('.oncehook/local.json');
 
-/** Which local emulator runs here and how to reach it. */
+/** The contents of the state file: the running emulator's identity and connection details. */
 export type LocalState = Pick<
   LocalAws,
   | 'apiUrl'
@@ -31,11 +31,11 @@ export type LocalState = Pick<
   readonly v?: 1;
   /** Absent if the app uses an earlier version of the construct. */
   readonly sourceSnapshots?: readonly string[];
-  /** Of the process that started it. */
+  /** The ID of the emulator's process. */
   readonly pid: number;
 };
 
-/** What the state file says of a local emulator that this process runs. */
+/** Builds the state file's contents for an emulator that runs in this process. */
 export const stateOf = (aws: LocalAws): LocalState => ({
   v: 1,
   ...(aws.sources[0]?.snapshot !== undefined && {
@@ -60,7 +60,7 @@ export const stateOf = (aws: LocalAws): LocalState => ({
   pid: process.pid,
 });
 
-/** Writes it whole or not at all, readable by its owner only. */
+/** Writes the state file atomically, readable only by its owner. */
 export function writeStateFile(file: string, state: LocalState): void {
   const folder = dirname(file);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -70,21 +70,20 @@ export function writeStateFile(file: string, state: LocalState): void {
   renameSync(`${file}.new`, file);
 }
 
-/** Removes it, unless it is another process's by now. */
+/** Removes the state file, unless it now belongs to another process. */
 export function removeStateFile(file: string): void {
   if (readState(file)?.pid === process.pid) rmSync(file, { force: true });
 }
 
 /**
- * Makes sure that no other local emulator is on this state file. One left by a process that is gone
- * is no obstacle.
+ * Checks that no other running emulator owns this state file. A file left by a process that has exited is ignored.
  *
- * @throws UserError naming the running one.
+ * @throws UserError naming the running emulator.
  */
 export async function refuseSecondRunner(file: string): Promise<void> {
   const state = readState(file);
   if (state === undefined || state.pid === process.pid || !isAlive(state.pid)) return;
-  // The process number may be somebody else's by now, so it must also serve the URL it says.
+  // The process ID may have been reused, so also check that the recorded URL accepts connections.
   if (!(await answers(state.apiUrl))) return;
   throw new UserError(
     `the local emulator is already running at ${state.apiUrl} (process ${state.pid}): use it, or stop it with Ctrl-C or kill ${state.pid}`,

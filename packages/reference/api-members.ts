@@ -5,7 +5,7 @@ import ts from 'typescript';
 /** The members of each path's union type. `stripe(0).mode` is the `mode` property of the first parameter of `stripe`. */
 export type ApiMembers = Readonly<Record<string, readonly string[]>>;
 
-/** Reaches the options of a method's parameter, such as `Work.step(2).key`. */
+/** The depth needed to reach the options of a method's parameter, such as `Work.step(2).key`. */
 const MAX_DEPTH = 3;
 
 /** @param entryPoints Source files relative to `checkout`, by import specifier. */

@@ -31,8 +31,10 @@ export interface ScheduleDeps {
   readonly timers: Timers;
 }
 
-/** After which Lambda tries an asynchronous invocation again, the first time and from the second on.
- * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-error-handling.html */
+/**
+ * Lambda's delays before the first and second retry of an asynchronous invocation.
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-error-handling.html
+ */
 const RETRY_AFTER_MS = [60_000, 120_000] as const;
 
 export function startSchedule(spec: ScheduleSpec, deps: ScheduleDeps): Schedule {
@@ -74,7 +76,7 @@ export function startSchedule(spec: ScheduleSpec, deps: ScheduleDeps): Schedule 
 }
 
 /**
- * What EventBridge says when a rate has come round.
+ * Builds the event that EventBridge sends when a scheduled rule fires.
  *
  * @see https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-create-rule-schedule.html
  */

@@ -1,14 +1,14 @@
 import type { Authorizer } from '../iam/iam.ts';
 
 /**
- * Lambda polls in the name of the function: what its role must allow for that.
+ * Checks the permissions that Lambda's stream poller needs, because it polls with the function's role.
  *
- * Both throw an Error in AWS's words when the role does not.
+ * Both methods throw an Error with AWS's access denied message if a permission is missing.
  */
 export interface StreamAccess {
-  /** To read the stream. */
+  /** Checks the permissions to read the stream. */
   requireRead(): void;
-  /** To report a discarded batch. */
+  /** Checks the permission to send a discarded batch to the failure destination. */
   requireSend(queueArn: string): void;
 }
 

@@ -1,8 +1,8 @@
 /**
- * Brings the changes of a table to a function, as Lambda's poller does: with the function's role, in
- * order, one batch at a time.
+ * Delivers a table's stream records to a function, as Lambda's poller does: with the function's role, in order, and one
+ * batch at a time.
  *
- * What has been passed is remembered, so that a mapping that is started again goes on where it was.
+ * Progress is checkpointed, so a restarted mapping continues where it stopped.
  */
 
 import { oneLine } from '../../../lambda/core/user-error.ts';
@@ -25,22 +25,22 @@ export interface StreamMappingDeps {
   readonly region: string;
   readonly access: StreamAccess;
   readonly invoke: (functionName: string, payload: string) => Promise<InvocationResult>;
-  /** @throws when the queue does not take it. */
+  /** @throws if the message cannot be sent. */
   readonly sendToQueue: (queueArn: string, body: string) => Promise<void>;
-  /** Kept by whoever starts the mapping again. */
+  /** The checkpoints. The caller owns them, so that they survive a restart of the mapping. */
   readonly positions: Positions;
   readonly now: () => number;
-  /** Before a batch comes again for the first time. */
+  /** The delay before the first retry of a failed batch. */
   readonly firstWaitMs: number;
   readonly timers: Timers;
-  /** What goes wrong on purpose. */
+  /** The faults to inject. */
   readonly troubles: MappingTroubles;
   readonly say: (text: string) => void;
 }
 
-/** A poll of DynamoDB Local takes some 2 ms. Lambda polls an idle shard four times a second. */
+/** The polling interval for an idle shard. Lambda uses 250 ms, but a local poll takes only about 2 ms. */
 const IDLE_MS = 100;
-/** After a failure, which most often is a service that starts again or a grant that is missing. */
+/** The delay after a failed poll, which usually means a restarting service or a missing permission. */
 const TROUBLE_MS = 1000;
 
 export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingDeps): Mapping {
@@ -71,7 +71,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
         trouble = undefined;
         if (!sawRecords && shards.length > 0) await flow.wait(IDLE_MS);
       } catch (error) {
-        // Iterators may have expired, and the stream may be another by now.
+        // Start over, because the iterators may have expired or the stream may have been replaced.
         iterators.clear();
         shards = [];
         sayOnce(oneLine(error));
@@ -86,7 +86,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
     deps.say(`the stream mapping of ${spec.functionKey} is stalled: ${text}`);
   }
 
-  /** A shard is read when its parent has been read to its end. */
+  /** A shard becomes readable once its parent has been read to the end. */
   const readable = (shards: readonly Shard[]): readonly Shard[] =>
     shards.filter(({ id, parentId }) => {
       const parentEnds = parentId === undefined || !shards.some((shard) => shard.id === parentId);
@@ -111,7 +111,8 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
       passed: (last) => positions.set(shard.id, { after: last.dynamodb.SequenceNumber }),
       discard: (batch, why) => discard(shard.id, batch, why),
     });
-    // Stopped on the way, the batch comes again; else the records that do not pass are behind it as well.
+    // If the mapping stopped mid-batch, do not checkpoint, so that the batch is redelivered. Otherwise checkpoint past
+    // the filtered-out records too.
     if (flow.isStopped) return 'idle';
     const last = all.at(-1);
     if (last !== undefined) positions.set(shard.id, { after: last.dynamodb.SequenceNumber });
@@ -120,7 +121,10 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
     return all.length > 0 ? 'records' : 'idle';
   }
 
-  /** DynamoDB Local forgets an iterator of an empty shard when the first record comes. */
+  /**
+   * Reads records, and reopens the shard if necessary: DynamoDB Local invalidates an empty shard's iterator when the
+   * first record arrives.
+   */
   async function readRecords(shard: Shard, position: ShardPosition, iterator: string) {
     try {
       return await source.records(iterator, spec.batchSize);
@@ -136,7 +140,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
     try {
       return await source.iterator(shardId, position);
     } catch (error) {
-      // A position that was kept for over 24 h; what followed it is gone, and reading goes on with the oldest.
+      // The checkpoint is more than 24 hours old and has been trimmed, so continue from the oldest remaining record.
       if (!isTrimmed(error)) throw error;
       return source.iterator(shardId, 'TRIM_HORIZON');
     }
@@ -167,7 +171,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
       deps.access.requireSend(onFailure);
       await deps.sendToQueue(onFailure, message);
     } catch (error) {
-      // Lambda counts it as DestinationDeliveryFailures and goes on as well.
+      // Lambda also continues, and only increments its DestinationDeliveryFailures metric.
       deps.say(`sending to the failure destination failed: ${oneLine(error)}`);
     }
   }

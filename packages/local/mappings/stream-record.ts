@@ -2,7 +2,7 @@ import type { _Record as WireRecord } from '@aws-sdk/client-dynamodb-streams';
 
 type Item = Readonly<Record<string, unknown>>;
 
-/** A stream record as a function gets it in its event. */
+/** A stream record as it appears in a Lambda event. */
 export interface StreamRecord {
   readonly eventID: string;
   readonly eventName: string;
@@ -10,7 +10,7 @@ export interface StreamRecord {
   readonly eventSource: 'aws:dynamodb';
   readonly awsRegion: string;
   readonly dynamodb: {
-    /** Seconds, to the minute: DynamoDB Local cuts them. */
+    /** Epoch seconds. DynamoDB Local truncates them to the minute. */
     readonly ApproximateCreationDateTime: number;
     readonly Keys: Item;
     readonly NewImage?: Item;
@@ -24,8 +24,8 @@ export interface StreamRecord {
 }
 
 /**
- * Makes Lambda's record of one that the streams API gave out: values in DynamoDB's own JSON, binary
- * ones in base64.
+ * Converts a record from the DynamoDB Streams API to a Lambda event record, with values in DynamoDB JSON and binary
+ * values in base64.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-ddb.html
  */

@@ -18,7 +18,7 @@ export type ShardPosition = 'TRIM_HORIZON' | 'LATEST' | { readonly after: string
 /** A table's stream. Every method throws what the SDK throws. */
 export interface StreamSource {
   shards(): Promise<readonly Shard[]>;
-  /** `undefined` for a shard that has nothing more and never will. */
+  /** Returns `undefined` for a closed shard that has no more records. */
   iterator(shardId: string, position: ShardPosition): Promise<string | undefined>;
   records(
     iterator: string,
@@ -31,7 +31,7 @@ export function createStreamSource(
   streams: DynamoDBStreamsClient,
   tableName: string,
 ): StreamSource {
-  /** DynamoDB Local's own, which has the time in it and cannot be known beforehand. */
+  /** The stream's actual ARN. It must be looked up, because DynamoDB Local includes the creation time in it. */
   let streamArn: string | undefined;
 
   return {

@@ -5,17 +5,19 @@ import { type MetricQuery, readMetricQuery } from './metric-query.ts';
 
 const MINUTE_MS = 60_000;
 
-/** Most queries of one request.
- * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_GetMetricData.html */
+/**
+ * The maximum number of queries per request.
+ * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_GetMetricData.html
+ */
 const MAX_QUERIES = 500;
 
-/** Some time, from its start and until before its end, in milliseconds since the epoch. */
+/** A time range in epoch milliseconds. `from` is inclusive and `to` is exclusive. */
 interface Span {
   readonly from: number;
   readonly to: number;
 }
 
-/** Answers one request, all of it on one page. */
+/** Serves one `GetMetricData` request, without pagination. */
 export async function getMetricData(
   input: Readonly<Record<string, unknown>>,
   valuesOf: (metric: Metric) => Promise<readonly MetricValue[]>,
@@ -48,7 +50,10 @@ export async function getMetricData(
   return { MetricDataResults: await Promise.all(results), Messages: [] };
 }
 
-/** One point for each period that has values, oldest first; periods are counted from the start, to the minute. */
+/**
+ * Returns one data point for each period that has values, oldest first. Periods are aligned to the start time, rounded
+ * down to the minute (or to the period, if that is shorter).
+ */
 function pointsOf(
   { periodMs, statistic }: MetricQuery,
   values: readonly MetricValue[],

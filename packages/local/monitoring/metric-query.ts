@@ -3,7 +3,7 @@ import { listOf, recordOf } from '../template/template.ts';
 import type { Metric } from './metric.ts';
 import { type Statistic, statisticOf } from './statistic.ts';
 
-/** One of the metrics that a request asks for. */
+/** One query of a `GetMetricData` request. */
 export interface MetricQuery {
   readonly id: string;
   readonly label: string;
@@ -12,11 +12,13 @@ export interface MetricQuery {
   readonly statistic: Statistic;
 }
 
-/** A period is one of these, or whole minutes.
- * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_MetricStat.html */
+/**
+ * The valid periods below one minute, in seconds. Longer periods must be whole minutes.
+ * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_MetricStat.html
+ */
 const SHORT_PERIODS = [1, 5, 10, 20, 30];
 
-/** Reads a query as the API has it; a refusal for what CloudWatch would not take, and for metric math. */
+/** Parses a `MetricDataQuery`. Returns an error if it is invalid or uses metric math, which is unsupported. */
 export function readMetricQuery(query: Readonly<Record<string, unknown>>): MetricQuery | ServiceError {
   const id = String(query['Id']);
   if (!/^[a-z]\w*$/.test(id)) return refusal(`the id ${id} must begin with a lower-case letter`);

@@ -1,9 +1,9 @@
-/** One metric, as those who send and those who ask name it. */
+/** Identifies a CloudWatch metric. */
 export interface Metric {
   readonly namespace: string;
   readonly name: string;
   readonly dimensions: Readonly<Record<string, string>>;
-  /** Any when `undefined`. */
+  /** `undefined` matches any unit. */
   readonly unit: string | undefined;
 }
 

@@ -10,13 +10,13 @@ import type { Metric, MetricValue } from './metric.ts';
 export interface MetricsServerDeps {
   readonly accessKeyId: string;
   readonly logs: Pick<LogFeed, 'entries'>;
-  /** How many messages can be received from a queue now; `undefined` when there is no such queue. */
+  /** Counts a queue's visible messages, or returns `undefined` if the queue does not exist. */
   readonly countVisible: (queueName: string) => Promise<number | undefined>;
 }
 
 /**
- * Answers CloudWatch's `GetMetricData`: a function's own metrics from the embedded metric format in its log, and of
- * queues what they hold now. Of anything else there are no data, as of a metric that nobody has sent.
+ * Serves CloudWatch's `GetMetricData`. Custom metrics come from embedded metric format log lines, and queue depth from
+ * the queue's current count. All other metrics have no data points.
  */
 export function startMetricsServer({ accessKeyId, logs, countVisible }: MetricsServerDeps): Promise<ServiceServer> {
   async function valuesOf(metric: Metric): Promise<readonly MetricValue[]> {

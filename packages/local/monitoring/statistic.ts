@@ -1,4 +1,4 @@
-/** Makes one figure of the values of a period, of which there is at least one. */
+/** Aggregates the values of one period. There is always at least one value. */
 export type Statistic = (values: readonly number[]) => number;
 
 const sum: Statistic = (values) => values.reduce((total, value) => total + value, 0);
@@ -12,8 +12,8 @@ const BY_NAME: Readonly<Record<string, Statistic | undefined>> = {
 };
 
 /**
- * A statistic by CloudWatch's name for it; `undefined` for those that the local emulator does not support. A percentile is the
- * value at that rank.
+ * Looks up a statistic by its CloudWatch name, or returns `undefined` if it is unsupported. Percentiles use the
+ * nearest-rank method.
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/Statistics-definitions.html
  */

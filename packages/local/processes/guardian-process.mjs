@@ -1,7 +1,8 @@
 /**
- * The program behind `startGuardian`, in JavaScript to start at once: reads `+pid`, `-pid` and `rm folder` lines from
- * standard input, and when the input ends, however it came to end, kills the group of every process still
- * listed and removes the folders.
+ * The process that `startGuardian` starts. It reads `+pid`, `-pid` and `rm folder` lines from standard input. When the
+ * input closes, for any reason, it kills the process group of every listed process and removes the folders.
+ *
+ * This file is JavaScript so that it starts quickly.
  */
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -9,7 +10,7 @@ import { createInterface } from 'node:readline';
 const watched = new Set();
 const folders = [];
 
-// Signals of the terminal reach the whole group; only the end of the input counts here.
+// Ignore terminal signals. The guardian must exit only when its input closes.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 
 const lines = createInterface({ input: process.stdin });
@@ -28,10 +29,10 @@ lines.on('line', (line) => {
 lines.on('close', () => {
   for (const pid of watched) {
     try {
-      // Its whole group: a shell does not take along what it runs.
+      // Kill the entire process group, because killing a shell does not kill its children.
       process.kill(-pid, 'SIGKILL');
     } catch {
-      // It has ended already, which is what is wanted.
+      // The process has already exited.
     }
   }
   for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });

@@ -4,18 +4,20 @@ import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /**
- * Sees to it that no child outlives this process, not even when this process is killed.
+ * Ensures that no child process outlives this process, even if this process is killed.
  *
- * It is a small process of its own at the other end of a pipe: the kernel closes the pipe
- * when we end in whatever way, and the guardian then kills every child it was told of. A
- * stopped (frozen) child cannot see its parent go, so watching from inside would not do.
+ * The guardian is a small separate process at the other end of a pipe. The kernel closes the pipe however this process
+ * exits, and the guardian then kills every registered child. The children cannot do this themselves, because a frozen
+ * child cannot notice that its parent has exited.
  */
 export interface Guardian {
-  /** Puts a child under guard until it exits, with all that it starts: spawn it `detached`, as the leader of a group. */
+  /**
+   * Registers a child and its descendants until it exits. Spawn it with `detached`, so that it leads a process group.
+   */
   guard(child: ChildProcess): void;
-  /** Removes a folder when the end has come. */
+  /** Registers a folder to remove at shutdown. */
   removeAtEnd(folder: string): void;
-  /** Kills what is still guarded, removes the folders and ends the guardian. */
+  /** Kills the remaining children, removes the folders and stops the guardian. */
   stop(): Promise<void>;
 }
 
@@ -27,7 +29,7 @@ export function startGuardian(): Guardian {
     stdio: ['pipe', 'ignore', 'ignore'],
     env: { PATH: process.env['PATH'] },
   });
-  // A write to a guardian that somebody killed must not take this process down with it.
+  // If the guardian has been killed, a failed write must not crash this process.
   guardian.stdin.on('error', () => {});
   guardian.unref();
   const folders: string[] = [];
@@ -50,7 +52,7 @@ export function startGuardian(): Guardian {
         guardian.stdin.end();
         await exited;
       }
-      // Nothing is left of them, unless somebody killed it.
+      // The guardian has already removed the folders, unless it was killed.
       for (const folder of folders) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
     },
   };

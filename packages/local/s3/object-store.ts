@@ -3,17 +3,17 @@ import type { Credentials } from '../local-aws.ts';
 import type { BucketSpec } from '../template/bucket-specs.ts';
 import type { Place } from '../template/physical-names.ts';
 
-/** Where the buckets of the stack are. Their objects are in memory, and gone at the end. */
+/** Manages the stack's buckets. Objects are kept in memory and lost when the emulator stops. */
 export interface ObjectStore {
   readonly url: string;
-  /** Creates the buckets that are not there yet; those that are keep their objects. */
+  /** Creates the buckets that do not exist yet. Existing buckets keep their objects. */
   createBuckets(buckets: readonly BucketSpec[]): Promise<void>;
   close(): void;
 }
 
-/** @param url of a server that speaks S3 */
+/** @param url the URL of an S3-compatible server */
 export function openObjectStore(url: string, place: Place, credentials: Credentials): ObjectStore {
-  // A copy of the credentials, because the client adds a field to those it is given.
+  // Copy the credentials, because the client mutates the object that it receives.
   const client = new S3Client({ endpoint: url, region: place.region, credentials: { ...credentials } });
   const known = new Set<string>();
 

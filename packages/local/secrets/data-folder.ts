@@ -6,8 +6,8 @@ import type { Credentials } from '../local-aws.ts';
 import type { StoredSecret } from './secret-store.ts';
 
 /**
- * What is kept between runs beside the tables: the secrets, and the credentials, because
- * DynamoDB Local keeps a database of its own for each access key.
+ * The state that is persisted between runs in addition to the tables. It includes the credentials because DynamoDB
+ * Local keeps a separate database for each access key.
  */
 export interface KeptState {
   readonly credentials: Credentials;
@@ -16,16 +16,16 @@ export interface KeptState {
 
 const FILE = 'local-aws.json';
 
-/** Credentials that are nobody's in AWS and cannot be guessed here. */
+/** Generates random local credentials, which are not valid in AWS. */
 export const generateCredentials = (): Credentials => ({
   accessKeyId: `LOCAL${randomBytes(8).toString('hex').toUpperCase()}`,
   secretAccessKey: randomBytes(20).toString('hex'),
 });
 
 /**
- * Opens a folder made by an earlier run, or makes it.
+ * Opens the data folder of an earlier run, or creates a new one.
  *
- * @throws UserError when what is in it cannot be read.
+ * @throws UserError if its state file is unreadable.
  */
 export function openDataFolder(directory: string): KeptState {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -41,7 +41,7 @@ export function openDataFolder(directory: string): KeptState {
   return { credentials: state.credentials, secrets: state.secrets };
 }
 
-/** Written beside and renamed, so that a crash leaves the old state or the new one. Mode 0600. */
+/** Writes a temporary file and renames it, so that a crash leaves either the old or the new state. The mode is 0600. */
 export function saveDataFolder(directory: string, state: KeptState): void {
   const file = join(directory, FILE);
   writeFileSync(`${file}.new`, JSON.stringify({ v: DATA_VERSION, ...state }, null, 2), { mode: 0o600 });

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { recordOf } from '../template/template.ts';
 
-/** Kinds of characters, and the property that leaves each out. */
+/** Character classes, keyed by the property that excludes them. */
 const KINDS = {
   ExcludeLowercase: 'abcdefghijklmnopqrstuvwxyz',
   ExcludeUppercase: 'ABCDEFGHIJKLMNOPQRSTUVWXYZ',
@@ -12,9 +12,10 @@ const KINDS = {
 const DEFAULT_LENGTH = 32;
 
 /**
- * A value as Secrets Manager generates it for a secret of the template.
+ * Generates a secret value from a template's `GenerateSecretString` settings, as Secrets Manager does.
  *
- * @see https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-properties-secretsmanager-secret-generatesecretstring.html
+ * @see
+ * https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-properties-secretsmanager-secret-generatesecretstring.html
  */
 export function generateSecretString(wanted: Readonly<Record<string, unknown>>): string {
   const excluded = new Set(String(wanted['ExcludeCharacters'] ?? ''));

@@ -2,7 +2,7 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import type { PublicKeyKind } from '../../../lambda/providers/engine/scheme.ts';
 import type { SourceDescription } from '../template/receiver.ts';
 
-/** Key bytes of a generated secret: what Standard Webhooks recommends at least 24 of, and SHA-256 uses fully. */
+/** The length of a generated key. Standard Webhooks recommends at least 24 bytes, and 32 is the SHA-256 output size. */
 const KEY_BYTES = 32;
 
 /** Makes a signing secret of the form that the source's provider issues. */
@@ -19,13 +19,16 @@ export function generateSecret({ provider, secret }: SourceDescription): string 
   }
 }
 
-/** By preset: what the key, as text, begins with. Postmark's is `<user>:<password>`. */
+/** Prefixes that are part of the key itself, by preset. Postmark's secret has the form `<user>:<password>`. */
 const KEPT_PREFIXES: ReadonlyMap<string, string> = new Map([
   ['stripe', 'whsec_'],
   ['postmark', 'oncehook:'],
 ]);
 
-/** A well-formed key whose private half is thrown away: the source is ready, and nobody can send to it. */
+/**
+ * Generates a valid public key and discards the private key. The source is then configured, but no one can sign
+ * deliveries for it.
+ */
 function publicKey(kind: PublicKeyKind): Buffer {
   const format = { format: 'der', type: 'spki' } as const;
   return kind === 'ed25519'

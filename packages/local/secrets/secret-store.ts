@@ -8,7 +8,7 @@ export interface SecretVersion {
   readonly stages: readonly string[];
 }
 
-/** A secret and its versions, newest first; versions without a label are forgotten. */
+/** A secret and its versions, newest first. Versions without a staging label are discarded. */
 export interface StoredSecret {
   readonly name: string;
   readonly arn: string;
@@ -18,16 +18,16 @@ export interface StoredSecret {
 export const CURRENT = 'AWSCURRENT';
 const PREVIOUS = 'AWSPREVIOUS';
 
-/** The secrets of one local emulator, in memory; whoever keeps them saves {@link SecretStore.all} on a change. */
+/** The emulator's in-memory secrets. To persist them, save {@link SecretStore.all} from an `onChange` listener. */
 export interface SecretStore {
-  /** By name or ARN. */
+  /** Finds a secret by name or ARN. */
   find(id: string): StoredSecret | undefined;
-  /** Makes a secret without a value, or leaves one that is there as it is. */
+  /** Creates a secret without a value. Does nothing if it already exists. */
   create(name: string, arn: string): void;
-  /** The new value becomes `AWSCURRENT`, and what was that becomes `AWSPREVIOUS`. */
+  /** Stores a new `AWSCURRENT` version, and relabels the old one `AWSPREVIOUS`. */
   put(id: string, value: string, versionId?: string): SecretVersion | undefined;
   all(): readonly StoredSecret[];
-  /** `listener` is called after each change, before its caller has the answer. */
+  /** Registers a listener that is called synchronously after each change. */
   onChange(listener: () => void): void;
 }
 

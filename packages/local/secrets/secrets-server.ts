@@ -9,7 +9,7 @@ export interface SecretsServer {
   close(): Promise<void>;
 }
 
-/** An error as the service states it. */
+/** A Secrets Manager error. */
 interface Refusal {
   readonly error: string;
   readonly message: string;
@@ -18,9 +18,8 @@ interface Refusal {
 type Answer = Readonly<Record<string, unknown>> | Refusal;
 
 /**
- * Answers Secrets Manager's `GetSecretValue`, `PutSecretValue` and `DescribeSecret` from a store.
- * Only for callers who sign with our access key, because other users of this machine can
- * reach the port as well.
+ * Serves Secrets Manager's `GetSecretValue`, `PutSecretValue` and `DescribeSecret` from a store. Requests must use the
+ * emulator's access key, because other users of this machine can also reach the port.
  *
  * @see https://docs.aws.amazon.com/secretsmanager/latest/apireference/Welcome.html
  */

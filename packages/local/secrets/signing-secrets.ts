@@ -3,10 +3,10 @@ import { recordOf } from '../template/template.ts';
 import { generateSecret } from './generate-secret.ts';
 import { CURRENT, type SecretStore } from './secret-store.ts';
 
-/** Signing secrets by source: the current one, and the one before it if there is one. */
+/** Signing secrets by source: the current secret, followed by the previous one if there is one. */
 export type SigningSecrets = Readonly<Record<string, readonly string[]>>;
 
-/** The signing secrets as the secret's value has them now. */
+/** Reads the signing secrets from the current version of the secret. */
 export function readSigningSecrets(store: SecretStore, secretId: string): SigningSecrets {
   const current = store.find(secretId)?.versions.find(({ stages }) => stages.includes(CURRENT));
   const value = current === undefined ? {} : recordOf(JSON.parse(current.value));
@@ -15,7 +15,7 @@ export function readSigningSecrets(store: SecretStore, secretId: string): Signin
   );
 }
 
-/** Gives each source that has none a generated secret, and leaves the others as they are. */
+/** Generates a signing secret for each source that has none. Existing secrets are kept. */
 export function seedSigningSecrets(store: SecretStore, secretId: string, sources: readonly SourceDescription[]): void {
   const existing = readSigningSecrets(store, secretId);
   const missing = sources.filter(({ name }) => existing[name] === undefined);

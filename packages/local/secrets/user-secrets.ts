@@ -3,19 +3,20 @@ import type { SecretSpec } from '../template/secret-specs.ts';
 import type { SecretStore } from './secret-store.ts';
 
 export interface UserSecrets {
-  /** Those that the app makes. */
+  /** The secrets that the app creates. */
   readonly made: readonly SecretSpec[];
-  /** Ids of those that handlers ask for, by their keys. */
+  /** The IDs of the secrets that handlers use, by key. */
   readonly asked: Readonly<Record<string, string>>;
   readonly roles: readonly FunctionRole[];
-  /** What they are here, by the same keys. */
+  /** The local values of those secrets, by key. */
   readonly values: Readonly<Record<string, string>>;
 }
 
 /**
- * Gives the app's secrets a value, unless they have one: a local one, or else what AWS would generate.
+ * Seeds the app's secrets. A secret gets its local value if there is one, and otherwise keeps its stored value or gets
+ * the value that the template defines.
  *
- * @returns the keys of those that have none, because they are made elsewhere.
+ * @returns the keys of the secrets that still have no value, because they are imported.
  */
 export function seedUserSecrets(store: SecretStore, { made, asked, roles, values }: UserSecrets): readonly string[] {
   for (const { name, arn, makeValue } of made) {
@@ -25,7 +26,8 @@ export function seedUserSecrets(store: SecretStore, { made, asked, roles, values
   const policies = JSON.stringify(roles);
   for (const [key, id] of Object.entries(asked)) {
     if (store.find(id) === undefined) {
-      // An ARN without the six characters that AWS adds is no whole one, and policies say so.
+      // A policy that appends `-??????` shows that the ID is a partial ARN, without the six-character suffix that AWS
+      // adds.
       const arn = policies.includes(`${id}-??????`) ? `${id}-local1` : id;
       store.create(id, arn);
     }

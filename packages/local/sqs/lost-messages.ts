@@ -1,4 +1,4 @@
-/** What to say of the messages that go with the queues at the end; nothing when there are none. */
+/** Returns the shutdown warning about discarded queue messages, or `undefined` if the queues are empty. */
 export function sayLostMessages(counts: Readonly<Record<string, number>>): string | undefined {
   const queues = Object.entries(counts);
   if (queues.length === 0) return undefined;

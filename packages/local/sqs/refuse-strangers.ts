@@ -3,8 +3,8 @@ import { accessKeyOf } from '../gateway/credential.ts';
 import { xmlError } from '../gateway/xml-error.ts';
 
 /**
- * Has the server answer only who signs with our access key, because other users of this machine can reach
- * the port as well.
+ * Rejects requests that do not use the emulator's access key, because other users of this machine can also reach the
+ * port.
  */
 export function refuseStrangers(app: ReturnType<typeof buildApp>, accessKeyId: string): void {
   app.addHook('onRequest', async (request, reply) => {

@@ -16,32 +16,34 @@ import type { QueueSpec } from '../template/queue-specs.ts';
 import { allowSqsCharacters } from './message-characters.ts';
 import { refuseStrangers } from './refuse-strangers.ts';
 
-/** Where the queues of the stack are. Their messages are in memory, and gone at the end. */
+/** Hosts the stack's queues. Messages are kept in memory and lost when the emulator stops. */
 export interface SqsServer extends PolledQueue {
-  /** Its program serves S3 at the same address. */
+  /** The server's URL. It also serves S3. */
   readonly url: string;
-  /** The queue's URL for people and tests, past the gateway. */
+  /** Returns a queue's URL for users and tests, which bypasses the gateway. */
   urlOf(queueName: string): string;
-  /** Creates the queues that are not there yet, and gives all of them the attributes of the template. */
+  /** Creates any missing queues, and applies the template's attributes to all of them. */
   createQueues(queues: readonly QueueSpec[]): Promise<void>;
   send(queueName: string, body: string): Promise<void>;
-  /** Gives messages the attribute `AWSTraceHeader`, which the server does not know. */
+  /** Records the `AWSTraceHeader` attribute for messages, because fauxqs does not support it. */
   keepTrace(messageIds: readonly string[], trace: string): void;
-  /** Messages by queue name, in flight and delayed ones too; queues without any are left out. */
+  /** Counts messages by queue name, including in-flight and delayed messages. Empty queues are omitted. */
   countMessages(): Promise<Readonly<Record<string, number>>>;
-  /** Messages that can be received from a queue now; `undefined` when there is no such queue. */
+  /** Counts a queue's visible messages, or returns `undefined` if the queue does not exist. */
   countVisible(queueName: string): Promise<number | undefined>;
   close(): Promise<void>;
 }
 
-/** Most messages that one request deletes.
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_DeleteMessageBatch.html */
+/**
+ * The maximum number of messages per delete request.
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_DeleteMessageBatch.html
+ */
 const MAX_PER_DELETE = 10;
 
-/** What can be set at creation and never again. */
+/** Attributes that are set only when the queue is created. */
 const AT_CREATION = new Set(['FifoQueue', 'DeduplicationScope', 'FifoThroughputLimit']);
 
-/** More than are in all queues at a time, when people are at work. */
+/** Limits the stored trace headers. Local queues rarely hold this many messages. */
 const KEPT_TRACES = 10_000;
 
 const COUNTS = [
@@ -51,15 +53,15 @@ const COUNTS = [
 ] as const;
 
 /**
- * Starts the SQS server on the loopback address. It answers only who signs with our access key, because
- * other users of this machine can reach the port as well.
+ * Starts the SQS server on the loopback address. Requests must use the emulator's access key, because other users of
+ * this machine can also reach the port.
  */
 export async function startSqsServer(place: Place, credentials: Credentials): Promise<SqsServer> {
   allowSqsCharacters();
   const app = buildApp({ logger: false, defaultRegion: place.region });
   refuseStrangers(app, credentials.accessKeyId);
   const url = await app.listen({ port: 0, host: LOOPBACK });
-  // A copy of the credentials, because the client adds a field to those it is given.
+  // Copy the credentials, because the client mutates the object that it receives.
   const client = new SQSClient({ endpoint: url, region: place.region, credentials: { ...credentials } });
   const known = new Set<string>();
   const traces = new Map<string, string>();

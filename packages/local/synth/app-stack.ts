@@ -16,13 +16,13 @@ export interface AppStackOptions {
   readonly receiver: string | undefined;
   /** Passed to the app as `ONCEHOOK_SOURCES`. */
   readonly sourcesFile?: string | undefined;
-  /** A folder of this run's own. */
+  /** A temporary folder for this run. */
   readonly workDirectory: string;
   readonly context: Readonly<Record<string, string>>;
   readonly guardian: Guardian;
 }
 
-/** The receiver of a CDK app. The app makes the functions too, so that each change runs it again. */
+/** Builds the receiver from a CDK app. Synthesis also bundles the functions, so every change reruns the app. */
 export function createAppStack({ receiver, workDirectory, guardian, ...app }: AppStackOptions): StackSource {
   let latest: BuiltStack | undefined;
 
@@ -82,11 +82,11 @@ function requireBundled(file: string, { receiver }: BuiltStack): void {
 const sourceFiles = (built: BuiltStack | undefined): readonly string[] =>
   (built?.receiver.inputs ?? []).filter((file) => !file.split(sep).includes('node_modules'));
 
-/** Whether two builds differ in nothing but the functions' code. */
+/** Whether two builds differ only in the functions' code. */
 const isSame = (built: BuiltStack, before: BuiltStack | undefined): boolean =>
   before !== undefined && fingerprint(built) === fingerprint(before);
 
-/** Without the name of a function's archive, which is made of its content. */
+/** Serializes a build for comparison. `S3Key` is omitted because it is a hash of the function's code. */
 const fingerprint = ({ template, receiver }: BuiltStack): string =>
   JSON.stringify([template.stackName, [...template.resources], receiver], (key, value) =>
     key === 'S3Key' ? undefined : value,

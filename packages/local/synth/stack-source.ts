@@ -1,22 +1,22 @@
 import type { TakenReceiver } from '../template/take-receiver.ts';
 
-/** A receiver as its app makes it. */
+/** A receiver extracted from its synthesized app. */
 export type BuiltStack = TakenReceiver;
 
-/** What a change of the code leads to. */
+/** Callbacks for the results of a code change. */
 export interface StackListener {
   /** A function has a new bundle in its folder. */
   onCode(functionKey: string): void;
   /** The template or the sources have changed. */
   onStack(stack: BuiltStack): void;
-  /** A change does not build; what runs goes on as it is. `problem` is one line or a few. */
+  /** The changed code failed to build, and the previous version keeps running. `problem` can span several lines. */
   onFailure(problem: string): void;
 }
 
-/** Where the stack comes from. */
+/** Builds the stack and watches it for changes. */
 export interface StackSource {
-  /** @throws UserError when it does not build. */
+  /** @throws UserError if the build fails. */
   build(): Promise<BuiltStack>;
-  /** Reports changes from now on. Call it after {@link StackSource.build}; returns what ends it. */
+  /** Starts reporting changes, and returns a function that stops. Call it after {@link StackSource.build}. */
   watch(listener: StackListener): Promise<() => Promise<void>>;
 }

@@ -12,19 +12,19 @@ import { recordOf } from '../template/template.ts';
 export interface SynthesisOptions {
   /** The folder with the app's `cdk.json`. */
   readonly directory: string;
-  /** Gets what the app makes. */
+  /** The output folder for the cloud assembly. */
   readonly outDir: string;
   /** Passed to the app as `ONCEHOOK_SOURCES`. */
   readonly sourcesFile?: string | undefined;
-  /** Settings on top of `cdk.json`, as `-c key=value` gives them to `cdk`. */
+  /** CDK context values that override `cdk.json`, like `-c key=value`. */
   readonly context: Readonly<Record<string, string>>;
 }
 
 /**
- * Runs a CDK app as the `cdk` command would: the `build` of its `cdk.json` and then the `app`, through the shell. Functions keep pointing at
- * their folder instead of a copy, so that a rebuilt bundle needs no synth.
+ * Runs a CDK app as the `cdk` command does: first the `build` command in `cdk.json`, then the `app` command, both in a
+ * shell. Function assets point at their original folders instead of copies, so a rebuilt bundle needs no new synthesis.
  *
- * @throws UserError when there is no such app, and with what it said itself when it fails.
+ * @throws UserError if there is no app, or with the app's own output if it fails.
  */
 export async function synthesize(options: SynthesisOptions, guardian: Guardian): Promise<readonly SynthesizedStack[]> {
   const { directory, outDir } = options;
@@ -36,14 +36,14 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
       ...process.env,
-      // The Node.js that runs this one, and the app's own tools, as in a script of npm.
+      // Put this process's Node.js and the app's local tools on the PATH, as an npm script would.
       PATH: [dirname(process.execPath), join(directory, 'node_modules/.bin'), process.env['PATH']].join(delimiter),
       ...(options.sourcesFile !== undefined && { ONCEHOOK_SOURCES: options.sourcesFile }),
       CDK_OUTDIR: outDir,
       CDK_DEFAULT_ACCOUNT: LOCAL_ACCOUNT_ID,
       CDK_DEFAULT_REGION: LOCAL_REGION,
       CDK_CONTEXT_JSON: JSON.stringify({ ...context, ...options.context, ...HOW_TO_WRITE }),
-      // The CDK's check of the template against AWS's schemas takes twice as long as all the rest; `npx cdk` makes it.
+      // Skip the CDK's schema validation, which takes twice as long as the rest of synthesis. `npx cdk` still runs it.
       CDK_VALIDATION: 'false',
     },
   });
@@ -55,12 +55,16 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
   return readAssembly(outDir);
 }
 
-/** With the path by which a resource is known to be the receiver's, and the folder of a function's code. */
+/**
+ * Context that makes the CDK record construct paths, which identify the receiver's resources, and each function's code
+ * folder.
+ */
 const HOW_TO_WRITE = {
   'aws:cdk:enable-path-metadata': true,
   'aws:cdk:enable-asset-metadata': true,
   'aws:cdk:disable-asset-staging': true,
-  // The app's own functions do not run here, and to build them may take minutes, or Docker.
+  // Skip bundling the app's other functions. They are not emulated, and building them can take minutes or require
+  // Docker.
   'aws:cdk:bundling-stacks': [],
 };
 
@@ -71,7 +75,7 @@ async function readProject(directory: string) {
   const { build, app, context } = { build: undefined, app: undefined, context: undefined, ...(await readJson(file)) };
   if (typeof app !== 'string')
     throw new UserError(`${file} has no "app". Set it to the command that runs your CDK app.`);
-  // What `cdk` has looked up in the account, such as a VPC.
+  // Cached results of context lookups, such as a VPC.
   const lookedUp = join(directory, 'cdk.context.json');
   return {
     build: typeof build === 'string' ? build : undefined,
@@ -80,7 +84,10 @@ async function readProject(directory: string) {
   };
 }
 
-/** What a failed program said: our own one line, or all of it but for the places in other people's code. */
+/**
+ * Extracts the reason from a failed app's output: Oncehook's own messages if there are any, and otherwise everything
+ * except third-party stack frames.
+ */
 function reasonIn(output: string): string | undefined {
   const lines = output
     .split('\n')

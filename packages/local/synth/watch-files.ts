@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { watch } from 'chokidar';
 
-/** An editor writes a file in several steps, and several files at once. */
+/** The debounce delay. Editors save a file in several steps, and often save several files at once. */
 const SETTLED_MS = 100;
 
 const GENERATED = /^(\.|node_modules$|cdk\.out$)/;

@@ -4,7 +4,7 @@ import { decodeTextFile } from '../../../lambda/core/encoding/text-file.ts';
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import { isNestedStack, listOf, nestedStackName, parseTemplate, recordOf, type Template } from './template.ts';
 
-/** What a construct says of itself in the manifest. */
+/** A construct's metadata entry in the cloud assembly manifest. */
 export interface MetadataEntry {
   /** Path of the construct, such as `Shop/Webhooks`. */
   readonly path: string;
@@ -18,7 +18,7 @@ export interface SynthesizedStack {
   readonly metadata: readonly MetadataEntry[];
 }
 
-/** Reads every stack of a folder that a CDK app has written, those of its stages too. */
+/** Reads every stack in a cloud assembly, including the stacks of its stages. */
 export async function readAssembly(folder: string): Promise<readonly SynthesizedStack[]> {
   const manifest = await readJson(join(folder, 'manifest.json'));
   const stacks = Object.entries(recordOf(manifest['artifacts'])).map(async ([name, value]) => {
@@ -48,7 +48,7 @@ export async function readAssembly(folder: string): Promise<readonly Synthesized
   return (await Promise.all(stacks)).flat();
 }
 
-/** A template, and those of the stacks that are nested in it. */
+/** Reads a template and the templates of its nested stacks. */
 async function readTemplates(
   file: string,
   place: Parameters<typeof parseTemplate>[1],
@@ -64,7 +64,7 @@ async function readTemplates(
   return [template, ...(await Promise.all(nested)).flat()];
 }
 
-/** In the manifest itself or, as newer versions of the CDK have it, in a file beside it. */
+/** Reads a stack's metadata from the manifest, and from the separate file that newer CDK versions write. */
 async function readMetadata(
   artifact: Readonly<Record<string, unknown>>,
   folder: string,
@@ -81,7 +81,7 @@ async function readMetadata(
   );
 }
 
-/** Reads a file of the app's. @throws UserError in one line when it is not there, or not whole. */
+/** Reads one of the app's JSON files. @throws UserError if it is missing or invalid. */
 export async function readJson(file: string): Promise<Readonly<Record<string, unknown>>> {
   try {
     return recordOf(JSON.parse(decodeTextFile(await readFile(file))));

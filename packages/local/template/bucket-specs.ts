@@ -10,8 +10,8 @@ export interface BucketSpec {
 }
 
 /**
- * Properties that are read elsewhere, or that no caller can notice here: nothing is encrypted, nobody from
- * outside can come, and no object is here long enough to expire.
+ * Properties that are handled elsewhere or have no local effect: nothing is encrypted, there is no outside access, and
+ * objects do not live long enough to expire.
  */
 const WITHOUT_EFFECT = [
   'BucketEncryption',
@@ -24,9 +24,9 @@ const WITHOUT_EFFECT = [
 ];
 
 /**
- * The buckets of the stack.
+ * Reads the stack's buckets.
  *
- * @throws UserError for a property that is unknown here.
+ * @throws UserError for an unsupported property.
  */
 export function readBucketSpecs(template: Template, resolver: Resolver): readonly BucketSpec[] {
   return resourcesOf(template, 'AWS::S3::Bucket').map(({ logicalId, properties }) => {

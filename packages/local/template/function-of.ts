@@ -2,9 +2,9 @@ import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 
 /**
- * The function that a resource names, by its name or its ARN.
+ * Finds the function that a resource refers to by name or ARN.
  *
- * @throws UserError when it is none of the stack's.
+ * @throws UserError if the function is not in the stack.
  */
 export function functionOf(nameOrArn: unknown, functions: readonly FunctionSpec[], where: string): FunctionSpec {
   const found = functions.find(({ name, arn }) => nameOrArn === name || nameOrArn === arn);

@@ -6,14 +6,16 @@ import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import type { Resource, Template } from './template.ts';
 
-/** The longest and the default time an HTTP API waits for a function.
- * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-quotas.html */
+/**
+ * The default and maximum integration timeout of an HTTP API.
+ * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-quotas.html
+ */
 const DEFAULT_INTEGRATION_TIMEOUT_MS = 30_000;
 
 /**
- * The HTTP API of the stack with its routes. Paths are without the stage, whatever its name.
+ * Reads the stack's HTTP API and its routes. Local paths never include the stage name.
  *
- * @throws UserError unless there is one API, of protocol HTTP, and every route leads to a function by payload format 2.0.
+ * @throws UserError unless there is exactly one HTTP API, and every route invokes a function with payload format 2.0.
  */
 export function readHttpApiSpec(template: Template, resolver: Resolver, place: Place): HttpApiSpec {
   const [api, ...others] = resourcesOf(template, 'AWS::ApiGatewayV2::Api');

@@ -16,7 +16,7 @@ export interface ListedMapping {
   readonly isEnabled: boolean;
 }
 
-/** Every mapping of the stack, those too that the template switches off. */
+/** Reads all of the stack's mappings, including disabled ones. */
 export const readListedMappings = (
   template: Template,
   resolver: Resolver,

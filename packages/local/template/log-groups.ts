@@ -3,7 +3,7 @@ import { type Place, physicalId } from './physical-names.ts';
 import { resourcesOf } from './resource-types.ts';
 import type { Template } from './template.ts';
 
-/** The keys of the functions that write to each log group of the stack, by its name; none to some. */
+/** The keys of the functions that write to each log group, by group name. A group's list can be empty. */
 export type LogGroups = ReadonlyMap<string, readonly string[]>;
 
 export function readLogGroups(template: Template, place: Place, functions: readonly FunctionSpec[]): LogGroups {

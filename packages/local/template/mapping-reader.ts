@@ -1,7 +1,7 @@
-/** A mapping of the template, with its properties resolved one by one. */
+/** Reads an event source mapping from the template, resolving each property on demand. */
 export interface MappingReader {
   readonly logicalId: string;
   readonly read: (property: string) => unknown;
-  /** @throws UserError for a property that is not one of these. */
+  /** @throws UserError if the mapping has a property that is not in this set. */
   readonly allowOnly: (properties: ReadonlySet<string>) => void;
 }

@@ -10,7 +10,7 @@ import { readStreamMapping } from './stream-mapping-spec.ts';
 import type { TableSpec } from './table-specs.ts';
 import type { Resource, Template } from './template.ts';
 
-/** What a mapping can lead from and to. */
+/** The resources that can be the source or target of a mapping. */
 export interface MappingEnds {
   readonly functions: readonly FunctionSpec[];
   readonly tables: readonly TableSpec[];
@@ -18,10 +18,10 @@ export interface MappingEnds {
 }
 
 /**
- * The event source mappings of the stack, but for those that are switched off.
+ * Reads the stack's enabled event source mappings.
  *
- * @throws UserError for one that is not from the stream of one of the stack's tables or from one of its queues,
- * or has what the local emulator does not support.
+ * @throws UserError if a mapping's source is not one of the stack's table streams or queues, or if it uses an
+ * unsupported feature.
  */
 export function readMappingSpecs(template: Template, resolver: Resolver, ends: MappingEnds): readonly MappingSpec[] {
   return resourcesOf(template, 'AWS::Lambda::EventSourceMapping')

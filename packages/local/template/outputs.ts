@@ -3,16 +3,16 @@ import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import type { Template } from './template.ts';
 
-/** What the stack says of itself. */
+/** A stack output. */
 export interface Output {
   readonly id: string;
   readonly value: string;
 }
 
 /**
- * The outputs of the stack; those that speak of what is only in AWS, such as a dashboard, are left out.
+ * Reads the stack's outputs, omitting those that refer to resources that are not emulated, such as a dashboard.
  *
- * @param apiUrl Where the HTTP API answers, which here is also where a domain of the stack's leads.
+ * @param apiUrl the local URL of the HTTP API, which replaces any custom domain in the outputs
  */
 export function readOutputs(template: Template, resolver: Resolver, apiUrl?: string): readonly Output[] {
   const domains = resourcesOf(template, 'AWS::ApiGatewayV2::DomainName').map(

@@ -1,30 +1,30 @@
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Resource, Template } from './template.ts';
 
-/** Where the stack is deployed, as its pseudo parameters say it. */
+/** The account, region and service URLs that a stack's references resolve to. */
 export interface Place {
   readonly region: string;
   readonly accountId: string;
-  /** Where the functions find SQS, which is the beginning of a queue's URL. @default AWS's own */
+  /** The SQS endpoint, which is the prefix of queue URLs. @default the AWS endpoint */
   readonly sqsUrl?: string;
-  /** Where the HTTP API answers. @default unknown */
+  /** The URL of the HTTP API. @default unknown */
   readonly apiUrl?: string;
 }
 
-/** An account id that is nobody's. */
+/** A placeholder account ID that no real account has. */
 export const LOCAL_ACCOUNT_ID = '000000000000';
 export const LOCAL_REGION = 'us-east-1';
 
-/** Resolves a property that is a name. */
+/** Resolves a name property, such as `QueueName`, to a string. */
 export type NameReader = (value: unknown, where: string) => string;
 
-/** Reads a name that refers to nothing. */
+/** Accepts only a literal name, without references. */
 const plainName: NameReader = (value, where) => {
   if (typeof value === 'string') return value;
   throw new UserError(`${where} is a name that has to be resolved`);
 };
 
-/** What `Ref` gives for a resource here. The same names come out on every run. */
+/** Returns the local value of `Ref` for a resource. Names are the same on every run. */
 export function physicalId(
   template: Template,
   resource: Resource,
@@ -53,9 +53,9 @@ export function physicalId(
 }
 
 /**
- * What `Fn::GetAtt` gives for a resource here.
+ * Returns the local value of `Fn::GetAtt` for a resource.
  *
- * @throws UserError for an attribute that has no meaning here.
+ * @throws UserError for an unsupported attribute.
  */
 export function physicalAttribute(
   template: Template,
@@ -76,7 +76,7 @@ export function physicalAttribute(
   throw new UserError(`the local emulator does not support ${attribute} of ${resource.logicalId}, a ${resource.type}`);
 }
 
-/** Of the stream that a table has here. */
+/** Returns the ARN of a table's local stream. */
 export const streamArnOf = (tableArn: string): string => `${tableArn}/stream/2000-01-01T00:00:00.000`;
 
 function arnOf(
@@ -116,11 +116,13 @@ function arnOf(
   }
 }
 
-/** Longest name of a queue, its suffix included.
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/quotas-queues.html */
+/**
+ * The maximum length of a queue name, including the `.fifo` suffix.
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/quotas-queues.html
+ */
 const MAX_QUEUE_NAME = 80;
 
-/** Of a name that is too long the end is kept: CDK's logical ids are told apart there. */
+/** A generated name that is too long is truncated at the start, because CDK logical IDs differ at the end. */
 function queueName({ stackName }: Template, { logicalId, properties }: Resource, readName: NameReader): string {
   const own = properties['QueueName'];
   if (own !== undefined) return readName(own, `${logicalId}.QueueName`);
@@ -128,8 +130,10 @@ function queueName({ stackName }: Template, { logicalId, properties }: Resource,
   return `${stackName}-${logicalId}`.slice(suffix.length - MAX_QUEUE_NAME) + suffix;
 }
 
-/** Longest name of a bucket, which is lower-case letters, digits, dots and hyphens.
- * @see https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html */
+/**
+ * The maximum length of a bucket name, which consists of lowercase letters, digits, dots and hyphens.
+ * @see https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html
+ */
 const MAX_BUCKET_NAME = 63;
 
 function bucketName({ stackName }: Template, { logicalId, properties }: Resource, readName: NameReader): string {

@@ -20,16 +20,16 @@ const KNOWN = new Set([
 /** CloudFormation's default for a queue. */
 const DEFAULT_BATCH_SIZE = 10;
 
-/** Lambda begins with five pollers and grows from there; a small machine is served well with as many. */
+/** Lambda starts with five pollers and scales up. Five are enough for a development machine. */
 const DEFAULT_CONCURRENCY = 5;
 
 /** SQS's default. */
 const DEFAULT_VISIBILITY_SECONDS = 30;
 
 /**
- * Reads a mapping from a queue by the limits of Lambda.
+ * Reads a queue mapping and validates it against Lambda's limits.
  *
- * @throws UserError for what Lambda refuses, and for what the local emulator does not support for queues's mapping.
+ * @throws UserError for settings that Lambda rejects or the emulator does not support.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-parameters.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-scaling.html
  */
@@ -50,7 +50,7 @@ export function readQueueMapping(
     0,
     isFifo ? 0 : 300,
   ]);
-  // More than one poll brings needs the time for a second one.
+  // A batch of more than 10 messages takes several polls, so Lambda requires a batching window for it.
   const largestBatch = isFifo || windowSeconds === 0 ? 10 : 10_000;
   const batchSize = wholeNumber('BatchSize', read('BatchSize') ?? DEFAULT_BATCH_SIZE, [1, largestBatch]);
   const concurrency = recordOf(read('ScalingConfig'))['MaximumConcurrency'];

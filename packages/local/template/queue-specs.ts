@@ -8,13 +8,13 @@ export interface QueueSpec {
   readonly logicalId: string;
   readonly name: string;
   readonly arn: string;
-  /** As the functions are given it. */
+  /** The URL that functions receive. */
   readonly url: string;
-  /** As SQS's own API takes them. */
+  /** The queue attributes in the format of the SQS API. */
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** Properties that SQS has an attribute of the same name for, whose meaning is the same here. */
+/** Template properties that map directly to SQS attributes of the same name. */
 const ATTRIBUTES = [
   'ContentBasedDeduplication',
   'DeduplicationScope',
@@ -29,13 +29,13 @@ const ATTRIBUTES = [
   'VisibilityTimeout',
 ];
 
-/** Properties that are read elsewhere, or whose absence no caller can notice here. */
+/** Properties that are handled elsewhere or have no local effect. */
 const WITHOUT_EFFECT = ['QueueName', 'KmsDataKeyReusePeriodSeconds', 'KmsMasterKeyId', 'SqsManagedSseEnabled', 'Tags'];
 
 /**
- * The queues of the stack.
+ * Reads the stack's queues.
  *
- * @throws UserError for a property that is unknown here.
+ * @throws UserError for an unsupported property.
  */
 export function readQueueSpecs(template: Template, resolver: Resolver): readonly QueueSpec[] {
   return resourcesOf(template, 'AWS::SQS::Queue').map((resource) => {

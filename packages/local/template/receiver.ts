@@ -3,7 +3,7 @@ import type { SecretFormat } from '../../../lambda/providers/engine/scheme.ts';
 import type { SynthesizedStack } from './assembly.ts';
 import { listOf, recordOf } from './template.ts';
 
-/** What the local emulator has to know of a source. */
+/** The properties of a source that the emulator uses. */
 export interface SourceDescription {
   readonly name: string;
   /** The preset's name. */
@@ -15,30 +15,30 @@ export interface SourceDescription {
   readonly snapshot?: string;
 }
 
-/** What a receiver says of itself. Names and URLs may be CloudFormation's references. */
+/** The metadata that the construct publishes about a receiver. Names and URLs can be CloudFormation references. */
 export interface Receiver {
   readonly sources: readonly SourceDescription[];
-  /** What comes before a source's name in its URL. */
+  /** The path prefix that precedes a source's name in its webhook URL. */
   readonly path: string;
-  /** Names of the tables by `inbox`, `outbox`, `sequences` and the keys of the user's tables. */
+  /** Table names, keyed by `inbox`, `outbox`, `sequences` and the keys of the user's tables. */
   readonly tables: Readonly<Record<string, unknown>>;
-  /** URLs of the queues by `events`, `eventsDlq`, `outbox`, `outboxDlq`, … */
+  /** Queue URLs, keyed by `events`, `eventsDlq`, `outbox`, `outboxDlq` and so on. */
   readonly queues: Readonly<Record<string, unknown>>;
-  /** Names of the buckets: `bodies`. */
+  /** Bucket names, keyed by `bodies`. */
   readonly buckets: Readonly<Record<string, unknown>>;
   /** ARNs of the user's secrets by their keys. */
   readonly secrets: Readonly<Record<string, unknown>>;
   /** ARN of the secret with every source's signing secrets. */
   readonly signingSecret: unknown;
-  /** ARN of the secret with the API keys of providers; absent where none is asked what it sent. */
+  /** ARN of the secret with providers' API keys. Absent if no source queries its provider for events. */
   readonly apiKeys: unknown;
-  /** Of its own metrics. */
+  /** The CloudWatch namespace of the receiver's metrics. */
   readonly metricNamespace: unknown;
-  /** The user's module, where the construct makes the functions. */
+  /** The path of the user's entry module, if the construct bundles the functions. */
   readonly entry: string | undefined;
   /** The environment and bundling options with which the CLI imports the entry module. */
   readonly loadWith?: unknown;
-  /** Files that its functions are made of, where the construct makes them. */
+  /** The source files of the functions, if the construct bundles them. */
   readonly inputs: readonly string[];
   /** Synthesis warnings about the user's code, which apply locally too. */
   readonly warnings?: readonly string[];
@@ -55,10 +55,10 @@ export interface FoundReceiver {
 const VERSION = 1;
 
 /**
- * Finds the receiver of an app by what its construct says of itself.
+ * Finds an app's receiver by its construct metadata.
  *
- * @param wanted path of its construct; not needed where there is one
- * @throws UserError when there is none, and when it is not said which of several.
+ * @param wanted the construct path; optional if the app has only one receiver
+ * @throws UserError if no receiver matches, or if there are several and none is selected.
  */
 export function findReceiver(stacks: readonly SynthesizedStack[], wanted: string | undefined): FoundReceiver {
   const all = stacks.flatMap((stack) =>
@@ -109,7 +109,7 @@ function decodeSource(source: Readonly<Record<string, unknown>>): SourceDescript
   return {
     name: String(source['name']),
     provider: String(name),
-    // Written by the same version, which was looked at.
+    // The cast is safe because `decodeReceiver` has checked the metadata version.
     secret: secret as unknown as SecretFormat,
     types: listOf(source['types']).map(String),
     ...(typeof source['snapshot'] === 'string' && { snapshot: source['snapshot'] }),

@@ -3,24 +3,27 @@ import { type Place, physicalAttribute, physicalId } from './physical-names.ts';
 import { stackIdOf } from './stack-id.ts';
 import type { Template } from './template.ts';
 
-/** Replaces CloudFormation's functions in a value by what they come to here. */
+/** Resolves CloudFormation intrinsic functions to their local values. */
 export interface Resolver {
   /**
-   * @param where named in the message when the value cannot be resolved: logical id and property
-   * @throws UserError for a function, resource or attribute that is unknown.
+   * @param where the logical ID and property to name in an error message
+   * @throws UserError for an unknown function, resource or attribute.
    */
   resolve(value: unknown, where: string): unknown;
-  /** As {@link resolve}, for a value that must come to a text. */
+  /** Like {@link resolve}, for a value that must resolve to a string. */
   text(value: unknown, where: string): string;
 }
 
-/** Makes the text that takes the place of what has no meaning here; `name` is made of the reference. */
+/** Returns the substitute for a reference that cannot be resolved locally. `name` is derived from the reference. */
 export type Placeholder = (name: string, problem: string) => string;
 
-/** One that is fit for a name. */
+/** Returns a placeholder that is valid in a resource name. */
 export const placeholderValue = (name: string): string => `unknown-${name}`;
 
-/** @param placeholder for values that the local emulator only hands on; without it they are refused */
+/**
+ * @param placeholder replaces unresolvable references in values that the emulator only passes on. Without it, they are
+ * errors.
+ */
 export function createResolver(template: Template, place: Place, placeholder?: Placeholder): Resolver {
   const pseudo: Readonly<Record<string, string>> = {
     'AWS::AccountId': place.accountId,
@@ -47,7 +50,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
     return resource;
   }
 
-  /** What is written out of the account and Region that the stack is made for is here as well. */
+  /** Rewrites literal ARNs from the stack's target account and Region to the local ones. */
   const placed = (value: string): string =>
     template.place === undefined
       ? value

@@ -1,6 +1,6 @@
 import type { Resource, Template } from './template.ts';
 
-/** Types that the local emulator builds or goes by. */
+/** Resource types that the emulator creates or reads settings from. */
 const RUN = new Set([
   'AWS::DynamoDB::GlobalTable',
   'AWS::DynamoDB::Table',
@@ -22,11 +22,10 @@ const RUN = new Set([
 ]);
 
 /**
- * Types whose absence changes nothing that a request can notice: who else may use a queue or a bucket, what
- * is kept of the logs, and what people look at.
+ * Resource types that do not affect how a request is handled locally: resource policies, log retention and monitoring.
  */
 const KNOWINGLY_IGNORED = new Set([
-  // The local emulator has an address of its own.
+  // Custom domains do not apply, because the emulator has its own address.
   'AWS::ApiGatewayV2::ApiMapping',
   'AWS::ApiGatewayV2::DomainName',
   'AWS::CDK::Metadata',
@@ -46,7 +45,7 @@ const KNOWINGLY_IGNORED = new Set([
   'AWS::SQS::QueuePolicy',
 ]);
 
-/** Whether the local emulator builds it, or goes by it, or can do without it. */
+/** Whether the emulator either supports this resource or can safely ignore it. */
 export const isKnown = ({ type }: Resource): boolean => RUN.has(type) || KNOWINGLY_IGNORED.has(type);
 
 /** Every resource of one of the types, in the template's order. */

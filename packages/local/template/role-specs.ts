@@ -6,10 +6,11 @@ import { resourcesOf } from './resource-types.ts';
 import { listOf, type Resource, recordOf, type Template } from './template.ts';
 
 /**
- * The role of each function with the policies that the stack gives it, in the role and attached to it.
+ * Reads each function's role, with its inline and attached policies.
  *
- * @param warn is told of a policy whose text is not in the template, and which allows nothing here, and of a boundary
- * @throws UserError for a role that is not in the template: nothing would check calls against it here.
+ * @param warn called for a permissions boundary, which is ignored, and for a managed policy outside the template, which
+ * grants nothing locally
+ * @throws UserError if a role is not in the template, because calls could not be checked against it.
  */
 export function readFunctionRoles(
   template: Template,
@@ -71,9 +72,9 @@ function managedIn(template: Template, reference: unknown): Resource | undefined
 }
 
 /**
- * A managed policy of the stack, by its logical id or ARN, with every reference resolved.
+ * Reads one of the stack's managed policies, by logical ID or ARN, with all references resolved.
  *
- * @throws UserError when there is none, or it names what has no ARN here.
+ * @throws UserError if the policy does not exist or refers to a resource that has no local ARN.
  */
 export function readManagedPolicy(
   template: Template,

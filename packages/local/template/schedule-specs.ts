@@ -9,18 +9,19 @@ import { listOf, type Resource, recordOf, type Template } from './template.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = { minute: 60_000, hour: 3_600_000, day: 86_400_000 };
 
-/** What a target may have, beside the function. How often EventBridge itself tries has no meaning here. */
+/** The supported properties of a rule target. `RetryPolicy` is accepted but has no local effect. */
 const OF_TARGET = new Set(['Arn', 'Id', 'Input', 'RetryPolicy']);
 
-/** As often as Lambda tries again by default.
- * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-error-handling.html */
+/**
+ * Lambda's default number of retries for an asynchronous invocation.
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-error-handling.html
+ */
 const DEFAULT_RETRIES = 2;
 
 /**
- * The rules that run a function at a rate, one entry for each function, but for those that are
- * switched off.
+ * Reads the enabled rate rules, with one entry for each target function.
  *
- * @throws UserError for a rule of another kind, and for one that its function does not permit.
+ * @throws UserError for any other kind of rule, or if a rule lacks permission to invoke its function.
  */
 export function readScheduleSpecs(
   template: Template,
@@ -70,7 +71,7 @@ function readRate({ logicalId, properties }: Resource): number {
   return Number(count) * unitMs;
 }
 
-/** Without it EventBridge's calls come to nothing, and nobody is told. */
+/** Checks that the rule is allowed to invoke the function. In AWS, the invocations would otherwise fail silently. */
 function requirePermission(
   template: Template,
   resolver: Resolver,

@@ -9,7 +9,7 @@ export interface SecretSpec {
   readonly logicalId: string;
   readonly name: string;
   readonly arn: string;
-  /** The value that a deploy gives it; `undefined` when it gives none. */
+  /** Generates the secret's initial value. `undefined` if the template defines none. */
   readonly makeValue: (() => string) | undefined;
 }
 

@@ -1,6 +1,6 @@
 import type { Place } from './physical-names.ts';
 
-/** In AWS another one for each stack that is ever made; here the same on every run, as all names are. */
+/** AWS generates a new UUID for every stack. Locally it is fixed, so that names are the same on every run. */
 const STACK_UUID = '00000000-0000-4000-8000-000000000000';
 
 /** The ARN of a stack of this name. */

@@ -17,7 +17,7 @@ import { readSecretSpecs, type SecretSpec } from './secret-specs.ts';
 import { readTableSpecs, type TableSpec } from './table-specs.ts';
 import type { Template } from './template.ts';
 
-/** Everything of a stack that the local emulator runs, with every reference resolved. */
+/** The parts of a stack that the emulator runs, with all references resolved. */
 export interface StackSpec {
   readonly name: string;
   readonly tables: readonly TableSpec[];
@@ -31,14 +31,14 @@ export interface StackSpec {
   readonly mappings: readonly MappingSpec[];
   readonly schedules: readonly ScheduleSpec[];
   readonly outputs: readonly Output[];
-  /** What is otherwise than in AWS and may be noticed. */
+  /** Warnings about noticeable differences from AWS. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Reads a template into what has to run.
+ * Reads the resources to emulate from a template.
  *
- * @throws UserError naming the logical id of what the local emulator cannot run.
+ * @throws UserError naming the logical ID of an unsupported resource.
  */
 export function readStackSpec(template: Template, place: Place): StackSpec {
   const warnings = new Set<string>();

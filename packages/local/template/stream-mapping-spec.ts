@@ -27,7 +27,7 @@ const KNOWN = new Set([
   'Tags',
 ]);
 
-/** @throws UserError for what the local emulator does not support of a stream's mapping. */
+/** Reads a stream mapping. @throws UserError for settings that the emulator does not support. */
 export function readStreamMapping(
   { logicalId, read, allowOnly }: MappingReader,
   source: Pick<StreamMappingSpec, 'streamArn' | 'tableName'>,
@@ -48,7 +48,7 @@ export function readStreamMapping(
   const patterns = listOf(recordOf(read('FilterCriteria'))['Filters']).map((filter) =>
     String(recordOf(filter)['Pattern']),
   );
-  // Read here as well, so that one that is unknown stops the deploy and not the poller.
+  // Validate the patterns now, so that an unsupported one fails the deploy instead of the poller.
   readFilter(patterns, logicalId);
   const onFailure = recordOf(recordOf(read('DestinationConfig'))['OnFailure'])['Destination'];
   return {
@@ -69,7 +69,7 @@ export function readStreamMapping(
   };
 }
 
-/** -1, the default, is without end. */
+/** Converts -1, the default, to `undefined`, which means no limit. */
 function limitOf(value: unknown): number | undefined {
   const limit = Number(value ?? -1);
   return limit < 0 ? undefined : limit;

@@ -10,11 +10,11 @@ export interface TableSpec {
   readonly name: string;
   readonly create: CreateTableCommandInput;
   readonly ttlAttribute: string | undefined;
-  /** Whether it can be restored to a point in time, in AWS. */
+  /** Whether the template enables point-in-time recovery. */
   readonly isRecoverable: boolean;
 }
 
-/** The tables of the stack: keys, indexes, stream and TTL as the template has them, on demand. */
+/** Reads the stack's tables with their keys, indexes, stream and TTL. Billing is always on-demand. */
 export function readTableSpecs(template: Template, resolver: Resolver, place: Place): readonly TableSpec[] {
   return resourcesOf(template, 'AWS::DynamoDB::GlobalTable', 'AWS::DynamoDB::Table').map((resource) => {
     const { logicalId, properties } = resource;
@@ -24,7 +24,7 @@ export function readTableSpecs(template: Template, resolver: Resolver, place: Pl
     const localIndexes = indexesOf(read('LocalSecondaryIndexes'));
     const stream = recordOf(read('StreamSpecification'))['StreamViewType'];
     const ttl = recordOf(read('TimeToLiveSpecification'));
-    // A global table says it of each replica; here there is the first alone.
+    // A global table has this setting per replica. The emulator uses the first replica.
     const { PointInTimeRecoverySpecification: recovery } = {
       PointInTimeRecoverySpecification: read('PointInTimeRecoverySpecification'),
       ...recordOf(listOf(read('Replicas'))[0]),
@@ -65,7 +65,7 @@ interface KeyAttribute {
   readonly type: 'S' | 'N' | 'B';
 }
 
-/** A table that the app only names, as it has to be for its handlers. */
+/** Builds the definition of an imported table from its key schema. */
 export function importedTable(name: string, { partition, sort }: TableKeys): TableSpec {
   const attributes = sort === undefined ? [partition] : [partition, sort];
   return {

@@ -3,19 +3,21 @@ import type { FoundReceiver, Receiver } from './receiver.ts';
 import { isKnown } from './resource-types.ts';
 import { isNestedStack, listOf, nestedStackName, type Resource, recordOf, type Template } from './template.ts';
 
-/** What runs of an app. */
+/** The part of an app that the emulator runs. */
 export interface TakenReceiver {
-  /** The receiver's resources and what they refer to, of whatever stack, as one template. */
+  /** One template with the receiver's resources and everything they refer to, from any stack. */
   readonly template: Template;
   readonly receiver: Receiver;
-  /** Paths of the constructs of which nothing runs here, each the highest of its kind. */
+  /** The paths of the outermost constructs that contain no emulated resources. */
   readonly leftOut: readonly string[];
 }
 
-/** Others' code, which runs in AWS alone, and what would start it. */
+/** Functions and their triggers outside the receiver are not emulated. */
 const OTHERS_CODE = /^AWS::(?:Lambda|Events)::/;
 
-/** What belongs to a resource without being referred to by it, and the property that says so. */
+/**
+ * Resource types that point at their owner instead of being referenced by it, with the property that names the owner.
+ */
 const BELONGS: Readonly<Record<string, string>> = {
   'AWS::ApiGatewayV2::Stage': 'ApiId',
   'AWS::IAM::ManagedPolicy': 'Roles',
@@ -23,8 +25,8 @@ const BELONGS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Takes a receiver out of its app: every resource below its construct, and what these refer to, be it in another stack.
- * What comes from there is renamed after its stack, and imports become plain references.
+ * Extracts a receiver from its app: every resource under its construct, and everything those refer to, even in other
+ * stacks. Logical IDs from other stacks are prefixed with the stack name, and imports become plain references.
  */
 export function takeReceiver(
   stacks: readonly SynthesizedStack[],
@@ -32,7 +34,8 @@ export function takeReceiver(
 ): TakenReceiver {
   const templates = stacks.map(({ template }) => template);
   const isBelow = (resource: Resource): boolean => pathOf(resource).startsWith(`${path}/`);
-  // What a construct says of itself is with the stack around all nested ones.
+  // The metadata is in the top-level stack even when the receiver is in a nested one, so find its template by its
+  // resources.
   const home = templates.find(({ resources }) => [...resources.values()].some(isBelow)) ?? stack.template;
   const taken = new Map<string, Resource>();
 
@@ -42,22 +45,22 @@ export function takeReceiver(
   function take(template: Template, resource: Resource): void {
     const logicalId = idIn(template, resource.logicalId);
     if (taken.has(logicalId)) return;
-    // Before its references are followed: they may lead back to it.
+    // Mark the resource as taken before following its references, which can be circular.
     taken.set(logicalId, resource);
     taken.set(logicalId, { ...resource, logicalId, properties: recordOf(adopt(resource.properties, template)) });
   }
 
-  /** The id that a reference has here; follows it to what can run. */
+  /** Returns a reference's logical ID in the merged template, and includes its target if that can be emulated. */
   function follow(template: Template, logicalId: string): string {
     const resource = template.resources.get(logicalId);
-    // A pseudo parameter, a parameter of the template, or what a construct in a nested stack names around that.
+    // The name is a pseudo parameter, a template parameter, or a resource in the parent of a nested stack.
     if (resource === undefined)
       return template.outer === undefined ? logicalId : follow(template.outer.template, logicalId);
     if (isKnown(resource) && !OTHERS_CODE.test(resource.type)) take(template, resource);
     return idIn(template, logicalId);
   }
 
-  /** A value of one of the templates with its references as they are called here. */
+  /** Rewrites the references in a value to the logical IDs of the merged template. */
   function adopt(value: unknown, template: Template): unknown {
     if (Array.isArray(value)) return value.map((entry) => adopt(entry, template));
     if (typeof value !== 'object' || value === null) return value;
@@ -85,7 +88,7 @@ export function takeReceiver(
     if (imported !== undefined) return adopt(imported.value, imported.template);
     return Object.fromEntries(
       Object.entries(others)
-        // Functions here are in no network.
+        // Local functions do not run in a VPC.
         .filter(([key]) => key !== 'VpcConfig')
         .map(([key, entry]) => [key, adopt(entry, template)]),
     );
@@ -99,7 +102,7 @@ export function takeReceiver(
     return [adopted, adopt(own, template)];
   }
 
-  /** The value that another stack of the app exports, and where it is from. */
+  /** Finds the value that an import refers to, and the stack that exports it. */
   function importedBy(value: Readonly<Record<string, unknown>>) {
     const output = recordOf(value['Fn::GetStackOutput']);
     for (const template of templates) {

@@ -11,15 +11,15 @@ export interface Template {
   readonly stackName: string;
   /** The folder that asset paths are relative to. */
   readonly directory: string;
-  /** Where it is made for, if that is known: names of things there are then written out. */
+  /** The target account and Region, if known. ARNs in the template then contain them literally. */
   readonly place?: { readonly region: string; readonly accountId: string } | undefined;
   readonly resources: ReadonlyMap<string, Resource>;
   readonly metadata?: unknown;
   /** The values of the outputs by their ids, unresolved. */
   readonly outputs: ReadonlyMap<string, unknown>;
-  /** Those that other stacks may import, by the name under which they do. */
+  /** The unresolved values of the exported outputs, by export name. */
   readonly exports: ReadonlyMap<string, unknown>;
-  /** Of a nested stack: the template around it, and what that hands in by the names of parameters. */
+  /** For a nested stack: the parent template, and the parameters that it passes in. */
   readonly outer?: { readonly template: Template; readonly parameters: Readonly<Record<string, unknown>> } | undefined;
 }
 
@@ -56,16 +56,16 @@ export function parseTemplate(
   };
 }
 
-/** Whether a resource is a stack whose template the app has made as well. */
+/** Whether a resource is a nested stack whose template is in the same cloud assembly. */
 export const isNestedStack = ({ type, metadata }: Resource): boolean =>
   type === 'AWS::CloudFormation::Stack' && typeof metadata['aws:asset:path'] === 'string';
 
-/** What a nested stack is called here, by the template around it and the id that it has there. */
+/** Returns the local name of a nested stack, from its parent's name and its logical ID. */
 export const nestedStackName = ({ stackName }: Template, logicalId: string): string => `${stackName}-${logicalId}`;
 
-/** The value as an object to look into; what is none has no fields. */
+/** Returns the value as an object, or an empty object if it is not one. */
 export const recordOf = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.fromEntries(Object.entries(value)) : {};
 
-/** The value as a list; what is none has no entries. */
+/** Returns the value if it is an array, and otherwise an empty array. */
 export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
