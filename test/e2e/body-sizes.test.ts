@@ -18,10 +18,10 @@ import { anEvent } from '../support/events.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
 import { type Answer, type SignedDelivery, send } from './official-senders.ts';
 
-/** The default of the setting. */
+/** The default of the `maxBodyBytes` setting. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 
-/** Writes what bytes came to the handler. */
+/** The handler stores the hash and length of the body that it receives. */
 const SOURCES = `
   import { createHash } from 'node:crypto';
   import { defineSources, github, tables } from 'oncehook';
@@ -65,7 +65,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** A push whose body has exactly so many bytes, some of which are no ASCII. */
+/** Signs a push whose body is exactly `bytes` long and includes non-ASCII characters. */
 async function pushOf(id: string, bytes: number): Promise<SignedDelivery> {
   const start = '{"text":"é\\u0000😀';
   const body = `${start}${'x'.repeat(bytes - Buffer.byteLength(start) - 2)}"}`;
@@ -84,7 +84,7 @@ async function pushOf(id: string, bytes: number): Promise<SignedDelivery> {
 
 const hashOf = ({ body }: SignedDelivery): string => createHash('sha256').update(body).digest('hex');
 
-/** What the handler has written of an event. */
+/** Reads the item that the handler wrote for an event. */
 async function accountOf(id: string): Promise<unknown> {
   const { Item: account } = await tables.send(
     new GetCommand({ TableName: aws.tables['accounts'], Key: { accountId: id }, ConsistentRead: true }),
@@ -97,7 +97,7 @@ const keysInBucket = async (): Promise<readonly string[]> =>
     ({ Key: key = '' }) => key,
   );
 
-/** Delivers, and waits until the handler has written what came to it. */
+/** Sends a push and, if it is queued, waits until the handler has recorded its body. */
 async function deliver(
   id: string,
   bytes: number,
@@ -110,7 +110,7 @@ async function deliver(
   return { delivery, answer };
 }
 
-/** The most bytes of a body that a message has room for: base64 takes four bytes for three. */
+/** The size of the largest body that fits in an SQS message. Base64 encodes three bytes as four. */
 function largestInMessage(headers: SignedDelivery['headers']): number {
   const empty = encodeEnvelope(
     toEnvelope({
@@ -172,7 +172,7 @@ describe('an event that is queued by choice', () => {
 
     expect(named(forNew, 'receive')).toEqual(['sqs SendMessageBatch']);
     expect(named(forNew, 'work')).toEqual(['dynamodb PutItem', 'dynamodb TransactWriteItems']);
-    // Only work knows that it is a copy.
+    // Only the work function can detect the duplicate.
     expect(outcome).toBe('queued');
     expect(named(forCopy, 'receive')).toEqual(['sqs SendMessageBatch']);
     expect(named(forCopy, 'work')).toEqual(['dynamodb PutItem']);

@@ -17,7 +17,7 @@ import { startDemoAws } from '../chaos/start.ts';
 import { readTotals, type Totals } from '../chaos/totals.ts';
 import { onDynamoDbLocal } from '../support/start-test-aws.ts';
 
-/** One event a row, with an account of its own. */
+/** One event for each crash point, each with its own account. */
 const events: readonly PlannedEvent[] = CRASH_ROWS.map((crash, n) => ({
   source: 'bazaar',
   id: `slip_${n}`,
@@ -34,7 +34,7 @@ const chaos = createChaosFaults(events, createChance('crash table'), 0);
 let aws: LocalAws;
 let outside: Outside;
 let books: Totals;
-/** The answers to each event's deliveries, the last one the first success. */
+/** The responses to each event's deliveries, up to and including the first success. */
 const answers = new Map<CrashRow, readonly (readonly [number, string | null])[]>();
 
 beforeAll(async () => {
@@ -43,7 +43,7 @@ beforeAll(async () => {
     ...onDynamoDbLocal(),
     scale: { consumerSeconds: 10, outboxHiddenSeconds: 10 },
     maxAttempts: 5,
-    // Nothing is claimed with less than two left, and many cold starts at once are slow.
+    // An event is not claimed with less than two seconds left, and many concurrent cold starts are slow.
     receiveSeconds: 10,
     pool: { maxInstances: 3 },
     beforeAnswer: ({ functionKey, payload }) =>
@@ -54,7 +54,7 @@ beforeAll(async () => {
   const sent = noteSentMessages();
   aws.gateway.faults.use(sent.source);
   aws.gateway.faults.use(chaos.source);
-  // All rows at once: each waits for its own lease.
+  // Run all crash points concurrently, because each one waits for its lease to expire.
   await Promise.all(events.map(deliverUntilAcknowledged));
 
   const clients = createClients(aws);
@@ -73,7 +73,7 @@ async function deliverUntilAcknowledged(event: PlannedEvent): Promise<void> {
     const signed = signEvent(event, aws.secrets[event.source]?.[0] ?? '', outside.url, epochMs(Date.now()));
     const response = await fetch(`${aws.apiUrl}/webhooks/${event.source}`, { method: 'POST', ...signed });
     await response.arrayBuffer();
-    // That there was too little time says something of this machine alone.
+    // Ignore 503: it only means that this machine was too slow to claim the event in time.
     if (response.status !== 503) seen.push([response.status, response.headers.get(OUTCOME_HEADER)]);
   } while (seen.at(-1)?.[0] !== 200);
   if (event.crash !== undefined) answers.set(event.crash, seen);
@@ -81,16 +81,16 @@ async function deliverUntilAcknowledged(event: PlannedEvent): Promise<void> {
 
 interface Ending {
   readonly row: CrashRow;
-  /** What the delivery that is acknowledged is told: one of these, where it depends on who was faster. */
+  /** The allowed outcomes of the acknowledged delivery. There are several where timing decides. */
   readonly outcomes: readonly ('processed' | 'duplicate' | 'queued')[];
-  /** Claims that were begun. */
+  /** The number of claims. */
   readonly attempts: number;
   readonly failures: number;
-  /** Calls to the outside with the one key of the event's step. */
+  /** The number of external calls made with the idempotency key of the event's step. */
   readonly calls: number;
 }
 
-/** A copy of what seems to run, or, on a slow machine, one that comes when the lease is over. */
+/** The redelivery is queued while the lease is active. On a slow machine, it arrives after expiry and is processed. */
 const LATER = ['queued', 'processed'] as const;
 
 const ENDINGS: readonly Ending[] = [
@@ -103,7 +103,7 @@ const ENDINGS: readonly Ending[] = [
   { row: 'before the response', outcomes: ['duplicate'], attempts: 1, failures: 0, calls: 1 },
   { row: 'after a failure, before queueing', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
   { row: 'queued, before the release', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
-  // The redelivery, or the copy that the failed attempt has queued.
+  // Either the redelivery or the retry message that the failed attempt queued processes the event.
   { row: 'released, before the response', outcomes: ['processed', 'duplicate'], attempts: 2, failures: 1, calls: 1 },
 ];
 

@@ -10,7 +10,10 @@ import { standardDelivery } from './official-senders.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 
-/** An app with a receiver beside its own function, which takes its time to build, in a VPC, with a table of another stack and one that is made elsewhere. */
+/**
+ * A CDK app with a receiver in a VPC, an unrelated function that must not be bundled, a table from another stack and an
+ * imported table.
+ */
 const APP = `
   import { mkdirSync } from 'node:fs';
   import { App, DockerImage, Stack } from 'aws-cdk-lib';

@@ -1,12 +1,12 @@
 import { createServer, type ServerResponse } from 'node:http';
 import { closeServer, listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
 
-/** Lets through or holds whoever asks. */
+/** An HTTP server that holds requests until it is opened. */
 export interface Gate {
   readonly url: string;
-  /** Resolves when so many stand before the closed gate. */
+  /** Resolves when `count` requests are waiting at the closed gate. */
   arrival(count?: number): Promise<void>;
-  /** How often it was asked, open or closed. */
+  /** The total number of requests received, whether the gate was open or closed. */
   arrivals(): number;
   open(): void;
   close(): Promise<void>;

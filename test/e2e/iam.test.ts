@@ -81,9 +81,9 @@ beforeAll(async () => {
     entry: join(folder, 'webhooks.ts'),
     schedules: false,
     streamRetryMs: 5,
-    // More instances would start at once, and each start is all processor time.
+    // Limit concurrent cold starts, which are CPU-bound.
     pool: { maxInstances: 2 },
-    // Workers are killed in the middle of an event below, perhaps twice, and that must not use up its attempts.
+    // The tests kill workers during an event, possibly twice, and that must not exhaust the event's attempts.
     context: { workTimeoutSeconds: '5', maxAttempts: '4', retryAfterSeconds: '1', joinMs: '0' },
   });
   const { endpoints, region, credentials } = aws;
@@ -92,7 +92,8 @@ beforeAll(async () => {
   dynamodb = new DynamoDBClient({ endpoint: endpoints.dynamodb, region, credentials: { ...credentials } });
   tables = DynamoDBDocumentClient.from(dynamodb);
   sqs = new SQSClient({ endpoint: endpoints.sqs, region, credentials: { ...credentials } });
-  // The stack hides a message for six times the time-out. Here it is just over the lease of a worker that was killed.
+  // The stack sets the visibility timeout to six times the function timeout. Shorten it to just over the lease of a
+  // killed worker.
   await sqs.send(
     new SetQueueAttributesCommand({ QueueUrl: aws.queues['events'], Attributes: { VisibilityTimeout: '7' } }),
   );
@@ -107,7 +108,7 @@ afterAll(async () => {
 });
 
 beforeEach(async () => {
-  // The next instances are cold, and read the secret again.
+  // Force cold starts, so that the functions read the secret again.
   await aws.killInstances();
   aws.gateway.iam.forgetAccesses();
 });
@@ -124,7 +125,7 @@ async function putApiKey(): Promise<void> {
   client.destroy();
 }
 
-/** A message whose id says `unsent` never gets into the queue, and a row whose id says `unsettled` is never removed. */
+/** Makes sending fail for messages whose ID contains `unsent`, and deletion for rows whose ID contains `unsettled`. */
 function useFaults(): void {
   const entriesOf = (input: Readonly<Record<string, unknown>>): readonly unknown[] =>
     Array.isArray(input['Entries']) ? input['Entries'] : [];
@@ -136,7 +137,7 @@ function useFaults(): void {
   });
 }
 
-/** Everything that `receive` does, once: the answers in the order of the deliveries. */
+/** Exercises each code path of `receive` once, and returns the responses in delivery order. */
 async function useReceive(): Promise<readonly Answer[]> {
   runs += 1;
   const shop = (id: string, type: string, data: object = {}, happenedAt?: Date): SignedDelivery =>
@@ -158,7 +159,7 @@ async function useReceive(): Promise<readonly Answer[]> {
   return answers;
 }
 
-/** Ids of all events that were ever given to `work` to be applied. */
+/** The IDs of all events sent to `work` that are expected to be applied. */
 const given: string[] = [];
 
 /** Gives `work` one message of each kind. */
@@ -222,10 +223,10 @@ async function fill(
   expect(failed).toEqual([]);
 }
 
-/** Ids of all messages that were ever owed here, beside those of events. */
+/** The IDs of all outbox messages that the tests wrote directly, excluding those emitted by handlers. */
 const owed: string[] = [];
 
-/** Writes a message's row as a commit does, or as a failed sending leaves it. */
+/** Writes an outbox row as a commit (`new`) or a failed send (`retry`) leaves it. */
 async function owe(name: string, state: 'new' | 'retry'): Promise<void> {
   runs += 1;
   const id = `shop#${name}_${runs}#0`;
@@ -236,7 +237,7 @@ async function owe(name: string, state: 'new' | 'retry'): Promise<void> {
   await tables.send(new PutCommand({ TableName: aws.tables['outbox'], Item: row }));
 }
 
-/** Gives `dispatch`, and Lambda in its name, one message of each kind. */
+/** Gives `dispatch` one message of each kind. One fails, so that Lambda uses the role to report a stream failure. */
 async function useDispatch(): Promise<void> {
   await owe('sent', 'new');
   await owe('unsent', 'new');
@@ -250,15 +251,15 @@ async function useSweep(): Promise<void> {
   await aws.fireSchedule('sweep');
 }
 
-/** Has `reconcile` look for an event without a handler, which may be in the DLQ. */
+/** Makes `reconcile` look for an event that has no handler, and which therefore may be in the DLQ. */
 async function useReconcile(): Promise<void> {
   provider.events.splice(0, 1, { id: 'evt_1', type: 'unknown', at: epochMs(Date.now() - 2 * 3_600_000) });
   await aws.fireSchedule('reconcile');
 }
 
 /**
- * Whether something here uses a grant. No provider here has keys that must be fetched; `provider-payloads.test.ts` has some.
- * And handlers may do more with a table of theirs than these do, which change an item.
+ * Whether these tests are expected to use a grant. They use no provider that fetches keys (`provider-payloads.test.ts`
+ * does), and their handlers only call UpdateItem on the application's table.
  */
 const isUsedHere = ({ action, resource }: Access): boolean =>
   !resource.endsWith(`/${DOCUMENTS_KEY}`) &&
@@ -301,11 +302,11 @@ describe('the functions on local AWS', () => {
   });
 });
 
-/** The grants of these functions, each withheld in turn; one function beside the other. */
+/** Withholds each grant of the given functions in turn. The functions are tested concurrently. */
 async function withholdEach(functionKeys: readonly string[]): Promise<void> {
   await Promise.all(
     functionKeys.map(async (functionKey) => {
-      // Read from the running stack, so a new grant is tried without being written down here.
+      // Read the grants from the running stack, so that a new grant is tested automatically.
       const grants = aws.gateway.iam.grants.filter((grant) => grant.functionKey === functionKey && isUsedHere(grant));
       expect(grants.length).toBeGreaterThan(0);
       for (const grant of grants) await withhold(grant);
@@ -317,7 +318,8 @@ async function withhold(grant: Access): Promise<void> {
   const { iam } = aws.gateway;
   const { functionKey, action } = grant;
   const isOfLogs = action.startsWith('logs:');
-  // An instance reads the secret once, well or not, and one whose lines were refused once says no more.
+  // These need a cold start: an instance caches the result of reading the secret, and stops logging once logging is
+  // denied.
   const isRemembered = isOfLogs || action.startsWith('secretsmanager:');
   if (isRemembered) await aws.killInstances(functionKey);
   const refused = () => iam.denied.filter((access) => covers(grant, access));

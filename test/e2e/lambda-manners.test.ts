@@ -10,7 +10,7 @@ import { startTestAws } from '../support/start-test-aws.ts';
 import { type Gate, startGate } from './gate.ts';
 import { type SignedDelivery, send, standardDelivery } from './official-senders.ts';
 
-/** Nothing is claimed with less than two left, and the first request to an instance can be slow. */
+/** An event is not claimed with less than two seconds left, and an instance's first request can be slow. */
 const TIMEOUT_SECONDS = '8';
 
 const SOURCES = `
@@ -43,7 +43,7 @@ beforeAll(async () => {
     pool: { maxInstances: 2, waitMs: 0 },
     schedules: false,
   });
-  // The rows stay where they can be counted.
+  // Keep the outbox rows in the table, so that the tests can count them.
   await aws.mappings.pause('dispatch');
 });
 afterAll(async () => {
@@ -58,7 +58,9 @@ afterEach(() => gate.close());
 const sign = (id: string, type: string, data: object = {}): SignedDelivery =>
   standardDelivery(aws.secrets['shop']?.[0] ?? '', id, type, data);
 
-/** The answer as it came: API Gateway's own has a message, ours an outcome. */
+/**
+ * Returns the status and parsed body. API Gateway's own responses have a `message`, and the receiver's an `outcome`.
+ */
 async function post({ body, headers }: SignedDelivery): Promise<{ readonly status: number; readonly body: unknown }> {
   const response = await fetch(`${aws.apiUrl}/webhooks/shop`, { method: 'POST', body, headers: { ...headers } });
   return { status: response.status, body: await response.json() };
@@ -95,7 +97,7 @@ describe('the receive function on the local emulator', () => {
     expect(first).toEqual({ status: 503, body: { message: 'Service Unavailable' } });
     expect(instances).toEqual([]);
     expect(aws.logs.entries.map(({ text }) => text)).toContain(`Task timed out after ${TIMEOUT_SECONDS}.00 seconds`);
-    // The redelivery finds the claim running, and is queued for its end, or just ended, and takes over itself.
+    // The redelivery is queued if the lease is still active, and takes over the claim if it has just expired.
     expect(later).toEqual([expect.toBeOneOf(['queued', 'processed']), 'duplicate']);
     expect(await outboxRowsOf('msg_slow')).toBe(1);
   });

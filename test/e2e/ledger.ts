@@ -1,14 +1,14 @@
 import { createServer, type ServerResponse } from 'node:http';
 import { closeServer, listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
 
-/** A remote API that handlers ask: it answers, refuses, or keeps them waiting. */
+/** A fake remote API for handlers to call. A test sets its response status or makes it hold requests. */
 export interface Ledger {
   readonly url: string;
-  /** What it answers. */
+  /** The status code of its responses. */
   status: number;
-  /** Keeps who comes waiting, until it is released. */
+  /** Holds incoming requests until `release` is called. */
   hold(): void;
-  /** Resolves when somebody waits. */
+  /** Resolves when a request is being held. */
   arrival(): Promise<void>;
   release(): void;
   close(): Promise<void>;

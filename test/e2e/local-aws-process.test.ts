@@ -14,14 +14,15 @@ import { type Gate, startGate } from './gate.ts';
 import { send, standardDelivery, stripeDelivery } from './official-senders.ts';
 
 const PROJECT_ROOT = resolve(import.meta.dirname, '../..');
-/** This repository's app with an entry of the test's. */
+/** This repository's CDK app, with an entry module that the test supplies. */
 const VARIANT = join(PROJECT_ROOT, 'test/support/variant');
 
 let folder: string;
 let stateFile: string;
 const runners: ChildProcess[] = [];
 
-// A runner has a process group of its own, as in a terminal, and so would outlive the tests' end by Ctrl-C.
+// Each runner has its own process group, as in a terminal, so it would survive a Ctrl-C of the test run without a
+// guardian.
 const guardian = startGuardian();
 afterAll(() => guardian.stop());
 
@@ -91,7 +92,7 @@ async function endOf({ child }: Runner): Promise<number | null> {
 
 const readState = (): LocalState => JSON.parse(readFileSync(stateFile, 'utf8'));
 
-/** Sends one event twice, so that an instance is alive. */
+/** Sends one event twice, which also starts a function instance. */
 async function sendTwice({ apiUrl, secrets }: LocalState, id: string): Promise<readonly (string | undefined)[]> {
   const delivery = stripeDelivery(secrets['stripe']?.[0] ?? '', id, 'cus_process', 1);
   const first = await send(apiUrl, 'stripe', delivery);
@@ -119,7 +120,7 @@ async function isSynthesizing({ child }: Runner): Promise<boolean> {
   return (await childrenOf(child.pid)).some(({ command }) => command.includes('bin/app.ts'));
 }
 
-/** What runs in a folder of its own, and is removed at the end. */
+/** The emulator's temporary directories, which it must remove when it stops. */
 const workFolders = (): readonly string[] => readdirSync(folder).filter((name) => name.startsWith('oncehook-'));
 
 const answers = async (url: string): Promise<boolean> =>
@@ -128,7 +129,7 @@ const answers = async (url: string): Promise<boolean> =>
     () => false,
   );
 
-/** The event of one source is applied at once, that of the other waits at the gate. */
+/** The `stripe` handler returns immediately, and the `slow` handler waits at the gate. */
 const sourcesModule = (gate: string) => `
   import { defineSources, standardWebhooks, stripe } from 'oncehook';
 
@@ -138,7 +139,7 @@ const sourcesModule = (gate: string) => `
   });
 `;
 
-/** Sends an event whose handler waits at the gate; resolves with the status, or `cut` when there is no answer. */
+/** Sends an event whose handler waits at the gate. Resolves with the status, or `cut` if the connection fails. */
 function sendSlow({ apiUrl, secrets }: LocalState, id: string): Promise<number | 'cut'> {
   return send(apiUrl, 'slow', standardDelivery(secrets['slow']?.[0] ?? '', id, 'thing.done', {})).then(
     ({ status }) => status,
@@ -148,7 +149,7 @@ function sendSlow({ apiUrl, secrets }: LocalState, id: string): Promise<number |
 
 describe('npm start', () => {
   it('prints the webhook URLs and what to try next, and Ctrl-C leaves nothing behind', async () => {
-    // It needs no program but Node.
+    // The emulator must need no executable other than Node.js.
     const runner = startRunner(['--port', '0'], { PATH: '/nowhere', JAVA_HOME: '/nowhere' });
     await runner.until('Press Ctrl-C to stop.');
     const state = readState();

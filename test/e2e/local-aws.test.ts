@@ -31,7 +31,7 @@ describe('the project’s own stack on the local emulator', () => {
 
   beforeAll(async () => {
     stateFile = join(folder, 'local.json');
-    // A copy that finds its event running waits for as long as that attempt may take.
+    // A duplicate of a running event is delayed by up to the work timeout, so keep the timeout short.
     const context = { workTimeoutSeconds: '10', history: 'false' };
     aws = await startTestAws({ stateFile, console: true, context });
     clients = createClients(aws);
@@ -81,7 +81,7 @@ describe('the project’s own stack on the local emulator', () => {
   const accountOf = async (accountId: string) =>
     (await clients.dynamodb.send(new GetCommand({ TableName: aws.tables['accounts'], Key: { accountId } }))).Item;
 
-  /** Resolves when nothing is in a queue or owed any more. */
+  /** Waits until the queues and the outbox are empty. */
   const workedOff = async () =>
     expect(await drain(aws, clients, { limitMs: 100_000, signal: new AbortController().signal })).toBe(true);
 
@@ -111,7 +111,7 @@ describe('the project’s own stack on the local emulator', () => {
     for (let n = 0; n < EVENTS; n += 1) deliveries.push(await deliver(secretOf(aws, source), `${source}-${n}`));
     const sendUntilTaken = async (delivery: SignedDelivery): Promise<string | undefined> => {
       let answer = await send(aws.apiUrl, source, delivery);
-      // A machine that is too slow for so many at once has some of them sent again, as any provider does.
+      // A slow machine responds to some of the concurrent deliveries with 503. Retry them, as a provider would.
       while (answer.status === 503) answer = await send(aws.apiUrl, source, delivery);
       return answer.outcome;
     };
@@ -204,7 +204,7 @@ describe('the project’s own stack on the local emulator', () => {
   });
 });
 
-/** A handler that waits at `gate` before it credits, and one more source when `more` is set. */
+/** A handler that waits at `gate`, and a second source if `more` is set. */
 const sourcesModule = (gate: string, more: boolean) => `
   import { defineSources, standardWebhooks } from 'oncehook';
 
@@ -248,7 +248,7 @@ describe('another sources module on the local emulator', () => {
       };
     });
 
-  /** As if the time of a claim were over. */
+  /** Expires the lease on an event. */
   async function endLease(source: string, eventId: string): Promise<void> {
     const clients = createClients(aws);
     await clients.dynamodb.send(

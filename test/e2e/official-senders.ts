@@ -9,7 +9,7 @@ export interface SignedDelivery {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** `invoice.paid` over `amount` for `customer`, signed by Stripe's own SDK. */
+/** An `invoice.paid` event of `amount` for `customer`, signed by Stripe's SDK. */
 export function stripeDelivery(secret: string, id: string, customer: string, amount: number): SignedDelivery {
   return signedByStripe(secret, {
     id,
@@ -20,7 +20,7 @@ export function stripeDelivery(secret: string, id: string, customer: string, amo
   });
 }
 
-/** The thin form of the same: it names the invoice. */
+/** The thin form of `invoice.paid`, which carries only a reference to the invoice. */
 export const stripeThinDelivery = (secret: string, id: string, invoice: string): SignedDelivery =>
   signedByStripe(secret, {
     id,
@@ -60,7 +60,11 @@ export async function githubDelivery(
   };
 }
 
-/** Any Standard Webhooks event, signed by the reference library. @param happenedAt what the event says of itself. */
+/**
+ * A Standard Webhooks event, signed by the reference library.
+ *
+ * @param happenedAt The timestamp in the event's body.
+ */
 export function standardDelivery(
   secret: string,
   id: string,

@@ -71,7 +71,7 @@ const sourcesModule = (ledgerUrl: string): string => `
   });
 `;
 
-/** For the verb that asks a provider; nothing of it is deployed. */
+/** Sources for the `reconcile` command, which calls the provider's API. They are not deployed. */
 const hubSources = defineSources({ hub: { provider: github(), on: { push: async () => {} } } });
 
 export const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -80,18 +80,18 @@ export const HOUR_MS = 3_600_000;
 export let folder: string;
 let entry: string;
 export let ledger: Ledger;
-/** Which remembers one event that never came. */
+/** A fake GitHub API, which lists one event that was never delivered. */
 export let hub: ProviderApiServer;
 export let aws: LocalAws;
 let template: Template;
 export let shown: Shown;
 let sqs: SQSClient;
 export let tables: DynamoDBDocumentClient;
-/** Whoever has the stack's operator policy. */
+/** A principal that has the stack's operator policy. */
 export let operator: Principal;
 let everybody: DynamoDBClient;
 
-/** Starts a local AWS of its own; everything else here is of that one. */
+/** Starts the emulator that all other functions in this module use. */
 export async function startScene(): Promise<void> {
   folder = await mkdtemp(join(tmpdir(), 'oncehook-test-'));
   entry = join(folder, 'webhooks.ts');
@@ -100,7 +100,7 @@ export async function startScene(): Promise<void> {
   hub.events.push({ id: 'd-1', type: 'push', at: plus(systemClock.now(), -hours(1)) });
   await writeFile(entry, sourcesModule(ledger.url));
   const context = {
-    // As long as a process of the CLI may take to start on a busy machine.
+    // Long enough for a CLI process to start on a busy machine while a handler is held.
     receiveTimeoutSeconds: '25',
     workTimeoutSeconds: '5',
     maxAttempts: '2',
@@ -131,7 +131,7 @@ export async function stopScene(): Promise<void> {
   await rm(folder, { recursive: true, force: true });
 }
 
-/** The stack as it is, whose template the tests read too. */
+/** Wraps a stack so that its template is saved for the tests to read. */
 const remembering = (stack: StackSource): StackSource => ({
   ...stack,
   async build() {
@@ -155,7 +155,7 @@ export const ofShop = (id: string, type: string, data: object = {}, happenedAt?:
 
 export type Who = Omit<LocalCaller, 'region'>;
 
-/** The real program, as somebody who was given credentials. */
+/** Runs the CLI in a child process with the given credentials. */
 export function cli(who: Who, args: readonly string[], stdin = ''): Promise<CliRun> {
   return runCli(args, {
     stdin,
@@ -171,7 +171,7 @@ export const onStack = (...args: readonly string[]): readonly string[] => [...ar
 export const jsonLines = ({ stdout }: Pick<CliRun, 'stdout'>): readonly Readonly<Record<string, unknown>>[] =>
   stdout.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line)]));
 
-/** The lines of the functions, from the n-th line of all on. */
+/** The fields of the functions' log lines after log entry number `n`. */
 export const linesFrom = (n = 0) =>
   aws.logs.entries.flatMap((entry) => (entry.from === 'function' && entry.n > n ? [entry.fields] : []));
 export const sumOf = (name: MetricName, source?: string): number =>
@@ -201,7 +201,7 @@ export const alarm = (name: string): TemplateAlarm => {
 export const valuesOf = (each: TemplateAlarm): readonly number[] =>
   valuesIn(linesFrom(), each.metric).map(({ value }) => value);
 
-/** What CloudWatch says of the metric of an alarm now. */
+/** Queries CloudWatch for the current values of an alarm's metric. */
 export async function measured({ metric, statistic, periodSeconds }: TemplateAlarm): Promise<readonly number[]> {
   const { endpoints, region, credentials } = aws;
   const client = new CloudWatchClient({ endpoint: endpoints.monitoring, region, credentials: { ...credentials } });
@@ -246,7 +246,7 @@ export const owedAttributes = (id: string): Attributes => ({
   createdAt: text(new Date().toISOString()),
 });
 
-/** Writes the row of an owed message as a failed sending leaves it. */
+/** Writes an outbox row as a failed send leaves it. */
 export async function owe(id: string, changes: Readonly<Record<string, unknown>> = {}): Promise<void> {
   const at = Date.now() - HOUR_MS;
   const row = { id, topic: 'receipt.requested', payload: '{"account":"ada"}', createdAtMs: at, dueAtMs: at };
@@ -255,7 +255,7 @@ export async function owe(id: string, changes: Readonly<Record<string, unknown>>
   );
 }
 
-/** All that a verb could change. */
+/** Takes a snapshot of all state that a command could change: table items, queue lengths and secrets. */
 export async function everything() {
   const rows = await Promise.all(
     Object.values(aws.tables).map(async (name) => {
@@ -278,7 +278,9 @@ export async function everything() {
   return { rows, counts: Object.fromEntries(counts), secrets: aws.secrets };
 }
 
-/** Waits until the functions have sent and consumed what they owe and, unless `work` is paused, all that is queued. */
+/**
+ * Waits until all new outbox messages are sent and consumed and, unless `work` is paused, the events queue is empty.
+ */
 export const quiet = (isWorking = true) =>
   vi.waitFor(async () => {
     const { rows, counts } = await everything();
@@ -286,7 +288,7 @@ export const quiet = (isWorking = true) =>
     expect(counts).toMatchObject({ outbox: 0, ...(isWorking ? { events: 0 } : {}) });
   }, PATIENCE);
 
-/** Runs a verb in this process, as somebody who was given credentials: a process of its own each would take long. */
+/** Runs a CLI command with the given credentials in this process, which is much faster than a child process. */
 export async function operate(who: Who, args: readonly string[], stdin = '') {
   for (const [name, value] of Object.entries(callerEnvironment({ ...who, region: aws.region })))
     vi.stubEnv(name, value);

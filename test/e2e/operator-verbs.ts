@@ -7,13 +7,17 @@ import { aws, deliver, hub, ofShop, operatorPolicy, owe, owedAttributes, put } f
 interface Verb {
   readonly args: readonly string[];
   readonly stdin?: string;
-  /** With all permissions. @default 0 */
+  /**
+   * The expected exit code when all permissions are granted.
+   *
+   * @default 0
+   */
   readonly code?: number;
 }
 
 export const aSecret = (n: number): string => `whsec_${Buffer.alloc(24, n).toString('base64')}`;
 
-/** One of every verb, those that change nothing first. `n` sets apart what each round works on. */
+/** One invocation of each command, read-only commands first. The round number `n` keeps each round's data separate. */
 export const verbs = (n: number): readonly Verb[] => [
   { args: ['inbox', 'show', 'shop', `msg_done_${n}`] },
   { args: ['inbox', 'list'] },
@@ -21,7 +25,7 @@ export const verbs = (n: number): readonly Verb[] => [
   { args: ['outbox', 'pending'] },
   { args: ['dlq', 'list'] },
   { args: ['dlq', 'list', '--queue', 'outbox'] },
-  // Its body is not there any more, which only somebody who may list the bucket is told.
+  // The body is missing from S3. S3 reports that as "not found" only to callers who may list the bucket.
   { args: ['dlq', 'show', `msg_gone_${n}`, '--body'], code: 1 },
   { args: ['stats', '--last', '1h'] },
   { args: ['secret', 'show', 'counted'] },
@@ -40,7 +44,7 @@ export const verbs = (n: number): readonly Verb[] => [
   { args: ['secret', 'drop', 'counted', '--index', '1'] },
 ];
 
-/** What the verbs of a round work on. */
+/** Creates the events and messages that the commands of round `n` operate on. */
 export async function prepare(n: number): Promise<void> {
   const envelope = (name: string, changes: Partial<Envelope> = {}): string =>
     encodeEnvelope({
@@ -68,7 +72,7 @@ export async function prepare(n: number): Promise<void> {
   );
 }
 
-/** The policy as one statement a grant, without some. */
+/** The operator policy with one statement per grant, minus the grants that `isLeftOut` selects. */
 export const policyWithout = (isLeftOut: (grant: Grant) => boolean): Readonly<Record<string, unknown>> => ({
   Version: '2012-10-17',
   Statement: grants()

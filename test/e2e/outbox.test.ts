@@ -35,7 +35,7 @@ beforeEach(() => {
   events += 1;
 });
 
-/** Takes messages out of the outbox queue until that of the present event comes. */
+/** Drains the outbox queue until it finds the current event's message. */
 async function message(): Promise<Message | undefined> {
   const QueueUrl = aws.queues['outbox'];
   for (let polls = 0; polls < 10; polls += 1) {
@@ -58,7 +58,7 @@ async function rows(): Promise<readonly Readonly<Record<string, unknown>>[]> {
   return items;
 }
 
-/** As if the stream had had so much more time for a message. */
+/** Moves an outbox row's due time back by `seconds`. */
 async function makeOlder(row: Readonly<Record<string, unknown>> | undefined, seconds: number): Promise<void> {
   await DynamoDBDocumentClient.from(dynamodb).send(
     new UpdateCommand({
@@ -70,7 +70,7 @@ async function makeOlder(row: Readonly<Record<string, unknown>> | undefined, sec
   );
 }
 
-/** Rows go a moment after their message has come. */
+/** Polls, because a row is deleted shortly after its message is sent. */
 const expectNoRows = () => expect.poll(rows).toEqual([]);
 
 const credit = () =>

@@ -15,7 +15,7 @@ import { type Answer, githubDelivery, type SignedDelivery, send } from './offici
 
 const MAX_ATTEMPTS = 3;
 
-/** A handler that asks outside, by the repository's name, what is to become of this attempt. */
+/** A handler that asks the test's server, by repository name, how this attempt should behave. */
 const sourcesModule = (url: string) => `
   import { defineSources, github, tables } from 'oncehook';
 
@@ -49,7 +49,7 @@ let outside: Server;
 let aws: LocalAws;
 let tables: DynamoDBDocumentClient;
 let sqs: SQSClient;
-/** What each repository's next attempt is to come to, and how many there were. */
+/** The behaviour of each repository's handler, by attempt number. */
 const fates = new Map<string, (attempt: number) => Fate>();
 const attempts = new Map<string, number>();
 const deliveries = new Map<string, SignedDelivery>();
@@ -76,12 +76,13 @@ beforeAll(async () => {
   const access = { region: aws.region, credentials: { ...aws.credentials } };
   tables = DynamoDBDocumentClient.from(new DynamoDBClient({ ...access, endpoint: aws.endpoints.dynamodb }));
   sqs = new SQSClient({ ...access, endpoint: aws.endpoints.sqs });
-  // The stack hides a message for six times the time-out. Here it is just over the lease of a worker that died.
+  // The stack sets the visibility timeout to six times the function timeout. Shorten it to just over the lease of a
+  // crashed worker.
   await sqs.send(
     new SetQueueAttributesCommand({ QueueUrl: aws.queues['events'], Attributes: { VisibilityTimeout: '5' } }),
   );
 
-  // All at once: what waits for a time-out waits beside the others.
+  // Start all scenarios now, so that their timeouts overlap.
   await Promise.all([
     push('octo/recovers', (attempt) => (attempt < MAX_ATTEMPTS ? 'fail' : 'work')),
     push('octo/fails', () => 'fail'),
@@ -99,7 +100,7 @@ afterAll(async () => {
 
 const idOf = (repository: string): string => `delivery-${repository.replace('/', '-')}`;
 
-/** GitHub sends it once, and never again by itself. */
+/** Delivers a push once. GitHub never retries automatically. */
 async function push(repository: string, fate: (attempt: number) => Fate): Promise<void> {
   fates.set(repository, fate);
   const delivery = await githubDelivery(aws.secrets['github']?.[0] ?? '', idOf(repository), repository, 3);
@@ -107,7 +108,7 @@ async function push(repository: string, fate: (attempt: number) => Fate): Promis
   expect(await deliver(repository)).toEqual({ status: 200, outcome: 'queued' });
 }
 
-/** Somebody presses GitHub's button. */
+/** Sends the repository's delivery, as GitHub's Redeliver button does. */
 async function deliver(repository: string): Promise<Answer> {
   return send(aws.apiUrl, 'github', deliveries.get(repository) ?? { body: '', headers: {} });
 }
@@ -179,7 +180,7 @@ describe('a push of GitHub', () => {
     fates.set('octo/fails', () => 'work');
     expect(await deliver('octo/fails')).toEqual({ status: 200, outcome: 'queued' });
 
-    // Within seconds of the parking a queued copy may also be an old one: it has one attempt, and not all of them.
+    // A message queued within seconds of the parking could be an old duplicate, so it gets only one more attempt.
     await becomes('octo/fails', { status: 'processed', attempts: MAX_ATTEMPTS, failures: MAX_ATTEMPTS - 1 });
     expect(await accountOf('octo/fails')).toMatchObject({ balance: 3, entries: 1 });
   });

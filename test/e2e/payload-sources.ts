@@ -30,7 +30,7 @@ import {
   zoom,
 } from '../../lambda/oncehook.ts';
 
-/** Adds one to the event's own account, so that a second time would show. */
+/** Increments a counter for the event, which reveals a second application. */
 const count: Handler<never> = async (event, work) =>
   work.write({
     Update: {
@@ -41,15 +41,15 @@ const count: Handler<never> = async (event, work) =>
     },
   });
 
-/** The payloads on file were signed years ago, and longer ago than any window reaches back. */
+/** Accepts the recorded payloads, whose timestamps are outside the signature tolerance and the deduplication window. */
 const LONG_AGO = { toleranceSeconds: 50 * 365 * 86_400, olderThanWindow: 'process' } as const;
 
-/** The hash of the verify token that {@link META_VERIFY_TOKEN} is. */
+/** The SHA-256 hash of {@link META_VERIFY_TOKEN}. */
 const META_VERIFY_TOKEN_SHA256 = '5e5fb828310d365a12789f7a875ae59a8b373f83d2a283c42ce1ed9946b49e79';
 
 export const META_VERIFY_TOKEN = 'the verify token of the tests';
 
-/** One source of every provider whose deliveries are on file, or can be made here. */
+/** One source for each provider that has a recorded payload or a test sender. */
 export const sources = defineSources({
   adyen: { provider: adyen(), on: { AUTHORISATION: count, CAPTURE: count }, ...LONG_AGO },
   discord: { provider: discord(), on: { APPLICATION_AUTHORIZED: count }, ...LONG_AGO },
@@ -92,7 +92,7 @@ export const sources = defineSources({
   'stripe-twins': {
     provider: stripe(),
     on: { 'customer.subscription.updated': count },
-    // What the subscription became is under both ids.
+    // Identify the event by type and subscription, because Stripe reports the same change under two event IDs.
     id: ({ type, body }) => `${type}|${(body as { data: { object: { id: string } } }).data.object.id}`,
     ...LONG_AGO,
   },

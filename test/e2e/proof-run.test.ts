@@ -3,7 +3,7 @@ import { type ProofOptions, prove } from '../chaos/prove.ts';
 import { summarise } from '../chaos/report.ts';
 import { onDynamoDbLocal } from '../support/start-test-aws.ts';
 
-/** Small enough for a test; `npm run demo` is the real one. */
+/** A run that is small enough for a test. `npm run demo` runs the full size. */
 const SMALL: Omit<ProofOptions, 'signal'> = {
   ...onDynamoDbLocal(),
   outage: { afterMs: 500, forMs: 6500 },

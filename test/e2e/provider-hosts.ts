@@ -7,18 +7,20 @@ import type { Plugin } from 'esbuild';
 import type { DocumentAnswer, DocumentRequest } from '../../lambda/core/document.ts';
 import { selfSigned } from '../support/self-signed.ts';
 
-/** The hosts at which providers publish certificates and keys, played on this machine. */
+/** A local HTTPS server that stands in for the hosts where providers publish certificates and keys. */
 export interface ProviderHosts {
-  /** Lets the receiver connect here for those hosts; the list of hosts it may ask, TLS and all else are the real ones. */
+  /**
+   * A build plugin that routes the receiver's requests to this server. The host allowlist and TLS checks still apply.
+   */
   readonly plugin: Plugin;
-  /** Every request, as its address. */
+  /** The URL of every request received. */
   readonly asked: readonly string[];
-  /** `false` answers 503 to everybody. */
+  /** When `false`, every request gets a 503 response. */
   isUp: boolean;
   close(): Promise<void>;
 }
 
-/** @param publish What is under an address. */
+/** @param publish Returns the document for a request. */
 export async function startProviderHosts(
   names: readonly string[],
   publish: (request: DocumentRequest) => DocumentAnswer,
@@ -53,7 +55,7 @@ export async function startProviderHosts(
   const surroundings = {
     ca: certificates.join(''),
     connectTo: { host: '127.0.0.1', port },
-    // As long as the machine may be busy with other tests.
+    // A generous timeout, because other tests may keep the machine busy.
     timeoutMs: 8000,
   };
   const hosts: ProviderHosts = {

@@ -12,7 +12,7 @@ import { signedPayload, signedPayloads } from '../unit/providers/golden.ts';
 import { META_VERIFY_TOKEN, sources } from './payload-sources.ts';
 import { type ProviderHosts, startProviderHosts } from './provider-hosts.ts';
 
-/** Of each payload without an event: its source, and the documented answer. */
+/** The source and documented response for each handshake payload. */
 const HANDSHAKES: Readonly<Record<string, readonly [source: string, status: number, type: string, body: string]>> = {
   'slack-url-verification.json': [
     'slack',
@@ -35,10 +35,13 @@ const HANDSHAKES: Readonly<Record<string, readonly [source: string, status: numb
   ],
 };
 
-/** The others, each with the events that it has. */
+/** The recorded payloads that contain events. */
 const PAYLOADS = signedPayloads.filter(({ file }) => HANDSHAKES[file] === undefined);
 
-/** Providers whose deliveries are made here: none is on file, or what proves them is at the provider. */
+/**
+ * Providers whose deliveries the test generates, because none is recorded or verification needs a key from the
+ * provider.
+ */
 const MADE = (['paypal', 'plaid', 'aws-sns', 'microsoft-graph', 'sslcommerz', 'postmark'] as const).map(
   (source): readonly [string, CodeSender] => [source, CODE_SENDERS[source]],
 );
@@ -55,7 +58,7 @@ beforeAll(async () => {
   aws = await startTestAws({
     entry: join(import.meta.dirname, 'payload-sources.ts'),
     plugins: [hosts.plugin],
-    // A copy that finds its event running waits for as long as that attempt may take.
+    // A duplicate of a running event is delayed by up to the work timeout, so keep the timeout short.
     context: { workTimeoutSeconds: '10' },
   });
   const access = { region: aws.region, credentials: { ...aws.credentials } };
@@ -73,7 +76,7 @@ afterAll(async () => {
 });
 
 function publish(request: DocumentRequest) {
-  // SNS is told here that its topic is confirmed.
+  // The receiver calls this URL to confirm an SNS subscription.
   if (request.url.includes('Action=ConfirmSubscription')) return { kind: 'found', text: '<ok/>' } as const;
   const answers = ASKED.map(([, sender]) => sender.publish?.(request));
   return answers.find((answer) => answer?.kind === 'found') ?? ({ kind: 'absent' } as const);
@@ -109,7 +112,7 @@ async function deliver(source: string, { headers, body }: Delivery, query = '') 
   };
 }
 
-/** How the deliveries of an event ended, in order; that one was queued is no end. */
+/** The logged outcomes of an event's deliveries in order, excluding the intermediate outcome `queued`. */
 const endings = (source: string, id: string): readonly unknown[] =>
   aws.logs.entries.flatMap(({ fields = {} }) =>
     fields['source'] === source && fields['eventId'] === id && fields['outcome'] !== 'queued'
@@ -133,7 +136,7 @@ async function rowsOf(table: string, key: string, source: string) {
   return rows.filter((row) => String(row[key]).startsWith(`${source}#`));
 }
 
-/** Of those events: what the inbox says, and how often each was applied to its account. */
+/** Returns each event's inbox status and the number of times it was applied. */
 async function traces(source: string, ids: readonly string[]) {
   const inbox = await rowsOf('inbox', 'id', source);
   const accounts = await rowsOf('accounts', 'accountId', source);

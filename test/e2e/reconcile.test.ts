@@ -42,7 +42,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** What the function has said of each run, the runtime's own lines included. */
+/** The reconcile function's log lines, including the runtime's own. */
 const linesOf = () => aws.logs.entries.filter(({ functionKey }) => functionKey === 'reconcile');
 
 it('an event that never arrived is missed until it was sent again', async () => {

@@ -19,11 +19,11 @@ const SOURCES = `
 `;
 const FLOOD = 1000;
 const DELIVERIES = 100;
-/** More would only stand in line on a small machine. */
+/** More instances would only compete for the CPU on a small machine. */
 const INSTANCES = 2;
-/** What an instance may read at once; after that it is one a second. */
+/** An instance may read the secret this many times in a burst, and then once per second. */
 const READS_AT_ONCE = 5;
-/** How long before the provider's switch an operator adds the secret where bad signatures come all the time. */
+/** How long before the provider switches the secret must be added when invalid signatures arrive continuously. */
 const AHEAD_MS = 1000;
 
 let folder: string;
@@ -47,7 +47,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** New instances, which have read no secret yet and may read as many as any. */
+/** The start time of the test. Each test gets new instances, with no cached secret and a full read budget. */
 let begunAtMs = 0;
 beforeEach(async () => {
   begunAtMs = Date.now();
@@ -55,7 +55,7 @@ beforeEach(async () => {
   aws.gateway.calls.take();
 });
 
-/** What the receiver has asked for since the test began, but for secrets; and how often each instance asked for those. */
+/** Returns the number of secret reads per instance, and all other AWS calls, since the test began. */
 function calls() {
   const all = aws.gateway.calls.take();
   const isRead = ({ service, action }: (typeof all)[number]) =>
@@ -69,7 +69,7 @@ function calls() {
 
 const mostReads = (): number => READS_AT_ONCE + Math.floor((Date.now() - begunAtMs) / 1000);
 
-/** Asks again and again, so many at once, for as long as `goesOn` says. */
+/** Calls `ask` repeatedly in `lanes` concurrent loops while `goesOn` returns true. */
 async function inLanes(lanes: number, goesOn: () => boolean, ask: () => Promise<void>): Promise<void> {
   const lane = async (): Promise<void> => {
     while (goesOn()) await ask();
@@ -77,9 +77,9 @@ async function inLanes(lanes: number, goesOn: () => boolean, ask: () => Promise<
   await Promise.all(Array.from({ length: lanes }, lane));
 }
 
-/** Forged deliveries until there were `most`, or `over` says so; counts what they were answered. */
+/** Sends forged deliveries until `most` are sent or `over` returns true, and counts the responses. */
 async function flood(lanes: number, most: number, over: () => boolean = () => false): Promise<Map<string, number>> {
-  // Well-formed and fresh, signed by somebody who does not know the secret.
+  // The delivery is well-formed and recent, but signed with the wrong secret.
   const { body, headers } = standardDelivery(anotherSecret(), 'msg_forged', 'order.paid', { amount: 1 });
   const agent = new Agent({ keepAlive: true, maxSockets: lanes });
   const answers = new Map<string, number>();
@@ -97,7 +97,7 @@ async function flood(lanes: number, most: number, over: () => boolean = () => fa
   return answers;
 }
 
-/** What `fetch` does, for half the time of the processor. */
+/** Posts with `node:http`, which uses half the CPU time of `fetch`. */
 const post = (url: string, agent: Agent, headers: Readonly<Record<string, string>>, body: string): Promise<string> =>
   new Promise((resolve, reject) => {
     const outgoing = request(url, { method: 'POST', agent, headers: { ...headers } }, (response) => {
@@ -140,7 +140,7 @@ describe('a secret that was added before the provider switched, in the middle of
     return secret;
   }
 
-  /** The answers of all deliveries before, while and after the secret is added; each is an event of its own. */
+  /** Returns the responses to distinct events that are delivered before, during and after the rotation. */
   async function rotate(name: string, aheadMs: number): Promise<readonly string[]> {
     const answers: string[] = [];
     let begun = 0;
@@ -192,7 +192,7 @@ describe('a secret that was added before the provider switched, in the middle of
 
     expect(tally(answers)).toEqual({ '200 processed': DELIVERIES });
     expect(await processedEvents('alone')).toBe(DELIVERIES);
-    // When it is cold, and at the first delivery that is signed with the new one.
+    // Each instance reads the secret at its cold start, and on the first delivery signed with the new secret.
     expect(Math.max(...calls().reads)).toBeLessThanOrEqual(2);
   });
 
@@ -202,7 +202,7 @@ describe('a secret that was added before the provider switched, in the middle of
     const flooding = flood(4, Number.POSITIVE_INFINITY, () => over);
     let answers: readonly string[];
     try {
-      // As many reads as the instances may make at once: from here on it is one a second.
+      // Wait until the instances have used up their burst and are limited to one secret read per second.
       await expect.poll(() => aws.gateway.calls.total - callsBefore).toBeGreaterThanOrEqual(INSTANCES * READS_AT_ONCE);
       answers = await rotate('flooded', AHEAD_MS);
     } finally {

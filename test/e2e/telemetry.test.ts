@@ -68,7 +68,7 @@ async function post(source: string, { body, headers }: SignedDelivery): Promise<
   answers.push(JSON.stringify([...response.headers]) + (await response.text()));
 }
 
-/** What the functions have written: all of them, or one. */
+/** The log lines of all functions, or of the function named `key`. */
 const functionLines = (key?: string) =>
   aws.logs.entries.filter(({ from, functionKey }) => from === 'function' && (key === undefined || functionKey === key));
 
@@ -89,7 +89,7 @@ const outcomesOf = (key: string) =>
     .flatMap(({ fields }) => (fields?.['outcome'] === undefined ? [] : [fields]))
     .map(({ outcome, source, eventId, reason, errorMessage }) => ({ outcome, source, eventId, reason, errorMessage }));
 
-/** How often each metric that counts was counted. */
+/** Sums each count metric that a function emitted. */
 function countsOf(key: string): Readonly<Record<string, number>> {
   const byMetric = new Map<string, number>();
   for (const line of metricLines(key)) {
@@ -158,7 +158,7 @@ describe('what the functions say of a delivery', () => {
       [METRICS.wrongSignature]: 1,
       [METRICS.notAcknowledged]: 1,
     });
-    // What comes from the queue was counted as received when it came from the provider.
+    // The worker does not count `Received`, because the receiver already counted the delivery.
     expect(countsOf('work')).toEqual({ [METRICS.failed]: 2, [METRICS.parked]: 1 });
   });
 

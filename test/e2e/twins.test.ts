@@ -13,7 +13,9 @@ import { send, stripeDelivery, stripeThinDelivery } from './official-senders.ts'
 
 const LAMBDA = join(import.meta.dirname, '../../lambda');
 
-/** The handlers of docs/reference/providers.md: one change, told by Stripe in both of its forms. */
+/**
+ * The handlers from docs/reference/providers.md, for a change that Stripe sends as both a snapshot and a thin event.
+ */
 const sourcesModule = (port: number) => `
   import Stripe from ${JSON.stringify(fileURLToPath(import.meta.resolve('stripe')))};
   import { defineSources, Permanent, stripe } from 'oncehook';

@@ -8,7 +8,7 @@ export interface Delivery {
   readonly base64?: boolean;
 }
 
-/** API Gateway's event in payload format 2.0, as far as the receiver reads it. */
+/** Builds an API Gateway event in payload format 2.0, with the fields that the receiver reads. */
 export function toApiEvent(
   source: string,
   { body, headers = {}, event = {}, method = 'POST', base64 }: Delivery,

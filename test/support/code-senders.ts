@@ -21,23 +21,27 @@ export interface Sent {
   readonly body: string;
 }
 
-/** A provider whose scheme is code, as the tests play it. */
+/** A test sender for a provider whose signature scheme is implemented in code. */
 export interface CodeSender {
   readonly preset: ProviderPreset<CodeScheme>;
   readonly publicUrl?: string;
   readonly secret: string;
-  /** As good as `secret`, but not the one that signs. */
+  /** A well-formed secret that did not sign the delivery. */
   readonly otherSecret: string;
-  /** A genuine delivery of one event that is called `id`. */
+  /** Creates a valid delivery of one event, identified by `id`. */
   readonly send: (id: string, secret: string, at: EpochMs) => Sent;
-  /** What the provider publishes. */
+  /** Returns the certificate or key that the provider publishes. */
   readonly publish?: (request: DocumentRequest) => DocumentAnswer;
-  /** The event's id in the inbox, and its type. @param at When the delivery is received. */
+  /**
+   * Returns the ID under which the inbox stores the event.
+   *
+   * @param at When the delivery is received.
+   */
   readonly eventId: (id: string, at: EpochMs) => string;
   readonly type: string;
 }
 
-/** When the certificate counts: at the time of the tests, and on any day that they are run. */
+/** The certificate's validity period, which covers both the tests' fixed time and the real date. */
 export const CERTIFICATE_VALID = { from: epochMs(Date.UTC(2020, 0)), to: epochMs(Date.UTC(2100, 0)) };
 const rsa = await selfSigned('test.invalid', new Date(CERTIFICATE_VALID.from), new Date(CERTIFICATE_VALID.to));
 const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -62,7 +66,7 @@ export function adyenItem(secret: string, changes: Readonly<Record<string, unkno
   return adyenItemOf(secret, `${pspReference}::TideTables:cart-1:1250:EUR:${eventCode}:true`)(changes);
 }
 
-/** Items under the signature of one text, whatever fields they have. */
+/** Returns a builder of Adyen items that all carry the signature of `signed`, whatever their fields. */
 export const adyenItemOf =
   (secret: string, signed: string) =>
   (changes: Readonly<Record<string, unknown>>): object => {
@@ -123,11 +127,11 @@ export const TOPIC = 'arn:aws:sns:eu-central-1:123456789012:tides';
 export const SNS_CERTIFICATE =
   'https://sns.eu-central-1.amazonaws.com/SimpleNotificationService-7506a1e35b36ef5a444dd1a8e7cc3ed8.pem';
 
-/** A message id of SNS, which is a UUID: one with the hex digits of `id`. */
+/** Builds an SNS message ID, which is a UUID, from the hex digits of `id`. */
 export const snsMessageId = (id: string): string =>
   `00000000-0000-4000-8000-${id.replaceAll(/[^0-9a-f]/g, '').padStart(12, '0')}`;
 
-/** A message of SNS; `changes` are signed, `unsigned` are not. */
+/** Builds an SNS message. `changes` are applied before signing, and `unsigned` afterwards. */
 export function snsMessage(
   changes: Readonly<Record<string, string>> = {},
   unsigned: Readonly<Record<string, unknown>> = {},
@@ -276,5 +280,5 @@ export const CODE_SENDERS = {
   },
 } satisfies Readonly<Record<string, CodeSender>>;
 
-/** As the type of the contract, where the names do not matter. */
+/** The senders as name and value pairs, widened to {@link CodeSender}. */
 export const codeSenders: readonly (readonly [string, CodeSender])[] = Object.entries(CODE_SENDERS);

@@ -1,4 +1,4 @@
-/** Table names of every test. */
+/** The table names that all tests use. */
 export const TABLES = {
   inbox: 'inbox',
   outbox: 'outbox',
@@ -7,7 +7,7 @@ export const TABLES = {
   pairs: 'pairs',
 } as const;
 
-/** What the functions of tests and benchmarks are told; each takes of it what it needs. */
+/** The function configuration for tests and benchmarks. Each function reads only the fields that it needs. */
 export const CONFIG = {
   metricNamespace: 'Oncehook/test',
   inboxTable: TABLES.inbox,

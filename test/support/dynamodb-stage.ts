@@ -16,7 +16,7 @@ import { createMemoryDynamoDB } from './memory-dynamodb/memory-dynamodb.ts';
 
 type TableKey = keyof typeof TABLES;
 
-/** A DynamoDB with Oncehook's tables in it, and a hand on every request. */
+/** A DynamoDB with Oncehook's tables, whose requests a test can inspect and intercept. */
 export interface DynamoStage {
   readonly client: Pick<DynamoDBClient, 'send'>;
   readonly calls: readonly Call[];
@@ -25,7 +25,7 @@ export interface DynamoStage {
   items(table: TableKey): Promise<readonly Record<string, unknown>[]>;
   /** Items in wire form. */
   rawItems(table: TableKey): Promise<readonly Record<string, AttributeValue>[]>;
-  /** Puts an item behind the protocol's back. */
+  /** Writes an item directly, bypassing the protocol. The request is not recorded in `calls`. */
   put(table: TableKey, item: Record<string, unknown>): Promise<void>;
 }
 
@@ -77,7 +77,7 @@ export async function createMemoryStage(): Promise<DynamoStage> {
   );
 }
 
-/** Its own database on the shared server: a database is known by the access key. */
+/** Creates an isolated database on the shared DynamoDB Local server, which keeps one database per access key. */
 async function createLocalStage(): Promise<DynamoStage> {
   const real = new DynamoDBClient({
     endpoint: inject('dynamodbEndpoint') ?? '',

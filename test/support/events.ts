@@ -2,7 +2,7 @@ import type { InboundEvent } from '../../lambda/core/event.ts';
 import { inboxKey, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { T0 } from './manual-clock.ts';
 
-/** An event of the source `bazaar`; what a test does not name does not matter to it. */
+/** Builds an event of the source `bazaar`, with defaults for all fields not in `changes`. */
 export function anEvent(changes: Partial<Omit<InboundEvent, 'key'>> = {}): InboundEvent {
   const rawBody = changes.rawBody ?? Buffer.from('{"type":"slip.credited"}');
   const source = changes.source ?? 'bazaar';

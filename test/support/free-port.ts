@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** For a server that has to be told its port: one that nobody listens on now. */
+/** Finds an unused port, for a server that cannot choose its own. */
 export async function freePort(): Promise<number> {
   const server = createServer();
   server.listen(0, '127.0.0.1');

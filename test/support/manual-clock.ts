@@ -1,19 +1,19 @@
 import type { Clock } from '../../lambda/core/ports.ts';
 import { type EpochMs, epochMs, plus } from '../../lambda/core/time.ts';
 
-/** 2026-12-01T00:00:00Z: where every test's time begins. */
+/** The start time of every test: 2026-12-01T00:00:00Z. */
 export const T0 = epochMs(Date.UTC(2026, 11, 1));
 
 export interface ManualClock extends Clock {
   advance(ms: number): void;
   set(at: EpochMs): void;
-  /** Every wait that was asked for, in order. */
+  /** The duration of every `sleep` call, in order. */
   readonly waits: readonly number[];
-  /** Called at every wait, before the time passes: where a test lets something happen meanwhile. */
+  /** Called on each `sleep` before time advances, so that a test can act during the wait. */
   onWait: ((ms: number) => Promise<void> | void) | undefined;
 }
 
-/** A clock that stands still; a wait is over at once and moves it. */
+/** Creates a clock that does not tick. `sleep` advances it and returns immediately. */
 export function createManualClock(start: EpochMs = T0): ManualClock {
   let now = start;
   const waits: number[] = [];

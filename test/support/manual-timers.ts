@@ -1,11 +1,11 @@
 import type { Timers } from '../../packages/local/functions/timers.ts';
 
 export interface ManualTimers extends Timers {
-  /** Lets so many milliseconds pass, and calls what is due by then, in order. */
+  /** Advances time by `ms` and runs the timers that are due, in order. */
   advance(ms: number): void;
 }
 
-/** Time that stands still until a test moves it. */
+/** Creates timers that fire only when a test advances time. */
 export function createManualTimers(): ManualTimers {
   let now = 0;
   const pending = new Set<{ readonly at: number; readonly run: () => void }>();

@@ -1,7 +1,9 @@
 import type { ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
 
-/** An in-memory bucket, as both kinds of store, with its contents by key. */
+/**
+ * Creates an in-memory bucket that serves as both a `BodyStore` and an `ObjectStore`, and exposes its contents by key.
+ */
 export function createMemoryBodies(): {
   readonly bodies: BodyStore;
   readonly objects: ObjectStore;

@@ -3,18 +3,21 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import { createSqs, messagesIn, receive, remove, toRecord } from '../model-check/sqs.ts';
 import { change, EMPTY, type Message, type World } from '../model-check/state.ts';
 
-/** The queues of the schedules, which keep time by the test's clock and let it have a hand on each request. */
+/** In-memory SQS queues that use the test's clock and let the test intercept each request. */
 export interface MemoryQueues {
   readonly client: Pick<SQSClient, 'send'>;
-  /** What is in a queue, by its URL. */
+  /** Returns the messages in the queue at `url`. */
   messages(url: string): readonly Message[];
-  /** The next visible message as a record of Lambda's event, hidden for `hideMs`; `undefined` when none is. */
+  /**
+   * Receives the next visible message as a Lambda event record and hides it for `hideMs`. Returns `undefined` if there
+   * is none.
+   */
   receive(url: string, hideMs: number): { readonly messageId: string } | undefined;
   put(url: string, body: string): void;
   delete(url: string, messageId: string): void;
-  /** Called before each request, with the queue's URL; what it throws is the answer. */
+  /** Called before each request with the queue's URL. If it throws, the request fails with that error. */
   before: (url: string, command: string) => void;
-  /** Which entries of a batch are not accepted. */
+  /** Selects the batch entries that the queue rejects. */
   refuses: (body: string) => boolean;
 }
 

@@ -35,7 +35,7 @@ type BatchAnswer = {
 const idOf = (entry: SendMessageBatchRequestEntry | undefined): string =>
   entry?.MessageAttributes?.['id']?.StringValue ?? '';
 
-/** The outbox over one DynamoDB and a queue that answers as the test says. */
+/** Creates the outbox's dependencies from a DynamoDB stage and a fake queue whose responses the test controls. */
 export function createOutbox(stage: DynamoStage, isFifo = false) {
   const clock = createManualClock();
   const batches: Batch[] = [];
@@ -64,9 +64,9 @@ export function createOutbox(stage: DynamoStage, isFifo = false) {
     batches,
     told,
     controls,
-    /** Of every message that was sent, taken or not. */
+    /** The IDs of all messages sent, whether or not the queue accepted them. */
     ids: () => batches.flatMap(({ Entries = [] }) => Entries.map(idOf)),
-    /** Of the messages that the queue has, in its order. */
+    /** The IDs of the messages that the queue accepted, in order. */
     taken: () => taken,
     deps: createSendDeps(
       { ...CONFIG, outboxFifo: isFifo },

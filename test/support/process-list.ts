@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 export interface ProcessRow {
   readonly pid: number;
   readonly parent: number;
-  /** `frozen` by SIGSTOP; `ended`, and not yet taken off the list by whoever inherited it. */
+  /** `frozen` means stopped by SIGSTOP. `ended` means a zombie process that has not been reaped yet. */
   readonly state: 'alive' | 'frozen' | 'ended';
   readonly command: string;
 }
@@ -28,7 +28,7 @@ export async function childrenOf(pid: number | undefined): Promise<readonly Proc
   return (await listProcesses()).filter(({ parent }) => parent === pid);
 }
 
-/** Those that have not ended. */
+/** Returns the processes among `pids` that have not exited. */
 export async function remainingOf(pids: readonly number[]): Promise<readonly number[]> {
   return (await listProcesses()).filter((row) => pids.includes(row.pid) && row.state !== 'ended').map(({ pid }) => pid);
 }

@@ -17,14 +17,14 @@ export interface Warning {
   readonly fields: Readonly<Record<string, string | number | undefined>>;
 }
 
-/** The whole protocol over one DynamoDB, with a clock and chances that the test sets. */
+/** The complete inbox protocol on one DynamoDB, with a clock and random numbers that the test controls. */
 export interface Protocol {
   readonly stage: DynamoStage;
   readonly store: InboxStore;
   readonly clock: ManualClock;
   readonly warnings: readonly Warning[];
   readonly parked: readonly ParkedEvent[];
-  /** What each attempt took. */
+  /** The measurements of each attempt. */
   readonly measures: readonly AttemptMeasures[];
   process(
     event: InboundEvent,
@@ -34,7 +34,11 @@ export interface Protocol {
 }
 
 export interface ProcessOptions {
-  /** Milliseconds the invocation still has. @default 10,000 */
+  /**
+   * The invocation's remaining time, in milliseconds.
+   *
+   * @default 10,000
+   */
   readonly remainingMs?: number;
   readonly deadline?: DurationMs;
   readonly signal?: AbortSignal;
@@ -44,9 +48,13 @@ export interface ProcessOptions {
   readonly caller?: Caller;
   readonly postponedSince?: EpochMs;
   readonly copy?: QueuedCopy;
-  /** Where a copy is queued. @default nowhere: the sender brings it again */
+  /**
+   * Queues a retry message for the event.
+   *
+   * @default nothing is queued, and the provider must redeliver
+   */
   readonly queue?: QueueCopy;
-  /** @default keeps it in {@link Protocol.parked} */
+  /** @default records the event in {@link Protocol.parked} */
   readonly park?: EventContext['park'];
 }
 
@@ -120,7 +128,7 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
   };
 }
 
-/** A worker that has claimed the event and stands still in its handler, as a frozen instance does. */
+/** Starts a worker that claims the event and blocks in its handler, like a frozen instance, until `thaw` is called. */
 export async function freezeInHandler(
   protocol: Pick<Protocol, 'process'>,
   after: Handler<never>,
@@ -141,7 +149,7 @@ export async function dieInHandler(protocol: Pick<Protocol, 'process'>): Promise
   await freezeInHandler(protocol, credit());
 }
 
-/** The example's credit: adds to an account and asks for a receipt. */
+/** The example application's handler: credits an account and emits a receipt request. */
 export const credit =
   (amount: number | bigint = 500, account = 'acct-1'): Handler<never> =>
   async (_event, work) => {
@@ -161,5 +169,5 @@ export const credit =
 export const sdkError = (name: string, more: object = {}): Error =>
   Object.assign(new Error(`injected ${name}`), { name, ...more });
 
-/** A connection that was cut: the SDK's answer when nothing came back. */
+/** The error that the SDK throws when it receives no response. */
 export const lostAnswer = (): Error => sdkError('TimeoutError');

@@ -3,14 +3,14 @@ import { text } from 'node:stream/consumers';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
 
-/** An event as its provider remembers it. */
+/** An event in the provider's own event log. */
 export interface Remembered {
   readonly id: string;
   readonly type: string;
   readonly at: EpochMs;
   /** Whether the provider saw a success. @default true */
   readonly isAcknowledged?: boolean;
-  /** More of its body. */
+  /** Additional body fields. */
   readonly body?: Readonly<Record<string, unknown>>;
 }
 
@@ -27,20 +27,20 @@ interface ApiRequest {
   readonly body: string;
 }
 
-/** What a provider has: all its events, the newest first, and the endpoint that they go to. */
+/** The fake provider's state: its events, newest first, and the endpoint that it delivers them to. */
 interface Memory {
   readonly events: Remembered[];
   readonly webhookUrl: string;
-  /** Sends an event to the endpoint once more. */
+  /** Redelivers an event to the endpoint. */
   readonly resend: (event: Remembered) => Promise<void>;
 }
 
-/** Answers as the provider's documents say; `undefined` for what they do not know. */
+/** Responds as the provider's documentation describes. Returns `undefined` for an unknown request. */
 type Api = (request: ApiRequest, memory: Memory) => ApiAnswer | undefined | Promise<ApiAnswer>;
 
 export const API_KEY = 'client-1:rk_test_a_key_that_nobody_may_see';
 
-/** Sends the event and says so, or says that there is none. */
+/** Redelivers the event and responds with `status`, or returns `notFound` if there is no such event. */
 async function resendOr(
   notFound: ApiAnswer,
   status: number,
@@ -101,7 +101,7 @@ const stripe: Api = ({ method, path, query }, memory) => {
   return answer({ object: 'list', url: '/v1/events', has_more: first + page.length < found.length, data });
 };
 
-/** An id beyond 2^53, as GitHub gives them. */
+/** Builds a delivery ID greater than 2^53, as GitHub's can be. */
 const attemptId = (n: number): string => String(9_007_199_254_740_993n + BigInt(n));
 
 /** @see https://docs.github.com/en/rest/repos/webhooks */
@@ -128,14 +128,14 @@ const github: Api = ({ method, path, query }, memory) => {
       event: name,
       action,
     };
-    // One that failed was tried again by somebody.
+    // List a failed delivery together with a manual redelivery.
     return event.isAcknowledged === false ? [{ ...one, redelivery: true }, one] : [one];
   });
   const next = `<https://api.github.com/repositories/7/hooks/42/deliveries?per_page=${size}&cursor=v1${first + size}>; rel="next"`;
   return answer(page, 200, first + size < events.length ? { link: next } : {});
 };
 
-/** PayPal may answer fewer than were asked for. */
+/** PayPal may return fewer events than requested. */
 const PAYPAL_PAGE = 30;
 
 /** @see https://github.com/paypal/paypal-rest-api-specifications/blob/main/openapi/notifications_webhooks_v1.json */
@@ -170,7 +170,7 @@ const paypal: Api = ({ method, path, query, body }, memory) => {
 const APIS = { stripe, github, paypal };
 export type ApiName = keyof typeof APIS;
 
-/** The API of one provider on loopback. It takes {@link API_KEY} alone. */
+/** Starts a fake provider API on loopback. It accepts only {@link API_KEY}. */
 export async function startProviderApi(name: ApiName, webhookUrl: string) {
   const memory: Memory = {
     events: [],
@@ -185,14 +185,14 @@ export async function startProviderApi(name: ApiName, webhookUrl: string) {
   ];
   const running = {
     url: '',
-    /** Where its events go. */
+    /** The endpoint that the provider delivers events to. */
     webhookUrl,
     events: memory.events,
     /** Method and path of every request. */
     requests: [] as string[],
-    /** Answers instead; the text of a body is sent as it is. */
+    /** Overrides the response to a request. A string body is sent unchanged. */
     interfere: (_request: ApiRequest, _nth: number): ApiAnswer | undefined => undefined,
-    /** Sends an event to the endpoint once more. */
+    /** Called when the API is asked to redeliver an event. */
     onResend: async (_event: Remembered): Promise<void> => {},
     close: () => closeServer(server),
   };
@@ -205,7 +205,7 @@ export async function startProviderApi(name: ApiName, webhookUrl: string) {
       (isAllowed ? await APIS[name](request, memory) : answer({ message: 'Bad credentials' }, 401)) ??
       answer({ message: 'Not Found' }, 404);
     const body = typeof given.body === 'string' ? given.body : JSON.stringify(given.body);
-    // JSON has no number of 64 bits to write from.
+    // JavaScript numbers cannot hold 64-bit IDs, so they are serialized as "#123#" and unquoted here.
     response.writeHead(given.status, given.headers ?? {}).end(body.replaceAll(/"#(\d+)#"/g, '$1'));
   });
   running.url = `http://${LOOPBACK}:${await listenOnLoopback(server, 0)}`;

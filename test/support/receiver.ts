@@ -22,13 +22,13 @@ import { createManualClock, type ManualClock } from './manual-clock.ts';
 import { createMemoryBodies } from './memory-bodies.ts';
 import { createMemoryQueues, type MemoryQueues } from './memory-queues.ts';
 
-/** Queues of every test. */
+/** The queue URLs that all tests use. */
 export const { eventsQueueUrl: EVENTS, eventsDlqUrl: DEAD_LETTERS } = CONFIG;
 
 /** Attempts after which an event is parked. */
 export const MAX_ATTEMPTS = 3;
 
-/** The receiver from API Gateway's event to its answer, and the worker behind it, over a DynamoDB and queues in memory. */
+/** The receive and work functions, running on an in-memory DynamoDB and in-memory queues. */
 export interface Receiver {
   readonly stage: DynamoStage;
   readonly queues: MemoryQueues;
@@ -43,25 +43,25 @@ export interface Receiver {
   /** Runs the scheduled history cleanup. */
   cleanUp(): Promise<unknown>;
   readonly warnings: readonly string[];
-  /** Outcomes with the events they belong to, but for those that were only queued. */
+  /** Returns the event ID and kind of each outcome, excluding `queued`. */
   endings(): readonly { readonly eventId: string; readonly kind: EventOutcome['kind'] }[];
-  /** Puts what is in the dead-letter queue back to work: as it is, as the SQS console does, or by the command line. */
+  /** Redrives all messages in the DLQ, either unchanged, as the SQS console does, or as the CLI rewrites them. */
   redrive(by?: 'console' | 'command line'): void;
   readonly clock: ManualClock;
-  /** Text of the secret in Secrets Manager, or what a read fails with. */
+  /** The secret's value in Secrets Manager, or the error that reading it throws. */
   secretText: string | Error;
   /** A read of the secret waits for this. */
   secretDelay?: Promise<void> | undefined;
   readonly secretReads: () => number;
-  /** What the function does before it takes its first delivery. */
+  /** Runs the function's initialization, which precedes its first delivery. */
   makeReady(): Promise<void>;
   readonly outcomes: readonly EventOutcome[];
-  /** What telemetry was told of the event of each outcome. */
+  /** The event that was reported to telemetry with each outcome. */
   readonly ended: readonly EndedEvent[];
   readonly rejections: readonly Rejection[];
-  /** Sends as it is. */
+  /** Sends a delivery without signing it. */
   send(source: string, delivery: Delivery): Promise<HttpAnswer>;
-  /** Signs as the source's provider would, now, and sends. */
+  /** Signs a delivery at the current time, as the source's provider would, and sends it. */
   sendSigned(
     source: string,
     delivery: Delivery & { readonly id?: string; readonly secret?: string },

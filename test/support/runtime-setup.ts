@@ -1,4 +1,4 @@
 import { execFileSync } from 'node:child_process';
 
-/** What the construct joins an entry to, as the code is now. */
+/** Builds the runtime from the current source, because the construct bundles it with each entry module. */
 export const setup = (): void => void execFileSync(process.execPath, ['scripts/build.ts']);

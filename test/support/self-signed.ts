@@ -2,13 +2,13 @@ import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { generate } from 'selfsigned';
 
-/** A certificate that signs itself, made anew, so that no private key is in the repository. */
+/** A self-signed certificate. It is generated at run time, so that the repository contains no private key. */
 export interface SelfSigned {
   readonly certificate: string;
   readonly privateKey: KeyObject;
 }
 
-/** An RSA certificate for a host name, and for more names and IPv4 addresses. */
+/** Generates an RSA certificate for `host`, and for the additional names and IPv4 addresses in `more`. */
 export async function selfSigned(
   host: string,
   validFrom: Date,

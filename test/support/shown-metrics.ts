@@ -5,9 +5,9 @@ import { createResolver } from '../../packages/local/template/resolver.ts';
 import { resourcesOf } from '../../packages/local/template/resource-types.ts';
 import { listOf, recordOf, type Template } from '../../packages/local/template/template.ts';
 
-/** An alarm of a template, as CloudWatch evaluates it: on one period at a time. */
+/** An alarm from a template that evaluates a single period. */
 export interface TemplateAlarm {
-  /** As in `docs/operations/runbook.md`: without the stack's name. */
+  /** The name without the stack name prefix, as in `docs/operations/runbook.md`. */
   readonly name: string;
   readonly metric: Metric;
   readonly statistic: string;
@@ -19,11 +19,11 @@ export interface TemplateAlarm {
 export interface Shown {
   /** The alarms on a single metric. */
   readonly alarms: readonly TemplateAlarm[];
-  /** What the widgets of the dashboard show, with what their expressions are made of. */
+  /** The metrics on the dashboard, including the inputs of its math expressions. */
   readonly onDashboard: readonly Metric[];
 }
 
-/** What the dashboard and the alarms of a stack look at, every reference resolved. */
+/** Reads the metrics that a stack's dashboard and alarms use, with all references resolved. */
 export function readShown(template: Template, place: { readonly region: string; readonly accountId: string }): Shown {
   const resolver = createResolver(template, place);
   const [dashboard] = resourcesOf(template, 'AWS::CloudWatch::Dashboard');
@@ -66,7 +66,9 @@ function readAlarm(properties: Readonly<Record<string, unknown>>, stackName: str
   };
 }
 
-/** Namespace, name, and names and values of dimensions in turn; an expression has none of these. */
+/**
+ * Parses a widget's metric entry: namespace, name, then alternating dimension names and values. Skips math expressions.
+ */
 function readEntry(entry: readonly unknown[]): readonly Metric[] {
   const [namespace, name, ...pairs] = entry.filter((part) => typeof part === 'string');
   if (namespace === undefined || name === undefined) return [];
@@ -75,7 +77,7 @@ function readEntry(entry: readonly unknown[]): readonly Metric[] {
   return [{ namespace, name, dimensions, unit: undefined }];
 }
 
-/** Whether an alarm rings when these are all the values of a period. */
+/** Whether an alarm fires, given all the values of one period. */
 export function isRinging(
   { statistic, threshold, ringsWhenSilent }: TemplateAlarm,
   values: readonly number[],
@@ -86,7 +88,7 @@ export function isRinging(
   return evaluate(values) >= threshold;
 }
 
-/** The values of a metric in log lines, by their own time. */
+/** Extracts the timestamped values of a metric from log lines. */
 export const valuesIn = (
   lines: readonly (Readonly<Record<string, unknown>> | undefined)[],
   metric: Metric,
@@ -96,11 +98,11 @@ export const valuesIn = (
 export interface EmittedMetric {
   readonly namespace: string;
   readonly name: string;
-  /** Of each set the names and values. */
+  /** The dimension names and values of each dimension set. */
   readonly sets: readonly Readonly<Record<string, string>>[];
 }
 
-/** Every metric of a log line, as it names them; none for another line. */
+/** Returns the metrics that a log line emits, or none if the line is not in embedded metric format. */
 export const emittedIn = (fields: Readonly<Record<string, unknown>> | undefined): readonly EmittedMetric[] =>
   listOf(recordOf(fields?.['_aws'])['CloudWatchMetrics'])
     .map(recordOf)

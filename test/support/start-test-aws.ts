@@ -5,16 +5,16 @@ import { type LocalAwsOptions, startLocalAws } from '../../packages/local/start-
 import { createVariantStack } from './variant/variant-stack.ts';
 
 export interface TestAwsOptions extends LocalAwsOptions {
-  /** A module of sources in the place of the example's. */
+  /** The path of a sources module that replaces the example's. */
   readonly entry?: string;
-  /** Change what the functions are built of. */
+  /** esbuild plugins that modify the functions' code. */
   readonly plugins?: readonly Plugin[];
 }
 
-/** Of each function. A start is all processor time, so more of them would only stand in line on a small machine. */
+/** The maximum instances per function. Cold starts are CPU-bound, so more would only compete on a small machine. */
 const INSTANCES = 4;
 
-/** A local emulator of the test's own, on the embedded DynamoDB. */
+/** Starts an isolated local emulator for a test, on the embedded DynamoDB by default. */
 export const startTestAws = ({ entry, plugins, pool, ...options }: TestAwsOptions = {}): Promise<LocalAws> =>
   startLocalAws({
     stateFile: false,
@@ -24,8 +24,8 @@ export const startTestAws = ({ entry, plugins, pool, ...options }: TestAwsOption
   });
 
 /**
- * Puts a local emulator on DynamoDB Local, if there is a Java for it: so the same test says that the embedded one is no
- * easier to please. A database there is known by its access key, so tables are a test's own all the same.
+ * Returns options that run the emulator on DynamoDB Local if it is available, so that the same test shows that the
+ * embedded DynamoDB is not more lenient. Tests stay isolated, because DynamoDB Local keeps one database per access key.
  */
 export function onDynamoDbLocal(): Pick<LocalAwsOptions, 'dynamodbEndpoint'> {
   const dynamodbEndpoint = inject('dynamodbEndpoint');

@@ -2,7 +2,7 @@ import { defineSources, github, standardWebhooks, stripe } from 'oncehook';
 
 const nothing = async (): Promise<void> => {};
 
-/** Three sources as the example has them, for tests that must not depend on what the handlers of a project are. */
+/** The example's three sources with empty handlers, for tests that must not depend on the project's handlers. */
 export const sources = defineSources({
   stripe: { provider: stripe(), on: { 'invoice.paid': nothing } },
   github: { provider: github(), on: { push: nothing } },

@@ -5,7 +5,7 @@ import type { Scheme, Verification } from '../../lambda/providers/engine/scheme.
 import { verifySignature } from '../../lambda/providers/engine/signature.ts';
 import { T0 } from './manual-clock.ts';
 
-/** What a scheme is asked about; what is left out does not matter to the test. */
+/** The input for a signature verification. Omitted fields get defaults. */
 export interface VerdictCase {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
@@ -14,11 +14,11 @@ export interface VerdictCase {
   readonly secrets: readonly string[];
   readonly at?: EpochMs;
   readonly toleranceSeconds?: number;
-  /** What the provider publishes. */
+  /** Returns the certificate or key that the provider publishes. */
   readonly publish?: ((request: DocumentRequest) => DocumentAnswer) | undefined;
 }
 
-/** The verdict, and every document that it took. Asks as the receiver does. */
+/** Verifies a request as the receiver does, and returns the verdict and the documents that were requested. */
 export function verdictOf(
   scheme: Scheme | CodeScheme,
   { method = 'POST', url = '', headers = {}, body, secrets, at = T0, toleranceSeconds, publish }: VerdictCase,

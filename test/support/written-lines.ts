@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, vi } from 'vitest';
 
-/** The lines that the functions' log gets during a test. Call it inside `describe`. */
+/** Collects the log lines that the functions write to stdout during each test. Call it inside `describe`. */
 export function collectWrittenLines(): string[] {
   const written: string[] = [];
   beforeEach(() => {

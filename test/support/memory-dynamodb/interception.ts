@@ -16,20 +16,22 @@ export interface Call {
   readonly input: object;
 }
 
-/** What a test does to one request. All three may be given: wait, then refuse, else apply, then lose the answer. */
+/**
+ * The faults to inject into one request. They can be combined, and take effect in the order `wait`, `before`, `after`.
+ */
 export interface Interference {
   /** The request does not reach the store before this resolves. */
   readonly wait?: Promise<void>;
   /** Thrown instead of applying the request. */
   readonly before?: Error;
-  /** Thrown after the request was applied: its answer is lost. */
+  /** Thrown after the request is applied, to simulate a lost response. */
   readonly after?: Error;
 }
 
-/** Decides on one request; `n` counts the requests sent to this store from 1. */
+/** Chooses the faults for one request. `n` is the request's sequence number in this store, starting at 1. */
 export type Interceptor = (request: Call & { readonly n: number }) => Interference | undefined;
 
-/** What the SDK rejects with when the caller's signal ends a request. */
+/** The error that the SDK rejects with when the caller aborts a request. */
 export function requestAborted(): Error {
   const error = new Error('Request aborted');
   error.name = 'AbortError';

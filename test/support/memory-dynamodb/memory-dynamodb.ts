@@ -5,7 +5,7 @@ import { withDocumentCommands } from '../document-commands.ts';
 import { type Call, type CommandName, type Interceptor, requestAborted, untilReleased } from './interception.ts';
 
 export interface MemoryDynamoDB extends Pick<DynamoDBClient, 'send'> {
-  /** Asks `interceptor` about every later request; the last one given is the one asked, `undefined` asks nobody. */
+  /** Sets the interceptor for all later requests, replacing the previous one. `undefined` removes it. */
   intercept(interceptor: Interceptor | undefined): void;
   /** Every request sent so far, refused ones included. */
   readonly calls: readonly Call[];
@@ -14,13 +14,17 @@ export interface MemoryDynamoDB extends Pick<DynamoDBClient, 'send'> {
 }
 
 interface Options {
-  /** Epoch milliseconds, for the ten minutes a client token is remembered. @default Date.now */
+  /**
+   * The clock, in epoch milliseconds, that expires client request tokens after ten minutes.
+   *
+   * @default Date.now
+   */
   readonly now?: () => number;
 }
 
 /**
- * The local emulator's DynamoDB in the test's memory, standing where the SDK client does: it takes the SDK's commands, and a
- * test can have a hand on each. Conflicts and throttling are injected with `intercept`.
+ * Creates an in-memory replacement for the SDK's DynamoDB client, backed by the local emulator's store. Tests inject
+ * conflicts and throttling with `intercept`.
  */
 export function createMemoryDynamoDB(options: Options = {}): MemoryDynamoDB {
   const store = createStore(options);

@@ -32,7 +32,7 @@ export const addToEvent = (amount: string, id = 'e1'): UpdateItemCommand =>
     ExpressionAttributeValues: { ':amount': { N: amount } },
   });
 
-/** The error a request ends in; fails when it succeeds. */
+/** Returns the error that a request rejects with, and fails the test if it succeeds. */
 export const refusalOf = (sent: Promise<unknown>): Promise<Refusal> =>
   sent.then(
     () => expect.unreachable('the request was not refused'),

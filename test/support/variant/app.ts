@@ -1,6 +1,4 @@
-/**
- * The app of this repository with another module of sources, and with functions of another runtime: its context names them.
- */
+/** This repository's CDK app, with the sources module and runtime build taken from context values. */
 import { join } from 'node:path';
 import { App, Stack } from 'aws-cdk-lib';
 import { AttributeType, TableV2 } from 'aws-cdk-lib/aws-dynamodb';

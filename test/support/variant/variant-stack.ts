@@ -5,13 +5,13 @@ import type { StackSource } from '../../../packages/local/synth/stack-source.ts'
 import { buildRuntime } from '../../../scripts/build-runtime.ts';
 
 export interface VariantOptions extends Pick<AppStackOptions, 'workDirectory' | 'context' | 'guardian'> {
-  /** Exports `sources`, and `consumer` if there is one, in the place of `lambda/webhooks.ts`. */
+  /** The module that replaces `lambda/webhooks.ts`. It exports `sources` and, optionally, `consumer`. */
   readonly entry: string;
-  /** Change what the functions are built of: how a proof run takes a guard out. */
+  /** esbuild plugins that modify the functions' code. A proof run uses them to remove a guard. */
   readonly plugins?: readonly Plugin[] | undefined;
 }
 
-/** This repository's receiver with other sources, or with other code. */
+/** Creates this repository's stack with different sources or a modified runtime. */
 export function createVariantStack({ entry, plugins = [], ...options }: VariantOptions): StackSource {
   const isChanged = plugins.length > 0;
   const runtime = join(options.workDirectory, 'runtime');

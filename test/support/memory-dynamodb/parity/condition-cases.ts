@@ -163,7 +163,7 @@ const CONDITIONS: readonly string[] = [
 const usedIn = (condition: string): Attributes =>
   Object.fromEntries(Object.entries(VALUES).filter(([name]) => new RegExp(`${name}\\b`).test(condition)));
 
-/** Each condition on an item that is there and on one that is not. */
+/** Evaluates each condition against an existing item and a missing item. */
 export const conditionCases: readonly ParityCase[] = CONDITIONS.map((condition) => {
   const values = usedIn(condition);
   const request = {

@@ -4,16 +4,20 @@ import { parseDecimal } from '../../../../packages/local/dynamodb/embedded/decim
 import { DynamoDbError } from '../../../../packages/local/dynamodb/embedded/errors.ts';
 import { EVENTS, LEDGER, type ParityCommand } from './parity-case.ts';
 
-/** DynamoDB Local adds consumed capacity to some answers without being asked. */
+/**
+ * Fields that are not compared. DynamoDB Local adds consumed capacity to some responses even when it is not requested.
+ */
 const IGNORED: readonly string[] = ['$metadata', 'ConsumedCapacity'];
-/** Sets, and lists of items; a batch has one for each table, under its name. */
+/** Fields whose order is not significant: sets, `Items`, and the per-table lists of a batch response. */
 const UNORDERED: readonly string[] = ['SS', 'NS', 'BS', 'Items', EVENTS, LEDGER];
 /** Longer texts are compared by length and hash, to keep a difference readable. */
 const LONG_TEXT = 200;
 
 const isRecord = (raw: unknown): raw is Record<string, unknown> => typeof raw === 'object' && raw !== null;
 
-/** The same whatever the order of names, set members and scanned items, and the zeros at a number's end. */
+/**
+ * Normalizes a value, so that comparisons ignore trailing zeros and the order of keys, set members and scanned items.
+ */
 export function comparable(raw: unknown, name = ''): unknown {
   if (raw instanceof Uint8Array) return `base64 ${Buffer.from(raw).toString('base64')}`;
   if (name === 'N' && typeof raw === 'string') return parseDecimal(raw).toFixed();
@@ -32,7 +36,9 @@ export function comparable(raw: unknown, name = ''): unknown {
   );
 }
 
-/** What one command led to: its output, or its error's name, old item, and reason codes with their old items. */
+/**
+ * Runs a command and returns its normalized output or, on failure, the error name, old item and cancellation reasons.
+ */
 export async function outcomeOf(client: Pick<DynamoDBClient, 'send'>, command: ParityCommand): Promise<unknown> {
   const send = client.send as (sent: ParityCommand) => Promise<unknown>;
   try {

@@ -23,7 +23,10 @@ export type ParityCommand =
   | ScanCommand
   | QueryCommand;
 
-/** Commands sent one after another to an empty database with {@link parityTables}; every answer must be the same. */
+/**
+ * Commands to run in order on an empty database with {@link parityTables}. Both implementations must respond
+ * identically.
+ */
 export interface ParityCase {
   readonly title: string;
   readonly steps: readonly ParityCommand[];

@@ -29,7 +29,7 @@ const large = (count: number, lastSize = 400_000): TransactWriteItem[] =>
     const size = index === count - 1 ? lastSize : 400_000;
     return put(`b${index}`, { fill: S('x'.repeat(size - 'id'.length - `b${index}`.length - 'fill'.length)) });
   });
-/** What 4 MB leave after ten items of 400,000 bytes. */
+/** The bytes that remain of the 4 MB transaction limit after ten items of 400,000 bytes. */
 const REST = 4 * 1024 * 1024 - 10 * 400_000;
 
 export const transactionCases: readonly ParityCase[] = [

@@ -126,7 +126,7 @@ const UPDATES: readonly string[] = [
 const usedIn = (update: string): Attributes =>
   Object.fromEntries(Object.entries(VALUES).filter(([name]) => new RegExp(`${name}\\b`).test(update)));
 
-/** Each update on an item that is there, in each way of returning values, and on one that is not. */
+/** Runs each update on an existing item and a missing item, with each `ReturnValues` option. */
 export const updateCases: readonly ParityCase[] = UPDATES.map((update) => {
   const values = usedIn(update);
   const request = {

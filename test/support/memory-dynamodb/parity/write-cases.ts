@@ -2,7 +2,7 @@ import { type AttributeValue, DeleteItemCommand, GetItemCommand, PutItemCommand 
 import { type Attributes, EVENTS, event, LEDGER, N, type ParityCase, putEvent, S, updateEvent } from './parity-case.ts';
 
 const MAX_ITEM_BYTES = 409_600;
-/** An event whose size is exact: names `id` and `fill`, two bytes of id, the rest filling. */
+/** Returns the `fill` attribute that makes event `e1` exactly `size` bytes, including attribute names. */
 const eventOfSize = (size: number): Attributes => ({
   fill: S('x'.repeat(size - 'id'.length - 'e1'.length - 'fill'.length)),
 });
