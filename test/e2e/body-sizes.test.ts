@@ -126,8 +126,8 @@ function largestInMessage(headers: SignedDelivery['headers']): number {
   return Math.floor((MAX_INLINE_MESSAGE_BYTES - Buffer.byteLength(empty)) / 4) * 3;
 }
 
-describe('the raw bytes of a queued delivery come unchanged into its handler', () => {
-  it('in the message as long as that has room for them, and through the bucket from one byte more', async () => {
+describe('the raw body of a queued delivery', () => {
+  it('reaches the handler unchanged, inline while it fits in the message and through S3 when one byte larger', async () => {
     const { headers } = await pushOf('largest-in', 100);
     const most = largestInMessage(headers);
 
@@ -144,7 +144,7 @@ describe('the raw bytes of a queued delivery come unchanged into its handler', (
     expect(await stored?.transformToString()).toBe(inBucket.delivery.body);
   });
 
-  it('up to the largest body, and one byte more is answered 413 and goes nowhere', async () => {
+  it('is accepted at the maximum size, and rejected with 413 and not stored when one byte larger', async () => {
     const largest = await deliver('largest', MAX_BODY_BYTES);
     const keys = await keysInBucket();
     const tooLarge = await deliver('one-more', MAX_BODY_BYTES + 1);
@@ -156,11 +156,11 @@ describe('the raw bytes of a queued delivery come unchanged into its handler', (
   });
 });
 
-describe('an event that is queued by choice', () => {
+describe('an event of a source that always queues', () => {
   const named = (calls: readonly Call[], key: string) =>
     calls.filter(({ functionKey }) => functionKey === key).map(({ service, action }) => `${service} ${action}`);
 
-  it('takes receive one call, none of it to DynamoDB, and work the two of any new event', async () => {
+  it('costs one SQS call in receive and two DynamoDB calls in work, or one for a duplicate', async () => {
     await deliver('warm', 100);
     aws.gateway.calls.take();
 

@@ -107,9 +107,9 @@ const ENDINGS: readonly Ending[] = [
   { row: 'released, before the response', outcomes: ['processed', 'duplicate'], attempts: 2, failures: 1, calls: 1 },
 ];
 
-describe('a process that is killed', () => {
+describe('killing the receive function', () => {
   it.each(ENDINGS)(
-    '$row is not acknowledged, and the redelivery is told $outcomes',
+    'at "$row" responds with 500, and the redelivery\'s outcome is one of $outcomes',
     ({ row, outcomes, attempts, failures, calls }) => {
       const event = events.find(({ crash }) => crash === row);
       const key = inboxKey('bazaar', event?.id ?? '');
@@ -127,7 +127,7 @@ describe('a process that is killed', () => {
     },
   );
 
-  it('was killed once in each row, and the books are right', () => {
+  it('happens once at each crash point and leaves no audit violations', () => {
     expect(chaos.crashes).toEqual(new Map(CRASH_ROWS.map((row) => [row, 1])));
     expect(audit(events, books)).toMatchObject({ emitted: events.length, consumed: events.length, violations: [] });
   });

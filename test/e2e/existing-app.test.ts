@@ -98,7 +98,7 @@ async function place(id: string, at: number): Promise<string | null> {
 
 const ordersOf = async () => (await dynamodb.send(new ScanCommand({ TableName: aws.tables['orders'] }))).Items;
 
-it('an event is applied once to the tables of somebody’s app, with the secrets that it names', async () => {
+it("applies an event once to the tables of an existing app, using the app's secrets", async () => {
   expect([await place('msg_1', 1), await place('msg_1', 1)]).toEqual(['processed', 'duplicate']);
 
   expect(await ordersOf()).toEqual([
@@ -110,7 +110,7 @@ it('an event is applied once to the tables of somebody’s app, with the secrets
   ]);
 });
 
-it('a changed handler takes the next event', async () => {
+it('processes the next event with the new code after the handler is edited', async () => {
   const renewed = new Promise<void>((done) => {
     onNotice = ({ text }) => {
       if (text === 'receive reloaded') done();

@@ -276,8 +276,8 @@ const USES: Readonly<Record<string, (() => Promise<unknown>) | undefined>> = {
   reconcile: useReconcile,
 };
 
-describe('the functions on local AWS', () => {
-  it('use every grant of their policies, and are refused nothing', async () => {
+describe('the functions on the local emulator', () => {
+  it('use every permission in their policies and are never denied access', async () => {
     const [answers] = await Promise.all([
       useReceive(),
       useWork(),
@@ -292,7 +292,7 @@ describe('the functions on local AWS', () => {
     expect(aws.gateway.iam.denied).toEqual([]);
   });
 
-  it('have a grant that nothing uses noticed', async () => {
+  it('have their unused permissions reported by the emulator', async () => {
     const [, , , first] = await useReceive();
 
     expect(first?.outcome).toBe('processed');
@@ -351,27 +351,27 @@ async function withhold(grant: Access): Promise<void> {
   );
 }
 
-describe('without one grant of its policy', () => {
-  it('each function is refused by name, action and resource, and its events are not acknowledged', async () => {
+describe('withholding one permission at a time', () => {
+  it('logs a denial with the function, action and resource, and makes receive respond with 500 or 503', async () => {
     await aws.mappings.pause('consume');
 
     await withholdEach(['receive', 'work', 'dispatch', 'sweep', 'reconcile']);
   });
 
-  it('no message is lost: each is in its queue, has been consumed or still has its row', async () => {
+  it('loses no outbox message: each is queued, consumed or still in the outbox table', async () => {
     const consumed = new Set(await idsIn('inbox'));
     const kept = new Set([...(await idsIn('outbox')), ...(await queuedIds())]);
 
     expect(owed.filter((id) => !kept.has(id) && !consumed.has(inboxKey(OUTBOX_SOURCE, id)))).toEqual([]);
   });
 
-  it('the consumer is refused likewise', async () => {
+  it('logs a denial for the consume function too', async () => {
     aws.mappings.resume('consume');
 
     await withholdEach(['consume']);
   });
 
-  it('no event is lost: what was kept from working is applied once it may', async () => {
+  it('loses no event: each is applied after the permission is restored', async () => {
     const unapplied = async () => {
       const { Items: rows = [] } = await tables.send(
         new ScanCommand({ TableName: aws.tables['inbox'], ConsistentRead: true }),

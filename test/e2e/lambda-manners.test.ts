@@ -84,7 +84,7 @@ async function outboxRowsOf(eventId: string): Promise<number> {
 }
 
 describe('the receive function on the local emulator', () => {
-  it('is killed when its handler outlives the time-out, and the redelivery has the event applied', async () => {
+  it('is killed when its handler exceeds the timeout, and the redelivery applies the event', async () => {
     const delivery = sign('msg_slow', 'slip.paid', { gate: gate.url });
 
     const first = await post(delivery);
@@ -102,7 +102,7 @@ describe('the receive function on the local emulator', () => {
     expect(await outboxRowsOf('msg_slow')).toBe(1);
   });
 
-  it('goes on although DynamoDB has closed the connections that were frozen with it', async () => {
+  it('processes an event after DynamoDB closed its connections while it was frozen', async () => {
     await outcomeOf(sign('msg_before', 'slip.paid'));
     const [instance] = receivers();
     await expect.poll(() => stateOf(instance?.pid)).toBe('frozen');

@@ -188,7 +188,7 @@ describe('npm start', () => {
         VARIANT,
       );
 
-    it('leaves no process and no port behind when it is killed, nor by Ctrl-C without its guardian', async () => {
+    it('leaves no process or open port after SIGKILL, or after Ctrl-C when its guardian process is dead', async () => {
       const killed = start();
       await killed.until('Press Ctrl-C to stop.');
       const before = readState();
@@ -239,7 +239,7 @@ describe('npm start', () => {
       moment: 'when it has just said where it is',
       come: () => expect.poll(() => existsSync(stateFile), { interval: 5 }).toBe(true),
     },
-  ])('leaves nothing behind by Ctrl-C $moment', async ({ come }) => {
+  ])('leaves no process or file behind after Ctrl-C $moment', async ({ come }) => {
     const runner = startRunner(['--port', '0']);
     await come(runner);
     const children = await childrenOf(runner.child.pid);

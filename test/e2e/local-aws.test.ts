@@ -42,7 +42,7 @@ describe('the project’s own stack on the local emulator', () => {
     await aws?.stop();
   });
 
-  it('is described by a state file for its owner', () => {
+  it('writes a state file that only its owner can read', () => {
     const state = JSON.parse(readFileSync(stateFile, 'utf8'));
 
     expect(state).toEqual({
@@ -105,7 +105,7 @@ describe('the project’s own stack on the local emulator', () => {
       deliver: (secret: string, id: string) =>
         standardDelivery(secret, id, 'slip.credited', { account: 'shop_e2e', amount: 5 }),
     },
-  ])('applies each event of $source once, however many copies come at once', async (sent) => {
+  ])('applies each $source event once when duplicates arrive concurrently', async (sent) => {
     const { source, account, isQueued, deliver } = sent;
     const deliveries: SignedDelivery[] = [];
     for (let n = 0; n < EVENTS; n += 1) deliveries.push(await deliver(secretOf(aws, source), `${source}-${n}`));
@@ -135,7 +135,7 @@ describe('the project’s own stack on the local emulator', () => {
     expect(await accountOf(account)).toMatchObject(applied);
   });
 
-  it('makes two calls for a new event and one for a copy, after two at its start', async () => {
+  it('makes two AWS calls for a new event, one for a duplicate and two more on a cold start', async () => {
     const delivery = (id: string) => stripeDelivery(secretOf(aws, 'stripe'), id, 'cus_calls', 1);
     await aws.killInstances('receive');
     const calls = async (id: string) => {
@@ -158,7 +158,7 @@ describe('the project’s own stack on the local emulator', () => {
     expect(copy).toEqual({ outcome: 'duplicate', calls: ['dynamodb PutItem'] });
   });
 
-  it('logs one outcome a delivery', async () => {
+  it('logs the outcome of a delivery', async () => {
     await send(aws.apiUrl, 'stripe', stripeDelivery(secretOf(aws, 'stripe'), 'evt_logged', 'cus_logged', 1));
 
     const entry = await aws.logs.waitFor(({ fields }) => fields?.['eventId'] === 'evt_logged');
@@ -166,7 +166,7 @@ describe('the project’s own stack on the local emulator', () => {
     expect(entry.fields).toMatchObject({ outcome: 'processed', source: 'stripe', eventType: 'invoice.paid' });
   });
 
-  it('shows on its console page what came in and what is in the tables, and no secret', async () => {
+  it('shows deliveries and table contents on the console page, but no secrets', async () => {
     await send(aws.apiUrl, 'stripe', stripeDelivery(secretOf(aws, 'stripe'), 'evt_<b>', 'cus_console', 7));
     await aws.logs.waitFor(({ fields }) => fields?.['eventId'] === 'evt_<b>');
 
@@ -193,7 +193,7 @@ describe('the project’s own stack on the local emulator', () => {
     for (const secret of Object.values(aws.secrets).flat()) expect(text).not.toContain(secret);
   });
 
-  it('gives its console page only to who knows its address', async () => {
+  it('responds with 404 to console requests that lack the secret path', async () => {
     const { origin } = new URL(aws.consoleUrl ?? '');
 
     const statuses = await Promise.all(
@@ -219,7 +219,7 @@ const sourcesModule = (gate: string, more: boolean) => `
   });
 `;
 
-describe('another sources module on the local emulator', () => {
+describe('a custom sources module on the local emulator', () => {
   let aws: LocalAws;
   let gate: Gate;
   let entry: string;
@@ -262,7 +262,7 @@ describe('another sources module on the local emulator', () => {
     clients.destroy();
   }
 
-  it('applies an event whose instance was killed in the handler once it is sent again', async () => {
+  it('applies a redelivered event after its instance was killed in the handler', async () => {
     const delivery = standardDelivery(secretOf(aws, 'slow'), 'msg_killed', 'thing.done', {});
     const first = send(aws.apiUrl, 'slow', delivery);
     await gate.arrival();
@@ -282,7 +282,7 @@ describe('another sources module on the local emulator', () => {
     expect(gate.arrivals()).toBe(2);
   });
 
-  it('goes on with the last good code when a change does not build, and takes the next that does', async () => {
+  it('keeps serving the last working code when an edit fails to build, and loads the next edit that builds', async () => {
     const failed = nextNotice('does not build');
     await writeFile(entry, 'export const sources = ;');
     const failure = await failed;

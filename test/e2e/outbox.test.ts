@@ -76,8 +76,8 @@ const expectNoRows = () => expect.poll(rows).toEqual([]);
 const credit = () =>
   send(aws.apiUrl, 'stripe', stripeDelivery(aws.secrets['stripe']?.[0] ?? '', eventId(), 'cus_outbox', 5));
 
-describe('a message that a handler has sent', () => {
-  it('is in the queue with its id and topic, and its row is gone', async () => {
+describe('a message that a handler emits', () => {
+  it('reaches the queue with its ID and topic, and its outbox row is deleted', async () => {
     expect((await credit()).outcome).toBe('processed');
 
     expect((await message())?.MessageAttributes).toMatchObject({
@@ -87,7 +87,7 @@ describe('a message that a handler has sent', () => {
     await expectNoRows();
   });
 
-  it('is sent by the sweep when the stream is out, as soon as it has been due for long enough', async () => {
+  it('is sent by the sweep after sweepAfterSeconds while the stream is paused', async () => {
     await aws.mappings.pause('dispatch');
     try {
       await credit();
@@ -105,7 +105,7 @@ describe('a message that a handler has sent', () => {
     }
   });
 
-  it('waits in the stream while that is out, and comes when it is back', async () => {
+  it('waits while the stream is paused and is sent when it resumes', async () => {
     await aws.mappings.pause('dispatch');
     await credit();
     expect(await rows()).toHaveLength(1);
@@ -116,7 +116,7 @@ describe('a message that a handler has sent', () => {
     await expectNoRows();
   });
 
-  it('comes although dispatch is killed with it in hand', async () => {
+  it('is still sent after the dispatch function is killed while handling it', async () => {
     const rule = aws.gateway.faults.use(
       faultRule({ functionKey: 'dispatch', action: 'SendMessageBatch', times: 1, fault: { kind: 'kill-before' } }),
     );

@@ -143,8 +143,8 @@ const bytesOf = ({ body }: Envelope): string | undefined =>
 
 const becomes = (repository: string, row: object) => expect.poll(() => rowOf(repository)).toMatchObject(row);
 
-describe('a push of GitHub', () => {
-  it('whose handler fails until its last attempt is applied once, without being sent again', async () => {
+describe('a GitHub push', () => {
+  it('whose handler succeeds only on the last attempt is applied once without a redelivery', async () => {
     await becomes('octo/recovers', {
       status: 'processed',
       attempts: MAX_ATTEMPTS,
@@ -160,7 +160,7 @@ describe('a push of GitHub', () => {
     expect(await accountOf('octo/recovers')).toMatchObject({ balance: 3, entries: 1 });
   });
 
-  it('whose handler always fails is parked with its raw bytes, and applied when it is sent again after the fix', async () => {
+  it('whose handler always fails is parked with its raw body, and applied when redelivered after a fix', async () => {
     await becomes('octo/fails', {
       status: 'parked',
       attempts: MAX_ATTEMPTS,
@@ -189,17 +189,20 @@ describe('a push of GitHub', () => {
     { poison: 'exit', how: 'ends its process', failures: 0 },
     { poison: 'hang', how: 'never ends', failures: 0 },
     { poison: 'mixed', how: 'ends its process and fails in turn', failures: 1 },
-  ])('whose handler $how is parked after as many attempts, with its raw bytes', async ({ poison, failures }) => {
-    const repository = `octo/${poison}`;
-    await becomes(repository, { status: 'parked', failures, lastError: { name: 'Crashed' } });
+  ])(
+    'whose handler $how is parked with its raw body after the maximum number of attempts',
+    async ({ poison, failures }) => {
+      const repository = `octo/${poison}`;
+      await becomes(repository, { status: 'parked', failures, lastError: { name: 'Crashed' } });
 
-    const envelope = await parkedEnvelope(repository);
-    expect(envelope?.parked?.reason).toBe('crashes');
-    expect(envelope?.parked?.lastError?.message).toContain(
-      `${MAX_ATTEMPTS - failures} of ${MAX_ATTEMPTS} attempts ended`,
-    );
-    expect(envelope === undefined ? undefined : bytesOf(envelope)).toBe(deliveries.get(repository)?.body);
-    expect(attempts.get(repository)).toBe(MAX_ATTEMPTS);
-    expect(await accountOf(repository)).toBeUndefined();
-  });
+      const envelope = await parkedEnvelope(repository);
+      expect(envelope?.parked?.reason).toBe('crashes');
+      expect(envelope?.parked?.lastError?.message).toContain(
+        `${MAX_ATTEMPTS - failures} of ${MAX_ATTEMPTS} attempts ended`,
+      );
+      expect(envelope === undefined ? undefined : bytesOf(envelope)).toBe(deliveries.get(repository)?.body);
+      expect(attempts.get(repository)).toBe(MAX_ATTEMPTS);
+      expect(await accountOf(repository)).toBeUndefined();
+    },
+  );
 });

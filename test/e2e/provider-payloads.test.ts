@@ -160,9 +160,9 @@ async function isAppliedOnce(source: string, delivery: Delivery, ids: readonly s
   expect(await traces(source, ids)).toEqual(ids.map(() => ({ status: 'processed', entries: 1 })));
 }
 
-describe('a payload on file, as it was signed', () => {
+describe('a recorded payload with its original signature', () => {
   it.each(PAYLOADS.map((payload) => [payload.file, payload] as const))(
-    '%s is applied once over two deliveries',
+    '%s is applied once when delivered twice',
     async (_file, { provider, events = [], ...delivery }) => {
       await isAppliedOnce(
         provider,
@@ -172,7 +172,7 @@ describe('a payload on file, as it was signed', () => {
     },
   );
 
-  it('of a change under two event ids is applied once where the source names it itself', async () => {
+  it('is applied once under two event IDs when the source defines its own ID', async () => {
     const [file, twin] = [
       'stripe-customer-subscription-updated.json',
       'stripe-customer-subscription-updated-second-event.json',
@@ -190,7 +190,7 @@ describe('a payload on file, as it was signed', () => {
     expect(await rowsOf('accounts', 'accountId', 'stripe-twins')).toMatchObject([{ entries: 1 }]);
   });
 
-  it.each(Object.entries(HANDSHAKES))('%s gets its documented answer', async (file, [source, status, type, body]) => {
+  it.each(Object.entries(HANDSHAKES))('%s gets its documented response', async (file, [source, status, type, body]) => {
     const before = await rowsOf('inbox', 'id', source);
 
     const answered = await deliver(source, signedPayload(file));
@@ -200,7 +200,7 @@ describe('a payload on file, as it was signed', () => {
   });
 });
 
-describe('a handshake that nobody signs', () => {
+describe('an unsigned handshake', () => {
   it.each([
     ['dropbox', 'GET', '?challenge=abc123'],
     [
@@ -209,7 +209,7 @@ describe('a handshake that nobody signs', () => {
       `?hub.mode=subscribe&hub.challenge=abc123&hub.verify_token=${encodeURIComponent(META_VERIFY_TOKEN)}`,
     ],
     ['microsoft-graph', 'POST', '?validationToken=abc123'],
-  ])('of %s gets its challenge back as plain text and writes no row', async (source, method, query) => {
+  ])('from %s gets its challenge back as plain text and writes no row', async (source, method, query) => {
     const before = await rowsOf('inbox', 'id', source);
 
     const response = await fetch(`${aws.apiUrl}/webhooks/${source}${query}`, { method });
@@ -223,24 +223,27 @@ describe('a handshake that nobody signs', () => {
   });
 });
 
-describe('a delivery that is made here', () => {
+describe('a generated delivery', () => {
   const make = (sender: CodeSender, id: string): Delivery => sender.send(id, sender.secret, epochMs(Date.now()));
 
-  it.each(ASKED)('by %s is answered 503 while its host gives no key, and writes nothing', async (source, sender) => {
-    hosts.isUp = false;
-    const answered = await deliver(source, make(sender, 'early'));
-    hosts.isUp = true;
+  it.each(ASKED)(
+    "from %s gets 503 and writes nothing while the provider's key host is down",
+    async (source, sender) => {
+      hosts.isUp = false;
+      const answered = await deliver(source, make(sender, 'early'));
+      hosts.isUp = true;
 
-    expect([answered.status, answered.outcome]).toEqual([503, 'key-unavailable']);
-    expect(await rowsOf('inbox', 'id', source)).toEqual([]);
-  });
+      expect([answered.status, answered.outcome]).toEqual([503, 'key-unavailable']);
+      expect(await rowsOf('inbox', 'id', source)).toEqual([]);
+    },
+  );
 
-  it.each(NAMED)('by %s is applied once over two deliveries', async (source, sender) => {
+  it.each(NAMED)('from %s is applied once when delivered twice', async (source, sender) => {
     await isAppliedOnce(source, make(sender, 'e1'), [sender.eventId('e1', epochMs(0))]);
   });
 
   it.each(NAMED.filter(([, { publish }]) => publish !== undefined))(
-    'by %s is verified by a new instance while its host gives no key: one that verified is kept',
+    "from %s is verified by a new instance with the stored key while the provider's key host is down",
     async (source, sender) => {
       await aws.killInstances('receive');
       hosts.isUp = false;
@@ -252,7 +255,7 @@ describe('a delivery that is made here', () => {
     },
   );
 
-  it('by Plaid, which names none, is an event each time that it comes', async () => {
+  it('from Plaid, which sends no event ID, is processed as a new event each time', async () => {
     const delivery = make(CODE_SENDERS.plaid, 'e1');
 
     const answers = [await deliver('plaid', delivery), await deliver('plaid', delivery)];
@@ -263,7 +266,7 @@ describe('a delivery that is made here', () => {
       .toEqual(['processed', 'processed']);
   });
 
-  it('by SNS to confirm the topic is confirmed at SNS and writes no row', async () => {
+  it('of an SNS SubscriptionConfirmation confirms the subscription and writes no row', async () => {
     const before = await rowsOf('inbox', 'id', 'aws-sns');
     const message = snsMessage({
       Type: 'SubscriptionConfirmation',

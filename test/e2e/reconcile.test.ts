@@ -45,7 +45,7 @@ afterAll(async () => {
 /** The reconcile function's log lines, including the runtime's own. */
 const linesOf = () => aws.logs.entries.filter(({ functionKey }) => functionKey === 'reconcile');
 
-it('an event that never arrived is missed until it was sent again', async () => {
+it('reports an undelivered event as missing until it is redelivered', async () => {
   const env = { ONCEHOOK_STATE_FILE: join(folder, 'local.json'), ONCEHOOK_ENTRY: join(folder, 'webhooks.ts') };
   writeStateFile(env.ONCEHOOK_STATE_FILE, stateOf(aws));
   const deliver = (id: string) =>

@@ -44,7 +44,7 @@ function withoutPermission({ template, ...built }: BuiltStack): BuiltStack {
   return { ...built, template: { ...template, resources: new Map(resources) } };
 }
 
-it('without the permission to loop, an event that is postponed is not tried for a 17th time', async () => {
+it('stops retrying a postponed event after 16 invocations if the function does not allow recursive loops', async () => {
   const body = encodeEnvelope({
     source: 'stripe',
     eventId: 'evt_later',

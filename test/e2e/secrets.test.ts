@@ -115,7 +115,7 @@ const anotherSecret = (): string =>
 const tally = (values: readonly string[]): Readonly<Record<string, number>> =>
   Object.fromEntries([...Map.groupBy(values, String)].map(([value, those]) => [value, those.length]));
 
-it('a thousand wrong signatures cost the bounded number of secret reads, and else what a start asks of DynamoDB', async () => {
+it('1,000 invalid signatures cause only rate-limited secret reads and one DynamoDB call per cold start', async () => {
   const answers = await flood(16, FLOOD);
 
   const most = mostReads();
@@ -128,7 +128,7 @@ it('a thousand wrong signatures cost the bounded number of secret reads, and els
   expect(Math.max(...reads)).toBeLessThanOrEqual(most);
 });
 
-describe('a secret that was added before the provider switched, in the middle of a hundred deliveries', () => {
+describe('rotating a secret during 100 deliveries', () => {
   async function addOne(): Promise<string> {
     const { endpoints, region, credentials, signingSecretId = '' } = aws;
     const client = new SecretsManagerClient({ endpoint: endpoints.secretsmanager, region, credentials });
@@ -187,7 +187,7 @@ describe('a secret that was added before the provider switched, in the middle of
     return count;
   }
 
-  it('fails none of them, at whatever moment the provider switches', async () => {
+  it('fails no delivery when the provider switches immediately after the secret is added', async () => {
     const answers = await rotate('alone', 0);
 
     expect(tally(answers)).toEqual({ '200 processed': DELIVERIES });
@@ -196,7 +196,7 @@ describe('a secret that was added before the provider switched, in the middle of
     expect(Math.max(...calls().reads)).toBeLessThanOrEqual(2);
   });
 
-  it('fails none of them during a flood of bad signatures, when it was added a second ahead', async () => {
+  it('fails no delivery during a flood of invalid signatures if the secret is added one second in advance', async () => {
     const callsBefore = aws.gateway.calls.total;
     let over = false;
     const flooding = flood(4, Number.POSITIVE_INFINITY, () => over);

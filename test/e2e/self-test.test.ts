@@ -79,7 +79,7 @@ it('passes with the two documented policies, runs no user code and leaves nothin
   expect([aws.gateway.iam.denied, await traces()]).toEqual([[], []]);
 });
 
-describe('names the cause for', () => {
+describe('doctor --deep diagnoses', () => {
   const nameOf = ({ functionKey, action, resource }: Access): string => `${functionKey} ${action} ${resource}`;
 
   it('each removed permission that has a probe', async () => {

@@ -102,8 +102,8 @@ function countsOf(key: string): Readonly<Record<string, number>> {
   return Object.fromEntries(byMetric);
 }
 
-describe('what the functions say of a delivery', () => {
-  it('has nothing of a body, a secret or a header that authenticates, and neither has an answer', () => {
+describe("the functions' log output", () => {
+  it('contains no body, secret or authentication header, and neither do the responses', () => {
     const secret = aws.secrets['shop']?.[0] ?? 'missing';
     const said = [...functionLines().map(({ text }) => text), ...answers].join('\n');
 
@@ -113,7 +113,7 @@ describe('what the functions say of a delivery', () => {
     expect(answers.join('')).not.toMatch(/boom|Error|stack|at /);
   });
 
-  it('is one line an outcome', () => {
+  it("has one line for each delivery's outcome", () => {
     expect(outcomesOf('receive')).toEqual([
       { outcome: 'processed', source: 'shop', eventId: 'msg_1' },
       { outcome: 'duplicate', source: 'shop', eventId: 'msg_1' },
@@ -125,13 +125,13 @@ describe('what the functions say of a delivery', () => {
     ]);
   });
 
-  it('is one line an attempt at a queued event, the last one the parking', () => {
+  it('has one line for each attempt at a queued event, ending with the parked outcome', () => {
     const failed = { outcome: 'failed', source: 'shop', eventId: 'msg_2', errorMessage: 'boom' };
 
     expect(outcomesOf('work')).toEqual([failed, { ...failed, outcome: 'parked', reason: 'max-attempts' }]);
   });
 
-  it('is small, however large the body was', () => {
+  it('stays under 2,000 bytes per invocation for large bodies', () => {
     const lines = functionLines();
     const invocations = answers.length + outcomesOf('work').length;
     const bytes = lines.reduce((sum, { text }) => sum + text.length, 0);
@@ -162,7 +162,7 @@ describe('what the functions say of a delivery', () => {
     expect(countsOf('work')).toEqual({ [METRICS.failed]: 2, [METRICS.parked]: 1 });
   });
 
-  it('is nothing where no source has the name: the API itself answers', () => {
+  it('has no line for an unknown source, which API Gateway rejects with 404', () => {
     expect(answers).toHaveLength(8);
     expect(answers.at(-1)).toContain('{"message":"Not Found"}');
     expect(functionLines('receive').filter(({ fields }) => fields?.['outcome'] === 'unknown-source')).toEqual([]);

@@ -98,17 +98,14 @@ const endingsOf = async (customer: string) => {
 it.each([
   ['its snapshot event is first', 'north', [sendSnapshot, sendThin]],
   ['its thin event is first', 'south', [sendThin, sendSnapshot]],
-])(
-  'a payment that Stripe tells of in both forms is credited once when %s',
-  async (_case, customer, [first, second]) => {
-    expect(await first?.(customer)).toEqual({ status: 200, outcome: 'processed' });
-    expect(await second?.(customer)).toEqual({ status: 200, outcome: 'duplicate' });
+])('credits a payment once when Stripe sends it in both forms and %s', async (_case, customer, [first, second]) => {
+  expect(await first?.(customer)).toEqual({ status: 200, outcome: 'processed' });
+  expect(await second?.(customer)).toEqual({ status: 200, outcome: 'duplicate' });
 
-    expect(await accountOf(customer)).toMatchObject({ balance: 4900, entries: 1 });
-  },
-);
+  expect(await accountOf(customer)).toMatchObject({ balance: 4900, entries: 1 });
+});
 
-it('and when both forms of three payments come at once, with a copy of each', async () => {
+it('credits each of three payments once when both forms and their duplicates arrive concurrently', async () => {
   const customers = Array.from({ length: 3 }, (_, n) => `east${n}`);
 
   const answers = await Promise.all(
