@@ -4,7 +4,7 @@ import { type AddressedMessage, createDeliveriesQueue } from '../../../lambda/ad
 
 type Batch = SendMessageBatchCommand['input'];
 
-/** The queue over a client that notes each batch, and answers as the test says. */
+/** Creates the queue with a fake SQS client that records each batch and returns the given response. */
 function aQueue(isFifo = false, answer: (batch: Batch) => unknown = takeAll) {
   const batches: Batch[] = [];
   const client = {
@@ -74,7 +74,7 @@ describe('messages for targets', () => {
   });
 
   it.each([
-    // Two fit 1 MiB to the byte: of each, 65 bytes are names, types and values beside the payload.
+    // Two messages fill 1 MiB exactly: each has 65 bytes of attribute names, types and values besides its payload.
     [524_288 - 65, [2]],
     [524_288 - 64, [1, 1]],
   ])('go in as many batches as their bytes need: %d bytes', async (bytes, sizes) => {

@@ -36,7 +36,10 @@ function make() {
   };
 }
 
-/** An event whose message has exactly so many bytes with its body in it: a header takes what base64 cannot. */
+/**
+ * Builds an envelope that encodes to exactly `messageBytes` with an inline body. Base64 grows in steps of four bytes,
+ * so a header pads the remainder.
+ */
 function anEventOf(messageBytes: number) {
   const rawBody = Buffer.alloc(Math.floor((messageBytes - 2000) / 4) * 3, 1);
   const event = anEvent({ rawBody, headers: { pad: '' } });

@@ -14,7 +14,7 @@ afterEach(() => {
   for (const close of closing.splice(0)) close();
 });
 
-/** A server on this machine, and who connected to it. */
+/** Starts a loopback server and records its connections. */
 async function aServer(listener: RequestListener) {
   const server = createServer(listener);
   const sockets: Socket[] = [];
@@ -28,7 +28,7 @@ async function aServer(listener: RequestListener) {
   return { port, sockets };
 }
 
-/** The same request without TLS, for which no test has a certificate that anybody trusts. */
+/** Opens the request without TLS, because the test server has no trusted certificate. */
 const openPlain: OpenRequest = (url, options, onResponse) =>
   request(new URL(url.href.replace('https:', 'http:')), options, onResponse);
 
@@ -130,7 +130,7 @@ describe('a post', () => {
     const { port } = await aServer((_request, response) => {
       response.writeHead(200);
       response.write(Buffer.alloc(bytes));
-      // One that the sender does not end, the receiver has to.
+      // The larger response never ends, so the client has to close the connection.
       if (bytes <= 65_536) response.end();
       response.on('close', () => {
         ended = true;

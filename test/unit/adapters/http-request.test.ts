@@ -9,7 +9,7 @@ const server = createServer((request, response) => {
   if (request.url === '/moved') response.writeHead(302, { location: '/ok' }).end();
   if (request.url === '/ok') response.end('followed');
   if (request.url === '/echo') response.end(`${request.method} ${request.headers.authorization}`);
-  // `/silent` gets no answer at all.
+  // `/silent` never gets a response.
 });
 let url: string;
 beforeAll(async () => {
@@ -34,7 +34,7 @@ describe('a POST', () => {
   });
 
   it('goes nowhere when the URL is none', async () => {
-    // What an emulator makes of a host that is an address.
+    // An emulator produces this invalid URL when its host is an IP address.
     const odd = {
       url: 'http://e7bb55a4.execute-api.127.0.0.1:5582/webhooks/shop',
       headers: {},

@@ -13,7 +13,7 @@ const ABSENT: DocumentAnswer = { kind: 'absent' };
 const SENDER = '192.0.2.1';
 const DOWN: DocumentAnswer = { kind: 'unavailable', reason: 'down' };
 
-/** An instance; others that are given the same `objects` and `clock` are of the same function. */
+/** Simulates one Lambda instance. Instances that share `objects` and `clock` belong to the same function. */
 function make(
   answer: (name: string) => DocumentAnswer | Promise<DocumentAnswer> = found,
   { bodies: objects } = createMemoryBodies(),

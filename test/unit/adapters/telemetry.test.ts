@@ -8,7 +8,7 @@ import { collectWrittenLines } from '../../support/written-lines.ts';
 
 const EVENT: EndedEvent = { source: 'shop', eventId: 'e1', type: 'note', secretIndex: 0 };
 
-/** The names of the metrics that a line counts once. */
+/** Returns the names of the metrics whose value in the log line is 1. */
 const countsIn = (line: Readonly<Record<string, unknown>>): readonly string[] =>
   Object.keys(line).filter((name) => /^[A-Z]/.test(name) && line[name] === 1);
 

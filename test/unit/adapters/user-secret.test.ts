@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { secret } from '../../../lambda/adapters/secrets/user-secret.ts';
 
-/** Secrets Manager: a value for each id, and whatever was asked for. */
+/** The state of the fake Secrets Manager: the value of each secret ID, and (below) the IDs that were requested. */
 const values = new Map<string, string>();
 const asked: string[] = [];
 let server: Server;

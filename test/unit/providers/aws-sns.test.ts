@@ -66,7 +66,7 @@ describe('aws-sns', () => {
   it('takes no value that could be a further line', () => {
     const genuine = snsMessage({ Subject: 'Tide' });
     const id = snsMessageId('1');
-    // The signed lines are those of the genuine message.
+    // Merging Subject into MessageId produces the same signed text as the genuine message.
     const { Subject: _left, ...others } = JSON.parse(genuine);
     const merged = JSON.stringify({ ...others, MessageId: `${id}\nSubject\nTide` });
 

@@ -4,7 +4,7 @@ import type { AnyPreset } from '../../../lambda/providers/engine/preset.ts';
 
 const exports = readFileSync(new URL('../../../lambda/oncehook.ts', import.meta.url), 'utf8');
 
-/** The factory of every preset that authors can import, by the name of its file, which is its preset's. */
+/** The factory of every exported preset, keyed by its file name, which is also the preset's name. */
 export const factories: ReadonlyMap<string, (options?: object) => AnyPreset> = new Map(
   [...exports.matchAll(/^export \{ (\w+)[^}]* \} from '\.\/providers\/([\w-]+)\.ts'/gm)].map(
     ([, factory = '', file = '']) => [file, Reflect.get(oncehook, factory)],

@@ -1,31 +1,31 @@
 import { readFileSync } from 'node:fs';
 
-/** A request as a provider signed it, and what verifies it. */
+/** A request that a provider signed, with the secret that verifies it. */
 interface SignedRequest {
   /** The name of the preset that has to verify it. */
   readonly provider: string;
   readonly secret: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** What the provider signs of the request line, where it does. */
+  /** The request URL and method, for providers that sign them. */
   readonly url?: string;
   readonly method?: string;
 }
 
-/** One known answer of `test/golden/providers/signature-vectors.json`. */
+/** One test vector from `test/golden/providers/signature-vectors.json`. */
 export interface SignatureVector extends SignedRequest {
   readonly id: string;
-  /** Of the preset. */
+  /** The preset's options. */
   readonly options?: object;
   readonly note: string;
-  /** All configured secrets, where there is more than the one. */
+  /** All configured secrets, if there are several. */
   readonly secrets?: readonly string[];
-  /** What the provider publishes, where the preset asks for its key. */
+  /** The key or certificate that the provider publishes, for presets that fetch one. */
   readonly document?: string;
   readonly body: string;
   readonly bodyEncoding: 'utf8' | 'base64';
   readonly nowSeconds?: number;
   readonly valid: boolean;
-  /** Of a refusal, in the words of the engine. */
+  /** The expected rejection reason, if the vector is not valid. */
   readonly reason?: string;
 }
 
@@ -34,11 +34,11 @@ export interface SignedPayload extends SignedRequest {
   readonly file: string;
   readonly body: Uint8Array;
   readonly nowSeconds: number;
-  /** Absent for a handshake, which is no event. */
+  /** Absent for a handshake, which contains no event. */
   readonly events?: readonly {
     readonly eventId: string;
     readonly types: readonly string[];
-    /** ISO 8601; absent where the provider does not say. */
+    /** ISO 8601. Absent if the provider sends no event time. */
     readonly occurredAt?: string;
   }[];
 }
@@ -47,7 +47,7 @@ const GOLDEN = new URL('../../golden/providers/', import.meta.url);
 
 const readJson = (name: string): unknown => JSON.parse(readFileSync(new URL(name, GOLDEN), 'utf8'));
 
-/** As API Gateway hands headers over. */
+/** Lower-cases the header names, as API Gateway does. */
 const lowerCased = <Request extends SignedRequest>(request: Request): Request => ({
   ...request,
   headers: Object.fromEntries(Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), value])),

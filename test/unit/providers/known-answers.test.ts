@@ -6,14 +6,16 @@ import { factories } from './factories.ts';
 import { type SignatureVector, signatureVectors } from './golden.ts';
 
 /*
- * Known answers: published vectors of the providers and their SDKs, and others derived from them.
+ * Known-answer tests: vectors that the providers and their SDKs publish, and others derived from them.
  *
- * Vectors marked `policy` could be decided otherwise; their verdict is followed as given. Upper-case
- * hex is refused where the SDKs compare text: a provider writes lower case, so nothing is lost; Discord's SDK decodes
- * it, and so it passes. A timestamp 301 s in the future is refused, where the SDKs of Stripe and Slack have no such
- * limit: a request could be kept back until its time comes. Discord names no limit at all. Paddle's 5 s are its own
- * default. An empty body with a correct signature is authentic: whether it is an event is the parser's question.
- * Mailgun signs no event data, so other data passes, see `mailgun()`; so do the fields that Adyen leaves out.
+ * Vectors marked `policy` test a choice that another verifier could make differently:
+ * - Upper-case hex is rejected where the provider's SDK compares strings. Providers send lower case, so no genuine
+ *   delivery is lost. Discord's SDK decodes the hex, so upper case is accepted for Discord.
+ * - A timestamp 301 s in the future is rejected, although the Stripe and Slack SDKs allow it, because such a request
+ *   could be held back and replayed later. Discord documents no tolerance at all. Paddle's 5 s is its own default.
+ * - An empty body with a valid signature is authentic. The parser decides whether it is an event.
+ * - Mailgun does not sign the event data, so modified data is accepted (see `mailgun()`). The same applies to the
+ *   fields that Adyen does not sign.
  */
 
 function verdictOn({ provider, options, document = '', secrets, ...vector }: SignatureVector): Verification {
@@ -31,7 +33,7 @@ function verdictOn({ provider, options, document = '', secrets, ...vector }: Sig
 it.each(signatureVectors.map((vector) => [vector.id, vector.note, vector] as const))('%s: %s', (_id, _note, vector) => {
   const { valid, reason, secrets = [''] } = vector;
 
-  // In the vectors of a rotation it is the older secret, the last one, that signed.
+  // Rotation vectors are signed with the older secret, which is the last in the list.
   const expected = valid ? { kind: 'verified', secretIndex: secrets.length - 1 } : { kind: 'rejected', reason };
   expect(verdictOn(vector)).toMatchObject(expected);
 });

@@ -7,7 +7,7 @@ import type { Delivery } from './contract/delivery.ts';
 import { BODY_HASH } from './contract/names.ts';
 import { testPreset } from './contract/preset.ts';
 
-/** A form with its signature, which signs the text that names the event. */
+/** Signs a form. The result includes the signed text, from which the event ID is derived. */
 function signed(body: string, headers = {}): Delivery {
   const { preset, secret } = CODE_SENDERS.twilio;
   const signature = signTwilio(TWILIO_URL, secret, Object.fromEntries(new URLSearchParams(body)));

@@ -4,12 +4,12 @@ import type { CodeSender } from '../../../support/code-senders.ts';
 import { verdictOf } from '../../../support/verdict.ts';
 import type { Sent, Verify } from './senders.ts';
 
-/** What more holds for a scheme that is code. */
+/** The additional contract tests for a scheme that is implemented in code. */
 export function testCode({ preset, publish, secret }: CodeSender, genuine: Sent, verify: Verify): void {
   const { scheme, name } = preset;
   const text = Buffer.from(genuine.body).toString();
 
-  // Of what these prove, the body is no part, or not the only one.
+  // Postmark and Microsoft Graph authenticate with a shared credential and do not sign the event ID.
   if (name !== 'postmark' && name !== 'microsoft-graph') {
     it('refuses a delivery of which the id was changed', () => {
       const body = text.replace('e1', 'e2');

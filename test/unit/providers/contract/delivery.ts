@@ -4,16 +4,16 @@ import type { AnyPreset } from '../../../../lambda/providers/engine/preset.ts';
 import { type Identified, identify } from '../../../../lambda/receive/identify.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 
-/** What of a delivery names its events. */
+/** The parts of a delivery that determine its event IDs. */
 export interface Delivery {
   readonly headers?: Readonly<Record<string, string>>;
-  /** JSON; a text is sent as it is, as bytes are. */
+  /** A string or bytes are sent unchanged. Any other value is sent as JSON. */
   readonly body: unknown;
-  /** What was signed, where that is not the body. */
+  /** The signed text, if it is not the body. */
   readonly signedText?: string | undefined;
 }
 
-/** What the sources of these tests are called from outside. */
+/** The public URL of the sources in these tests. */
 export const PUBLIC_URL = 'https://hooks.example/in';
 
 /** A source of this preset with a handler for `type`. */
@@ -27,14 +27,14 @@ export function sourceOf(provider: AnyPreset, type = 'x'): Source {
   return source;
 }
 
-/** What the receiver finds in a delivery that it has verified. */
+/** Runs the receiver's `identify` step on a delivery, as if it had been verified. */
 export function identified(source: Source, { headers = {}, body, signedText }: Delivery, receivedAt = T0): Identified {
   const isSent = typeof body === 'string' || body instanceof Uint8Array;
   const bytes = Buffer.from(isSent ? body : JSON.stringify(body));
   return identify(source, { headers, body: bytes, receivedAt }, bytes, { signedText });
 }
 
-/** The events among that. */
+/** Returns the usable events that `identify` finds in a delivery. */
 export function eventsIn(source: Source, delivery: Delivery, receivedAt = T0): readonly InboundEvent[] {
   const result = identified(source, delivery, receivedAt);
   return result.kind === 'identified'

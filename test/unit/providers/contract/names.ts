@@ -5,22 +5,22 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { type Delivery, eventsIn, sourceOf } from './delivery.ts';
 
 /**
- * One genuine delivery of a provider, the name that is stored for it, and what else its provider sends: the same event again,
- * and other events that look almost like it. `docs/reference/providers.md` says where each of these is from.
+ * The deduplication cases of a provider: one delivery with its expected event ID, redeliveries of the same event, and
+ * similar deliveries of different events. `docs/reference/providers.md` gives the source of each case.
  */
 export interface Names {
   readonly first: Delivery;
-  /** Stored data: copies that come across a deploy with another name count as new. */
+  /** Event IDs are stored data: if one changes, a duplicate that arrives after the upgrade is applied again. */
   readonly name: string | RegExp;
-  /** Of the same event. None where the provider's retry cannot be told from the next event. */
+  /** Redeliveries of the first event. Empty if the provider's retry is indistinguishable from its next event. */
   readonly copies: Readonly<Record<string, Delivery>>;
-  /** Each of another event. */
+  /** Deliveries that are each a different event. */
   readonly others: Readonly<Record<string, Delivery>>;
 }
 
 export const BODY_HASH = /^body_[0-9a-f]{64}$/;
 
-/** Of a provider with one id, in a field of the signed body: nothing else of the body is looked at. */
+/** The cases for a provider whose event ID is one field of the signed body, regardless of the other fields. */
 export function byField(field: string, rest: object): Names {
   const body = (id: string, more: object = {}) => ({ body: { [field]: id, ...rest, ...more } });
   return {
@@ -31,7 +31,7 @@ export function byField(field: string, rest: object): Names {
   };
 }
 
-/** Of a provider with one id, in a header. */
+/** The cases for a provider whose event ID is in a header. */
 export function byHeader(header: string, rest: Delivery): Names {
   const named = (id: string) => ({ ...rest, headers: { ...rest.headers, [header]: id } });
   return {
@@ -42,10 +42,10 @@ export function byHeader(header: string, rest: Delivery): Names {
   };
 }
 
-/** Two different things that happened never share a name, and one thing keeps its name over every retry. */
+/** Tests that different events never share an ID, and that an event keeps its ID on every retry. */
 export function testNames(preset: AnyPreset, { first, name, copies, others }: Names): void {
   const source = sourceOf(preset);
-  /** Every delivery comes a minute after the one before. */
+  /** Deliveries arrive a minute apart, because some event IDs include the time of receipt. */
   const nameOf = (delivery: Delivery, minute: number) =>
     eventsIn(source, delivery, plus(T0, minute * 60_000))[0]?.eventId;
 

@@ -11,16 +11,16 @@ import { testSample } from './sample.ts';
 import { testScheme } from './scheme.ts';
 import { prove, type SchemeSender, type Sent, type Verify } from './senders.ts';
 
-/** What headers that authenticate are called, where a scheme that is code does not say which they are. */
+/** Matches the names of authentication headers. A scheme implemented in code does not declare a signature header. */
 const PROOF = /sig|authorization|verification|cert|algo/;
 
 const BODY = Buffer.from('{"id":"evt_1","type":"thing.happened","signature":{"token":"token-1"}}');
 
 /**
- * What holds for every preset, in one way to set it up.
+ * Runs the contract tests that every preset must pass, for one set of options.
  *
- * @param sender How the provider proves what it sends.
- * @param names Which of its deliveries are copies.
+ * @param sender How the provider authenticates its deliveries.
+ * @param names Which deliveries are duplicates, and which are different events.
  */
 export function testPreset(
   factory: (options: never) => AnyPreset,

@@ -8,7 +8,7 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { verdictOf } from '../../../support/verdict.ts';
 import { eventsIn, PUBLIC_URL, sourceOf } from './delivery.ts';
 
-/** What `oncehook send` does for the preset. */
+/** Tests the sample deliveries that `oncehook send` builds for the preset. */
 export function testSample(preset: AnyPreset, secret: string): void {
   const { scheme } = preset;
   if (scheme.kind === 'code' ? scheme.privateKey === true : scheme.kind === 'public-key') {

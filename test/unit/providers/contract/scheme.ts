@@ -12,7 +12,7 @@ import { prove, type SchemeSender, type Sent } from './senders.ts';
 const FAR_SECONDS = 10 * 365 * 86_400;
 const NO_LIMIT = { past: undefined, future: undefined };
 
-/** What more holds for a scheme that is data. */
+/** The additional contract tests for a declarative scheme. */
 export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, verify: Verify): void {
   const { headers } = genuine;
   const timestamp = scheme.kind === 'token' ? undefined : scheme.timestamp;
@@ -49,7 +49,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
   });
 
   it.each(Object.keys(headers))('knows %s that came twice', (name) => {
-    // A token may hold a comma, so two of them are just another token.
+    // A token may contain a comma, so a repeated token looks like a wrong token.
     const reason = scheme.kind === 'token' ? 'signature_mismatch' : 'repeated_header';
 
     for (const joint of [',', ', ']) {

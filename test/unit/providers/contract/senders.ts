@@ -7,18 +7,18 @@ import { T0 } from '../../../support/manual-clock.ts';
 import type { VerdictCase } from '../../../support/verdict.ts';
 import { PUBLIC_URL } from './delivery.ts';
 
-/** A provider whose scheme is data, as the tests play it. */
+/** Simulates a provider that has a declarative scheme. */
 export interface SchemeSender {
-  /** Of the preset, for this one way to set it up. */
+  /** The preset options to test with. */
   readonly options?: object;
   readonly secret: string;
-  /** As good as `secret`, but not the one that signs. */
+  /** A valid secret that is not used for signing. */
   readonly otherSecret: string;
-  /** The key text of a secret with so many key bytes; absent where keys have one length. */
+  /** Builds a secret whose key has `bytes` bytes. Absent if keys have a fixed length. */
   readonly secretOfBytes?: (bytes: number) => string;
-  /** Where the provider signs with a private key: what it does with the bytes. */
+  /** Signs with the private key, for providers that use public-key signatures. */
   readonly signWith?: (message: Uint8Array) => Buffer;
-  /** What of the body the scheme proves, where that is not all of it. */
+  /** The part of the body that the scheme authenticates. Absent if it is the entire body. */
   readonly proves?: 'fields' | 'nothing';
 }
 
@@ -38,7 +38,7 @@ export const WHSEC = {
 
 const spki = (key: KeyObject): Buffer => key.export({ format: 'der', type: 'spki' });
 
-/** @param write How the provider writes the 32 bytes of its public key. */
+/** @param write Encodes the 32-byte public key in the provider's format. */
 export function ed25519(write: (key: Buffer) => string): SchemeSender {
   const [first, second] = [generateKeyPairSync('ed25519'), generateKeyPairSync('ed25519')];
   const publicKey = ({ publicKey: key }: { readonly publicKey: KeyObject }) => write(spki(key).subarray(-32));
@@ -59,13 +59,13 @@ export function ecdsa(): SchemeSender {
   };
 }
 
-/** A delivery as it is on the wire, to {@link PUBLIC_URL}. */
+/** The headers and raw body of a delivery to {@link PUBLIC_URL}. */
 export interface Sent {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
 }
 
-/** A body as the provider sends it at {@link T0}. */
+/** Signs a body as the provider would at {@link T0}. */
 export function prove({ signWith, secret }: SchemeSender, scheme: Scheme, body: Uint8Array): Sent {
   const unsigned = { id: 'msg_1', timestamp: toEpochSeconds(T0), body, url: PUBLIC_URL };
   if (signWith === undefined) return createSchemeSigner(scheme).sign(secret, unsigned);
@@ -82,5 +82,5 @@ export function prove({ signWith, secret }: SchemeSender, scheme: Scheme, body: 
   return { headers, body };
 }
 
-/** Asks for a verdict on the genuine delivery, or on what became of it. */
+/** Verifies the genuine delivery, with `changes` applied to it. */
 export type Verify = (changes?: Partial<VerdictCase>) => Verification;

@@ -7,7 +7,7 @@ import { github } from '../../../../lambda/providers/github.ts';
 import { hmac } from '../../../../lambda/providers/hmac.ts';
 import { stripe } from '../../../../lambda/providers/stripe.ts';
 
-/* Failures that other receivers had, with their inputs. */
+/* Regression cases built from bugs in other webhook receivers. */
 
 const SECRET = 'test-secret-1';
 const NOW_SECONDS = 1_700_000_000;
