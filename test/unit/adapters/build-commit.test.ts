@@ -26,8 +26,8 @@ const request = (changes: Partial<CommitRequest>): CommitRequest => ({
   ...changes,
 });
 
-describe('a commit of a function that has the inbox alone', () => {
-  it('has the inbox row in it', () => {
+describe('a commit in a function that has only the inbox table', () => {
+  it('updates the inbox row', () => {
     expect(buildCommit({ inbox: 'inbox' }, request({})).TransactItems).toMatchObject([
       { Update: { TableName: 'inbox' } },
     ]);
@@ -36,7 +36,7 @@ describe('a commit of a function that has the inbox alone', () => {
   it.each([
     ['outbox message', { messages: [{ id: 's#e#1', topic: 't', payload: '{}', group: undefined }] }],
     ['order', { order: { resource: 'r', sequence: '1', tie: 'drop' } }],
-  ] satisfies [string, Partial<CommitRequest>][])('is refused before it is sent when it has an %s', (what, changes) => {
+  ] satisfies [string, Partial<CommitRequest>][])('throws before it is sent if it has an %s', (what, changes) => {
     expect(() => buildCommit({ inbox: 'inbox' }, request(changes))).toThrow(`an ${what} has no table`);
   });
 });

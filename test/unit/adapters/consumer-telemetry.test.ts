@@ -6,7 +6,7 @@ import { collectWrittenLines } from '../../support/written-lines.ts';
 
 const error = { name: 'Error', message: 'boom' };
 
-describe('what is said of a consumed message', () => {
+describe('the log line of a consumed message', () => {
   const written = collectWrittenLines();
 
   const say = (outcome: EventOutcome, id = 'stripe#evt_1#1') => {
@@ -19,7 +19,7 @@ describe('what is said of a consumed message', () => {
     return JSON.parse(written[0] ?? '');
   };
 
-  it('is one line with its id, topic, outcome, attempt and time', () => {
+  it('has the message ID, topic, outcome, attempt and duration', () => {
     expect(say({ kind: 'processed', attempt: 2 })).toMatchObject({
       level: 'INFO',
       message: 'message outcome',
@@ -34,7 +34,7 @@ describe('what is said of a consumed message', () => {
   it.each([
     ['Consumed', { kind: 'processed', attempt: 1 }],
     ['ConsumerDuplicates', { kind: 'duplicate', bodyMismatch: false }],
-  ] satisfies [string, EventOutcome][])('counts as %s of the source it came from, and in total', (metric, outcome) => {
+  ] satisfies [string, EventOutcome][])('counts %s per source and in total', (metric, outcome) => {
     expect(say(outcome)).toMatchObject({
       [metric]: 1,
       source: 'stripe',
@@ -42,7 +42,7 @@ describe('what is said of a consumed message', () => {
     });
   });
 
-  it('counts in total alone where its id names no source', () => {
+  it('counts only in total if the message ID names no source', () => {
     expect(say({ kind: 'processed', attempt: 1 }, 'from-elsewhere')).toMatchObject({
       _aws: { CloudWatchMetrics: [{ Dimensions: [[]] }] },
     });
@@ -53,7 +53,7 @@ describe('what is said of a consumed message', () => {
     { kind: 'parked', reason: 'permanent', attempt: 1, error },
     { kind: 'expired' },
     { kind: 'store-down', reason: 'STORE_UNAVAILABLE' },
-  ] satisfies EventOutcome[])('is an error and counts as ConsumerFailed when it is $kind', (outcome) => {
+  ] satisfies EventOutcome[])('is an error and counts ConsumerFailed for the outcome $kind', (outcome) => {
     const line = say(outcome);
 
     expect(line).toMatchObject({ level: 'ERROR', outcome: outcome.kind, ConsumerFailed: 1 });

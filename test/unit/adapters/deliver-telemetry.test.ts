@@ -13,7 +13,7 @@ const ATTEMPT: DeliveryAttempt = {
   duration: milliseconds(40),
 };
 
-describe('what is said of an attempt at a target', () => {
+describe('the log line of an outbound webhook attempt', () => {
   const written = collectWrittenLines();
 
   const say = (changes: Partial<DeliveryAttempt> = {}) => {
@@ -22,7 +22,7 @@ describe('what is said of an attempt at a target', () => {
     return JSON.parse(written[0] ?? '');
   };
 
-  it('is one line, and a count by the source of the message and in total', () => {
+  it('describes the attempt, and counts Delivered per source and in total', () => {
     const line = say();
 
     expect(line).toMatchObject({
@@ -43,7 +43,7 @@ describe('what is said of an attempt at a target', () => {
   it.each([
     [{ kind: 'answered', status: 503, retryAfter: undefined } as const, { status: 503 }],
     [{ kind: 'no-answer', reason: 'TIMEOUT' } as const, { reason: 'TIMEOUT' }],
-  ])('is a warning when it failed: %j', (answer, fields) => {
+  ])('is a warning for the failure %j', (answer, fields) => {
     const line = say({ answer });
 
     expect(line).toMatchObject({ level: 'WARN', message: 'delivery attempt failed', ...fields });
@@ -51,7 +51,7 @@ describe('what is said of an attempt at a target', () => {
     expect(line).not.toHaveProperty('Delivered');
   });
 
-  it('is a total alone when the message has no source', () => {
+  it('counts only in total if the message has no source', () => {
     expect(say({ messageId: 'odd' })).toHaveProperty('_aws.CloudWatchMetrics.0.Dimensions', [[]]);
   });
 });

@@ -36,7 +36,7 @@ const many = (count: number, changes: Partial<AddressedMessage> = {}) =>
   Array.from({ length: count }, (_, n) => aMessage({ target: `target-${n}`, ...changes }));
 
 describe('messages for targets', () => {
-  it('say beside the payload what they are and whom they are for', async () => {
+  it('carry their ID, topic, group and target as message attributes', async () => {
     const { queue, batches } = aQueue();
 
     await queue.send([aMessage({ group: 'acct-1' })]);
@@ -64,7 +64,7 @@ describe('messages for targets', () => {
   it.each([
     [10, [10]],
     [11, [10, 1]],
-  ])('go ten at a time: %d', async (count, sizes) => {
+  ])('are sent in batches of ten when there are %d', async (count, sizes) => {
     const { queue, batches } = aQueue();
 
     const results = await queue.send(many(count));
@@ -77,7 +77,7 @@ describe('messages for targets', () => {
     // Two messages fill 1 MiB exactly: each has 65 bytes of attribute names, types and values besides its payload.
     [524_288 - 65, [2]],
     [524_288 - 64, [1, 1]],
-  ])('go in as many batches as their bytes need: %d bytes', async (bytes, sizes) => {
+  ])('are split into batches of at most 1 MiB with payloads of %d bytes', async (bytes, sizes) => {
     const { queue, batches } = aQueue();
 
     await queue.send(many(2, { payload: JSON.stringify('x'.repeat(bytes - 2)) }));
@@ -85,7 +85,7 @@ describe('messages for targets', () => {
     expect(batches.map(({ Entries }) => Entries?.length)).toEqual(sizes);
   });
 
-  it('have each its own ending, and one that is not mentioned was not sent', async () => {
+  it('each get their own result, and count as not sent if the SQS response omits them', async () => {
     const { queue } = aQueue(false, () => ({
       Successful: [{ Id: '1' }],
       Failed: [{ Id: '0', Code: 'InternalError' }],
@@ -98,7 +98,7 @@ describe('messages for targets', () => {
     ]);
   });
 
-  it('were not sent when SQS does not answer', async () => {
+  it('count as not sent if the request to SQS times out', async () => {
     const { queue } = aQueue(false, () => Object.assign(new Error('silence'), { name: 'TimeoutError' }));
 
     expect(await queue.send(many(2))).toEqual([
@@ -117,7 +117,7 @@ describe('messages for targets in a FIFO queue', () => {
     );
   };
 
-  it('keep the order of a group at each target, and wait for no other target', async () => {
+  it('share a message group only if both their group and their target match', async () => {
     const [first, second, elsewhere] = await idsOf(
       aMessage({ id: 'shop#e1#1', group: 'acct-1' }),
       aMessage({ id: 'shop#e2#1', group: 'acct-1' }),
@@ -130,7 +130,7 @@ describe('messages for targets in a FIFO queue', () => {
     expect(Object.values({ ...first }).every((id) => /^[0-9a-f]{64}$/.test(id))).toBe(true);
   });
 
-  it('without a group wait for nobody', async () => {
+  it('without a group each get a message group of their own', async () => {
     const [first, second, grouped] = await idsOf(
       aMessage({ id: 'shop#e1#1' }),
       aMessage({ id: 'shop#e2#1' }),
@@ -140,7 +140,7 @@ describe('messages for targets in a FIFO queue', () => {
     expect(new Set([first?.group, second?.group, grouped?.group]).size).toBe(3);
   });
 
-  it('are the same messages when they are split again', async () => {
+  it('get the same group and deduplication IDs when they are sent again', async () => {
     expect(await idsOf(aMessage())).toEqual(await idsOf(aMessage()));
   });
 });

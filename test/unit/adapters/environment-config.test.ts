@@ -7,12 +7,12 @@ const attempts = (otherwise: number | (() => Promise<number>)) =>
     default: otherwise,
   })();
 
-describe('a setting of an SDK client', () => {
+describe('an SDK client setting', () => {
   afterEach(() => {
     vi.unstubAllEnvs();
   });
 
-  it('is what the environment says', async () => {
+  it('is read from the environment', async () => {
     vi.stubEnv('AWS_MAX_ATTEMPTS', '7');
 
     expect(await attempts(3)).toBe(7);
@@ -21,13 +21,13 @@ describe('a setting of an SDK client', () => {
   it.each([
     ['a value', 3],
     ['what a function finds', async () => 3],
-  ])('is else its default: %s', async (_case, otherwise) => {
+  ])('falls back to a default that is %s', async (_case, otherwise) => {
     vi.stubEnv('AWS_MAX_ATTEMPTS', undefined);
 
     expect(await attempts(otherwise)).toBe(3);
   });
 
-  it('is looked up once, because a client asks for it at every request', async () => {
+  it('is resolved only once, although the client reads it for every request', async () => {
     let looks = 0;
     const read = loadConfig({ environmentVariableSelector: () => ++looks, default: 0 });
 

@@ -11,7 +11,7 @@ describe('the credentials of a function', () => {
     vi.unstubAllEnvs();
   });
 
-  it('are those in its environment', async () => {
+  it('are read from its environment', async () => {
     expect(await defaultProvider()()).toEqual({
       accessKeyId: 'AKIDEXAMPLE',
       secretAccessKey: 'example-secret',
@@ -19,15 +19,18 @@ describe('the credentials of a function', () => {
     });
   });
 
-  it('have no session token where there is none', async () => {
+  it('have no session token if AWS_SESSION_TOKEN is unset', async () => {
     vi.stubEnv('AWS_SESSION_TOKEN', undefined);
 
     expect(await defaultProvider()()).toEqual({ accessKeyId: 'AKIDEXAMPLE', secretAccessKey: 'example-secret' });
   });
 
-  it.each(['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'])('are incomplete without %s', async (variable) => {
-    vi.stubEnv(variable, '');
+  it.each(['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'])(
+    'fail with STORE_MISCONFIGURED without %s',
+    async (variable) => {
+      vi.stubEnv(variable, '');
 
-    await expect(defaultProvider()()).rejects.toMatchObject({ code: 'STORE_MISCONFIGURED' });
-  });
+      await expect(defaultProvider()()).rejects.toMatchObject({ code: 'STORE_MISCONFIGURED' });
+    },
+  );
 });

@@ -51,7 +51,7 @@ describe('a body', () => {
   it.each([
     [0, 'inline'],
     [1, 'stored'],
-  ])('whose message is %d bytes over what it may have is %s', async (over, kind) => {
+  ])('whose message is %d bytes over the inline limit is %s', async (over, kind) => {
     const { events, deadLetters, sent, stored } = make();
     const envelope = anEventOf(MAX_INLINE_MESSAGE_BYTES + over);
     expect(Buffer.byteLength(encodeEnvelope(envelope))).toBe(MAX_INLINE_MESSAGE_BYTES + over);
@@ -63,7 +63,7 @@ describe('a body', () => {
     expect(stored.size).toBe(over);
   });
 
-  it('in a message stays there whatever is written later, and still fits', async () => {
+  it('at the inline limit stays inline and still fits after retry and parking details are added', async () => {
     const { events, deadLetters, queues, puts } = make();
     const envelope = anEventOf(MAX_INLINE_MESSAGE_BYTES);
     const worst = '\u0000'.repeat(300);
@@ -82,7 +82,7 @@ describe('a body', () => {
   it.each([
     [0, 'inline', 0],
     [1, 'stored', 1],
-  ])('of a list of events that is %d bytes over what each may repeat is %s', async (over, kind, stores) => {
+  ])('of a batch that is %d bytes over the inline limit for batches is %s', async (over, kind, stores) => {
     const { events, deadLetters, sent, puts } = make();
     const rawBody = Buffer.alloc(MAX_INLINE_LIST_BYTES + over, 1);
     const envelopes = Array.from({ length: 30 }, (_, n) =>
@@ -97,7 +97,7 @@ describe('a body', () => {
     expect(sent().at(-1)?.body).toEqual(sent()[0]?.body);
   });
 
-  it('that the store refused is offered to it again with the next event', async () => {
+  it('whose upload failed is uploaded again on the next send', async () => {
     const { queues } = make();
     const { bodies } = createMemoryBodies();
     let refusals = 1;
@@ -112,7 +112,7 @@ describe('a body', () => {
     expect([await events.sendAll([envelope]), await events.sendAll([envelope])]).toEqual([[false], [true]]);
   });
 
-  it('that the store does not take is not sent at all', async () => {
+  it('that cannot be uploaded causes no message to be sent', async () => {
     const { queues } = make();
     const refusing = createEventsQueue(queues.client, URL, {
       put: () => Promise.reject(new OncehookError('QUEUE_UNAVAILABLE', 'put a body: SlowDown', { retryable: true })),
@@ -126,7 +126,7 @@ describe('a body', () => {
 });
 
 describe('a message of the events queue', () => {
-  it('says whose it is, so that a backlog of one source holds back no other', async () => {
+  it("has its source as message group, so one source's backlog does not delay the others", async () => {
     const { events, queues } = make();
 
     await events.send(toEnvelope(anEvent({ source: 'shop' })), seconds(0));
@@ -143,7 +143,7 @@ describe('the delay of a message', () => {
     [10_500, 11_000],
     [900_000, 900_000],
     [900_001, 900_000],
-  ])('of %d ms is rounded up to seconds and is a quarter of an hour at most', async (delay, visibleAfter) => {
+  ])('of %d ms is rounded up to whole seconds and capped at 15 minutes', async (delay, visibleAfter) => {
     const { clock, events, queues } = make();
 
     await events.send(toEnvelope(anEvent()), delay as never);
@@ -158,7 +158,7 @@ describe('the events of one delivery', () => {
     [10, 1],
     [11, 2],
     [101, 11],
-  ])('that are %d take %d batches', async (count, batches) => {
+  ])('are sent, if there are %d, in %d SQS batches', async (count, batches) => {
     const { events, queues } = make();
     let requests = 0;
     queues.before = () => {
@@ -171,7 +171,7 @@ describe('the events of one delivery', () => {
     expect(requests).toBe(batches);
   });
 
-  it('are not accepted where the answer does not say so', async () => {
+  it('count as accepted only if the SQS response confirms them', async () => {
     const { events, queues } = make();
     queues.refuses = (body) => body.includes('"e1"');
 

@@ -43,8 +43,8 @@ const aRequest = (url: string, changes: Partial<PostRequest> = {}): PostRequest 
   ...changes,
 });
 
-describe('a post', () => {
-  it('carries headers and body as they are, to the path and query of the URL', async () => {
+describe('an outbound POST', () => {
+  it("sends the headers and body unchanged to the URL's path and query", async () => {
     const received: unknown[] = [];
     const { port } = await aServer(async (incoming, response) => {
       const chunks = await incoming.toArray();
@@ -74,7 +74,7 @@ describe('a post', () => {
     ]);
   });
 
-  it('is answered by a redirect, and does not follow it', async () => {
+  it('returns a redirect without following it', async () => {
     const asked: (string | undefined)[] = [];
     const { port } = await aServer(({ url }, response) => {
       asked.push(url);
@@ -85,7 +85,7 @@ describe('a post', () => {
     expect(asked).toEqual(['/']);
   });
 
-  it('hears when the target wants to be asked again', async () => {
+  it('returns the Retry-After header', async () => {
     const { port } = await aServer((_request, response) => response.writeHead(503, { 'retry-after': '120' }).end());
 
     expect(await toThisMachine(aRequest(`https://127.0.0.1:${port}/`))).toEqual({
@@ -99,7 +99,7 @@ describe('a post', () => {
     [1024, 1024],
     [1025, 1024],
     [0, 0],
-  ])('returns the headers, the duration and, of a %i-byte body, %i bytes on request', async (bytes, kept) => {
+  ])('with wantsDetails returns the headers, the duration and, of a %i-byte body, %i bytes', async (bytes, kept) => {
     const body = Buffer.alloc(bytes, 'abc');
     const { port } = await aServer((_request, response) => {
       response.writeHead(500, { 'X-Request-Id': 'req_1', 'set-cookie': ['a=1', 'b=2'] }).write(body.subarray(0, 10));
@@ -125,7 +125,7 @@ describe('a post', () => {
     expect(await toThisMachine(aRequest(`https://127.0.0.1:${port}/`))).toMatchObject(expected);
   });
 
-  it.each([65_536, 65_537])('reads no more than 64 KiB of the answer: %d bytes', async (bytes) => {
+  it.each([65_536, 65_537])('reads at most 64 KiB of a response of %d bytes', async (bytes) => {
     let ended = false;
     const { port } = await aServer((_request, response) => {
       response.writeHead(200);
@@ -141,7 +141,7 @@ describe('a post', () => {
     await expect.poll(() => ended).toBe(true);
   });
 
-  it('that is answered 200 counts, though the body never ends', async () => {
+  it('returns a 200 even if the response body never ends', async () => {
     const { port } = await aServer((_request, response) => void response.writeHead(200).write('{'));
 
     const answer = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { timeout: seconds(2) }));
@@ -149,7 +149,7 @@ describe('a post', () => {
     expect(answer).toMatchObject({ kind: 'answered', status: 200 });
   });
 
-  it('ends when its time is over, and its connection with it', async () => {
+  it('times out and closes its connection', async () => {
     const { port, sockets } = await aServer(() => {});
 
     const answer = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { timeout: milliseconds(200) }));
@@ -158,7 +158,7 @@ describe('a post', () => {
     await expect.poll(() => sockets.every(({ destroyed }) => destroyed)).toBe(true);
   });
 
-  it('ends with the invocation', async () => {
+  it('is aborted when the invocation ends', async () => {
     const controller = new AbortController();
     const { port } = await aServer(() => controller.abort());
 
@@ -167,7 +167,7 @@ describe('a post', () => {
     expect(answer).toEqual({ kind: 'no-answer', reason: 'INVOCATION_ENDED' });
   });
 
-  it('to a closed port tells the code of the error', async () => {
+  it('to a closed port returns ECONNREFUSED', async () => {
     const { port } = await aServer(() => {});
     for (const close of closing.splice(0)) close();
 
@@ -187,7 +187,7 @@ describe('a post', () => {
     expect(answer).toEqual({ kind: 'no-answer', reason: 'CONNECT_TIMEOUT', isUnsent: true });
   });
 
-  it('speaks TLS and nothing else', async () => {
+  it('sends nothing to a server that does not speak TLS', async () => {
     let requests = 0;
     const { port, sockets } = await aServer((_request, response) => {
       requests += 1;
@@ -202,11 +202,11 @@ describe('a post', () => {
   });
 });
 
-describe('an address that is not public', () => {
+describe('the check for public addresses', () => {
   const post = createHttpPost({ isAllowed: isPublicAddress, open: openPlain });
 
   it.each(['localhost', '127.0.0.1', '[::1]', '[::ffff:127.0.0.1]', '2130706433'])(
-    'is not connected to, written as %s',
+    'refuses to connect to the loopback host %s',
     async (host) => {
       const { port, sockets } = await aServer((_request, response) => response.end());
 
@@ -218,7 +218,7 @@ describe('an address that is not public', () => {
     },
   );
 
-  it('is not connected to when a name has it beside a public one', async () => {
+  it('refuses a name that resolves to both a public and a private address', async () => {
     const resolve: LookUp = (_name, _options, callback) =>
       callback(null, [
         { address: '8.8.8.8', family: 4 },
@@ -228,7 +228,7 @@ describe('an address that is not public', () => {
     expect(await lookedUp(resolve)).toMatchObject({ code: 'ADDRESS_REFUSED' });
   });
 
-  it('is not connected to when a name that was public resolves to it now', async () => {
+  it('refuses a name that was public and now resolves to a link-local address', async () => {
     const answers = ['8.8.8.8', '169.254.169.254'];
     const resolve: LookUp = (_name, _options, callback) =>
       callback(null, [{ address: answers.shift() ?? '', family: 4 }]);
@@ -237,13 +237,13 @@ describe('an address that is not public', () => {
     expect(await lookedUp(resolve)).toMatchObject({ code: 'ADDRESS_REFUSED' });
   });
 
-  it('is what a name without addresses counts as', async () => {
+  it('refuses a name without addresses', async () => {
     expect(await lookedUp((_name, _options, callback) => callback(null, []))).toMatchObject({
       code: 'ADDRESS_REFUSED',
     });
   });
 
-  it('has nothing to do with a name that does not exist', async () => {
+  it('passes on the DNS error for a name that does not exist', async () => {
     const missing = Object.assign(new Error('no such name'), { code: 'ENOTFOUND' });
 
     expect(await lookedUp((_name, _options, callback) => callback(missing, []))).toBe(missing);

@@ -21,19 +21,19 @@ const post = (path: string, timeoutMs = 10_000) =>
   createPost(milliseconds(timeoutMs))({ url: `${url}${path}`, headers: {}, body: Buffer.from('{}') });
 
 describe('a POST', () => {
-  it('follows no redirect', async () => {
+  it('does not follow redirects', async () => {
     const answer = await post('/moved');
 
     expect(answer).toMatchObject({ kind: 'answered', status: 302, text: '' });
   });
 
-  it('ends when the receiver is silent', async () => {
+  it('times out if the server does not respond', async () => {
     const answer = await post('/silent', 100);
 
     expect(answer).toEqual({ kind: 'unreachable', reason: `${new URL(url).host} did not respond within 0.1 s` });
   });
 
-  it('goes nowhere when the URL is none', async () => {
+  it('reports an invalid URL', async () => {
     // An emulator produces this invalid URL when its host is an IP address.
     const odd = {
       url: 'http://e7bb55a4.execute-api.127.0.0.1:5582/webhooks/shop',
@@ -47,7 +47,7 @@ describe('a POST', () => {
     });
   });
 
-  it('shows no header that cannot be sent', async () => {
+  it('does not quote an invalid header value in its error', async () => {
     const request = { url, headers: { 'x-token': 'the secret\nof a source' }, body: Buffer.from('{}') };
 
     const answer = await createPost(milliseconds(10_000))(request);
@@ -55,7 +55,7 @@ describe('a POST', () => {
     expect(answer).toMatchObject({ kind: 'unreachable', reason: expect.not.stringContaining('the secret') });
   });
 
-  it('says that the receiver hung up', async () => {
+  it('reports that the server closed the connection', async () => {
     const answer = await post('/hang-up');
 
     expect(answer).toMatchObject({ reason: expect.stringMatching(/ closed the connection without a response$/) });
@@ -63,7 +63,7 @@ describe('a POST', () => {
 });
 
 describe('a GET', () => {
-  it('sends its headers, and follows no redirect', async () => {
+  it('sends its headers, and does not follow redirects', async () => {
     const get = (path: string) =>
       createGet(milliseconds(10_000))({ url: `${url}${path}`, headers: { authorization: 'Bearer 1' } });
 

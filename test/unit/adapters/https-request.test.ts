@@ -53,12 +53,12 @@ const ask = (request: Partial<DocumentRequest> = {}, changes: HttpsSurroundings 
   });
 
 describe('a request to a provider', () => {
-  it('brings what the pinned host answers', async () => {
+  it('returns the response of the pinned host', async () => {
     expect(await ask({ url: `https://${HOST}/a/b.pem?c=d` })).toEqual({ kind: 'found', text: 'a key' });
     expect(seen).toEqual([{ method: 'GET', url: '/a/b.pem?c=d', host: HOST, body: '' }]);
   });
 
-  it('posts JSON where there is some', async () => {
+  it('is a POST if it has a JSON body', async () => {
     await ask({ json: '{"key_id":"é"}' });
 
     expect(seen).toMatchObject([{ method: 'POST', body: '{"key_id":"é"}' }]);
@@ -82,7 +82,7 @@ describe('a request to a provider', () => {
     expect(seen).toEqual([]);
   });
 
-  it('believes nobody without a certificate of the pinned host', async () => {
+  it('fails if the certificate is for another host', async () => {
     const other = 'other.example';
 
     const answered = await ask({ url: `https://${other}/key`, hosts: [other] });
@@ -91,7 +91,7 @@ describe('a request to a provider', () => {
     expect(seen).toEqual([]);
   });
 
-  it('believes no certificate that nobody vouches for', async () => {
+  it('fails if the certificate is not trusted', async () => {
     const { ca: _ca, ...withoutOurs } = surroundings;
 
     const answered = await createHttpsExchange(withoutOurs)({ url: `https://${HOST}/key`, hosts: [HOST], name: 'key' });
@@ -109,20 +109,20 @@ describe('a request to a provider', () => {
     [500, 'unavailable'],
     [503, 'unavailable'],
     [204, 'unavailable'],
-  ])('answered %i is %s', async (status, kind) => {
+  ])('that gets status %i reports the document as %s', async (status, kind) => {
     answer = (_request, response) => response.writeHead(status).end('no');
 
     expect((await ask()).kind).toBe(kind);
   });
 
-  it('follows no redirect', async () => {
+  it('does not follow redirects', async () => {
     answer = (_request, response) => response.writeHead(302, { location: `https://${HOST}/elsewhere` }).end();
 
     expect(await ask()).toEqual({ kind: 'unavailable', reason: 'status 302' });
     expect(seen).toHaveLength(1);
   });
 
-  it('takes a document of the largest size and none that is a byte larger', async () => {
+  it('accepts a document of the maximum size, and rejects one byte more', async () => {
     answer = (_request, response) => response.end(Buffer.alloc(MAX_DOCUMENT_BYTES, 'k'));
     expect(await ask()).toMatchObject({ kind: 'found' });
 
@@ -130,19 +130,19 @@ describe('a request to a provider', () => {
     expect((await ask()).kind).toBe('unavailable');
   });
 
-  it('gives up on a host that does not answer', async () => {
+  it('times out if the host does not respond', async () => {
     answer = () => {};
 
     expect((await ask({}, { timeoutMs: 50 })).kind).toBe('unavailable');
   });
 
-  it('gives up on a host that answers without an end', async () => {
+  it('times out if the response never ends', async () => {
     answer = (_request, response) => response.write('the begin');
 
     expect((await ask({}, { timeoutMs: 300 })).kind).toBe('unavailable');
   });
 
-  it('takes no answer that was cut off', async () => {
+  it('rejects a truncated response', async () => {
     answer = (_request, response) => {
       response.writeHead(200, { 'content-length': '100' });
       response.write('a part', () => response.destroy());
@@ -151,7 +151,7 @@ describe('a request to a provider', () => {
     expect((await ask()).kind).toBe('unavailable');
   });
 
-  it('gives a reason without the address or what was posted', async () => {
+  it('reports a failure without the URL or the request body', async () => {
     const answered = await ask({ json: '{"secret":"do-not-print"}' }, { connectTo: { host: '127.0.0.1', port: 1 } });
 
     expect(answered).toEqual({ kind: 'unavailable', reason: 'ECONNREFUSED' });

@@ -38,8 +38,8 @@ function make(
   };
 }
 
-describe('the documents of providers', () => {
-  it('are asked for once, and again when they are an hour old', async () => {
+describe("the cache of providers' keys and certificates", () => {
+  it('fetches a document once, and again after an hour', async () => {
     const { read, asked, clock } = make();
 
     await read('a');
@@ -52,14 +52,14 @@ describe('the documents of providers', () => {
     expect(asked).toEqual(['a', 'a']);
   });
 
-  it('are asked for once by those who come together', async () => {
+  it('shares one fetch among concurrent reads', async () => {
     const { read, asked } = make();
 
     expect(await Promise.all([read('a'), read('a'), read('a')])).toEqual([found('a'), found('a'), found('a')]);
     expect(asked).toEqual(['a']);
   });
 
-  it('that are not there are not asked for again for five minutes', async () => {
+  it('remembers for five minutes that a document does not exist', async () => {
     const { read, asked, clock } = make(() => ABSENT);
 
     await read('a');
@@ -72,7 +72,7 @@ describe('the documents of providers', () => {
     expect(asked).toHaveLength(2);
   });
 
-  it('count for a day while the provider is down, and not longer', async () => {
+  it('serves a cached document for up to a day while the provider is down', async () => {
     const { read, provider, clock } = make();
     await read('a');
     provider.answer = () => DOWN;
@@ -83,7 +83,7 @@ describe('the documents of providers', () => {
     expect(await read('a')).toEqual(DOWN);
   });
 
-  it('that the provider took back count no more', async () => {
+  it('stops serving a document that the provider has withdrawn', async () => {
     const { read, provider, clock } = make();
     await read('a');
     provider.answer = () => ABSENT;
@@ -121,7 +121,7 @@ describe('the documents of providers', () => {
     expect(asked).toHaveLength(UNKNOWN.most + 1);
   });
 
-  it('are had by a sender while another one floods', async () => {
+  it('fetches a document for one IP address while another address floods it', async () => {
     const { read } = make((name) => (name === 'genuine' ? found('key') : ABSENT));
     for (let n = 0; n < 1000; n += 1) await read(`forged-${n}`);
 
@@ -132,14 +132,14 @@ describe('the documents of providers', () => {
     ['2001:db8:0:7::1', '2001:db8:0:7:ffff::2', 'unavailable'],
     ['2001:db8::1', '2001:db8:0:0:1:2:3:4', 'unavailable'],
     ['2001:db8:0:7::1', '2001:db8:0:8::1', 'found'],
-  ])('are asked for on one budget by a network of IPv6: %s, then %s', async (flooding, other, kind) => {
+  ])('applies one rate limit per IPv6 /64 network: %s, then %s', async (flooding, other, kind) => {
     const { read } = make();
     for (let n = 0; n < UNKNOWN_OF_SENDER.most; n += 1) await read(`forged-${n}`, { sender: flooding });
 
     expect((await read('another', { sender: other })).kind).toBe(kind);
   });
 
-  it('that were read before a flood are asked for again during it', async () => {
+  it('refreshes a known document during a flood of unknown ones', async () => {
     const { read, asked, clock } = make((name) => (name === 'genuine' ? found('key') : ABSENT));
     await read('genuine');
     clock.advance(hours(25));
@@ -150,14 +150,14 @@ describe('the documents of providers', () => {
     expect(asked.filter((name) => name === 'genuine')).toHaveLength(2);
   });
 
-  it('of one provider are not delayed by a flood that names another', async () => {
+  it('fetches from one provider during a flood that targets another', async () => {
     const { read } = make();
     for (let n = 0; n < 1000; n += 1) await read(`forged-${n}`);
 
     expect(await read('genuine', { host: 'other.example' })).toEqual(found('genuine'));
   });
 
-  it('of which many are found do not push out one that is used', async () => {
+  it('does not evict a document in use when many others are fetched', async () => {
     const { read, asked, clock } = make();
     await read('used');
     for (let n = 0; n < 100; n += 1) {
@@ -169,7 +169,7 @@ describe('the documents of providers', () => {
     expect(asked.filter((name) => name === 'used')).toHaveLength(1);
   });
 
-  it('are not what a call is answered from, but a provider is called no more often', async () => {
+  it('does not cache API calls, but rate-limits them', async () => {
     const { call, asked } = make();
 
     for (let n = 0; n < 100; n += 1) await call('a');
@@ -179,8 +179,8 @@ describe('the documents of providers', () => {
   });
 });
 
-describe('a document that verified something', () => {
-  it('is had by a new instance without asking, whoever floods it', async () => {
+describe('a document that has verified a delivery', () => {
+  it('is available to a new instance without a fetch, even during a flood', async () => {
     const objects = createMemoryBodies();
     const first = make(found, objects);
     await first.read('genuine');
@@ -193,7 +193,7 @@ describe('a document that verified something', () => {
     expect(second.asked).not.toContain('genuine');
   });
 
-  it('counts there no longer than where it was read', async () => {
+  it('expires in other instances at the same time as in the one that fetched it', async () => {
     const objects = createMemoryBodies();
     const first = make(found, objects);
     await first.read('genuine');
@@ -213,7 +213,7 @@ describe('a document that verified something', () => {
     expect(await readBy(() => DOWN)).toEqual([DOWN, 1]);
   });
 
-  it('is found within a minute by an instance that runs already', async () => {
+  it('reaches an instance that is already running within a minute', async () => {
     const objects = createMemoryBodies();
     const running = make(() => DOWN, objects);
     await running.read('new');
@@ -227,7 +227,7 @@ describe('a document that verified something', () => {
     expect(await running.read('new')).toEqual(found('new'));
   });
 
-  it('is kept beside the others, and once for each time that it was read', async () => {
+  it('is saved once per fetch, without overwriting other documents', async () => {
     const objects = createMemoryBodies();
     const saved: string[] = [];
     const put: typeof objects.bodies.put = (key, bytes) => {
@@ -247,7 +247,7 @@ describe('a document that verified something', () => {
     expect([await other.read('a'), await other.read('b')]).toEqual([found('a'), found('b')]);
   });
 
-  it('is asked for where what is kept cannot be had or read', async () => {
+  it('is fetched from the provider if the shared store is unavailable or has an unknown format', async () => {
     const failing = async () => {
       throw new Error('AccessDenied');
     };

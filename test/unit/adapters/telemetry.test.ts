@@ -12,7 +12,7 @@ const EVENT: EndedEvent = { source: 'shop', eventId: 'e1', type: 'note', secretI
 const countsIn = (line: Readonly<Record<string, unknown>>): readonly string[] =>
   Object.keys(line).filter((name) => /^[A-Z]/.test(name) && line[name] === 1);
 
-describe('what is said of an event', () => {
+describe('the log line of an event', () => {
   const written = collectWrittenLines();
 
   const say = (outcome: EventOutcome, event: Partial<EndedEvent> = {}) => {
@@ -21,7 +21,7 @@ describe('what is said of an event', () => {
     return JSON.parse(written[0] ?? '');
   };
 
-  it.each([0, 1])('names the secret that its signature matched by its place: %d', (secretIndex) => {
+  it.each([0, 1])('has the index of the secret that matched: %d', (secretIndex) => {
     expect(say({ kind: 'processed', attempt: 1 }, { secretIndex })).toMatchObject({
       outcome: 'processed',
       eventId: 'e1',
@@ -30,7 +30,7 @@ describe('what is said of an event', () => {
     });
   });
 
-  it('is one line for every reader, whatever the sender calls the event', () => {
+  it('escapes control characters and Unicode line separators in the event ID and type', () => {
     const names = { eventId: 'e\u2028"1"', type: 'a\u0085\u2029\u009bb' };
 
     const line = say({ kind: 'processed', attempt: 1 }, names);
@@ -39,7 +39,7 @@ describe('what is said of an event', () => {
     expect(written.join('')).not.toMatch(/(?!\n)[\p{Cc}\u2028\u2029]/u);
   });
 
-  it('counts as many events as it stands for, in one line', () => {
+  it('counts every event of a batch that it represents', () => {
     const line = say({ kind: 'queued', because: 'by-choice', attempt: 0 }, { count: 500 });
 
     expect(line).toMatchObject({ outcome: 'queued', count: 500, Received: 500, Queued: 500 });
@@ -64,7 +64,7 @@ describe('what is said of an event', () => {
     [{ kind: 'store-down', reason: 'STORE_THROTTLED' }, ['Failed']],
     [{ kind: 'claim-lost' }, []],
     [{ kind: 'too-little-time' }, []],
-  ])('counts %j once, and as received only where it came from its provider', (outcome, expected) => {
+  ])('counts the outcome %j once, and counts Received only for a delivery from the provider', (outcome, expected) => {
     const countsOf = (origin: 'provider' | 'events-queue'): readonly string[] => {
       written.length = 0;
       createTelemetry('Oncehook/test', origin).eventEnded(EVENT, outcome, milliseconds(3));
@@ -75,7 +75,7 @@ describe('what is said of an event', () => {
     expect(countsOf('events-queue').toSorted()).toEqual(expected.toSorted());
   });
 
-  it('has what its attempt took: times as totals alone, and counts by source too', () => {
+  it("has the attempt's timings in total only, and its counts per source too", () => {
     const telemetry = createTelemetry('Oncehook/test');
     const measures = { fromLapsed: true, handler: milliseconds(7), commit: milliseconds(9), conflicts: 2 };
     telemetry.attemptMeasured(measures);
@@ -95,7 +95,7 @@ describe('what is said of an event', () => {
     expect(countsIn(copy)).toEqual(['Received', 'Duplicates']);
   });
 
-  it('has a list of what several attempts took that were told together', () => {
+  it('lists the timings of several attempts that were reported together', () => {
     const telemetry = createTelemetry('Oncehook/test');
     for (const handler of [7, 8].map(milliseconds)) {
       telemetry.attemptMeasured({ fromLapsed: false, handler, commit: undefined, conflicts: 0 });
@@ -105,7 +105,7 @@ describe('what is said of an event', () => {
     expect(JSON.parse(written[0] ?? '')).toMatchObject({ HandlerMs: [7, 8] });
   });
 
-  it('of a delivery that was refused never has a name that no source has', () => {
+  it('omits the source name from the URL if no such source exists', () => {
     const request = { source: 'a-strangers-text' } as InboundRequest;
     createTelemetry('Oncehook/test').deliveryRejected(request, { kind: 'unknown-source' }, false);
 
@@ -120,7 +120,7 @@ describe('what is said of an event', () => {
   it.each([
     ['x'.repeat(101), 'x'.repeat(100)],
     [`${'x'.repeat(99)}🚢`, 'x'.repeat(99)],
-  ])('shows 100 characters of its type and never half of one', (type, shown) => {
+  ])('truncates the type to 100 UTF-16 units without splitting a character', (type, shown) => {
     expect(say({ kind: 'ignored' }, { type })).toMatchObject({ eventType: shown });
   });
 });

@@ -34,7 +34,7 @@ afterEach(() => {
   asked.length = 0;
 });
 
-it('a secret is read once in five minutes, however many ask for it at once', async () => {
+it('secret() reads a secret once in five minutes, even for concurrent calls', async () => {
   vi.stubEnv('ONCEHOOK_SECRET_mail', 'arn:mail');
   values.set('arn:mail', 'first');
 
@@ -47,7 +47,7 @@ it('a secret is read once in five minutes, however many ask for it at once', asy
   expect(asked).toEqual(['arn:mail', 'arn:mail']);
 });
 
-it('a secret that could not be read is asked for again', async () => {
+it('secret() does not cache a failed read', async () => {
   vi.stubEnv('ONCEHOOK_SECRET_late', 'arn:late');
 
   await expect(secret('late')).rejects.toThrow(expect.objectContaining({ name: 'AccessDeniedException' }));
@@ -55,11 +55,11 @@ it('a secret that could not be read is asked for again', async () => {
   expect(await secret('late')).toBe('here');
 });
 
-it('a secret has its key for a value in tests of a handler', async () => {
+it('secret() returns the key itself outside Lambda, for handler tests', async () => {
   expect(await secret('shop')).toBe('shop');
 });
 
-it('a secret that the construct was not given is an error in Lambda', async () => {
+it('secret() throws in Lambda for a key that was not passed to the construct', async () => {
   vi.stubEnv('AWS_LAMBDA_FUNCTION_NAME', 'receive');
 
   await expect(secret('shop')).rejects.toThrow('unknown secret shop: add it to the `secrets` prop of the construct');

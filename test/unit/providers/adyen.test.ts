@@ -26,7 +26,7 @@ testPreset(adyen, CODE_SENDERS.adyen, {
   },
 });
 
-describe('adyen(), without success', () => {
+describe('adyen() with an item that has no success field', () => {
   testNames(adyen(), {
     first: authorisation({ success: undefined }),
     name: 'AUTHORISATION|psp-1',
@@ -40,7 +40,7 @@ describe('adyen', () => {
   const verdict = (...notificationItems: readonly unknown[]) =>
     verdictOf(preset.scheme, { body: JSON.stringify({ notificationItems }), secrets: [secret] }).verdict;
 
-  it('takes a delivery only when every item is genuine', () => {
+  it('accepts a delivery only if every item has a valid signature', () => {
     const good = adyenItem(secret);
 
     expect(verdict(good, adyenItem(secret, { pspReference: 'psp-2' }))).toEqual(VERIFIED);
@@ -50,7 +50,7 @@ describe('adyen', () => {
     expect(verdict()).toEqual(rejected('missing_item_signature'));
   });
 
-  it('takes no field that could be the end of one and the begin of the next', () => {
+  it('rejects a signed field that contains the separator or has the wrong type', () => {
     const signed = adyenItemOf(secret, 'psp-1::TideTables:cart:1:1250:EUR:AUTHORISATION:true');
     const moved = {
       pspReference: 'psp-1:',
@@ -70,7 +70,7 @@ describe('adyen', () => {
     expect(verdict(signed({ amount: { value: true, currency: 'EUR' } }))).toEqual(rejected('ambiguous_field'));
   });
 
-  it('takes no amount that would be rounded before it is compared', () => {
+  it('rejects an amount beyond the safe integer range, which would be rounded before verification', () => {
     const [most, over] = [2 ** 53 - 1, 2 ** 53];
     const of = (signedAmount: number, amount: string) => {
       const signed = adyenItemOf(secret, `psp-1::TideTables:cart:1:${signedAmount}:EUR:AUTHORISATION:true`);
@@ -83,20 +83,20 @@ describe('adyen', () => {
     expect(of(over, '9007199254740993')).toEqual(rejected('ambiguous_field'));
   });
 
-  it('takes a merchant’s reference with colons, and a success that is no text', () => {
+  it('accepts a merchant reference with colons, and a boolean success field', () => {
     const signed = adyenItemOf(secret, 'psp-1::TideTables:cart:1:1250:EUR:AUTHORISATION:true');
 
     expect(verdict(signed({ merchantReference: 'cart:1', success: true }))).toEqual(VERIFIED);
   });
 
-  it('takes as many items as a delivery may have and not one more', () => {
+  it('accepts up to the maximum number of items per delivery, and rejects one more', () => {
     const items = Array.from({ length: MAX_EVENTS }, () => adyenItem(secret));
 
     expect(verdict(...items)).toEqual(VERIFIED);
     expect(verdict(...items, adyenItem(secret))).toEqual(rejected('too_many_signatures'));
   });
 
-  it('takes a key in either case of its digits', () => {
+  it('accepts a hex key in upper or lower case', () => {
     const key = 'ab'.repeat(32);
 
     expect(

@@ -21,7 +21,7 @@ describe('aws-sns', () => {
   const of = (body: string, more: Partial<VerdictCase> = {}) =>
     verdictOf(preset.scheme, { body, secrets: [TOPIC], publish, ...more });
 
-  it('asks for nothing for a topic that is not ours', () => {
+  it('rejects a topic that is not configured, without fetching a certificate', () => {
     const others = snsMessage({ TopicArn: TOPIC.replace('123456789012', '999999999999') });
 
     expect(of(others)).toEqual({ verdict: rejected('unexpected_topic'), asked: [] });
@@ -40,11 +40,11 @@ describe('aws-sns', () => {
     `https://sns.eu-central-1.amazonaws.com/SimpleNotificationService-${'1'.repeat(65)}.pem`,
     '',
     7,
-  ])('asks for no certificate at %s', (SigningCertURL) => {
+  ])('does not fetch a certificate from %s', (SigningCertURL) => {
     expect(of(snsMessage({}, { SigningCertURL }))).toEqual({ verdict: rejected('cert_url_not_allowed'), asked: [] });
   });
 
-  it('asks the host of the topic in China for topics there', () => {
+  it("fetches the certificate of a topic in China from that region's host", () => {
     const topic = 'arn:aws-cn:sns:cn-north-1:123456789012:tides';
     const url = 'https://sns.cn-north-1.amazonaws.com.cn/SimpleNotificationService-1.pem';
 
@@ -53,17 +53,17 @@ describe('aws-sns', () => {
     expect(asked).toEqual([{ url, hosts: ['sns.cn-north-1.amazonaws.com.cn'], name: url }]);
   });
 
-  it.each(['1', '2'])('takes signature version %s', (SignatureVersion) => {
+  it.each(['1', '2'])('accepts signature version %s', (SignatureVersion) => {
     expect(of(snsMessage({}, { SignatureVersion })).verdict).toEqual(VERIFIED);
   });
 
-  it.each(['0', '3', '', 2, undefined])('takes no signature version %j', (SignatureVersion) => {
+  it.each(['0', '3', '', 2, undefined])('rejects signature version %j', (SignatureVersion) => {
     const message = JSON.stringify({ ...JSON.parse(snsMessage()), SignatureVersion });
 
     expect(of(message)).toEqual({ verdict: rejected('bad_algorithm'), asked: [] });
   });
 
-  it('takes no value that could be a further line', () => {
+  it('rejects a line break in any signed field but Message, because it could forge another field', () => {
     const genuine = snsMessage({ Subject: 'Tide' });
     const id = snsMessageId('1');
     // Merging Subject into MessageId produces the same signed text as the genuine message.
@@ -85,30 +85,30 @@ describe('aws-sns', () => {
   });
 
   it.each(['', 'message-1', `${snsMessageId('1')}0`, ` ${snsMessageId('1')}`, snsMessageId('1').replaceAll('-', '')])(
-    'takes no message id %j, which is no UUID',
+    'rejects the message ID %j, which is not a UUID',
     (MessageId) => {
       expect(of(snsMessage({ MessageId }))).toEqual({ verdict: rejected('bad_id'), asked: [] });
     },
   );
 
-  it('takes a subject as signed where there is one', () => {
+  it('rejects a subject that was changed or added after signing', () => {
     expect(of(snsMessage({ Subject: 'Tide' })).verdict).toEqual(VERIFIED);
     expect(of(snsMessage({ Subject: 'Tide' }, { Subject: 'Ebb' })).verdict).toEqual(rejected('signature_mismatch'));
     expect(of(snsMessage({}, { Subject: 'Tide' })).verdict).toEqual(rejected('signature_mismatch'));
   });
 
-  it.each(['Message', 'MessageId', 'Timestamp', 'Type'])('takes no message without %s', (name) => {
+  it.each(['Message', 'MessageId', 'Timestamp', 'Type'])('rejects a message without %s', (name) => {
     const { [name]: _left, ...others } = JSON.parse(snsMessage());
 
     expect(of(JSON.stringify(others))).toEqual({ verdict: rejected('uncovered_field'), asked: [] });
   });
 
-  it('takes no type that it does not know, and no confirmation without its token', () => {
+  it('rejects an unknown type, and a confirmation without a token', () => {
     expect(of(snsMessage({ Type: 'Other' })).verdict).toEqual(rejected('uncovered_field'));
     expect(of(snsMessage({ Type: 'SubscriptionConfirmation' })).verdict).toEqual(rejected('uncovered_field'));
   });
 
-  it('has no use for a secret that is no ARN', () => {
+  it('treats a secret that is not an ARN as unusable', () => {
     const notAnArn = 'a text of more than thirty characters';
 
     expect(of(snsMessage({ TopicArn: notAnArn }), { secrets: [notAnArn] }).verdict).toEqual(
@@ -116,7 +116,7 @@ describe('aws-sns', () => {
     );
   });
 
-  it('judges the time only where the source says how old it may be', () => {
+  it('checks the timestamp only if the source sets a tolerance', () => {
     expect(of(snsMessage(), { at: plus(T0, 30 * 86_400_000) }).verdict).toEqual(VERIFIED);
     expect(of(snsMessage(), { at: plus(T0, 300_000), toleranceSeconds: 300 }).verdict).toEqual(VERIFIED);
     expect(of(snsMessage(), { at: plus(T0, 300_001), toleranceSeconds: 300 }).verdict).toEqual(
@@ -127,11 +127,11 @@ describe('aws-sns', () => {
     );
   });
 
-  it('asks for one certificate by the address it has read', () => {
+  it("fetches only the certificate at the message's SigningCertURL", () => {
     expect(of(snsMessage()).asked.map(({ url }) => url)).toEqual([SNS_CERTIFICATE]);
   });
 
-  it('believes a certificate neither before it is valid nor afterwards', () => {
+  it('accepts a certificate only within its validity period', () => {
     const at = (time: EpochMs) => of(snsMessage(), { at: time }).verdict;
     const { from, to } = CERTIFICATE_VALID;
 

@@ -14,7 +14,7 @@ testPreset(
   byHeader('idempotency-key', push),
 );
 
-it('gitlab() refuses what its option cannot be', () => {
+it('gitlab() throws for an invalid proof option', () => {
   expect(() => Reflect.apply(gitlab, undefined, [{ proof: 'token' }])).toThrow(
     /^gitlab\(\) needs proof to be 'signing-token' or 'secret-token'/,
   );

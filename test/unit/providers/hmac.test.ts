@@ -31,7 +31,7 @@ const build = (changes: Readonly<Record<string, unknown>>) =>
   Reflect.apply(hmac, undefined, [{ ...LEAST, ...changes }]);
 
 describe('hmac()', () => {
-  it('with the least it needs is hex SHA-256 of the body, forgiving about white space and case', () => {
+  it('defaults to a hex SHA-256 HMAC of the body that ignores white space and case', () => {
     expect(hmac(LEAST)).toEqual({
       name: 'hmac',
       scheme: {
@@ -58,7 +58,7 @@ describe('hmac()', () => {
     });
   });
 
-  it('takes everything else from its options', () => {
+  it('applies every option', () => {
     const preset = hmac({
       header: 'X-Sig',
       hash: 'sha1',
@@ -109,15 +109,15 @@ describe('hmac()', () => {
     expect(preset.headers).toEqual(['content-type', 'user-agent', 'x-id', 'x-event', 'x-trace']);
   });
 
-  it('takes the whole body as the batch', () => {
+  it("treats batch: '$' as the entire body", () => {
     expect(hmac({ ...LEAST, batch: '$' }).batch).toEqual([]);
   });
 
-  it('names no place for the id when the body’s hash is the id', () => {
+  it("has no ID location with id: 'body-hash'", () => {
     expect(hmac({ ...LEAST, id: 'body-hash' }).id).toEqual([]);
   });
 
-  it.each(['header', 'id', 'redelivers'])('refuses to be built without %s', (option) => {
+  it.each(['header', 'id', 'redelivers'])('throws without %s', (option) => {
     expect(() => build({ [option]: undefined })).toThrow(new RegExp(`hmac\\(\\) needs ${option}: `));
   });
 
@@ -176,26 +176,29 @@ describe('hmac()', () => {
     [{ signed: '{url}{body}' }, /needs signed to be .+ nothing else in braces, got "\{url\}\{body\}"/],
     [{ signed: '{body' }, /needs signed to be .+ nothing else in braces/],
     [{ signed: 5 }, /needs signed to be a string/],
-  ])('refuses %j', (changes, message) => {
+  ])('throws for %j', (changes, message) => {
     expect(() => build(changes)).toThrow(message);
   });
 
-  it('takes a signature from the authorization header, and shows it to nobody', () => {
+  it('can read the signature from the Authorization header, and does not expose it to handlers', () => {
     const preset = hmac({ ...LEAST, header: 'Authorization' });
 
     expect([preset.scheme.header, preset.headers]).toEqual(['authorization', ['content-type', 'user-agent']]);
   });
 
-  it('names all mistakes at once', () => {
+  it('reports all invalid options in one error', () => {
     const wrong = () => build({ header: '', hash: 'md5', type: '' });
 
     expect(wrong).toThrow(/needs header.*needs hash.*needs type|needs hash.*needs header.*needs type/);
   });
 
-  it.each([null, 'a secret', 7, ['x']])('refuses %j in place of its options without repeating it', (options) => {
-    const wrong = () => Reflect.apply(hmac, undefined, [options]);
+  it.each([null, 'a secret', 7, ['x']])(
+    'throws for %j instead of an options object, without quoting the value',
+    (options) => {
+      const wrong = () => Reflect.apply(hmac, undefined, [options]);
 
-    expect(wrong).toThrow(/hmac\(\) takes an object of options/);
-    expect(wrong).not.toThrow(/a secret/);
-  });
+      expect(wrong).toThrow(/hmac\(\) takes an object of options/);
+      expect(wrong).not.toThrow(/a secret/);
+    },
+  );
 });

@@ -31,7 +31,7 @@ testPreset(hubspot, TEXT, associations);
 testPreset(hubspot, { ...TEXT, options: { signature: 'v2' } }, associations);
 testPreset(hubspot, { ...TEXT, options: { signature: 'v1' } }, associations);
 
-it('hubspot() refuses what its option cannot be', () => {
+it('hubspot() throws for an invalid signature option', () => {
   expect(() => Reflect.apply(hubspot, undefined, [{ signature: 'v4' }])).toThrow(
     /^hubspot\(\) needs signature to be 'v3' or 'v2' or 'v1'/,
   );

@@ -38,6 +38,6 @@ it.each(signatureVectors.map((vector) => [vector.id, vector.note, vector] as con
   expect(verdictOn(vector)).toMatchObject(expected);
 });
 
-it.each([...factories.keys()])('there is a genuine delivery of %s that its preset did not sign', (preset) => {
+it.each([...factories.keys()])('%s has a valid vector that was signed independently of the preset', (preset) => {
   expect(signatureVectors.filter(({ provider, valid }) => provider === preset && valid)).not.toEqual([]);
 });

@@ -32,7 +32,7 @@ testPreset(lemonSqueezy, TEXT, {
   },
 });
 
-it('the parts of a name are joined so that no other parts give the same', () => {
+it('escapes the separator in the parts of an event ID, so different parts never produce the same ID', () => {
   const nameOf = (event: string, id: string) => {
     const body = { meta: { event_name: event }, data: { id, attributes: { updated_at: '2025' } } };
     return eventsIn(sourceOf(lemonSqueezy()), { body })[0]?.eventId;

@@ -25,7 +25,7 @@ testPreset(meta, TEXT, {
   },
 });
 
-describe('events of several messages in one WhatsApp change', () => {
+describe('a Meta delivery', () => {
   const source = sourceOf(meta());
   const change = (value: object) => ({ field: 'messages', value: { metadata: { phone_number_id: '2' }, ...value } });
   const message = (id: string) => ({ id, type: 'text', timestamp: '1760000000' });
@@ -33,7 +33,7 @@ describe('events of several messages in one WhatsApp change', () => {
   const eventsOf = (...changes: readonly object[]) => eventsIn(source, { body: { entry: [{ id: '1', changes }] } });
   const namesIn = (...changes: readonly object[]) => eventsOf(...changes).map(({ eventId }) => eventId);
 
-  it('are as many as there are messages and statuses, and have one name however they are grouped', () => {
+  it('yields one event per WhatsApp message and status, with IDs that do not depend on the grouping', () => {
     const messages = [message('m1'), message('m2')];
     const statuses = [status('m0', 'sent'), status('m0', 'read')];
 
@@ -41,7 +41,7 @@ describe('events of several messages in one WhatsApp change', () => {
     expect(namesIn(change({ messages: [message('m2')] }), change({ statuses }))).toEqual(['m2', 'm0|sent', 'm0|read']);
   });
 
-  it('each have the change around them with that one message alone', () => {
+  it('gives each event the enclosing change with only its own message', () => {
     const events = eventsOf(change({ messages: [message('m1'), message('m2')], statuses: [] }));
 
     expect(events.map(({ body }) => body)).toEqual([
@@ -50,20 +50,23 @@ describe('events of several messages in one WhatsApp change', () => {
     ]);
   });
 
-  it('that is neither is one event, identified by its content', () => {
+  it('yields one event, identified by its content, for a change without messages or statuses', () => {
     expect(namesIn(change({}), { field: 'account_update', value: { event: 'VERIFIED' } })).toEqual([
       expect.stringMatching(/^body_[0-9a-f]{64}$/),
       expect.stringMatching(/^body_[0-9a-f]{64}$/),
     ]);
   });
 
-  it.each(['{}', '{"entry":{}}', '[]'])('are not looked for in %s', (body) => {
+  it.each(['{}', '{"entry":{}}', '[]'])('without a list of entries is unusable: %s', (body) => {
     expect(identified(source, { body })).toMatchObject({
       items: [{ kind: 'unusable', reason: 'the body has no list of events' }],
     });
   });
 
-  it.each(['{"entry":[]}', '{"entry":[{"id":"1","changes":[]}]}'])('are none in an empty list: %s', (body) => {
-    expect(identified(source, { body })).toMatchObject({ kind: 'identified', items: [] });
-  });
+  it.each(['{"entry":[]}', '{"entry":[{"id":"1","changes":[]}]}'])(
+    'with an empty list yields no events: %s',
+    (body) => {
+      expect(identified(source, { body })).toMatchObject({ kind: 'identified', items: [] });
+    },
+  );
 });

@@ -34,7 +34,7 @@ describe('microsoft-graph', () => {
       secrets,
     }).verdict;
 
-  it('takes a delivery only when every item has a state that is ours', () => {
+  it("accepts a delivery only if every item's clientState is a configured secret", () => {
     expect(of([secret, secret])).toEqual(VERIFIED);
     expect(of([secret, otherSecret], [secret, otherSecret])).toEqual({ kind: 'verified', secretIndex: 1 });
     expect(of([secret, otherSecret])).toEqual(rejected('signature_mismatch'));
@@ -44,7 +44,7 @@ describe('microsoft-graph', () => {
     expect(of([])).toEqual(rejected('missing_item_signature'));
   });
 
-  it('takes as many items as a delivery may have and not one more', () => {
+  it('accepts up to the maximum number of items per delivery, and rejects one more', () => {
     const states = Array.from({ length: MAX_EVENTS }, () => secret);
 
     expect(of(states)).toEqual(VERIFIED);

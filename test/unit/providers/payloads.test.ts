@@ -6,7 +6,7 @@ import { factories } from './factories.ts';
 import { signedPayloads } from './golden.ts';
 
 it.each(signedPayloads.map((payload) => [payload.file, payload] as const))(
-  '%s is genuine, and has the events that are on file beside it',
+  'the golden payload %s passes verification and yields the expected events',
   (_file, { provider, url, headers, body, secret, nowSeconds, events }) => {
     const preset = factories.get(provider)?.();
     if (preset === undefined) throw new Error(`there is no preset ${provider}`);

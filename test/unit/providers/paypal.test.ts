@@ -37,11 +37,11 @@ describe('paypal', () => {
     `https://api.paypal.com/v1/notifications/certs/${'a'.repeat(129)}`,
     'https://api.paypal.com/elsewhere',
     '/v1/notifications/certs/CERT-1',
-  ])('asks for no certificate at %s', (url) => {
+  ])('does not fetch a certificate from %s', (url) => {
     expect(of({ 'paypal-cert-url': url })).toEqual({ verdict: rejected('cert_url_not_allowed'), asked: [] });
   });
 
-  it('asks the sandbox only where it is the sandbox', () => {
+  it('in sandbox mode fetches certificates only from the sandbox host', () => {
     const url = PAYPAL_CERTIFICATE.replace('api.', 'api.sandbox.');
     const sandbox = paypal({ mode: 'sandbox' });
 
@@ -56,11 +56,11 @@ describe('paypal', () => {
     ['paypal-transmission-time', 'yesterday', 'bad_timestamp'],
     ['paypal-transmission-time', '2026-12-01|T00:00:00Z', 'bad_timestamp'],
     ['paypal-transmission-sig', '%%%', 'malformed_signature'],
-  ])('asks for no certificate when %s is %s', (name, value, reason) => {
+  ])('rejects a delivery without fetching a certificate when %s is %s', (name, value, reason) => {
     expect(of({ [name]: value })).toEqual({ verdict: rejected(reason), asked: [] });
   });
 
-  it('judges the time only where the source says how old it may be', () => {
+  it('checks the timestamp only if the source sets a tolerance', () => {
     const DAYS = 3 * 86_400_000;
 
     expect(of({}, { at: plus(T0, DAYS) }).verdict).toEqual(VERIFIED);
@@ -70,7 +70,7 @@ describe('paypal', () => {
     expect(of({}, { at: plus(T0, -300_001), toleranceSeconds: 300 }).verdict).toEqual(rejected('timestamp_too_new'));
   });
 
-  it('has no mode but its own', () => {
+  it('throws for an unknown mode', () => {
     expect(() => Reflect.apply(paypal, undefined, [{ mode: 'test' }])).toThrow(/mode to be 'live' or 'sandbox'/);
   });
 });

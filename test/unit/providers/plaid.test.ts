@@ -30,7 +30,7 @@ testPreset(plaid, CODE_SENDERS.plaid, {
   },
 });
 
-describe('plaid(), of transfers', () => {
+describe('plaid() with transfer events', () => {
   const transfer = (id: string): Delivery => ({
     body: { webhook_type: 'TRANSFER', webhook_code: 'RECURRING_NEW_TRANSFER', transfer_id: id },
   });
@@ -57,27 +57,30 @@ describe('plaid', () => {
     [{ alg: 'ES256', kid: '../k' }, 'key_not_found'],
     [{ alg: 'ES256', kid: '' }, 'key_not_found'],
     [{ alg: 'ES256', kid: 'k'.repeat(65) }, 'key_not_found'],
-  ])('asks for no key for the header %j', (header, reason) => {
+  ])('rejects the JWT header %j without fetching a key', (header, reason) => {
     expect(of(signPlaid(body, T0, header))).toEqual({ verdict: rejected(reason), asked: [] });
   });
 
-  it('asks for no key for a token that its own claims refuse', () => {
+  it('rejects a token with a wrong body hash or timestamp without fetching a key', () => {
     expect(of(signPlaid('{}', T0))).toEqual({ verdict: rejected('body_hash_mismatch'), asked: [] });
     expect(of(signPlaid(body, plus(T0, -301_000)))).toEqual({ verdict: rejected('timestamp_too_old'), asked: [] });
     expect(of(signPlaid(body, plus(T0, 301_000)))).toEqual({ verdict: rejected('timestamp_too_new'), asked: [] });
   });
 
-  it('takes a token that is 300 s old, or as old as the source allows', () => {
+  it("accepts a token that is 300 s old, or as old as the source's tolerance allows", () => {
     expect(of(signPlaid(body, plus(T0, -300_000))).verdict).toEqual(VERIFIED);
     expect(of(signPlaid(body, plus(T0, -600_000)), { toleranceSeconds: 600 }).verdict).toEqual(VERIFIED);
   });
 
-  it.each(['', 'a.b', 'a.b.c.d', '..', 'ü.b.c', 'a.b.c'])('has no proof in the token %j', (token) => {
-    expect(of(token).verdict.kind).toBe('rejected');
-    expect(of(token).asked).toEqual([]);
-  });
+  it.each(['', 'a.b', 'a.b.c.d', '..', 'ü.b.c', 'a.b.c'])(
+    'rejects the malformed token %j without fetching a key',
+    (token) => {
+      expect(of(token).verdict.kind).toBe('rejected');
+      expect(of(token).asked).toEqual([]);
+    },
+  );
 
-  it('takes a key until it expires', () => {
+  it('accepts a key until it expires', () => {
     const expiring = (at: number) =>
       of(signPlaid(body, T0), {
         publish: () => ({ kind: 'found', text: plaidKey({ expired_at: at }) }),
@@ -88,7 +91,7 @@ describe('plaid', () => {
   });
 
   it.each([{ kid: 'another' }, { kty: 'RSA' }, { crv: 'P-384' }, { x: 'AAAA' }, { x: undefined }])(
-    'takes no key with %j',
+    'rejects a key with %j',
     (changes) => {
       const text = plaidKey(changes);
 
@@ -99,13 +102,13 @@ describe('plaid', () => {
   );
 
   it.each(['no colon in this whole text', ':only-a-secret-of-the-account', 'only-an-id-and-nothing-more:'])(
-    'has no use for the secret %j',
+    'treats the secret %j as unusable',
     (wrong) => {
       expect(of(signPlaid(body, T0), { secrets: [wrong] }).verdict).toEqual(rejected('no_usable_secret'));
     },
   );
 
-  it('has no environment but its own', () => {
+  it('throws for an unknown environment', () => {
     expect(() => Reflect.apply(plaid, undefined, [{ environment: 'live' }])).toThrow(/'production' or 'sandbox'/);
   });
 });

@@ -28,7 +28,7 @@ describe('postmark', () => {
     verdictOf(preset.scheme, { body: '{}', headers: { authorization }, secrets: [secret] }).verdict;
   const encoded = Buffer.from(secret).toString('base64');
 
-  it('takes the word in either case and nothing but basic authentication', () => {
+  it('accepts only Basic authentication, with a case-insensitive scheme name', () => {
     expect(of(`basic ${encoded}`)).toEqual(VERIFIED);
     expect(of(`Bearer ${encoded}`)).toEqual(rejected('malformed_signature'));
     expect(of(encoded)).toEqual(rejected('malformed_signature'));

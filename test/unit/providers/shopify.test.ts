@@ -35,7 +35,7 @@ testPreset(
   },
 );
 
-it('shopify() refuses what its option cannot be', () => {
+it('shopify() throws for an invalid family option', () => {
   expect(() => Reflect.apply(shopify, undefined, [{ family: 'classic' }])).toThrow(
     /^shopify\(\) needs family to be 'webhooks' or 'events', got "classic"$/,
   );

@@ -21,7 +21,7 @@ describe('sslcommerz', () => {
   const of = (body: string) => verdictOf(preset.scheme, { body, secrets: [secret] }).verdict;
   const FIELDS = { tran_id: 'T-1', val_id: 'v1', amount: '250.00', currency: 'BDT', status: 'VALID', card_type: 'X' };
 
-  it('leaves out what is not listed, but not what events are named by', () => {
+  it('allows an unsigned field unless it identifies the event or describes the payment', () => {
     const all = Object.keys(FIELDS);
     const without = (name: string) =>
       of(
@@ -38,23 +38,23 @@ describe('sslcommerz', () => {
     }
   });
 
-  it('takes a failed payment, which has no val_id', () => {
+  it('accepts a failed payment, which has no val_id, if it has a tran_id', () => {
     expect(of(sslcommerzForm({ tran_id: 'T-1', status: 'FAILED' }, secret))).toEqual(VERIFIED);
     expect(of(sslcommerzForm({ status: 'FAILED' }, secret))).toEqual(rejected('uncovered_field'));
   });
 
-  it('takes no form with a field twice', () => {
+  it('rejects a form with a repeated field', () => {
     expect(of(`${sslcommerzForm(FIELDS, secret)}&amount=1.00`)).toEqual(rejected('repeated_header'));
   });
 
-  it('takes nothing that reads as JSON, whatever form is inside it', () => {
+  it('rejects a JSON body, even if it embeds a validly signed form', () => {
     const forged = `{"val_id":"FORGED","tran_id":"T2","amount":"99999.00","status":"VALID","x":"&${sslcommerzForm(FIELDS, secret)}&z="}`;
 
     expect(of(forged)).toEqual(rejected('unreadable_body'));
     expect(of(` \n\uFEFF${forged}`)).toEqual(rejected('unreadable_body'));
   });
 
-  it('takes no field in the value of another', () => {
+  it("rejects a field that is smuggled into another field's name or value", () => {
     const { val_id: _gone, ...rest } = FIELDS;
 
     expect(of(sslcommerzForm({ ...rest, tran_id: 'T-1&val_id=v1' }, secret))).toEqual(rejected('uncovered_field'));

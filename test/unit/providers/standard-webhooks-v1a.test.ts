@@ -10,7 +10,7 @@ testPreset(
   byHeader('webhook-id', { body: { type: 'order.shipped' } }),
 );
 
-it('standardWebhooksV1a() refuses what its option cannot be', () => {
+it('standardWebhooksV1a() throws for a negative retryHorizonHours', () => {
   expect(() => Reflect.apply(standardWebhooksV1a, undefined, [{ retryHorizonHours: -1 }])).toThrow(
     /^standardWebhooksV1a\(\) needs retryHorizonHours to be a number/,
   );

@@ -22,7 +22,7 @@ testPreset(
 
 testPreset(standardWebhooks, { ...TEXT, options: { unprefixedSecret: 'utf8' }, otherSecret: WHSEC.secret }, byId);
 
-it('standardWebhooks() takes another retry plan', () => {
+it('standardWebhooks() accepts a custom retry horizon', () => {
   expect(standardWebhooks({ retryHorizonHours: 12 }).retryHorizon).toBe(hours(12));
 });
 
@@ -32,6 +32,6 @@ it.each([
   [{ retryHorizonHours: 0 }, /needs retryHorizonHours to be a number above 0, got 0/],
   [{ retryHorizonHours: Number.POSITIVE_INFINITY }, /needs retryHorizonHours/],
   [{ retryHorizonHours: '12' }, /needs retryHorizonHours/],
-])('standardWebhooks() refuses %j', (options, message) => {
+])('standardWebhooks() throws for %j', (options, message) => {
   expect(() => Reflect.apply(standardWebhooks, undefined, [options])).toThrow(message);
 });

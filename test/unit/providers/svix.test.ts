@@ -9,7 +9,7 @@ const byId = byHeader('svix-id', { body: { type: 'order.shipped' } });
 testPreset(svix, WHSEC, byId);
 testPreset(svix, { ...TEXT, options: { unprefixedSecret: 'utf8' } }, byId);
 
-it('svix() refuses what its option cannot be', () => {
+it('svix() throws for an invalid unprefixedSecret option', () => {
   expect(() => Reflect.apply(svix, undefined, [{ unprefixedSecret: 'hex' }])).toThrow(
     /^svix\(\) needs unprefixedSecret to be 'base64' or 'utf8'/,
   );

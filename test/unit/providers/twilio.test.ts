@@ -43,7 +43,7 @@ describe('twilio', () => {
     verdictOf(preset.scheme, { url, body, headers, secrets: [secret] }).verdict;
   const verified = (signedText: string) => ({ ...VERIFIED, signedText });
 
-  it('takes a JSON body by its hash in the query, and no other body', () => {
+  it('accepts a JSON body only if it matches the hash in the query', () => {
     const url = `${TWILIO_URL}?bodySHA256=${sha256}`;
     const headers = { 'x-twilio-signature': signTwilio(url, secret, {}) };
 
@@ -51,7 +51,7 @@ describe('twilio', () => {
     expect(verdict(url, '{"MessageSid":"SM2"}', headers)).toEqual(rejected('body_hash_mismatch'));
   });
 
-  it('takes no body whose hash is one of two', () => {
+  it('rejects a query with two body hashes', () => {
     const url = `${TWILIO_URL}?bodySHA256=${sha256}&bodySHA256=${'0'.repeat(64)}`;
 
     expect(verdict(url, JSON_BODY, { 'x-twilio-signature': signTwilio(url, secret, {}) })).toEqual(
@@ -59,7 +59,7 @@ describe('twilio', () => {
     );
   });
 
-  it('takes no JSON body that nothing signs', () => {
+  it('rejects a JSON body without a hash in the query', () => {
     const headers = { 'x-twilio-signature': signTwilio(TWILIO_URL, secret, {}) };
 
     expect(verdict(TWILIO_URL, '', headers)).toEqual(verified(TWILIO_URL));
@@ -70,13 +70,13 @@ describe('twilio', () => {
     ['a participant who leaves', { ConferenceSid: 'CF1', CallSid: 'CA1', ParticipantCallStatus: 'completed' }],
     ['the end of a conference', { ConferenceSid: 'CF1', CallSidEndingConference: 'CA1' }],
     ['a message about a CallSid', { MessageSid: 'SM1', SmsStatus: 'received', Body: 'which CallSid was it?' }],
-  ])('takes %s, whose parameters hold the names of others', (_what, fields) => {
+  ])('accepts the callback for %s, in which one parameter contains the name of another', (_what, fields) => {
     const headers = { 'x-twilio-signature': signTwilio(TWILIO_URL, secret, fields) };
 
     expect(verdict(TWILIO_URL, new URLSearchParams(fields).toString(), headers).kind).toBe('verified');
   });
 
-  it('has one signed text wherever the border between its parts is', () => {
+  it('reports the same signed text wherever the boundaries between parameters are moved', () => {
     const url = `${TWILIO_URL}?a=1`;
     const headers = { 'x-twilio-signature': signTwilio(url, secret, { Body: 'x', MessageSid: 'SM1' }) };
 
@@ -91,7 +91,7 @@ describe('twilio', () => {
     expect(verdict(url, '{"a":"&Body=x&MessageSid=SM1', headers)).toEqual(rejected('unreadable_body'));
   });
 
-  it('takes another query as another URL', () => {
+  it('rejects a delivery whose query was reordered or removed', () => {
     const headers = { 'x-twilio-signature': signTwilio(`${TWILIO_URL}?a=1&b=2`, secret, { A: '1' }) };
 
     expect(verdict(`${TWILIO_URL}?a=1&b=2`, 'A=1', headers).kind).toBe('verified');
@@ -99,7 +99,7 @@ describe('twilio', () => {
     expect(verdict(TWILIO_URL, 'A=1', headers)).toEqual(rejected('signature_mismatch'));
   });
 
-  it('takes 1,000 parameters and not one more', () => {
+  it('accepts 1,000 parameters and rejects 1,001', () => {
     const fields = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, n) => [`p${n}`, 'v']));
     const of = (count: number) =>
       verdict(TWILIO_URL, new URLSearchParams(fields(count)).toString(), {
@@ -110,14 +110,14 @@ describe('twilio', () => {
     expect(of(1001)).toEqual(rejected('unreadable_body'));
   });
 
-  it('counts them by what stands between them, before it reads one', () => {
+  it('counts parameters by their separators, before parsing them', () => {
     const headers = { 'x-twilio-signature': signTwilio(TWILIO_URL, secret, { A: '1' }) };
 
     expect(verdict(TWILIO_URL, `A=1${'&'.repeat(999)}`, headers).kind).toBe('verified');
     expect(verdict(TWILIO_URL, `A=1${'&'.repeat(1000)}`, headers)).toEqual(rejected('unreadable_body'));
   });
 
-  it('takes the digest that the settings name and no other', () => {
+  it('accepts a SHA-256 signature only if the signature settings header names that algorithm', () => {
     const sha256Signature = createHmac('sha256', secret).update(`${TWILIO_URL}A1`).digest('base64');
     const settings = { 'x-twilio-webhooks-signature-settings': 'key=k, algorithm=HMAC_SHA256' };
 

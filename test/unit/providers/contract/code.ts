@@ -11,7 +11,7 @@ export function testCode({ preset, publish, secret }: CodeSender, genuine: Sent,
 
   // Postmark and Microsoft Graph authenticate with a shared credential and do not sign the event ID.
   if (name !== 'postmark' && name !== 'microsoft-graph') {
-    it('refuses a delivery of which the id was changed', () => {
+    it('rejects a delivery whose ID was changed', () => {
       const body = text.replace('e1', 'e2');
 
       expect(body).not.toBe(text);
@@ -30,12 +30,12 @@ export function testCode({ preset, publish, secret }: CodeSender, genuine: Sent,
       'a=b&a=c',
       text.slice(0, -2),
       Uint8Array.of(0, 255, 254, 13, 10),
-    ])('has no proof in the body %j', (body) => {
+    ])('rejects the body %j', (body) => {
       expect(verify({ body }).kind).toBe('rejected');
     });
   }
 
-  it('asks only one of its own hosts, over https, and names the document without a credential', () => {
+  it('fetches keys only from an allowed host over HTTPS, and keeps credentials out of the cache key', () => {
     const { asked } = verdictOf(scheme, { ...genuine, secrets: [secret], publish });
 
     expect(asked).toHaveLength(publish === undefined ? 0 : 1);
@@ -47,7 +47,7 @@ export function testCode({ preset, publish, secret }: CodeSender, genuine: Sent,
   });
 
   if (publish !== undefined) {
-    it('believes no document that is not there or is something else', () => {
+    it('rejects a delivery if the key document is missing or malformed', () => {
       for (const document of [
         '',
         'null',
@@ -62,7 +62,7 @@ export function testCode({ preset, publish, secret }: CodeSender, genuine: Sent,
     });
   }
 
-  it('takes its own secret as long enough, and nothing that is much shorter', () => {
+  it('has a minimum key length of at least 8 bytes, which the test secret meets', () => {
     expect(decodeSecret(scheme.secret, secret)?.byteLength).toBeGreaterThanOrEqual(scheme.secret.minKeyBytes);
     expect(scheme.secret.minKeyBytes).toBeGreaterThanOrEqual(8);
   });

@@ -49,15 +49,15 @@ export function testNames(preset: AnyPreset, { first, name, copies, others }: Na
   const nameOf = (delivery: Delivery, minute: number) =>
     eventsIn(source, delivery, plus(T0, minute * 60_000))[0]?.eventId;
 
-  it('has the name that is stored for it', () => {
+  it('derives the event ID that earlier deployments have stored', () => {
     expect(nameOf(first, 0)).toEqual(typeof name === 'string' ? name : expect.stringMatching(name));
   });
 
-  it.each(Object.entries(copies))('keeps its name when it is sent again: %s', (_what, copy) => {
+  it.each(Object.entries(copies))('gives the same event ID to a redelivery %s', (_what, copy) => {
     expect(nameOf(copy, 1)).toBe(nameOf(first, 0));
   });
 
-  it('shares its name with no other', () => {
+  it('gives different IDs to different events', () => {
     const names = [first, ...Object.values(others)].map(nameOf);
 
     expect(Object.keys(others).length).toBeGreaterThan(0);

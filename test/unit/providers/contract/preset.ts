@@ -38,28 +38,28 @@ export function testPreset(
     const { headers } = genuine;
     const verify: Verify = (changes) => verdictOf(scheme, { ...genuine, secrets: [secret], ...changes }).verdict;
 
-    it('accepts what is genuine', () => {
+    it('accepts a genuine delivery', () => {
       expect(verify()).toMatchObject({ kind: 'verified', secretIndex: 0 });
     });
 
-    it('accepts the second of two secrets and says which one it was', () => {
+    it('accepts the second of two secrets and reports its index', () => {
       expect(verify({ secrets: [otherSecret, secret] })).toMatchObject({ kind: 'verified', secretIndex: 1 });
     });
 
-    it('refuses another secret', () => {
+    it('rejects a delivery that was made with another secret', () => {
       expect(verify({ secrets: [otherSecret] }).kind).toBe('rejected');
     });
 
-    it.each([[[]], [['']], [['  \n']], [['', ' ']]])('has no key among the secrets %j', (secrets) => {
+    it.each([[[]], [['']], [['  \n']], [['', ' ']]])('finds no usable secret in %j', (secrets) => {
       expect(verify({ secrets })).toEqual({ kind: 'rejected', reason: 'no_usable_secret' });
     });
 
-    it('passes over an empty secret beside a good one', () => {
+    it('skips an empty secret and uses the valid one', () => {
       expect(verify({ secrets: ['', secret] })).toMatchObject({ kind: 'verified', secretIndex: 1 });
     });
 
     it.each(scheme.kind === 'code' ? scheme.requires : Object.keys(headers))(
-      'refuses a delivery without %s, blank, doubled, cut or too long',
+      'rejects a delivery whose %s header is missing, blank, repeated, truncated or too long',
       (name) => {
         const { [name]: value = '', ...others } = headers;
 
@@ -81,7 +81,7 @@ export function testPreset(
     if ('send' in sender) testCode(sender, genuine, verify);
     else if (scheme.kind !== 'code') testScheme(scheme, sender, genuine, verify);
 
-    it('writes every header in lower case, and shows none to a handler that authenticates', () => {
+    it('names every header in lower case, and exposes no authentication header to handlers', () => {
       const located = [...JSON.stringify(preset).matchAll(/"(?:header|idHeader)":"([^"]+)"/g)].map(
         ([, name = '']) => name,
       );
@@ -92,7 +92,7 @@ export function testPreset(
       ).toEqual([]);
     });
 
-    it('says where the type is, how long copies may come, and what success is', () => {
+    it('declares an event type, a positive retry horizon and deadline, and a valid name', () => {
       expect(preset.type.length > 0 || preset.defaultType !== undefined).toBe(true);
       expect(preset.type.every((entry) => entry.length > 0)).toBe(true);
       expect(preset.retryHorizon).toBeGreaterThan(0);
@@ -100,7 +100,7 @@ export function testPreset(
       expect(preset.name).toMatch(/^[a-z0-9-]+$/);
     });
 
-    it('cannot be changed, at any depth', () => {
+    it('is deeply frozen', () => {
       const openParts = (value: unknown): boolean =>
         typeof value === 'object' &&
         value !== null &&
@@ -109,7 +109,7 @@ export function testPreset(
       expect(openParts(preset)).toBe(false);
     });
 
-    it('refuses an option it does not know by name, and never repeats what may be a secret', () => {
+    it('throws for an unknown option, naming the option but never a value that may be a secret', () => {
       const misspelt = () => build({ ...options, tolerence: 7 });
       const inOptions = () => build({ ...options, secret: 'whsec_do_not_print' });
       const inPlaceOfThem = () => build('whsec_do_not_print');

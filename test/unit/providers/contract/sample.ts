@@ -12,13 +12,13 @@ import { eventsIn, PUBLIC_URL, sourceOf } from './delivery.ts';
 export function testSample(preset: AnyPreset, secret: string): void {
   const { scheme } = preset;
   if (scheme.kind === 'code' ? scheme.privateKey === true : scheme.kind === 'public-key') {
-    it('cannot be sent from here, and the reason is said', () => {
+    it("cannot sign a sample, and explains that this needs the provider's private key", () => {
       expect(() => requireSignable(sourceOf(preset))).toThrow(/private key/);
     });
     return;
   }
 
-  it('has samples, each of which is verified and is the event that was asked for', async () => {
+  it('has samples that pass verification and have the requested event type', async () => {
     const { types, generic } = await samplesOf(preset);
     const offered = [...Object.keys(types), ...(generic === undefined ? [] : ['other.thing'])];
 

@@ -18,7 +18,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
   const timestamp = scheme.kind === 'token' ? undefined : scheme.timestamp;
 
   if (sender.proves === undefined) {
-    it('refuses a body that was tampered with or cut off', () => {
+    it('rejects a body that was modified or truncated', () => {
       const { body } = genuine;
       const tampered = Buffer.from(body);
       tampered[body.length - 2] = (tampered[body.length - 2] ?? 0) ^ 1;
@@ -28,7 +28,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
       }
     });
   } else {
-    it('lets another body pass, which is the weakness of its provider and said in its description', () => {
+    it("accepts a modified body, a documented weakness of this provider's scheme", () => {
       const body = Buffer.from(genuine.body.toString().replace('thing.happened', 'other.happened'));
 
       expect(body).not.toEqual(genuine.body);
@@ -41,14 +41,14 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
     ['that is binary', Buffer.from('AP/+gHsiYSI6MX0K', 'base64')],
     ['with a byte order mark', Buffer.from('\ufeff{}')],
     ['that is empty', Buffer.alloc(0)],
-  ])('takes a body %s as the bytes it is', (what, body) => {
+  ])('verifies the raw bytes of a body %s', (what, body) => {
     const needsJson = scheme.kind !== 'token' && JSON.stringify([scheme.timestamp, scheme.signed]).includes('"json"');
 
     if (needsJson && what !== 'with letters beyond ASCII') expect(verify({ body }).kind).toBe('rejected');
     else expect(verify(prove(sender, scheme, body)).kind).toBe('verified');
   });
 
-  it.each(Object.keys(headers))('knows %s that came twice', (name) => {
+  it.each(Object.keys(headers))('rejects a repeated %s header', (name) => {
     // A token may contain a comma, so a repeated token looks like a wrong token.
     const reason = scheme.kind === 'token' ? 'signature_mismatch' : 'repeated_header';
 
@@ -58,7 +58,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
     }
   });
 
-  it('refuses a signature of another length', () => {
+  it('rejects a signature of the wrong length', () => {
     for (const change of [
       (text: string) => text.slice(0, -1),
       (text: string) => text.slice(0, -2),
@@ -83,14 +83,14 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
     const tooOld = rejected('timestamp_too_old');
     const tooNew = rejected('timestamp_too_new');
 
-    it('accepts an age up to its tolerance and no second more', () => {
+    it('accepts a timestamp within its tolerance, and rejects one a second outside it', () => {
       expect(after(past ?? FAR_SECONDS).kind).toBe('verified');
       expect(after(-(future ?? FAR_SECONDS)).kind).toBe('verified');
       if (past !== undefined) expect(after(past + 1)).toEqual(tooOld);
       if (future !== undefined) expect(after(-future - 1)).toEqual(tooNew);
     });
 
-    it('takes the tolerance of the source instead, in both directions', () => {
+    it("uses the source's tolerance instead of its own, for past and future timestamps", () => {
       const source = { toleranceSeconds: 17 };
 
       expect(after(17, source).kind).toBe('verified');
@@ -99,13 +99,13 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
       expect(after(-18, source)).toEqual(tooNew);
     });
 
-    it('calls a stale delivery stale only when it is authentic', () => {
+    it('reports a signature mismatch, not a stale timestamp, if both are wrong', () => {
       expect(after(FAR_SECONDS, { secrets: [sender.otherSecret] })).toEqual(rejected('signature_mismatch'));
     });
   }
 
   if (scheme.kind !== 'token') {
-    it('signs the body once, and a time or an id exactly where it reads one', () => {
+    it('signs the body once, and signs a timestamp or ID only if it reads one', () => {
       const count = (part: string) => scheme.signed.filter((signed) => signed === part).length;
       const isTimeInBody =
         scheme.field === undefined && typeof timestamp?.from === 'object' && 'json' in timestamp.from;
@@ -115,13 +115,13 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
       expect(count('id')).toBe(scheme.idHeader === undefined ? 0 : 1);
     });
 
-    it('refuses the same for another URL or method, where it signs them', () => {
+    it('rejects a changed URL or method if the scheme signs it', () => {
       if (scheme.signed.includes('url')) expect(verify({ url: `${PUBLIC_URL}/` }).kind).toBe('rejected');
       if (scheme.signed.includes('method')) expect(verify({ method: 'PUT' }).kind).toBe('rejected');
     });
   }
 
-  it('neither accepts nor throws for headers and fields that nobody signed', () => {
+  it('rejects random headers and bodies without throwing', () => {
     const names = [...JSON.stringify(scheme).matchAll(/"(?:header|idHeader)":"([^"]+)"/g)].map(([, name = '']) => name);
     const texts = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 200 }),
@@ -144,7 +144,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
     );
   });
 
-  it('judges a secret before it is stored', () => {
+  it('classifies a valid secret as usable and an empty one as empty', () => {
     expect(examineSecret(scheme.secret, sender.secret)).toBe('usable');
     expect(examineSecret(scheme.secret, sender.otherSecret)).toBe('usable');
     expect(examineSecret(scheme.secret, '')).toBe('empty');
@@ -152,7 +152,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
 
   const { secretOfBytes } = sender;
   if (secretOfBytes !== undefined) {
-    it('refuses to store a key shorter than its shortest, and verifies with one', () => {
+    it('flags a key below the minimum length as too short to store, but still verifies with it', () => {
       const { minKeyBytes } = scheme.secret;
       const short = secretOfBytes(minKeyBytes - 1);
 
@@ -167,7 +167,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
       ['one byte too few', (key: string) => key.slice(0, -2)],
       ['another text', () => 'a text and no key at all'],
       ['a private key', () => 'MC4CAQAwBQYDK2VwBCIEIJ1hsZ3v/VpguoRK9JLsLMREScVpezJpGXA7rAMcrn9g'],
-    ])('has no public key in %s', (_what, change) => {
+    ])('classifies %s as an undecodable public key', (_what, change) => {
       expect(examineSecret(scheme.secret, change(sender.secret))).toBe('undecodable');
     });
   }

@@ -19,7 +19,7 @@ const verify = (
   nowSeconds = NOW_SECONDS,
 ) => verifySignature(scheme, { headers, body: Buffer.from(body) }, secrets, epochMs(nowSeconds * 1000));
 
-describe('a short, empty or huge signature is a refusal and never an exception (SIG-10)', () => {
+describe('a short, empty or huge signature (SIG-10)', () => {
   it.each([
     ['missing', {}, 'missing_header'],
     ['empty', { 'x-hub-signature-256': '' }, 'missing_header'],
@@ -27,12 +27,12 @@ describe('a short, empty or huge signature is a refusal and never an exception (
     ['four digits', { 'x-hub-signature-256': 'sha256=abcd' }, 'malformed_signature'],
     ['of SHA-1', { 'x-hub-signature-256': `sha1=${'0a'.repeat(20)}` }, 'no_signature_for_version'],
     ['10 KB of one letter', { 'x-hub-signature-256': 'a'.repeat(10_240) }, 'header_too_long'],
-  ])('%s', (_what, headers, reason) => {
+  ])('is rejected without an exception if it is %s', (_what, headers, reason) => {
     expect(verify(github().scheme, headers, '{"id":"evt_10"}')).toEqual({ kind: 'rejected', reason });
   });
 });
 
-describe('the configured encoding counts, white space and the case of hex do not (SIG-13)', () => {
+describe('the encoding of a signature (SIG-13)', () => {
   const body = '{"id":"evt_13"}';
   const digest = 'b872d4606e176eefb25f15a496507ebccc0df089b7428688e9fe6aab792f3284';
   const base64 = 'uHLUYG4Xbu+yXxWkllB+vMwN8Im3QoaI6f5qq3kvMoQ=';
@@ -42,33 +42,33 @@ describe('the configured encoding counts, white space and the case of hex do not
   const send = (scheme: Scheme, value: string) => verify(scheme, { 'x-shop-signature': value }, body);
 
   it.each([`sha256=${digest}`, `sha256= ${digest.toUpperCase()}`, `  sha256=${digest}\t`])(
-    'hex as %j is accepted',
+    'can be hex with white space or in upper case: %j',
     (value) => {
       expect(send(inHex, value).kind).toBe('verified');
     },
   );
 
-  it.each([base64, ` ${base64} `])('base64 as %j is accepted', (value) => {
+  it.each([base64, ` ${base64} `])('can be base64 with or without surrounding white space: %j', (value) => {
     expect(send(inBase64, value).kind).toBe('verified');
   });
 
-  it('a changed last character is refused', () => {
+  it('does not hide a changed last character', () => {
     expect(send(inHex, `sha256=${digest.slice(0, -1)}5`)).toEqual({ kind: 'rejected', reason: 'signature_mismatch' });
     expect(send(inHex, `sha256= ${digest.toUpperCase().slice(0, -1)}5`).kind).toBe('rejected');
     expect(send(inBase64, `${base64.slice(0, -2)}R=`)).toEqual({ kind: 'rejected', reason: 'signature_mismatch' });
   });
 
-  it('base64 letters keep their case', () => {
+  it('is case-sensitive for base64', () => {
     expect(send(inBase64, base64.toUpperCase()).kind).toBe('rejected');
   });
 
-  it('hex where base64 is due has its own reason for the operator', () => {
+  it('is reported as malformed_signature if hex and base64 are confused', () => {
     expect(send(inBase64, digest)).toEqual({ kind: 'rejected', reason: 'malformed_signature' });
     expect(send(inHex, `sha256=${base64}`)).toEqual({ kind: 'rejected', reason: 'malformed_signature' });
   });
 });
 
-it('commas of the scheme itself are not taken for repeated headers (SIG-14)', () => {
+it("does not mistake the commas in Stripe's signature header for a repeated header (SIG-14)", () => {
   const { scheme } = stripe();
   const body = '{"id":"evt_14"}';
   const timestamp = epochMs(NOW_SECONDS * 1000);
@@ -82,7 +82,7 @@ it('commas of the scheme itself are not taken for repeated headers (SIG-14)', ()
   expect(verify(scheme, { 'stripe-signature': value }, body, [SECRET], NOW_SECONDS + 10).kind).toBe('verified');
 });
 
-it('with a new and an old secret both are accepted, a third is not, and the old one ends when it is removed (SEC-01)', () => {
+it('accepts the new and the old secret during a rotation, but not a third or a removed one (SEC-01)', () => {
   const { scheme } = github();
   const send = (signer: string, configured: readonly string[]) => {
     const body = `{"signer":"${signer}"}`;
@@ -104,7 +104,7 @@ it('with a new and an old secret both are accepted, a third is not, and the old 
   expect(send('old secret', ['new secret'])).toEqual({ kind: 'rejected', reason: 'signature_mismatch' });
 });
 
-it('an authentic but old delivery is refused, for another reason than a wrong signature (SEC-04)', () => {
+it('rejects a correctly signed but old delivery as timestamp_too_old (SEC-04)', () => {
   const { scheme } = stripe();
   const body = '{"id":"evt_sec_4"}';
   const send = (signedSeconds: number) => {

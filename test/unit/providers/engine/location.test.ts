@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { parseLocation, parsePath } from '../../../../lambda/providers/engine/location.ts';
 
-describe('a location', () => {
+describe('parseLocation', () => {
   it.each([
     ['header:X-Event-Id', { header: 'x-event-id' }],
     ['$.id', { json: ['id'] }],
     ['$.event-data.message_id.v2', { json: ['event-data', 'message_id', 'v2'] }],
-  ])('%s is read', (text, location) => {
+  ])('parses %s', (text, location) => {
     expect(parseLocation(text)).toEqual(location);
   });
 
@@ -33,12 +33,12 @@ describe('a location', () => {
     'Header:x',
     'header',
     'x-event-id',
-  ])('%j is none', (text) => {
+  ])('returns undefined for %j', (text) => {
     expect(parseLocation(text)).toBeUndefined();
   });
 });
 
-it('a path may be the body itself', () => {
+it('parsePath parses $ as the entire body, and requires the $ prefix', () => {
   expect(parsePath('$')).toEqual([]);
   expect(parsePath('$.events')).toEqual(['events']);
   expect(parsePath('events')).toBeUndefined();

@@ -9,31 +9,31 @@ const BASE64: SecretFormat = { encoding: 'base64', stripPrefix: 'whsec_', minKey
 const HEX: SecretFormat = { encoding: 'hex', minKeyBytes: 14 };
 
 describe('a text secret', () => {
-  it('is its UTF-8 bytes, every one of them', () => {
+  it('decodes to its UTF-8 bytes, including any prefix and white space', () => {
     expect(decodeSecret(TEXT, 'whsec_é ')).toEqual(Buffer.from('whsec_é ', 'utf8'));
   });
 
-  it.each(['', ' ', '\n', '\u00a0'])('of %j is no key', (secret) => {
+  it.each(['', ' ', '\n', '\u00a0'])('of %j is empty', (secret) => {
     expect(decodeSecret(TEXT, secret)).toBeUndefined();
     expect(examineSecret(TEXT, secret)).toBe('empty');
   });
 
-  it('with half a surrogate pair is no key: its bytes would be those of other texts', () => {
+  it('with a lone surrogate is undecodable, because other strings would encode to the same bytes', () => {
     expect(decodeSecret(TEXT, 'a long secret \ud800')).toBeUndefined();
     expect(examineSecret(TEXT, 'a long secret \ud800')).toBe('undecodable');
   });
 
-  it('is measured in bytes of the key', () => {
+  it('has its length measured in bytes', () => {
     expect(examineSecret(TEXT, 'é'.repeat(7))).toBe('usable');
     expect(examineSecret(TEXT, `${'é'.repeat(6)}x`)).toBe('too_short');
   });
 });
 
-describe('a secret that is base64 with its prefix and text without', () => {
+describe("a secret format with unprefixed: 'utf8'", () => {
   const format: SecretFormat = { ...BASE64, unprefixed: 'utf8' };
   const key = Buffer.alloc(32, 7);
 
-  it('is decoded where it has the prefix, and never without, even where it could be', () => {
+  it('decodes a prefixed secret as base64, and an unprefixed one as text even if it is valid base64', () => {
     expect(decodeSecret(format, `whsec_${key.toString('base64')}`)).toEqual(key);
     expect(decodeSecret(format, key.toString('base64'))).toEqual(Buffer.from(key.toString('base64')));
   });
@@ -56,7 +56,7 @@ describe('a base64 secret', () => {
     ['the prefix twice', 'whsec_whsec_AAAA'],
     ['bits that no byte has', 'AAB='],
     ['text', 'not base64!'],
-  ])('with %s is no key', (_what, secret) => {
+  ])('with %s is undecodable', (_what, secret) => {
     expect(decodeSecret(BASE64, secret)).toBeUndefined();
     expect(examineSecret(BASE64, secret)).toBe('undecodable');
   });
@@ -66,7 +66,7 @@ describe('a base64 secret', () => {
     expect(examineSecret(BASE64, secret)).toBe('empty');
   });
 
-  it('of any bytes is read as the Standard Webhooks SDK reads it', () => {
+  it('of random bytes decodes to those bytes, and the Standard Webhooks SDK accepts it', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 64 }), fc.boolean(), (bytes, prefixed) => {
         const secret = `${prefixed ? 'whsec_' : ''}${Buffer.from(bytes).toString('base64')}`;
@@ -77,7 +77,7 @@ describe('a base64 secret', () => {
     );
   });
 
-  it('of any text is a key only if the Standard Webhooks SDK takes it too', () => {
+  it('of random text is accepted only if the Standard Webhooks SDK accepts it too', () => {
     fc.assert(
       fc.property(fc.stringMatching(/^[A-Za-z0-9+/=_-]{1,12}$/), (secret) => {
         fc.pre(decodeSecret(BASE64, secret) !== undefined);
@@ -89,11 +89,11 @@ describe('a base64 secret', () => {
 });
 
 describe('a hex secret', () => {
-  it('is decoded in either case', () => {
+  it('is decoded in upper or lower case', () => {
     expect(decodeSecret(HEX, '00fFa0')).toEqual(Buffer.from([0, 255, 160]));
   });
 
-  it.each(['0', '0g', '00 ff', '0x00', 'zz'])('of %j is no key', (secret) => {
+  it.each(['0', '0g', '00 ff', '0x00', 'zz'])('of %j is undecodable', (secret) => {
     expect(decodeSecret(HEX, secret)).toBeUndefined();
   });
 });

@@ -13,8 +13,8 @@ const timestamp = toEpochSeconds(epochMs(1_760_000_000_000));
 const text = '{"type":"thing.happened","who":"Zoë ☕"}';
 const delivery = { id: 'msg_1', timestamp, body: Buffer.from(text) };
 
-describe('what is signed for a test is what the provider sends', () => {
-  it('as Stripe’s SDK signs it', () => {
+describe('signDelivery', () => {
+  it("produces the same header as Stripe's SDK", () => {
     const secret = 'whsec_sign';
     const header = new Stripe('sk_test_never_used').webhooks.generateTestHeaderString({
       payload: text,
@@ -25,7 +25,7 @@ describe('what is signed for a test is what the provider sends', () => {
     expect(signDelivery(stripe().scheme, secret, delivery)).toEqual({ 'stripe-signature': header });
   });
 
-  it('as GitHub’s SDK signs it', async () => {
+  it("produces the same header as GitHub's SDK", async () => {
     const secret = 'a secret of github';
 
     expect(signDelivery(github().scheme, secret, delivery)).toEqual({
@@ -33,7 +33,7 @@ describe('what is signed for a test is what the provider sends', () => {
     });
   });
 
-  it('as the Standard Webhooks SDK signs it', () => {
+  it('produces the same headers as the Standard Webhooks SDK', () => {
     const secret = `whsec_${Buffer.alloc(24, 9).toString('base64')}`;
 
     expect(signDelivery(standardWebhooks().scheme, secret, delivery)).toEqual({
@@ -43,7 +43,7 @@ describe('what is signed for a test is what the provider sends', () => {
     });
   });
 
-  it('as the Standard Webhooks SDK signs it with a secret that is text', () => {
+  it('produces the same signature as the Standard Webhooks SDK for a plain-text secret', () => {
     const { scheme } = standardWebhooks({ secretEncoding: 'utf8' });
     const secret = 'whsec_a text, not base64';
 
@@ -53,16 +53,13 @@ describe('what is signed for a test is what the provider sends', () => {
   });
 });
 
-it.each(['', 'whsec_', 'not base64!'])(
-  'nothing is signed with the secret %j, which the message does not repeat',
-  (secret) => {
-    const sign = () => signDelivery(standardWebhooks().scheme, secret, delivery);
+it.each(['', 'whsec_', 'not base64!'])('signDelivery throws for the unusable secret %j', (secret) => {
+  const sign = () => signDelivery(standardWebhooks().scheme, secret, delivery);
 
-    expect(sign).toThrow('the secret is empty or not base64');
-  },
-);
+  expect(sign).toThrow('the secret is empty or not base64');
+});
 
-it('a scheme without a time or an id sends neither', () => {
+it('signDelivery returns only the signature header for a scheme without a timestamp or ID', () => {
   const { scheme } = hmac({ header: 'x-sig', id: '$.id', type: '$.type', redelivers: true });
 
   expect(Object.keys(signDelivery(scheme, 'any secret', delivery))).toEqual(['x-sig']);

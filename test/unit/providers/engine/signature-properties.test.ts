@@ -58,7 +58,7 @@ const accepts = (
   secrets: readonly string[] = [SECRET],
 ): boolean => verifySignature(scheme, { headers, body }, secrets, epochMs(at * 1000)).kind === 'verified';
 
-describe.each(SCHEMES)('%s', (_name, scheme) => {
+describe.each(SCHEMES)('the scheme of %s', (_name, scheme) => {
   it('accepts any bytes that were signed', () => {
     fc.assert(
       fc.property(deliveries, (delivery) => {
@@ -71,7 +71,7 @@ describe.each(SCHEMES)('%s', (_name, scheme) => {
     );
   });
 
-  it('refuses a body of which one bit is flipped', () => {
+  it('rejects a body with one flipped bit', () => {
     fc.assert(
       fc.property(deliveries, fc.nat(), (delivery, position) => {
         fc.pre(delivery.body.byteLength > 0);
@@ -84,7 +84,7 @@ describe.each(SCHEMES)('%s', (_name, scheme) => {
     );
   });
 
-  it('refuses a body that lost or gained bytes at either end', () => {
+  it('rejects a body that lost or gained bytes at either end', () => {
     fc.assert(
       fc.property(deliveries, fc.uint8Array({ minLength: 1, maxLength: 5 }), (delivery, extra) => {
         const headers = signDelivery(scheme, SECRET, delivery);
@@ -101,7 +101,7 @@ describe.each(SCHEMES)('%s', (_name, scheme) => {
     );
   });
 
-  it('refuses a header (signature, time or id) of which one bit is flipped', () => {
+  it('rejects a signature, timestamp or ID header with one flipped bit', () => {
     fc.assert(
       fc.property(deliveries, fc.nat(), fc.nat(), fc.integer({ min: 0, max: 6 }), (delivery, which, where, bit) => {
         const headers = signDelivery(scheme, SECRET, delivery);
@@ -118,7 +118,7 @@ describe.each(SCHEMES)('%s', (_name, scheme) => {
     );
   });
 
-  it('refuses a header that was cut off or that goes on', () => {
+  it('rejects a header that was truncated or extended', () => {
     fc.assert(
       fc.property(deliveries, fc.nat(), fc.stringMatching(/^[A-Za-z0-9+/=]{1,8}$/), (delivery, length, extra) => {
         const headers = signDelivery(scheme, SECRET, delivery);
@@ -133,7 +133,7 @@ describe.each(SCHEMES)('%s', (_name, scheme) => {
     );
   });
 
-  it('neither accepts nor throws for headers of any text', () => {
+  it('rejects random headers without throwing', () => {
     const texts = fc.oneof(fc.string({ unit: 'binary', maxLength: 100 }), fc.stringMatching(/^[tv1=,; .0-9a]{0,60}$/));
     fc.assert(
       fc.property(deliveries, fc.array(texts, { minLength: 3, maxLength: 3 }), (delivery, values) => {

@@ -26,18 +26,18 @@ const verify = (scheme: Scheme, headers: Readonly<Record<string, string>>, body:
 const rejected = (reason: string) => ({ kind: 'rejected', reason });
 const VERIFIED = { kind: 'verified', secretIndex: 0 };
 
-describe('cheap refusals', () => {
+describe('the limits on a signature header', () => {
   const { scheme } = stripe();
   const signed = sign(scheme)['stripe-signature'] ?? '';
 
-  it('read a signature header up to its longest length and no character more', () => {
+  it('allow the maximum length, and reject one character more', () => {
     const padded = (length: number) => `${signed},v0=${'6'.repeat(length - signed.length - 4)}`;
 
     expect(verify(scheme, { 'stripe-signature': padded(MAX_HEADER_LENGTH) })).toEqual(VERIFIED);
     expect(verify(scheme, { 'stripe-signature': padded(MAX_HEADER_LENGTH + 1) })).toEqual(rejected('header_too_long'));
   });
 
-  it('try as many signatures as are allowed, and none of one more', () => {
+  it('allow the maximum number of signatures, and reject one more', () => {
     const wrong = `,v1=${'0'.repeat(64)}`;
 
     expect(verify(scheme, { 'stripe-signature': signed + wrong.repeat(MAX_SIGNATURES - 1) })).toEqual(VERIFIED);
@@ -46,7 +46,7 @@ describe('cheap refusals', () => {
     );
   });
 
-  it('find the right signature wherever it stands among wrong ones', () => {
+  it('allow a valid signature at any position among invalid ones', () => {
     const [time, right] = signed.split(',');
     const wrong = `v1=${'0'.repeat(64)}`;
 
@@ -60,7 +60,7 @@ describe('cheap refusals', () => {
   });
 
   it.each([['v1=,'.repeat(10_000)], ['v1,'.repeat(10_000)], [' '.repeat(10_000)], ['a'.repeat(10_240)]])(
-    'end before any hashing for a header of thousands of parts',
+    'reject a header with thousands of parts before any hashing',
     (value) => {
       for (const preset of [stripe(), github(), standardWebhooks()]) {
         const headers = { ...sign(preset.scheme), [preset.scheme.header ?? '']: value };
@@ -72,7 +72,7 @@ describe('cheap refusals', () => {
     },
   );
 
-  it('limit the length of a signed id too', () => {
+  it('also apply to the length of a signed ID', () => {
     const standard = standardWebhooks().scheme;
 
     expect(verify(standard, sign(standard, 'i'.repeat(MAX_HEADER_LENGTH)))).toEqual(VERIFIED);
@@ -100,19 +100,19 @@ describe('a signed timestamp', () => {
     'NaN',
     'Infinity',
     '1'.repeat(16),
-  ])('written %j is no timestamp', (text) => {
+  ])('of %j is rejected as bad_timestamp', (text) => {
     expect(verify(scheme, at(text))).toEqual(rejected('bad_timestamp'));
   });
 
-  it('is read up to 15 digits', () => {
+  it('can have up to 15 digits', () => {
     expect(verify(scheme, at('1'.repeat(15)))).toEqual(rejected('signature_mismatch'));
   });
 
-  it('goes into the signed bytes as it was received, so another spelling is another signature', () => {
+  it('is signed as received, so a leading zero causes a signature mismatch', () => {
     expect(verify(scheme, at('01760000000'))).toEqual(rejected('signature_mismatch'));
   });
 
-  it('that is stale is called stale only when it is authentic', () => {
+  it('is reported as too old only if the signature is valid', () => {
     const late = plus(NOW, 3_600_000);
 
     expect(verify(scheme, sign(scheme), BODY, late)).toEqual(rejected('timestamp_too_old'));
@@ -143,17 +143,20 @@ describe('a signed timestamp', () => {
     expect(verify(inMilliseconds, headers, BODY, plus(NOW, -300_001))).toEqual(rejected('timestamp_too_new'));
   });
 
-  it.each([[0], [5], [86_400]])('may be %i s away in both directions where the source says so', (tolerance) => {
-    const sent = (seconds: number) =>
-      verifySignature(scheme, { headers: sign(scheme), body: BODY }, [SECRET], plus(NOW, seconds * 1000), tolerance);
+  it.each([[0], [5], [86_400]])(
+    'can be up to %i s in the past or future if the source sets that tolerance',
+    (tolerance) => {
+      const sent = (seconds: number) =>
+        verifySignature(scheme, { headers: sign(scheme), body: BODY }, [SECRET], plus(NOW, seconds * 1000), tolerance);
 
-    expect(sent(tolerance)).toEqual(VERIFIED);
-    expect(sent(tolerance + 1)).toEqual(rejected('timestamp_too_old'));
-    expect(sent(-tolerance)).toEqual(VERIFIED);
-    expect(sent(-tolerance - 1)).toEqual(rejected('timestamp_too_new'));
-  });
+      expect(sent(tolerance)).toEqual(VERIFIED);
+      expect(sent(tolerance + 1)).toEqual(rejected('timestamp_too_old'));
+      expect(sent(-tolerance)).toEqual(VERIFIED);
+      expect(sent(-tolerance - 1)).toEqual(rejected('timestamp_too_new'));
+    },
+  );
 
-  it('is refused by a tolerance or a clock that is not a number', () => {
+  it('is rejected if the tolerance or the current time is NaN', () => {
     const request = { headers: sign(scheme), body: BODY };
 
     expect(verifySignature(scheme, request, [SECRET], NOW, Number.NaN)).toEqual(rejected('timestamp_too_old'));
@@ -161,8 +164,8 @@ describe('a signed timestamp', () => {
   });
 });
 
-describe('a header that came twice', () => {
-  it('is refused in a pair list with two timestamps, even equal ones', () => {
+describe('a repeated signature header', () => {
+  it('is detected by its two timestamps in a comma-separated list, even if they are equal', () => {
     const { scheme } = stripe();
     const signed = sign(scheme)['stripe-signature'] ?? '';
 
@@ -170,7 +173,7 @@ describe('a header that came twice', () => {
     expect(verify(scheme, { 'stripe-signature': `${signed},t=1` })).toEqual(rejected('repeated_header'));
   });
 
-  it('is refused in a pair list that separates with semicolons', () => {
+  it('is detected by its comma in a semicolon-separated list', () => {
     const { scheme } = paddle();
     const signed = sign(scheme)['paddle-signature'] ?? '';
 
@@ -178,7 +181,7 @@ describe('a header that came twice', () => {
     expect(verify(scheme, { 'paddle-signature': `${signed},h1=0` })).toEqual(rejected('repeated_header'));
   });
 
-  it('is refused where two version lists were joined', () => {
+  it('is detected when two lists of versioned signatures were joined', () => {
     const { scheme } = standardWebhooks();
     const headers = sign(scheme);
     const twice = `${headers['webhook-signature']} v1,AAAA,${headers['webhook-signature']}`;
@@ -187,16 +190,16 @@ describe('a header that came twice', () => {
   });
 });
 
-describe('a signed id', () => {
+describe('a signed ID', () => {
   const { scheme } = standardWebhooks();
 
-  it('must not contain the text that separates it from the next part', () => {
+  it('is rejected if it contains the separator of the signed parts', () => {
     const headers = sign(scheme, 'msg_1.1760000000');
 
     expect(verify(scheme, headers)).toEqual(rejected('bad_id'));
   });
 
-  it('cannot borrow the timestamp by moving the separator', () => {
+  it('cannot absorb the timestamp by moving the separator', () => {
     const numeric = Buffer.from('1760000000.5');
     const headers = sign(scheme, 'msg_1', numeric);
     const moved = { ...headers, 'webhook-id': 'msg_1.1760000000', 'webhook-timestamp': '1760000000' };
@@ -205,7 +208,7 @@ describe('a signed id', () => {
     expect(verify(scheme, moved, Buffer.from('5'))).toEqual(rejected('bad_id'));
   });
 
-  it.each(['', ' ', '\t'])('of %j is no id', (id) => {
+  it.each(['', ' ', '\t'])('of %j is rejected as missing', (id) => {
     expect(verify(scheme, sign(scheme, id))).toEqual(rejected('missing_id'));
   });
 
@@ -215,7 +218,7 @@ describe('a signed id', () => {
 });
 
 describe('a signature', () => {
-  it('of as many characters but more bytes is refused without an exception', () => {
+  it('with the right number of characters but more bytes is rejected without an exception', () => {
     for (const character of ['é', '☕', '\u0161', '\u0000', '\ud800']) {
       expect(verify(github().scheme, { 'x-hub-signature-256': `sha256=${character.repeat(64)}` })).toEqual(
         rejected('signature_mismatch'),
@@ -223,7 +226,7 @@ describe('a signature', () => {
     }
   });
 
-  it('must be the digest itself and not letters that share its low bytes', () => {
+  it('is rejected if its characters match the digest only in their low bytes', () => {
     const { scheme } = github();
     const digest = (sign(scheme)['x-hub-signature-256'] ?? '').slice('sha256='.length);
     const shifted = [...digest].map((digit) => String.fromCharCode(digit.charCodeAt(0) + 0x100)).join('');
@@ -231,7 +234,7 @@ describe('a signature', () => {
     expect(verify(scheme, { 'x-hub-signature-256': `sha256=${shifted}` })).toEqual(rejected('signature_mismatch'));
   });
 
-  it.each(['v1a', 'v2a'])('of another version alone is passed over: %s', (version) => {
+  it.each(['v1a', 'v2a'])('of the unsupported version %s is skipped', (version) => {
     const { scheme } = standardWebhooks();
     const headers = sign(scheme);
     const asymmetric = (headers['webhook-signature'] ?? '').replace('v1,', `${version},`);
@@ -244,7 +247,7 @@ describe('a signature', () => {
     ).toEqual(VERIFIED);
   });
 
-  it('keeps its white space and its case where the scheme is not lenient', () => {
+  it('is sensitive to white space and case if the scheme is not lenient', () => {
     const { scheme } = stripe();
     const [time, right = ''] = (sign(scheme)['stripe-signature'] ?? '').split(',');
 
@@ -255,7 +258,7 @@ describe('a signature', () => {
   });
 });
 
-it('the body is read through its own window, not through the memory behind it', () => {
+it("verifies only the bytes of the body's view, not its entire backing buffer", () => {
   const { scheme } = github();
   const memory = Buffer.from(`xx${BODY.toString()}yy`);
   const window = new Uint8Array(memory.buffer, memory.byteOffset + 2, BODY.byteLength);
@@ -263,7 +266,7 @@ it('the body is read through its own window, not through the memory behind it', 
   expect(verify(scheme, sign(scheme), window)).toEqual(VERIFIED);
 });
 
-it('of two equal secrets the first is named', () => {
+it('reports the index of the first of two equal secrets', () => {
   const { scheme } = github();
 
   expect(verifySignature(scheme, { headers: sign(scheme), body: BODY }, ['other secret', SECRET, SECRET], NOW)).toEqual(
@@ -274,7 +277,7 @@ it('of two equal secrets the first is named', () => {
   );
 });
 
-describe('a time inside the signed body', () => {
+describe('a timestamp inside the signed body', () => {
   const { scheme } = linear();
   const send = (text: string) => verify(scheme, sign(scheme, 'x', Buffer.from(text)), Buffer.from(text));
 
@@ -289,7 +292,7 @@ describe('a time inside the signed body', () => {
     ['{"webhookTimestamp":"2025-10-09T08:53:20Z"}', 'bad_timestamp'],
     ['{"webhookTimestamp":1760000000000', 'unreadable_body'],
     ['[]', 'missing_timestamp'],
-  ])('%s', (text, reason) => {
+  ])('gets the expected verdict for %s', (text, reason) => {
     expect(send(text)).toEqual(reason === undefined ? VERIFIED : rejected(reason));
   });
 
@@ -311,12 +314,12 @@ describe('a signature inside the body', () => {
     ['{"signature":{"signature":"0a","timestamp":"soon","token":"t"}}', 'bad_timestamp'],
     ['{"signature":{"signature":"0a","timestamp":"1760000000"}}', 'missing_field'],
     ['{"signature":{"signature":["0a"],"timestamp":"1760000000","token":"t"}}', 'missing_header'],
-  ])('%s', (text, reason) => {
+  ])('is rejected with the expected reason for %s', (text, reason) => {
     expect(send(text)).toEqual(rejected(reason));
   });
 });
 
-it('a time of ISO 8601 has a fixed shape, so nothing can move between it and what is signed beside it', () => {
+it('rejects characters moved between an ISO 8601 timestamp and the signed parts next to it', () => {
   const { scheme } = twitch();
   const headers = sign(scheme, 'id-1');
   const time = headers['twitch-eventsub-message-timestamp'] ?? '';
@@ -334,7 +337,7 @@ it('a time of ISO 8601 has a fixed shape, so nothing can move between it and wha
   expect(verify(scheme, moved('id-1', `${time}{`))).toEqual(rejected('bad_timestamp'));
 });
 
-it('a scheme that signs the URL says so when it is given none, which is no sender’s doing', () => {
+it('throws instead of rejecting the delivery if the scheme signs the URL and none is supplied', () => {
   const { scheme } = square();
   const headers = { 'x-square-hmacsha256-signature': 'A'.repeat(43).concat('=') };
 
