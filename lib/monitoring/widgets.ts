@@ -98,6 +98,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
     [
       graph(8, 'Received, processed and ignored events', {
         left: [total(METRICS.received), total(METRICS.processed), total(METRICS.ignored)],
+        right: [total(METRICS.eventWarnings)],
       }),
       graph(8, 'Concurrent duplicates and lease takeovers', {
         left: [total(METRICS.inProgress), total(METRICS.takeovers)],

@@ -246,7 +246,7 @@ async function emitTheRest(): Promise<void> {
   unsent.end();
 }
 
-/** Metrics of features that this stack does not use: `deliverTo`, history, scheduled reconciliation and PostgreSQL. */
+/** Metrics of features that this stack does not use: `deliverTo`, `forward`, history, scheduled reconciliation and PostgreSQL. */
 const ELSEWHERE: readonly string[] = [
   METRICS.delivered,
   METRICS.deliveryFailed,
@@ -254,6 +254,7 @@ const ELSEWHERE: readonly string[] = [
   METRICS.reconcileProblems,
   METRICS.databaseUnavailable,
   METRICS.historyOverdueMs,
+  METRICS.eventWarnings,
 ];
 
 describe('the metrics', () => {
@@ -268,7 +269,7 @@ describe('the metrics', () => {
 
   it('of the dashboard and the alarms are carried by some line, in the very dimensions that are shown', () => {
     const own = [...shown.onDashboard, ...shown.alarms.map(({ metric }) => metric)].filter(
-      ({ namespace }) => namespace === aws.metricNamespace,
+      ({ namespace, name }) => namespace === aws.metricNamespace && name !== METRICS.eventWarnings,
     );
 
     expect(own.length).toBeGreaterThan(20);

@@ -82,7 +82,7 @@ describe('the WrongSignature alarm', () => {
     expect(firing()).toEqual(['eu']);
   });
 
-  it.each([{}, { 'stripe-signature': 'x' }, { 'stripe-signature': 't=1,v1=abc' }])(
+  it.each<Record<string, string>>([{}, { 'stripe-signature': 'x' }, { 'stripe-signature': 't=1,v1=abc' }])(
     'ignores requests with the headers %j',
     async (headers) => {
       const { send } = await aReceiver();
