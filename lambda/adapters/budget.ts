@@ -1,13 +1,13 @@
 import type { Clock } from '../core/ports.ts';
 import { between, type DurationMs, plus } from '../core/time.ts';
 
-/** How often something may be asked for, whoever causes it. */
+/** A token bucket that limits how often a request is made. */
 export interface Budget {
-  /** Whether it may be asked for now; then it counts as asked. */
+  /** Takes one token. Returns false if none is left. */
   spend(): boolean;
 }
 
-/** So many at once, and one more after each `growsEvery`. */
+/** Creates a bucket that starts with `most` tokens, and regains one after each `growsEvery`. */
 export function createBudget(most: number, growsEvery: DurationMs, clock: Pick<Clock, 'now'>): Budget {
   let left = most;
   let countedAt = clock.now();

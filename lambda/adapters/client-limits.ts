@@ -1,8 +1,9 @@
 import { collectWithin, OneShotSha256 } from './client-tuning.ts';
 
 /**
- * For every client of the SDK: time-outs, which it has none of by itself, so that a silent server costs seconds and not the
- * invocation; and one repetition inside the SDK. What comes after that is ours to decide, who know how much time is left.
+ * The options for every AWS SDK client. The SDK has no default timeouts, so an unresponsive server would otherwise use
+ * up the whole invocation. The SDK retries once. Further retries are left to Oncehook, which knows how much time
+ * remains.
  */
 export const clientLimits = (requestTimeoutMs: number) => ({
   maxAttempts: 2,

@@ -1,15 +1,15 @@
 import { once } from '../core/once.ts';
 
-/** How a client of the SDK looks up one of its settings. */
+/** Describes where an SDK client looks up one setting. */
 interface Selectors<Value> {
   readonly environmentVariableSelector: (variables: NodeJS.ProcessEnv, options?: object) => Value | undefined;
   readonly default: Value | (() => Value | Promise<Value>);
 }
 
 /**
- * Stands in for the SDK's own in the bundles, under its name. That one looks for each setting in the environment, then in the
- * files of `~/.aws`, and then takes the default, with an error made and caught for each place that has none. A function
- * has its environment and no such files. Like the SDK's own it looks once: a client asks for most settings at every request.
+ * Replaces the SDK's `loadConfig` in the bundles. The original searches the environment and then the files in `~/.aws`,
+ * creating and catching an error for each miss. Lambda has no such files, so this version reads only the environment.
+ * Like the original, it caches the value, because a client reads most settings on every request.
  */
 export const loadConfig = <Value>(
   { environmentVariableSelector: select, default: otherwise }: Selectors<Value>,

@@ -9,12 +9,12 @@ export interface Credentials {
 }
 
 /**
- * Stands in for the SDK's provider chain in the bundles, under the chain's own name. Lambda puts a
- * function's credentials in its environment, and there is nowhere else to look: without the chain a
- * bundle is more than a third smaller and quicker to start. They are read once: they stay the same while its process lives.
+ * Replaces the SDK's credential provider chain in the bundles. Lambda always passes credentials in environment
+ * variables, and omitting the chain makes a bundle more than a third smaller and faster to start. The credentials are
+ * read once, because they do not change during the life of a process.
  *
- * @returns a provider that rejects with OncehookError `STORE_MISCONFIGURED` when there are none. A client
- * passes that on as it is: the inbox store throws it, and the secret source has no secret to give.
+ * @returns A provider that rejects with OncehookError `STORE_MISCONFIGURED` if there are no credentials. SDK clients
+ * pass that error on unchanged, so the inbox store throws it, and the signing secrets are reported as unreadable.
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html#configuration-envvars-runtime
  */
 export const defaultProvider = () => once(readCredentials);

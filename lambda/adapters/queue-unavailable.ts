@@ -1,6 +1,6 @@
 import { OncehookError } from '../core/errors.ts';
 
-/** What becomes of an error of a queue, or of the bucket that its messages point to. */
+/** Wraps an error from SQS, or from the S3 bucket that holds message bodies. */
 export const queueUnavailable = (doing: string, error: unknown): OncehookError =>
   new OncehookError('QUEUE_UNAVAILABLE', `${doing}: ${error instanceof Error ? error.name : 'unknown'}`, {
     retryable: true,

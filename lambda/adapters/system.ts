@@ -4,32 +4,32 @@ import { once } from '../core/once.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { epochMs } from '../core/time.ts';
 
-/** The machine's own clock. */
+/** The system clock. */
 export const systemClock: Clock = {
   now: () => epochMs(Date.now()),
   sleep: (duration) => sleep(duration),
 };
 
-/** The machine's own randomness. */
+/** The system's random number source. */
 export const systemChance: Chance = {
   token: () => randomUUID(),
   random: () => Math.random(),
 };
 
-/** A handler is told to stop this long before it is killed, in milliseconds. */
+/** How long before the Lambda timeout the invocation's abort signal fires. */
 const WARNING_MS = 1000;
 
 /**
- * The life of an invocation. `end` must be called when it is over: a timer left behind would fire
- * in a later one.
+ * Tracks an invocation's deadline and abort signal. Call `end` when the invocation is over, or its timer could fire
+ * during a later one.
  *
- * @param remainingMs As Lambda reports it; 0 is a value and means that nothing is left.
+ * @param remainingMs The remaining time that Lambda reports. Zero means that no time is left, not that it is unknown.
  */
 export function startInvocation(remainingMs: number): Invocation & { readonly end: () => void } {
   const endsAt = epochMs(Date.now() + remainingMs);
   let warnAt = endsAt - WARNING_MS;
   let timer: NodeJS.Timeout | undefined;
-  // Few handlers ask for it, and a duplicate has none.
+  // Created lazily, because few handlers use the signal and a duplicate runs no handler.
   const signal = once(() => {
     const controller = new AbortController();
     const abort = () => controller.abort(new Error('the invocation ends in a second'));
@@ -45,7 +45,7 @@ export function startInvocation(remainingMs: number): Invocation & { readonly en
     },
     end() {
       clearTimeout(timer);
-      // Whoever goes on and asks now for the first time is told at once, and leaves no timer.
+      // Code that first reads the signal after the invocation gets an aborted one, and starts no timer.
       warnAt = 0;
     },
   };

@@ -1,7 +1,9 @@
-/** Under what the API key is kept with which a source's provider is asked: no source has a colon in its name. */
+/**
+ * The name under which a source's provider API key is stored. It cannot collide with a source name, which has no colon.
+ */
 export const apiKeyNameOf = (source: string): string => `${PREFIX}${source}`;
 
-/** The source whose API key is meant; `undefined` for a name of another kind. */
+/** Returns the source that an API key name belongs to, or `undefined` for any other name. */
 export const sourceOfApiKeyName = (name: string): string | undefined =>
   name.startsWith(PREFIX) ? name.slice(PREFIX.length) : undefined;
 

@@ -1,33 +1,33 @@
 import { type DurationMs, hours, milliseconds } from './time.ts';
 
 /**
- * Full jitter: a random wait between nothing and a limit that doubles with every try, so that
- * those who collided do not collide again.
+ * Exponential backoff with full jitter: a random wait between zero and a limit that doubles with each try, so that
+ * competing writers do not collide again.
  *
  * @param tries Counts from 0.
- * @param random From 0 to below 1.
+ * @param random A number in the range [0, 1).
  */
 export const fullJitter = (tries: number, base: DurationMs, cap: DurationMs, random: number): DurationMs =>
   milliseconds(Math.floor(random * Math.min(cap, base * 2 ** tries)));
 
-/** What the waits of an event grow to whose handler asks for later again and again: a day has 1,440 of them. */
+/** Repeated short `RetryLater` delays grow to this length, which allows 1,440 retries a day. */
 const LATER_AT_LEAST_SECONDS = 60;
 
 /**
- * Whole seconds that an event waits whose handler asks for later: what it asks for, and up to a minute never less than
- * the event has waited so far. A handler that asks for a second at a time would be called 86,400 times in its day.
+ * The delay in whole seconds for `RetryLater`. It is the requested delay, raised to the time that the event has already
+ * waited, up to one minute. Otherwise a handler that always asks for one second would run 86,400 times a day.
  */
 export const laterSeconds = (asked: number, waited: DurationMs): number =>
   Math.max(asked, Math.min(Math.ceil(waited / 1000), LATER_AT_LEAST_SECONDS));
 
-/** Longest wait before an event that failed is tried again. */
+/** The longest delay before a failed event is retried. */
 const LONGEST_RETRY = hours(1);
 
 /**
- * How long an event rests after a failed attempt.
+ * The delay before the next attempt after a failure.
  *
  * @param attempt Counts from 1.
- * @param base The limit after the first attempt.
+ * @param base The longest delay after the first attempt.
  */
 export const retryWait = (attempt: number, base: DurationMs, random: number): DurationMs =>
   fullJitter(Math.max(0, attempt - 1), base, LONGEST_RETRY, random);

@@ -1,17 +1,16 @@
 /**
- * What verification and handshakes ask of providers: certificates, keys, and the confirmation of a
- * subscription.
+ * Requests to providers that verification and handshakes make: for certificates, keys and subscription confirmations.
  */
 
-/** One request to a provider. It may hold credentials, so nothing of it but `name` is logged. */
+/** One request to a provider. It may contain credentials, so only `name` is logged. */
 export interface DocumentRequest {
-  /** `https` and nothing else: no user, no port, no fragment. */
+  /** An `https` URL without credentials, port or fragment. */
   readonly url: string;
-  /** The hosts that may be asked, whole names. The URL's must be one of them. */
+  /** The allowed host names. The URL's host must match one exactly. */
   readonly hosts: readonly string[];
-  /** JSON text that is posted; absent for a GET. */
+  /** The JSON body of a POST. Absent for a GET. */
   readonly json?: string;
-  /** What the document is remembered by, free of credentials. */
+  /** The cache key. It must not contain credentials. */
   readonly name: string;
 }
 
@@ -19,5 +18,5 @@ export type DocumentAnswer =
   | { readonly kind: 'found'; readonly text: string }
   /** The provider says that there is no such document. */
   | { readonly kind: 'absent' }
-  /** It could not be asked, or gave no answer; `reason` is for the log alone. */
+  /** The provider could not be reached or did not respond. `reason` is only logged. */
   | { readonly kind: 'unavailable'; readonly reason: string };

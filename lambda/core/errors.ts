@@ -1,25 +1,25 @@
 /**
- * Why Oncehook could not do its job. Endings we expect (a duplicate, a bad signature,
- * a lost claim) are results, not errors; what a person has to put right is a `UserError`.
+ * The reasons why Oncehook can fail. Expected outcomes, such as a duplicate, a bad signature or a lost claim, are
+ * returned as results instead. A mistake that the user must fix is a `UserError`.
  */
 export type OncehookErrorCode =
-  /** The handler asked for something no commit can do; the message says what. */
+  /** The handler requested something that cannot be committed. The message gives the details. */
   | 'INVALID_WORK'
   /** A row has a schema version or a shape this code does not know. */
   | 'ROW_UNREADABLE'
   /** A queued message has a version or a shape this code does not know. */
   | 'MESSAGE_UNREADABLE'
-  /** SQS did not take a message, or S3 did not take or give its body. */
+  /** SQS did not accept a message, or its body could not be written to or read from S3. */
   | 'QUEUE_UNAVAILABLE'
   /** Secrets cannot be read or decoded, or the source has none. */
   | 'SECRETS_UNAVAILABLE'
-  /** DynamoDB refused for load. */
+  /** DynamoDB throttled the request. */
   | 'STORE_THROTTLED'
-  /** A transaction holds the item at this moment. */
+  /** The request conflicted with a transaction on the same item. */
   | 'STORE_CONFLICT'
-  /** DynamoDB did not answer, or answered with its own failure. */
+  /** DynamoDB did not respond, or returned a server error. */
   | 'STORE_UNAVAILABLE'
-  /** Access denied or no such table: the deployment is wrong, the event is not. */
+  /** Access was denied or the table does not exist. The deployment is at fault, not the event. */
   | 'STORE_MISCONFIGURED';
 
 export class OncehookError extends Error {

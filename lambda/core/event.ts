@@ -1,26 +1,26 @@
 import type { EpochMs } from './time.ts';
 
-/** One HTTP request from a provider, parsed from API Gateway's event and nothing more. */
+/** An HTTP request from a provider, parsed from API Gateway's event but not yet verified. */
 export interface InboundRequest {
-  /** Upper case. */
+  /** The HTTP method, in uppercase. */
   readonly method: string;
-  /** The last part of the path, not yet known to be a configured source. */
+  /** The last path segment, which may not be the name of a configured source. */
   readonly source: string;
-  /** The address that it came from, as API Gateway saw it. */
+  /** The client's IP address, according to API Gateway. */
   readonly sender: string;
-  /** What follows the question mark, as it was sent: neither decoded nor put into order. */
+  /** The raw query string, neither decoded nor sorted. */
   readonly query: string;
   /** Lower-case names; repeated headers joined with commas, as API Gateway joins them. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The bytes on the wire after API Gateway's base64, before any inflating. */
+  /** The raw body, after decoding API Gateway's base64 but before decompression. */
   readonly body: Uint8Array;
   readonly receivedAt: EpochMs;
 }
 
-/** One event of a verified delivery: what is applied once. */
+/** One event of a verified delivery. Events are the unit of deduplication. */
 export interface InboundEvent {
   readonly source: string;
-  /** The provider's id in the bounded form of {@link inboxEventId}; what every answer and row calls it. */
+  /** The provider's event ID, normalized by {@link inboxEventId}. Responses and inbox rows use this form. */
   readonly eventId: string;
   /** `<source>#<eventId>`, the inbox key. */
   readonly key: string;
@@ -37,13 +37,13 @@ export interface InboundEvent {
   /** From `hashQuery`. Absent if the request had no query. */
   readonly queryHash?: string | undefined;
   /**
-   * Place in its delivery, from 0; absent when the delivery is the event. `all` is the delivery of a list itself, to be
-   * taken apart into its events.
+   * The event's zero-based index in its batch. Absent if the delivery is a single event. `all` stands for the whole
+   * batch, which has yet to be split into events.
    */
   readonly itemIndex?: number | 'all' | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly receivedAt: EpochMs;
-  /** When the provider says it happened, where it says so. */
+  /** The provider's timestamp for the event, if it sends one. */
   readonly occurredAt?: EpochMs | undefined;
   /**
    * Version of the ID rule that produced `eventId`; the inbox row records it. Absent where the rule never changed, and for a
@@ -59,7 +59,10 @@ export interface EarlierId {
   readonly eventId: string;
   /** The newest rule version that yields this ID. A row that records a higher version belongs to another event. */
   readonly idRule: number;
-  /** What a row with a different body hash is: a changed retry of this event, another event, or either. */
+  /**
+   * How to treat a row with a different body hash: as a changed retry of this event, as another event, or as
+   * undecidable.
+   */
   readonly onOtherBody: 'duplicate' | 'distinct' | 'ambiguous';
   /** A JSON field that counts the provider's retries, and does not make a body different. */
   readonly retryCounter?: string | undefined;

@@ -1,8 +1,8 @@
 export interface HttpRequest {
   readonly url: string;
-  /** Lower-case names. */
+  /** Header names are lowercase. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Sent as it is. */
+  /** Sent unchanged. */
   readonly body: Uint8Array;
 }
 
@@ -10,11 +10,11 @@ export type HttpAnswer =
   | {
       readonly kind: 'answered';
       readonly status: number;
-      /** Lower-case names. */
+      /** Header names are lowercase. */
       readonly headers: Readonly<Record<string, string>>;
       readonly text: string;
     }
-  /** No answer came; `reason` is for a person. */
+  /** No response arrived. `reason` is a message for the user. */
   | { readonly kind: 'unreachable'; readonly reason: string };
 
 /** Sends one POST and follows no redirect. */

@@ -1,4 +1,4 @@
-/** `make` for whoever asks first; all get what it returned then, which is never `undefined`. */
+/** Memoizes `make`, which runs on the first call. It must not return `undefined`. */
 export function once<Value>(make: () => Value): () => Value {
   let made: Value | undefined;
   return () => (made ??= make());

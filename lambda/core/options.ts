@@ -1,27 +1,28 @@
 /**
- * Reads what users write as options. Types are gone when the code runs, so it may be anything: a misspelt option is not
- * overlooked, and all that is wrong is said at once.
+ * Validates the options that users pass. Types are not checked at run time, so any value is possible. Misspelled
+ * options are rejected, and all problems are reported together.
  *
- * Presets make their rules when they are called: what is made when a module is loaded is in every bundle, used or not.
+ * Presets create their option rules when they are called, because module-level values would end up in every bundle,
+ * even if unused.
  */
 
 import { cutText } from './encoding/cut-text.ts';
 
-/** What one option may be. */
+/** The validation rule for one option. */
 export interface OptionRule<Value> {
-  /** Ends the sentence "… needs this option to be". */
+  /** Describes a valid value. Completes the sentence "… needs this option to be". */
   readonly what: string;
-  /** `undefined` for what it may not be. */
+  /** Returns the parsed value, or `undefined` if it is invalid. */
   readonly read: (given: unknown) => Value | undefined;
-  /** Whether a wrong one may hold a secret: it is not repeated then. */
+  /** Whether an invalid value may contain a secret, in which case the error does not quote it. */
   readonly isPrivate?: boolean;
-  /** What else is the matter with one that could be read: the end of a sentence about whose options these are. */
+  /** Checks a parsed value further. Returns a problem in the form of {@link ReadOptions.problems}, if there is one. */
   objectionTo?(value: Value): string | undefined;
-  /** What it is when it is left out. Without it the option has to be there. */
+  /** The default value. Without one, the option is required. */
   readonly otherwise?: { readonly value: Value };
 }
 
-/** A rule for each option there is. */
+/** One rule for each option. */
 export type OptionRules<Options> = { readonly [Name in keyof Options]-?: OptionRule<unknown> };
 
 export type OptionValues<Rules> = {
@@ -29,7 +30,9 @@ export type OptionValues<Rules> = {
 };
 
 export interface ReadOptions<Rules> {
-  /** Ends of sentences that begin with whose options they are. */
+  /**
+   * Sentences without a subject, such as "needs mode to be …". The caller prefixes the name of the function or source.
+   */
   readonly problems: readonly string[];
   /** Absent when there is a problem. */
   readonly values?: OptionValues<Rules>;
@@ -41,7 +44,7 @@ export function readOptions<Rules extends Readonly<Record<string, OptionRule<unk
 ): ReadOptions<Rules> {
   if (typeof options !== 'object' || options === null || Array.isArray(options)) {
     const got = options === null ? 'null' : Array.isArray(options) ? 'a list' : typeof options;
-    // A text in the place of options is most likely a secret.
+    // A string passed instead of an options object is most likely a secret.
     const hint = typeof options === 'string' ? `. ${SECRETS}` : '';
     return { problems: [`takes an object of options, got ${got}${hint}`] };
   }
@@ -71,7 +74,7 @@ function shown(given: unknown): string {
   }
 }
 
-/** One of these, which somebody has to choose. */
+/** A required option that must be one of `words`. */
 export const choiceOf = <const Word extends string | number | boolean>(
   ...words: readonly Word[]
 ): OptionRule<Word> => ({
@@ -79,7 +82,7 @@ export const choiceOf = <const Word extends string | number | boolean>(
   read: (given) => words.find((word) => word === given),
 });
 
-/** One of these; the first where nobody chooses. */
+/** An option that must be one of the given values, and defaults to the first. */
 export const oneOf = <const Word extends string | number | boolean>(first: Word, ...others: readonly Word[]) =>
   withDefault(choiceOf(first, ...others), first);
 
@@ -88,7 +91,7 @@ export const textOf = <Value>(what: string, parse: (text: string) => Value | und
   read: (given) => (typeof given === 'string' ? parse(given) : undefined),
 });
 
-/** As it is, when it passes. */
+/** An option that accepts any value that passes the type guard. */
 export const anyThat = <Value>(what: string, isOne: (given: unknown) => given is Value): OptionRule<Value> => ({
   what,
   read: (given) => (isOne(given) ? given : undefined),
@@ -117,7 +120,9 @@ export const optional = <Value>(rule: OptionRule<Value>): OptionRule<Value | und
 
 const SECRETS = 'Secrets are set with `oncehook secret set`, never in code.';
 
-/** Its value is not quoted: the likeliest mistake is a signing secret where options are due. */
+/**
+ * Describes an unknown option. Its value is not quoted, because the most likely mistake is passing a signing secret.
+ */
 function unknownOption(name: string, known: readonly string[]): string {
   const expected = known.length === 0 ? 'it takes none' : `it takes ${known.join(', ')}`;
   const isSecret = /secret|key|token/i.test(name);

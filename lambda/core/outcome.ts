@@ -1,18 +1,20 @@
-/** How one event ended, in this invocation. `respond.ts` turns it into HTTP. */
+/**
+ * The outcomes of events and deliveries within one invocation. `receive/respond.ts` converts them to HTTP responses.
+ */
 import type { FailureSummary } from './failure.ts';
 import type { DurationMs, EpochMs } from './time.ts';
 
 export { type FailureSummary, MAX_ERROR_CHARACTERS, summarise } from './failure.ts';
 
-/** Why an event went to the events queue. */
+/** Why an event was sent to the events queue. */
 export type QueuedBecause =
-  /** Its source answers before it works. */
+  /** Its source has `process: 'queued'`, and so responds before processing. */
   | 'by-choice'
-  /** None of its types has a handler, and its source keeps such events: the worker parks it. */
+  /** It has no handler, and its source parks unhandled events. The worker does the parking. */
   | 'no-handler'
   | 'failed'
   | 'retry-later'
-  /** A copy of it runs. */
+  /** Another attempt at the same event is running. */
   | 'in-progress'
   | 'claim-lost'
   /** DynamoDB was throttled or unavailable. */
@@ -24,11 +26,11 @@ export type ParkReason =
   | 'max-attempts'
   /** It was still failing when `retryFor` ended. */
   | 'retry-period-ended'
-  /** As many attempts began, and the last ones ended without an error: they ended their process. */
+  /** Its attempts were used up, and some of them crashed or timed out instead of ending with an error. */
   | 'crashes'
-  /** The handler threw `Permanent`, or asked for what no commit can do. */
+  /** The handler threw `Permanent`, or requested something that cannot be committed. */
   | 'permanent'
-  /** SQS gave it up itself, after it was received too often. */
+  /** SQS moved the message to the dead-letter queue because it exceeded the receive limit. */
   | 'receives'
   /** Its uncounted waits exceeded 24 hours, or a longer `retryFor`. */
   | 'retry-later-too-long'
@@ -48,16 +50,18 @@ export type ParkReason =
   | 'operator'
   /** No source of that name is defined any more. */
   | 'unknown-source'
-  /** None of its types has a handler, and it was queued all the same: it had one then, or such events are kept. */
+  /**
+   * It was queued but has no handler: either the handler has since been removed, or its source parks unhandled events.
+   */
   | 'no-handler'
-  /** The body is not where the message says. */
+  /** The message's body is missing from S3. */
   | 'body-gone'
-  /** The delivery has no such event in it as the source's preset reads it now. */
+  /** The source's current preset cannot find the event in the delivery. */
   | 'malformed';
 
 export type EventOutcome =
   | { readonly kind: 'processed'; readonly attempt: number; readonly warnings?: readonly string[] }
-  /** Finished before, or by a running copy while this one waited. */
+  /** The event was already finished, or a concurrent attempt finished it while this one waited. */
   | {
       readonly kind: 'duplicate';
       readonly bodyMismatch: boolean;
@@ -68,27 +72,30 @@ export type EventOutcome =
   /** No handler for this type. */
   | { readonly kind: 'ignored' }
   | { readonly kind: 'in-progress'; readonly retryAfterSeconds: number }
-  /** A copy that was sent before the event was parked: nobody asked for another attempt by it. */
+  /** The message was queued before the event was parked, so it does not start another attempt. */
   | { readonly kind: 'already-parked' }
-  /** Others took the row at every try. */
+  /** Another worker took the claim. */
   | { readonly kind: 'claim-lost' }
-  /** May be older than the dedup window, so it cannot be proven new; it waits for an operator unless the source drops such. */
+  /**
+   * The event may be older than the dedup window, so it cannot be proven new. It is parked, unless its source drops old
+   * events.
+   */
   | { readonly kind: 'expired' }
-  /** In the events queue, and `work` goes on with it. `attempt` 0: none was begun. */
+  /** The event is in the events queue, and the worker continues with it. `attempt` is 0 if no attempt started. */
   | {
       readonly kind: 'queued';
       readonly because: QueuedBecause;
       readonly attempt: number;
       readonly error?: FailureSummary;
     }
-  /** No further attempt by itself: it is in the dead-letter queue. `attempt` 0: none was begun. */
+  /** The event is in the dead-letter queue, and is not retried automatically. `attempt` is 0 if no attempt started. */
   | {
       readonly kind: 'parked';
       readonly reason: ParkReason;
       readonly attempt: number;
       readonly error?: FailureSummary;
     }
-  /** And not queued by this invocation. `attempt` 0: it failed outside of any attempt. */
+  /** The event failed, and this invocation did not queue it. `attempt` is 0 if it failed outside an attempt. */
   | {
       readonly kind: 'failed';
       readonly attempt: number;
@@ -97,7 +104,7 @@ export type EventOutcome =
       readonly retryAfter?: DurationMs | undefined;
       /** The end of the `retryFor` period. */
       readonly retryUntil?: EpochMs | undefined;
-      /** The delay that the inbox row announces, for a message that waits in place. */
+      /** The retry delay recorded on the inbox row, for a message that stays in its queue. */
       readonly delay?: DurationMs | undefined;
     }
   | {
@@ -107,14 +114,14 @@ export type EventOutcome =
       readonly error: FailureSummary;
       /** Set once an outage or contention has delayed the event for long enough to raise an alarm. */
       readonly isStalled?: true;
-      /** Set if an extra attempt gave way to another event, so that its message returns. */
+      /** Set if an extra attempt was postponed by contention with another event, so that its message is redelivered. */
       readonly isContended?: true;
     }
   | { readonly kind: 'too-little-time' }
-  /** DynamoDB did not do its part, or the deployment is wrong; `reason` is an error code. */
+  /** DynamoDB, SQS or S3 is unavailable or misconfigured. `reason` is an error code. */
   | { readonly kind: 'store-down'; readonly reason: string };
 
-/** Why a delivery never came to its events. */
+/** Why a delivery was rejected before any of its events were processed. */
 export type Rejection =
   | { readonly kind: 'unknown-source' }
   | { readonly kind: 'wrong-method' }
@@ -126,7 +133,7 @@ export type Rejection =
   /** A certificate or key of the provider could not be read. */
   | { readonly kind: 'key-unavailable'; readonly reason: string };
 
-/** What a provider gets that only checked the endpoint; nothing of it was stored. */
+/** The response to a provider's check of the endpoint. Nothing was stored. */
 export interface HandshakeAnswer {
   readonly kind: 'handshake';
   readonly status: 200 | 204;
@@ -135,7 +142,7 @@ export interface HandshakeAnswer {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** The outcome of one event with the name it is remembered by. */
+/** An event's ID and its outcome. */
 export interface EventEnding {
   readonly eventId: string;
   readonly outcome: EventOutcome;
@@ -144,7 +151,7 @@ export interface EventEnding {
 export type DeliveryOutcome =
   | { readonly kind: 'rejected'; readonly rejection: Rejection; readonly isEmpty?: boolean }
   | HandshakeAnswer
-  /** None where a list is empty. `isBatch` tells a batch of one from a single event. */
+  /** `events` is empty for an empty batch. `isBatch` distinguishes a batch of one from a single event. */
   | {
       readonly kind: 'handled';
       readonly events: readonly EventEnding[];
@@ -152,6 +159,6 @@ export type DeliveryOutcome =
       readonly successStatus: number;
       /** The response body that the provider requires, such as empty TwiML. */
       readonly successBody?: { readonly contentType: string; readonly text: string } | undefined;
-      /** Its sender wants no body in an answer. @default false */
+      /** Whether the provider requires an empty response body. @default false */
       readonly isEmpty?: boolean;
     };

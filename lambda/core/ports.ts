@@ -1,6 +1,6 @@
 /**
- * What has more than one implementation: the machine's clock and the tests', logs and what a test is told. Everything
- * else that the flows need has the type of its adapter.
+ * Interfaces with more than one implementation, such as the system clock and the tests' manual clock. For every other
+ * dependency, the flows use the adapter's own type.
  */
 
 import type { InboundEvent, InboundRequest } from './event.ts';
@@ -16,15 +16,15 @@ export interface Clock {
   sleep(duration: DurationMs): Promise<void>;
 }
 
-/** Randomness, apart so that tests can choose it. */
+/** A source of randomness, which tests can replace. */
 export interface Chance {
-  /** A claim token: unique, unguessable. */
+  /** Returns a unique, unguessable claim token. */
   token(): string;
-  /** From 0 to below 1. */
+  /** Returns a number in the range [0, 1). */
   random(): number;
 }
 
-/** The life of the Lambda invocation that the work runs in. */
+/** The current Lambda invocation. */
 export interface Invocation {
   /** Set only by `testSchedules`, which holds or crashes an attempt at these points. */
   readonly checkpoint?: (
@@ -34,72 +34,77 @@ export interface Invocation {
   ) => Promise<void>;
   /** Set only by `testSchedules`, which holds a SQL handler between its statements. */
   readonly interleave?: Interleave | undefined;
-  /** When Lambda kills it. */
+  /** When the invocation times out. */
   readonly endsAt: EpochMs;
-  /** Aborts one second before that. */
+  /** Aborts one second before `endsAt`. */
   readonly signal: AbortSignal;
 }
 
-/** What logs and metrics may know of an event. */
+/** The fields of an event that may appear in logs and metrics. */
 export interface EndedEvent {
   readonly source: string;
   readonly eventId: string;
-  /** The most specific one. */
+  /** The event's most specific type. */
   readonly type: string;
-  /** Which secret of the source the delivery was verified with, 0 for the current one; absent for a queued event. */
+  /** The index of the secret that verified the delivery, where 0 is the current one. Absent for a queued event. */
   readonly secretIndex: number | undefined;
-  /** Events that it stands for. @default 1 */
+  /** The number of events that the outcome covers. @default 1 */
   readonly count?: number;
   /** Whether `doctor` sent the delivery. */
   readonly isFromDoctor?: boolean;
 }
 
-/** What one attempt took. */
+/** The measurements of one attempt. */
 export interface AttemptMeasures {
-  /** From a worker that died, or froze. */
+  /** Whether the claim was taken over from a worker that crashed or froze. */
   readonly fromLapsed: boolean;
   readonly handler: DurationMs;
-  /** From the first sending of the transaction to its last answer; absent when there was nothing to send. */
+  /** The time from the first commit request to the last response. Absent if no commit was sent. */
   readonly commit: DurationMs | undefined;
-  /** How often the commit was put off by a conflict or by throttling. */
+  /** How often the commit was rejected because of a conflict or throttling. */
   readonly conflicts: number;
 }
 
-/** What happened, for logs and metrics. Implementations never see a body, a header or a secret. */
+/** Reports logs and metrics for events. Implementations must never log a body, header or secret. */
 export interface Telemetry {
   eventEnded(event: EndedEvent, outcome: EventOutcome, duration: DurationMs): void;
   deliveryRejected(request: InboundRequest, rejection: Rejection, isSource: boolean): void;
-  /** Before the outcome is told; there is none for an attempt that never came to its handler. */
+  /** Called before `eventEnded`, and not at all for an attempt that never reached its handler. */
   attemptMeasured(measures: AttemptMeasures): void;
-  /** Something an operator should see, with fields that identify and nothing else. */
+  /** Logs a warning for operators. The fields must not contain payload data. */
   warn(message: string, fields: Readonly<Record<string, string | number | undefined>>): void;
 }
 
-/** What happened to consumed messages, for logs and metrics. Implementations never see a payload. */
+/** Reports logs and metrics for consumed messages. Implementations never see a payload. */
 export interface ConsumerTelemetry extends Pick<Telemetry, 'warn' | 'attemptMeasured'> {
   messageEnded(name: MessageName, outcome: EventOutcome, duration: DurationMs): void;
 }
 
-/** What happened to outbox messages, for logs and metrics. */
+/** Reports logs and metrics for outbox messages. */
 export interface OutboxTelemetry extends Pick<Telemetry, 'warn'> {
-  /** @param lag From the commit to the queue. */
+  /** @param lag The time from the commit until the message was queued. */
   messageSent(message: PendingMessage, lag: DurationMs): void;
   messageNotSent(message: PendingMessage, reason: string, isStuck: boolean): void;
-  /** After a sweep. @param oldest Age of the oldest message that is still tried; 0 without one. @param stuck Rows that are not tried any more. */
+  /**
+   * Called after each sweep.
+   *
+   * @param oldest The age of the oldest message that is still being retried, or 0 if there is none.
+   * @param stuck The number of rows that are no longer retried.
+   */
   swept(oldest: DurationMs, stuck: number): void;
 }
 
-/** Keeps bodies that are too large for a message. */
+/** Stores bodies that are too large for a message. */
 export interface BodyStore {
-  /** The same key again replaces the same bytes. @throws OncehookError `QUEUE_UNAVAILABLE` */
+  /** Idempotent, because a key always has the same content. @throws OncehookError `QUEUE_UNAVAILABLE` */
   put(key: string, bytes: Uint8Array): Promise<StoredBody>;
-  /** `undefined` when there is no such body any more. @throws OncehookError `QUEUE_UNAVAILABLE` */
+  /** Returns `undefined` if the body no longer exists. @throws OncehookError `QUEUE_UNAVAILABLE` */
   get(at: StoredBody): Promise<Uint8Array | undefined>;
 }
 
 export interface PostRequest {
   readonly url: string;
-  /** Lower-case names. */
+  /** Header names are lowercase. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
   readonly timeout: DurationMs;
@@ -107,7 +112,7 @@ export interface PostRequest {
   readonly connectTimeout?: DurationMs;
   /** Adds `duration`, `headers` and `bodyStart` to the result. */
   readonly wantsDetails?: boolean;
-  /** Ends the request before its time. */
+  /** Aborts the request before its timeout. */
   readonly signal: AbortSignal;
 }
 
@@ -126,7 +131,7 @@ export type PostAnswer =
   /** `reason` is an error code. The server may have received the request, unless `isUnsent` is set. */
   | { readonly kind: 'no-answer'; readonly reason: string; readonly isUnsent?: true; readonly duration?: DurationMs };
 
-/** Sends one HTTP request and follows no redirect. Nothing is thrown. */
+/** Sends one HTTP request without following redirects. It never throws. */
 export type HttpPost = (request: PostRequest) => Promise<PostAnswer>;
 
 /** One request to one target. */
@@ -140,7 +145,7 @@ export interface DeliveryAttempt {
   readonly duration: DurationMs;
 }
 
-/** What happened to messages, for logs and metrics. */
+/** Reports logs and metrics for the deliver function. */
 export interface DeliverTelemetry extends Pick<Telemetry, 'warn'> {
   attempted(attempt: DeliveryAttempt): void;
   unwanted(message: OutboxMessage): void;

@@ -1,7 +1,7 @@
 /** The time limits of `retryFor` and of uncounted waits, and the retry delays that respect them. */
 import { between, type DurationMs, type EpochMs, hours, milliseconds } from './time.ts';
 
-/** The limit on an event's uncounted waits, in total. */
+/** The longest total time for which an event can be postponed without counting an attempt. */
 export const postponementLimit = (retryFor: DurationMs | undefined): DurationMs =>
   milliseconds(Math.max(hours(24), retryFor ?? 0));
 
@@ -14,8 +14,8 @@ const UNPACED_SHARE = 0.2;
 const PACED_SHARE = 0.7;
 
 /**
- * Lengthens the delay of a message that waits in place, so that SQS's receive limit cannot end `period` early. The first
- * receives keep their delays, and the others are spread over at least the whole period.
+ * Lengthens the delay of a message that stays in its queue, so that it does not reach the SQS receive limit before
+ * `period` ends. The first receives keep their delays, and the others are spread over at least the whole period.
  */
 export const paceReceives = (
   delay: DurationMs,

@@ -17,7 +17,7 @@ export const CONSUMED_TOPIC = 'consumed';
 /** Lambda's recursive loop detection stops a chain after about 16 invocations. */
 export const REQUEUES = 20;
 
-/** Copies of the `duplicates` event. */
+/** How many times the `duplicates` event is delivered. */
 export const COPIES = 10;
 
 /** Whether an outbox ID belongs to a synthetic event. */
@@ -39,7 +39,7 @@ export interface DatabaseHealth {
   readonly freeConnections: number;
 }
 
-/** What a probe of a forwarding URL showed. It names the host, but not the path or the response's body. */
+/** The result of probing a forwarding URL. It names the host, but not the path or the response's body. */
 export interface RouteCheckResult {
   readonly verdict: 'ok' | 'warn' | 'fail';
   readonly detail: string;
@@ -63,6 +63,6 @@ export interface SelfTestResponse {
   readonly databases?: readonly DatabaseHealth[];
   /** From the worker only. */
   readonly forwarding?: readonly ForwardingResult[];
-  /** The outcome of each delivered copy. */
+  /** The outcome of each delivery. */
   readonly outcomes?: readonly string[];
 }

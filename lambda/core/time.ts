@@ -2,7 +2,7 @@
  * Units of time as types, so that milliseconds cannot be compared with seconds.
  */
 
-/** Milliseconds since the Unix epoch. What a clock returns and what core logic compares. */
+/** Milliseconds since the Unix epoch. Clocks return this type, and all core logic compares it. */
 export type EpochMs = number & { readonly __unit: 'epoch-ms' };
 
 /** Whole seconds since the Unix epoch. Only DynamoDB TTL and signed timestamps use it. */
@@ -20,11 +20,11 @@ export const days = (value: number): DurationMs => hours(value * 24);
 /** Rounds up, so that a TTL never fires early. */
 export const toEpochSeconds = (at: EpochMs): EpochSeconds => Math.ceil(at / 1000) as EpochSeconds;
 
-/** `at` moved by `by`, which may be negative. */
+/** Adds `by` milliseconds to `at`. `by` may be negative. */
 export const plus = (at: EpochMs, by: number): EpochMs => (at + by) as EpochMs;
 
-/** From `from` to `to`; negative when `to` comes first. */
+/** The time from `from` to `to`, which is negative if `to` is earlier. */
 export const between = (from: EpochMs, to: EpochMs): DurationMs => (to - from) as DurationMs;
 
-/** ISO 8601 in UTC with milliseconds, for people. */
+/** Formats a time as ISO 8601 in UTC, with milliseconds. */
 export const toIso = (at: EpochMs): string => new Date(at).toISOString();

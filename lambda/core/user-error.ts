@@ -1,6 +1,6 @@
 /**
- * What was asked for cannot be done, and a person can put it right. The message says what is wrong and what to do, a
- * line for each problem; it is printed without a stack trace and never holds a secret.
+ * An error that the user can fix. The message says what is wrong and what to do, with one line per problem. It is
+ * printed without a stack trace, and never contains a secret.
  */
 export class UserError extends Error {
   static {
@@ -10,7 +10,8 @@ export class UserError extends Error {
 
   constructor(message: string) {
     super(message);
-    // Where nobody catches it, as in a CDK app, this is printed: the problems first, and then where they were found.
+    // An uncaught error, as in a CDK app, prints its stack. It is rewritten to show the problems first, and then the
+    // stack frames.
     const [, places = ''] = /^((?: {4}at .*(?:\n|$))+)/m.exec(this.stack ?? '') ?? [];
     this.stack = `${message.replaceAll(/^/gm, 'oncehook: ')}\n${places}`;
   }

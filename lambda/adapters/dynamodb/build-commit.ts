@@ -1,9 +1,9 @@
 /**
- * The commit as the SDK input it will be: built once, so that every sending is the same bytes.
+ * Builds the commit's SDK input. It is built once, so that every retry sends identical bytes.
  *
- * Index 0 is the inbox row and guards all the rest: the outbox puts need no condition, because they
- * happen only if the claim still holds. The sequence row follows, where the event has an order, and the
- * row of the change's name, where the handler gave it one; `core/inbox/commit-places.ts` says where.
+ * Item 0 updates the inbox row, and its condition protects all the others. The outbox puts therefore need no condition
+ * of their own. Next come the sequence row, if the event is ordered, and the `alsoOnce` row, if the handler named the
+ * change. `core/inbox/commit-places.ts` defines the positions.
  */
 
 import type { Put, TransactWriteItem as RawWrite, TransactWriteItemsCommandInput } from '@aws-sdk/client-dynamodb';
@@ -22,9 +22,9 @@ import { buildAdvanceSequence } from './sequence-item.ts';
 
 export interface TableNames {
   readonly inbox: string;
-  /** Absent where nothing is emitted: in a consumer. */
+  /** Absent in the consumer, which cannot emit messages. */
   readonly outbox?: string | undefined;
-  /** Absent where nothing has an order. */
+  /** Absent in a function that has no ordered events. */
   readonly sequences?: string | undefined;
 }
 
@@ -38,7 +38,9 @@ const markersOf = (request: CommitRequest): readonly ChangeName[] =>
 export const hasOnlyInboxRow = (request: CommitRequest): boolean =>
   placeOfMarkers(request) === 1 && markersOf(request).length === 0;
 
-/** @throws OncehookError `INVALID_WORK` for a message or an order without a table for it. */
+/**
+ * @throws OncehookError `INVALID_WORK` if the commit needs the outbox or sequences table, and this function has none.
+ */
 export function buildCommit(tables: TableNames, request: CommitRequest): TransactWriteItemsCommandInput {
   const [sequence, ...shared] = advanceSequences(tables, request);
   return {
@@ -94,12 +96,12 @@ const takeName = (table: string, request: CommitRequest, name: ChangeName): Put 
 });
 
 /**
- * One change that comes as two events: whoever commits first takes its name, and the whole commit of the other is refused.
- * Each part of the condition lets through who has a right to it:
- * - nobody has the name;
- * - this very event has it: an operator cleared it, and it must not be superseded by itself;
- * - the window of the event that had it is over, and DynamoDB deletes days late;
- * - an operator cleared the name itself, for the twin to be applied.
+ * The condition on the `alsoOnce` row. The first twin to commit writes the row, and the other twin's whole commit is
+ * rejected. Each clause allows one case:
+ * - no event holds the name;
+ * - this event holds it, because an operator cleared the event and it must not be superseded by itself;
+ * - the holder's dedup window has ended, but TTL has not deleted the row yet, which can take days;
+ * - an operator cleared the name, so that the twin can be applied.
  */
 const nameIsFree = (request: CommitRequest): Omit<Put, 'TableName' | 'Item'> => ({
   ConditionExpression: 'attribute_not_exists(id) OR appliedAs = :mine OR expiresAt <= :now OR #status = :cleared',

@@ -1,6 +1,6 @@
 /**
- * Every single write to the inbox, as the SDK input it will be. Each condition says in its name
- * what it defends; `process/claim.ts` and `process/process-event.ts` tell the races.
+ * Builds the SDK input of each single-item write to the inbox. `process/claim.ts` and `process/process-event.ts`
+ * describe the races that the conditions prevent.
  */
 
 import type { PutItemCommandInput, Update, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
@@ -18,11 +18,11 @@ import { attentionOf, encodeFreshRow } from './inbox-item.ts';
 
 const RETURN_OLD = { ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;
 
-/** The fence: only the holder of the claim, and only while it is one. */
+/** The fencing condition: only the claim's holder may write, and only while the row is still claimed. */
 const STILL_MINE = 'claimToken = :mine AND #status = :claimed';
 const fence = (claim: Claim) => ({ ':mine': claim.token, ':claimed': 'claimed' });
 
-/** Lets one of many concurrent copies through. */
+/** Creates a claimed row. Only one of several concurrent duplicates succeeds. */
 export const buildPutClaim = (table: string, wanted: WantedClaim): PutItemCommandInput => ({
   TableName: table,
   Item: encodeFreshRow(wanted),
@@ -44,10 +44,11 @@ export const buildReplaceForgotten = (table: string, wanted: WantedClaim, seen: 
 });
 
 /**
- * Two workers see one lapsed row: the second finds another token. Its holder commits meanwhile: another status.
+ * Takes over an existing row. The condition fails if another worker took it over first, which changes the token, or if
+ * its holder committed meanwhile, which changes the status.
  *
- * What failed before stays in the attention index until it is finished: this attempt may die, and nobody bring the
- * event again. A row that has an expiry gets a new one, or DynamoDB could delete it under the attempt.
+ * A failed event stays in the attention index until it is finished, because this attempt may crash and never be
+ * retried. A row with an expiry gets a new one, so that TTL cannot delete it during the attempt.
  */
 export function buildTakeOver(
   table: string,
@@ -77,7 +78,7 @@ export function buildTakeOver(
   const removes = [
     ...(setsStore ? ['expiresAt'] : []),
     ...(removesStore ? ['#store'] : []),
-    // One decision allows one more unconfirmed response, even if SQS delivers the redrive's message again.
+    // One forced redrive overrides one unconfirmed response, even if SQS delivers its message again.
     ...(isRedrive && wanted.resendsUnconfirmed === true ? ['unconfirmed'] : []),
   ];
   return {
@@ -141,8 +142,9 @@ export const buildRecordStep = (
 });
 
 /**
- * Gives the claim back, for others or for nobody but an operator. The row stays and loses its expiry: its presence
- * proves that nothing was applied. The counts are the holder's own: only it may write them, as the fence says.
+ * Releases the claim, as `failed` for another attempt or as `parked` for an operator. The row's expiry is removed,
+ * because the row is the proof that the event did not finish. The condition ensures that only the claim's holder writes
+ * the counts.
  */
 export const buildRelease = (
   table: string,
@@ -181,7 +183,10 @@ export const buildRelease = (
   ...RETURN_OLD,
 });
 
-/** Ends an event that came too late: like a commit, with nothing in it. @param appliedAs Its twin's inbox key. */
+/**
+ * Finishes an event without applying it, because it is out of order or its twin was applied. @param appliedAs The
+ * twin's inbox key.
+ */
 export const buildSupersede = (
   table: string,
   claim: Claim,
@@ -191,7 +196,7 @@ export const buildSupersede = (
   conflicts?: readonly SequenceConflict[],
 ): UpdateItemCommandInput => finish(table, claim, 'superseded', at, expiresAt, { appliedAs, conflicts });
 
-/** Marks the event as applied; alone, or as the first item of the transaction. */
+/** Marks the event as processed, either as a single update or as the first item of the transaction. */
 export const buildProcessed = (table: string, request: CommitRequest): Update =>
   finish(table, request.claim, 'processed', request.committedAt, request.expiresAt, {
     result: request.result,
@@ -229,7 +234,7 @@ function finish(
   if (conflicts !== undefined) sets.push('conflicts = :conflicts');
   if (topics.length > 0) sets.push('topics = :topics');
   if (warnings.length > 0) sets.push('warnings = :warnings');
-  // Removed from a twin that an operator cleared, and that was applied after all.
+  // A superseded twin that an operator cleared, and that is now applied, must lose its `appliedAs`.
   if (appliedAs === undefined) removes.push('appliedAs');
   else sets.push('appliedAs = :appliedAs');
   return {

@@ -2,7 +2,7 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { once } from '../../core/once.ts';
 import { clientLimits } from '../client-limits.ts';
 
-/** DynamoDB answers in single-digit milliseconds. */
+/** Ample for DynamoDB, which normally responds in single-digit milliseconds. */
 const REQUEST_TIMEOUT_MS = 1000;
 
 /** A client tuned for the functions. The document client requires `cacheMiddleware: false`. */
@@ -20,9 +20,10 @@ export function createDynamoClient({ cacheMiddleware = true } = {}): DynamoDBCli
     },
     { step: 'build' },
   );
-  // It would go through all that was sent whenever a condition fails, as it does for each duplicate, and then log nothing.
+  // The logger middleware walks the whole request whenever a condition fails, as it does for each duplicate, and then
+  // logs nothing.
   client.middlewareStack.remove('loggerMiddleware');
-  // It would be made anew for each request, from a copy of all settings.
+  // The SDK would otherwise create a signer for each request, copying all its settings.
   client.config.signer = once(client.config.signer);
   return client;
 }

@@ -1,6 +1,6 @@
 /**
- * The one codec of inbox rows. Reading an unknown version or a wrong shape is a named failure and
- * never a half-filled row: nobody after it checks again.
+ * Encodes and decodes inbox rows. An unknown version or invalid shape throws instead of returning a partial row,
+ * because callers do not validate rows again.
  */
 
 import { createHash } from 'node:crypto';
@@ -47,7 +47,9 @@ export const encodeFreshRow = (wanted: WantedClaim): Item =>
     ...(wanted.event.idRule === undefined ? {} : { idRule: wanted.event.idRule }),
   });
 
-/** The row of a given name: finished when it is written, and remembered as long as the event that has it. */
+/**
+ * Encodes the row of an `alsoOnce` name. It is written as processed, and expires together with the event that holds it.
+ */
 export const encodeNameRow = (name: ChangeName, { claim, committedAt, expiresAt }: CommitRequest): Item =>
   encodeItem({
     ...described({ ...claim.event, ...name }),
@@ -76,7 +78,7 @@ const described = ({ key, source, eventId, types, receivedAt, bodyHash }: Inboun
   bodyHash,
 });
 
-/** @throws OncehookError `ROW_UNREADABLE` naming what is wrong, never a value. */
+/** @throws OncehookError `ROW_UNREADABLE`. The message names the invalid field, but never its value. */
 export function decodeRow(item: WireItem): InboxRow {
   const row = decodeItem(fromWire(item));
   if (row['v'] !== SCHEMA_VERSION)

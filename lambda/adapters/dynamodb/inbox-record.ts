@@ -10,7 +10,7 @@ import { fromWire, type WireItem } from './wire-item.ts';
 export function decodeRecord(item: WireItem): InboxRecord {
   const row = decodeRow(item);
   const fields = decodeItem(fromWire(item));
-  // A replayed event keeps the attribute of its earlier outcome.
+  // A replayed event keeps the `conflicts` of its earlier outcome, so they are reported only while it is superseded.
   const isStale = row.status === 'superseded' && row.appliedAs === undefined;
   const warnings = Array.isArray(fields['warnings']) ? fields['warnings'].map(String) : undefined;
   const result = asJson(fields['result']);
@@ -25,7 +25,7 @@ export function decodeRecord(item: WireItem): InboxRecord {
   };
 }
 
-/** Nothing is thrown for a row that is odd. */
+/** Decodes a row for a list. An invalid row is returned as `unreadable` instead of throwing. */
 export function decodeListed(item: WireItem): ListedRow {
   try {
     return { kind: 'row', record: decodeRecord(item) };
@@ -35,13 +35,16 @@ export function decodeListed(item: WireItem): ListedRow {
   }
 }
 
-// For people alone: what cannot be read of it is left out, and stops nobody.
+// The last error is only displayed, so unreadable parts are omitted instead of causing an error.
 function lastErrorOf(value: unknown): InboxRecord['lastError'] {
   if (!isRecord(value)) return undefined;
   return { ...decodeFailure(value), at: textIn(value, 'at') ?? '' };
 }
 
-/** DynamoDB has sets and bytes, which JSON would show as empty objects and lists of numbers. */
+/**
+ * Converts DynamoDB sets to arrays and bytes to base64. JSON would otherwise show them as empty objects and lists of
+ * numbers.
+ */
 function asJson(value: unknown): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
   if (value instanceof Set) return [...value].map(asJson);

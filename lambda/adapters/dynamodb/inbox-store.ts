@@ -36,20 +36,25 @@ import type { WireItem } from './wire-item.ts';
 export type WriteAnswer =
   | { readonly kind: 'written'; readonly row: InboxRow }
   | { readonly kind: 'exists'; readonly row: InboxRow }
-  /** There is no row any more. */
+  /** The row no longer exists. */
   | { readonly kind: 'gone' }
-  /** A transaction holds the row at this moment: somebody is committing the event. */
+  /** Another worker's commit transaction is currently writing the row. */
   | { readonly kind: 'committing' };
 
-/** The fenced write's answer: done, or what the row says about the claim. */
+/**
+ * The result of a write that is conditional on the claim token. If it was rejected, the row shows whether this claim
+ * committed or was lost.
+ */
 export type FencedAnswer = 'written' | 'committed' | 'claim-lost';
 
 export type InboxStore = ReturnType<typeof createInboxStore>;
 
 /**
- * The memory of what was done, in DynamoDB. Each method builds, sends and translates; the decisions are in `process/`.
- * It makes one request and throws OncehookError `STORE_THROTTLED`, `STORE_CONFLICT`, `STORE_UNAVAILABLE`,
- * `STORE_MISCONFIGURED` or `ROW_UNREADABLE` when it could not.
+ * The inbox table, which records every event's status. Each method builds and sends one request and translates the
+ * response. Decisions and retries are in `process/`.
+ *
+ * Methods throw OncehookError `STORE_THROTTLED`, `STORE_CONFLICT`, `STORE_UNAVAILABLE`, `STORE_MISCONFIGURED` or
+ * `ROW_UNREADABLE`.
  */
 export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: TableNames) {
   const get = async (TableName: string | undefined, Key: WireItem): Promise<WireItem | undefined> => {
@@ -66,7 +71,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
     return item === undefined ? undefined : decodeRow(item);
   };
 
-  /** What a refused claim write means: the row as it is now, or that it is gone. */
+  /** Interprets a rejected claim write, and returns the current row if there is one. */
   const refused = async (error: unknown, key: string, doing: string): Promise<WriteAnswer> => {
     if (isTransactionConflict(error)) return { kind: 'committing' };
     // Oncehook builds the whole request, so the table's keys or its encryption key are wrong.
@@ -109,7 +114,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
       const item = itemOf(error);
       const row = item === undefined ? await read(claim.event.key) : decodeRow(item);
       if (row === undefined || row.claimToken !== claim.token) return 'claim-lost';
-      // My own token in the state I wanted: this write was applied and its answer lost.
+      // The row has this claim's token and the intended status, so an earlier try succeeded and its response was lost.
       if (row.status === done) return 'written';
       return row.status === 'processed' || row.status === 'superseded' ? 'committed' : 'claim-lost';
     }
@@ -139,15 +144,18 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
     readRelated: async (source: string): Promise<readonly string[]> =>
       (await get(tables.sequences, relatedKey(source)))?.['relatedSources']?.SS ?? [],
     addRelated: (source: string, other: string) => updateSequences(buildAddRelated(tables.sequences, source, other)),
-    /** Records until when the event waits for a twin in the default scope. */
+    /** Records the deadline of the event's wait for a twin in the default scope. */
     recordOrderWait: (claim: Claim, until: EpochMs) =>
       fenced(buildRecordOrderWait(tables.inbox, claim, until), claim, 'record a wait', 'claimed'),
-    /** Writes a fresh row unless there is one. */
+    /** Creates a claimed row, unless the event already has a row. */
     putClaim: (wanted: WantedClaim) => put(withItem(buildPutClaim(tables.inbox, wanted)), wanted.event.key, 'claim'),
-    /** Replaces a finished row whose window has passed, unless it changed since it was seen. */
+    /** Replaces a finished row whose dedup window has ended, unless it has changed since it was read. */
     replaceForgotten: (wanted: WantedClaim, seen: InboxRow) =>
       put(withItem(buildReplaceForgotten(tables.inbox, wanted, seen)), wanted.event.key, 'claim'),
-    /** Claims a row that is there, unless it changed since it was seen. Keeps steps and receipt. */
+    /**
+     * Claims an existing row, unless it has changed since it was read. The recorded steps and the time of receipt are
+     * kept.
+     */
     async takeOver(wanted: WantedClaim, seen: InboxRow, counts: AttemptCounts): Promise<WriteAnswer> {
       try {
         const { Attributes: item } = await client.send(
@@ -159,13 +167,13 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
         return refused(error, seen.key, 'take over');
       }
     },
-    /** Records a finished step on the claimed row. @param step The record as the row keeps it. */
+    /** Records a finished step on the claimed row. @param step The encoded step record. */
     recordStep: (claim: Claim, name: string, step: AttributeValue) =>
       fenced(buildRecordStep(tables.inbox, claim, name, step), claim, 'record a step', 'claimed'),
     /**
-     * Ends an event whose order was passed, or whose change was applied as another event.
+     * Finishes an event without applying it, because a newer event or its twin was applied.
      *
-     * @param appliedAs The inbox key of that one.
+     * @param appliedAs The twin's inbox key.
      */
     supersede: (
       claim: Claim,
@@ -180,13 +188,13 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
         'supersede',
         'superseded',
       ),
-    /** Gives the claim back after a failed attempt; anybody may claim the event from then on. */
+    /** Releases the claim after a failed attempt, so that any worker can claim the event again. */
     release: (claim: Claim, at: EpochMs, error: FailureSummary, counts: AttemptCounts) =>
       fenced(buildRelease(tables.inbox, claim, 'failed', at, error, counts), claim, 'release', 'failed'),
-    /** Ends automatic attempts; the event is in the dead-letter queue by then. */
+    /** Marks the event as parked, which ends automatic attempts. Call it after the dead letter has been sent. */
     park: (claim: Claim, at: EpochMs, error: FailureSummary, counts: AttemptCounts) =>
       fenced(buildRelease(tables.inbox, claim, 'parked', at, error, counts), claim, 'park', 'parked'),
-    /** Builds the commit; nothing is sent before the result is called. */
+    /** Builds the commit, and returns a function that sends it. */
     prepareCommit(request: CommitRequest): SendCommit {
       if (hasOnlyInboxRow(request)) {
         const update = buildProcessed(tables.inbox, request);

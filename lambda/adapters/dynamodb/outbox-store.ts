@@ -6,7 +6,7 @@ import { isConditionFailed, translateError } from './translate-error.ts';
 
 type NextSending = Pick<PendingMessage, 'state' | 'attempts' | 'dueAt'>;
 
-/** Says when a message is sent next, if at all, unless its row is gone or another one by now. */
+/** Updates a message's state and next send time. The condition fails if the row has been deleted or replaced. */
 export const buildNextSending = (table: string, message: PendingMessage, next: NextSending): UpdateCommandInput => ({
   TableName: table,
   Key: { id: message.id },
@@ -23,9 +23,12 @@ export const buildNextSending = (table: string, message: PendingMessage, next: N
 
 export type OutboxStore = ReturnType<typeof createOutboxStore>;
 
-/** The messages that no queue has yet, in DynamoDB. Every method throws as those of the inbox do. */
+/**
+ * The outbox table, which holds messages until they are sent to the queue. Its methods throw the same errors as the
+ * inbox store's.
+ */
 export function createOutboxStore(client: DocumentClient, table: string) {
-  /** A row that is gone or another one by now needs nothing of us. */
+  /** Ignores a failed condition, because a row that has been deleted or replaced needs no update. */
   const unlessChanged = async (doing: string, send: () => Promise<unknown>): Promise<void> => {
     try {
       await send();
@@ -35,7 +38,7 @@ export function createOutboxStore(client: DocumentClient, table: string) {
   };
 
   return {
-    /** Removes a message that the queue has, unless its row is another one by now. */
+    /** Deletes a message that has been sent, unless its row has since been replaced. */
     remove: (message: PendingMessage) =>
       unlessChanged('remove a message', () =>
         client.send(
@@ -47,10 +50,10 @@ export function createOutboxStore(client: DocumentClient, table: string) {
           }),
         ),
       ),
-    /** Notes a failed sending, unless the row is another one by now. */
+    /** Records a failed send, unless the row has since been replaced. */
     postpone: (message: PendingMessage, next: NextSending) =>
       unlessChanged('postpone a message', () => client.send(new UpdateCommand(buildNextSending(table, message, next)))),
-    /** Takes a row that nobody can read out of the way. */
+    /** Marks an unreadable row as `stuck`, so that the sweep no longer tries to send it. */
     setAside: (id: string) =>
       unlessChanged('set a row aside', () =>
         client.send(

@@ -32,7 +32,7 @@ export const createReadRecords =
         new BatchGetItemCommand({ RequestItems: { [table]: { Keys: left, ConsistentRead: true } } }),
       );
       for (const item of answer.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', decodeListed(item));
-      // The loop ends, because DynamoDB fails a request of which it can read nothing.
+      // The loop terminates, because DynamoDB throws if it can read none of the keys.
       left = answer.UnprocessedKeys?.[table]?.Keys ?? [];
     }
     return rows;

@@ -1,5 +1,6 @@
 /**
- * Sends a commit and reads the answer. Outcomes are values; only a wrong deployment is an error.
+ * Sends a commit and interprets the response. Every expected result is returned as a value, and only a misconfiguration
+ * throws.
  */
 
 import {
@@ -29,10 +30,10 @@ import {
 } from './translate-error.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 
-/** The item behind a handler's condition that did not hold. */
+/** The write whose condition failed, with the item's current state. */
 export interface RefusedWrite {
   readonly table: string;
-  /** The key, or of a `Put` the item that was to be written. */
+  /** The item's key. For a `Put`, it is the whole item that was to be written. */
   readonly key: Readonly<Record<string, unknown>>;
   readonly item: Readonly<Record<string, unknown>> | undefined;
 }
@@ -45,12 +46,12 @@ export type CommitAnswer =
   | { readonly kind: 'read-conflict' }
   | { readonly kind: 'condition-failed'; readonly refused: RefusedWrite };
 
-/** Sends the commit; every call sends exactly the same bytes, so a repetition is applied once. */
+/** Sends the commit. Every call sends the same bytes, so a repeated commit is applied only once. */
 export type SendCommit = () => Promise<CommitAnswer>;
 
 type Sender = Pick<DynamoDBClient, 'send'>;
 
-/** A strongly consistent read of an inbox row, for a refusal that came without it. */
+/** A strongly consistent read of an inbox row, for when a failed condition does not return the item. */
 type ReadRow = (key: string) => Promise<InboxRow | undefined>;
 
 export async function sendTransaction(
@@ -84,7 +85,7 @@ export async function sendTransaction(
     if (verdict.kind !== 'condition-failed') return verdict;
     if (reasons.slice(placeOfMarkers(request)).some(({ Code }) => Code === 'ConditionalCheckFailed'))
       return { kind: 'earlier-id-taken' };
-    // Guards come before the handler's conditions: it may have built those from old data.
+    // Read guards are checked before the handler's own conditions, which it may have built from stale data.
     if (request.writes.some((write, n) => hasFailedGuard(write, reasons[places.writes + n])))
       return { kind: 'read-conflict' };
     return {
@@ -121,13 +122,13 @@ function readFailure(error: unknown): CommitAnswer {
   if (isMisconfigured(error)) throw translateError(error, 'commit');
   if (isThrottled(error)) return { kind: 'busy', reason: 'throttled' };
   if (isTransactionConflict(error)) return { kind: 'busy', reason: 'conflict' };
-  // DynamoDB checked the request and refused it as a whole: nothing was written, and nothing ever will be.
+  // The request is invalid, so nothing was written and a retry cannot succeed.
   if (nameOf(error) === 'ValidationException')
     return { kind: 'invalid', message: error instanceof Error ? error.message : 'refused' };
   return { kind: 'unknown', message: nameOf(error) || 'no answer' };
 }
 
-// Some versions leave the item out of the refusal, so its absence is asked about before it is believed.
+// Some DynamoDB versions omit the item from a failed condition, so a read confirms that the row is really missing.
 const oldRow = async (item: WireItem | undefined, key: string, readRow: ReadRow): Promise<InboxRow | undefined> =>
   item === undefined ? await readRow(key) : decodeRow(item);
 

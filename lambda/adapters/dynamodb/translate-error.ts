@@ -1,6 +1,6 @@
 /**
- * DynamoDB's errors as ours. By name, because two copies of the SDK in one bundle make
- * `instanceof` silently false.
+ * Translates DynamoDB errors to `OncehookError`. Errors are matched by name, because `instanceof` fails if a bundle has
+ * two copies of the SDK.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Programming.Errors.html
  */
@@ -19,7 +19,7 @@ const THROTTLED = [
   'LimitExceededException',
 ];
 
-// Wrong in the deployment: no event is to blame, and none may be parked for it.
+// Errors caused by the deployment. The event is not at fault, so it must not be parked for them.
 const MISCONFIGURED = [
   'AccessDeniedException',
   'ResourceNotFoundException',
@@ -30,9 +30,7 @@ const MISCONFIGURED = [
 export const isThrottled = (error: unknown): boolean => THROTTLED.includes(nameOf(error));
 export const isMisconfigured = (error: unknown): boolean => MISCONFIGURED.includes(nameOf(error));
 
-/**
- * @param doing What was attempted, for the message. The SDK's own message goes to `cause` alone.
- */
+/** @param doing The operation, for the error message. The SDK's own message appears only in `cause`. */
 export function translateError(error: unknown, doing: string): OncehookError {
   if (isOncehookError(error)) return error;
   if (isTransactionConflict(error)) {
@@ -46,7 +44,7 @@ export function translateError(error: unknown, doing: string): OncehookError {
   if (isMisconfigured(error)) {
     return new OncehookError('STORE_MISCONFIGURED', `${doing}: ${nameOf(error)}`, { retryable: false, cause: error });
   }
-  // Everything else, an expired request signature among it, is infrastructure and may pass.
+  // Any other error, including an expired request signature, is treated as a transient infrastructure failure.
   return new OncehookError('STORE_UNAVAILABLE', `${doing}: ${nameOf(error) || 'no answer'}`, {
     retryable: true,
     cause: error,

@@ -1,8 +1,8 @@
 import type { AttributeValue } from '@aws-sdk/client-dynamodb';
 import type { Item } from '../../core/encoding/attribute-value.ts';
 
-/** An item as the SDK types it: it allows for kinds of values that do not exist yet. */
+/** An item in the SDK's type, which allows attribute types that DynamoDB may add later. */
 export type WireItem = Record<string, AttributeValue>;
 
-/** The SDK's item as ours. A kind that nobody knows is told apart when it is decoded. */
+/** Casts an SDK item to Oncehook's type. An unknown attribute type is detected when the item is decoded. */
 export const fromWire = (item: WireItem): Item => item as Item;

@@ -18,7 +18,7 @@ const VERSION = 1;
 
 /** The attributes that require the payload permission. */
 export interface StoredPayload {
-  /** Its body is not used. */
+  /** The envelope's `body` is unused, because the body is stored in `gzipped`. */
   readonly envelope: Envelope;
   /** Absent if the record has a `bodyId`. */
   readonly gzipped: Uint8Array | undefined;
@@ -128,7 +128,7 @@ export function decodePayload(item: WireItem): StoredPayload | undefined {
   return envelope === undefined ? undefined : { envelope: decodeEnvelope(envelope), gzipped: item['payload']?.B };
 }
 
-/** The start of each stored response body, by the time of its response. */
+/** Returns the start of each stored response body, keyed by the time of the response. */
 export function decodeResponseBodies(item: WireItem): ReadonlyMap<EpochMs, Uint8Array> {
   const { responses = [] } = decodeHistoryRecord(item);
   return new Map(

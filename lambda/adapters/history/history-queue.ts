@@ -56,7 +56,7 @@ export function createHistoryQueue(
   };
 }
 
-/** Tells a message of the history queue from an envelope, without parsing it. */
+/** Distinguishes a history message from an envelope without parsing it. */
 export const isHistoryMessage = (text: string): boolean => text.startsWith('{"history":');
 
 /** @throws OncehookError `MESSAGE_UNREADABLE` for a version that this code does not know. */

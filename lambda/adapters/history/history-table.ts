@@ -45,7 +45,7 @@ export interface HistoryTable {
   /** Strongly consistent; at most 100 keys. */
   readMany(keys: readonly string[]): Promise<ReadonlyMap<string, HistoryRecord>>;
   readPayload(key: string): Promise<StoredPayload | undefined>;
-  /** By the time of their response. */
+  /** Returns the response bodies, keyed by the time of each response. */
   readResponseBodies(key: string): Promise<ReadonlyMap<EpochMs, Uint8Array>>;
   /** @returns `false` if the stored revision is no longer the record's. */
   save(record: HistoryRecord, payload?: StoredPayload | 'erase', slots?: SlotWrites): Promise<boolean>;

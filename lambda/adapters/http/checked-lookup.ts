@@ -4,7 +4,7 @@ import type { LookupFunction } from 'node:net';
 /** The code of the error for a host that must not be called. */
 export const ADDRESS_REFUSED = 'ADDRESS_REFUSED';
 
-/** As `dns.lookup` with `all`. */
+/** The signature of `dns.lookup` with the `all` option. */
 export type LookUp = (
   hostname: string,
   options: LookupOptions & { all: true },
@@ -12,10 +12,10 @@ export type LookUp = (
 ) => void;
 
 /**
- * Looks a name up for a connection, and gives the connection nothing if one of the addresses is not allowed. What was
- * checked is what is connected to: a name that resolves to something else a moment later changes nothing.
+ * Creates a DNS lookup function that fails the connection if any resolved address is not allowed. The connection uses
+ * the addresses that were checked, which prevents DNS rebinding.
  *
- * Not called for a host that is an address itself.
+ * Node.js does not call it for a host that is an IP address.
  */
 export const createCheckedLookup =
   (isAllowed: (address: string) => boolean, resolve: LookUp = lookUp): LookupFunction =>

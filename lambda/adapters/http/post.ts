@@ -15,7 +15,7 @@ const BODY_START_BYTES = 1024;
 /** Node.js allows 16 KiB, which cookies and a content security policy can exceed. The request would then be repeated. */
 const MAX_HEADER_BYTES = 128 * 1024;
 
-/** Begins a request. */
+/** Opens a request, like `https.request`. */
 export type OpenRequest = (
   url: URL,
   options: RequestOptions,
@@ -23,13 +23,16 @@ export type OpenRequest = (
 ) => ClientRequest;
 
 export interface HttpPostOptions {
-  /** Decides about every address before anything is sent to it. */
+  /** Checks each IP address before a connection is made to it. */
   readonly isAllowed: (address: string) => boolean;
-  /** @default https, and nothing else */
+  /** @default `https.request`, which rejects other protocols */
   readonly open?: OpenRequest;
 }
 
-/** POST over https, each on a connection of its own: one that slept with the function would be dead when it wakes. */
+/**
+ * Creates an HTTPS POST client. Each request opens its own connection, because a kept-alive connection may be dead
+ * after Lambda has frozen the process.
+ */
 export function createHttpPost({ isAllowed, open = request }: HttpPostOptions): HttpPost {
   const lookup = createCheckedLookup(isAllowed);
   return async (wanted) => {
@@ -125,7 +128,7 @@ function send(
   });
 }
 
-/** Never an error's message: it may have the host, and a URL's parts in it. */
+/** Returns the error's code or name. The message is never used, because it may contain the host or parts of the URL. */
 function codeOf(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown';
   return 'code' in error && typeof error.code === 'string' ? error.code : error.name;

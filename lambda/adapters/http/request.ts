@@ -1,13 +1,13 @@
 import type { Get, HttpAnswer, Post } from '../../core/http.ts';
 import type { DurationMs } from '../../core/time.ts';
 
-/** @param timeout For the whole answer, from the first byte sent to the last one received. */
+/** @param timeout Covers the whole request, including reading the response body. */
 export const createPost =
   (timeout: DurationMs): Post =>
   ({ url, headers, body }) =>
     send(url, { method: 'POST', headers, body: Uint8Array.from(body) }, timeout);
 
-/** @param timeout As of {@link createPost}. */
+/** @param timeout See {@link createPost}. */
 export const createGet =
   (timeout: DurationMs): Get =>
   ({ url, headers }) =>
@@ -25,12 +25,13 @@ async function send(url: string, request: RequestInit, timeout: DurationMs): Pro
   }
 }
 
-/** Words that follow the host's name. */
+/** Describes the failure in words that follow the host name, such as "refused the connection". */
 function reasonOf(error: unknown, timeout: DurationMs): string {
   if (!(error instanceof Error)) return 'could not be reached';
   if (error.name === 'TimeoutError') return `did not respond within ${timeout / 1000} s`;
   const { cause } = error;
-  // Nothing was sent then, and the message shows the header that is to blame: it may be a secret.
+  // `fetch` rejected the request before sending it. Its message is not used, because it quotes the invalid header,
+  // which may be a secret.
   if (!(cause instanceof Error)) return 'was not contacted: a header or the URL contains invalid characters';
   const code = 'code' in cause ? String(cause.code) : '';
   switch (code) {

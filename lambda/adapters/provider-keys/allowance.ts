@@ -1,6 +1,6 @@
 /**
- * How often providers are asked for documents. Until a delivery is proven, whoever sent it makes us ask; so what is known has
- * a budget of its own, and of the one for the rest a sender can spend a part and not all.
+ * Rate limits for fetching certificates and keys from providers. An unverified request can trigger a fetch, so known
+ * documents have their own limit, and no single sender can use up the limit for unknown ones.
  */
 import { isIPv6 } from 'node:net';
 import type { DocumentRequest } from '../../core/document.ts';
@@ -8,33 +8,36 @@ import type { Clock } from '../../core/ports.ts';
 import { type DurationMs, seconds } from '../../core/time.ts';
 import { type Budget, createBudget } from '../budget.ts';
 
-/** So many times at once, and once more after each so long. */
+/** A token bucket: `most` is the burst size, and one token is added after each `every`. */
 interface Rate {
   readonly most: number;
   readonly every: DurationMs;
 }
 
-/** For documents that this instance has had, and for calls: few deliveries that are not genuine lead to them. */
+/**
+ * The limit for documents that this instance has already fetched, and for subscription confirmations. Forged deliveries
+ * rarely trigger these.
+ */
 export const KNOWN: Rate = { most: 5, every: seconds(5) };
 
-/** For all others of one provider. */
+/** The limit for all other documents of one provider. */
 export const UNKNOWN: Rate = { most: 20, every: seconds(2) };
 
-/** The part of it that one sender can spend. A provider needs one when it has a new key. */
+/** One sender's share of {@link UNKNOWN}. A provider needs only one fetch when it rotates a key. */
 export const UNKNOWN_OF_SENDER: Rate = { most: 3, every: seconds(30) };
 
-/** Senders that are told apart at a time. One that was forgotten begins anew, which {@link UNKNOWN} still bounds. */
+/** The most senders that are tracked. An evicted sender gets a fresh limit, but {@link UNKNOWN} still applies. */
 const MAX_SENDERS = 1000;
 
-/** Whether a provider may be asked now; then it counts as asked. */
+/** Each method returns whether a request to the provider is allowed now, and counts it if so. */
 export interface Allowance {
   known(request: DocumentRequest): boolean;
-  /** @param sender The address of who makes us ask. */
+  /** @param sender The IP address of the delivery that needs the document. */
   unknown(request: DocumentRequest, sender: string): boolean;
 }
 
 export function createAllowance(clock: Pick<Clock, 'now'>): Allowance {
-  /** Presets name the hosts, so there are as many as there are providers. */
+  /** This map is bounded, because its keys come from the presets' host lists. */
   const providers = new Map<string, Budget>();
   const senders = new Map<string, Budget>();
 
@@ -57,7 +60,7 @@ export function createAllowance(clock: Pick<Clock, 'now'>): Allowance {
   };
 }
 
-/** Who has one address of IPv6 mostly has the 2^64 of its network. */
+/** Groups IPv6 addresses by /64 network, because one sender usually controls all of its addresses. */
 function networkOf(address: string): string {
   if (!isIPv6(address)) return address;
   const [before = '', after] = address.split('::');

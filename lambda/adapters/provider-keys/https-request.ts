@@ -1,26 +1,29 @@
 import { request as httpsRequest } from 'node:https';
 import type { DocumentAnswer, DocumentRequest } from '../../core/document.ts';
 
-/** Bytes of a document. A certificate chain has about 6 KB, a key less than 1 KB. */
+/** The size limit for a document. A certificate chain has about 6 KB, and a key less than 1 KB. */
 export const MAX_DOCUMENT_BYTES = 32 * 1024;
 
-/** Milliseconds for all of it, connection included; the senders themselves wait 10 s and more. */
+/**
+ * The timeout for the whole fetch, including the connection. Providers that use documents wait at least 10 seconds for
+ * a response.
+ */
 export const MAX_DOCUMENT_MS = 2000;
 
-/** What may be changed in tests; nothing of it can be reached from a request. */
+/** Options for tests. An incoming request cannot influence them. */
 export interface HttpsSurroundings {
   readonly ca?: string;
-  /** Where to connect instead of port 443 of the host, whose name is still what the certificate must carry. */
+  /** Connects here instead of to port 443 of the host. The certificate must still match the original host name. */
   readonly connectTo?: { readonly host: string; readonly port: number };
   readonly timeoutMs?: number;
 }
 
-/** One exchange with a provider. */
+/** Sends one request to a provider. */
 export type Exchange = (request: DocumentRequest) => Promise<DocumentAnswer>;
 
 /**
- * Exchanges over HTTPS with a host that is on the request's own list. Redirects are not followed; an
- * answer that is too large or too slow is none. It never rejects.
+ * Creates an HTTPS client that calls only the hosts in the request's allowlist, and follows no redirects. A response
+ * that is too large or too slow is reported as `unavailable`. It never rejects.
  */
 export const createHttpsExchange =
   (surroundings: HttpsSurroundings = {}): Exchange =>
@@ -45,7 +48,8 @@ export const createHttpsExchange =
             ? {}
             : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(json) }),
         },
-        // A connection that is kept would be cut by a freeze, and be the next request's failure.
+        // Keep-alive is off, because a connection can die while Lambda freezes the process, which would fail the next
+        // request.
         agent: false,
         ...(ca === undefined ? {} : { ca }),
         signal: AbortSignal.timeout(timeoutMs),
@@ -72,7 +76,7 @@ function isPinned(url: URL, hosts: readonly string[]): boolean {
   return isPlain && url.hash === '' && hosts.includes(url.hostname);
 }
 
-/** 4xx is the provider's word that there is none, except where it is about how much or how fast we ask. */
+/** A 4xx status means that the document does not exist, except for 408 and 429, which are transient. */
 function answerOf(status: number, text: string): DocumentAnswer {
   if (status === 200) return { kind: 'found', text };
   const isRefusal = status >= 400 && status < 500 && status !== 408 && status !== 429;
@@ -81,6 +85,6 @@ function answerOf(status: number, text: string): DocumentAnswer {
 
 const unavailable = (reason: string): DocumentAnswer => ({ kind: 'unavailable', reason });
 
-/** The code, or the name: a message may repeat the address. */
+/** Returns the error's code or name. The message is not used, because it may contain the URL. */
 const reasonOf = (error: Error): string =>
   'code' in error && typeof error.code === 'string' ? error.code : error.name;

@@ -4,21 +4,22 @@ import { type EpochMs, epochMs } from '../../core/time.ts';
 
 /** A certificate or a key that verified a delivery. */
 export interface KeptDocument {
-  /** As of the request for it. */
+  /** The `name` of the document's request. */
   readonly name: string;
   readonly text: string;
-  /** When its provider gave it. */
+  /** When it was fetched from the provider. */
   readonly readAt: EpochMs;
 }
 
 export type KeptDocuments = ReturnType<typeof createKeptDocuments>;
 
 /**
- * Where every instance finds what verified something lately. Whatever goes wrong there, a provider can still be asked.
- * One object beside the bodies, and no row of the inbox: what is not proven yet must not cost DynamoDB a call.
+ * A cache of the documents that recently verified a delivery, shared by all function instances. Errors are ignored,
+ * because the provider can still be asked. The cache is one S3 object in the bodies bucket rather than an inbox row, so
+ * that an unverified request never causes a DynamoDB call.
  */
 export const createKeptDocuments = (bucket: string, objects: BodyStore) => ({
-  /** Empty when there are none, or none that can be had. */
+  /** Returns an empty list if the cache is missing or unreadable. */
   async load(): Promise<readonly KeptDocument[]> {
     try {
       return decode(await objects.get({ bucket, key: DOCUMENTS_KEY }));
@@ -34,7 +35,7 @@ export const createKeptDocuments = (bucket: string, objects: BodyStore) => ({
 
 const VERSION = 1;
 
-/** @throws for what is not of this version. */
+/** @throws If the object has another format version. */
 function decode(bytes: Uint8Array | undefined): readonly KeptDocument[] {
   if (bytes === undefined) return [];
   const { v, documents } = JSON.parse(Buffer.from(bytes).toString('utf8'));

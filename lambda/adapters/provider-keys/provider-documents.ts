@@ -1,17 +1,17 @@
 /**
- * Certificates and keys of providers, remembered, and asked for only so often.
+ * Fetches and caches providers' certificates and keys, with rate limits.
  *
- * Before a signature is verified, what says which document is needed is anybody's claim: a flood of
- * forged deliveries names a new document in each. What keeps genuine ones from being refused meanwhile:
+ * A delivery names the document that it needs before its signature is verified, so a flood of forged deliveries can
+ * name a new document in each. Three measures keep genuine deliveries working during a flood:
  *
- * - What verified something is kept where other instances find it, so that a new one has not to ask. It counts for as long as
- *   if this instance had read it itself.
- * - A document that was had once is asked for again on a budget of its own. While that is used up, or the provider is down, the
- *   remembered one goes on to count although it is no longer fresh.
- * - Of the budget for documents that nobody here ever had, a sender can spend a part and not all.
+ * - A document that verified a delivery is stored in a shared cache, so that a new instance does not have to fetch it.
+ *   It expires at the same time in every instance.
+ * - Refreshing a known document has its own rate limit. While that limit is exhausted or the provider is down, the
+ *   stale cached document is still used.
+ * - One sender can use only part of the rate limit for unknown documents.
  *
- * An answer that there is no such document is remembered too. What a flood from many addresses can do is to delay a document
- * that is new: those deliveries are answered 503 and come again.
+ * Missing documents are cached too. A flood from many addresses can only delay a new document: the deliveries that need
+ * it get a 503 response, and the provider retries them.
  */
 import type { DocumentAnswer, DocumentRequest } from '../../core/document.ts';
 import type { Clock } from '../../core/ports.ts';
@@ -21,33 +21,33 @@ import { createAllowance } from './allowance.ts';
 import type { Exchange } from './https-request.ts';
 import type { KeptDocuments } from './kept-documents.ts';
 
-/** A key that the provider took back stays valid this long at most. */
+/** How long a document is cached, and so how long a revoked key is normally still accepted. */
 const FRESH_FOR = hours(1);
 
-/** While the provider does not answer, or the budget is used up, what it said last still counts, for this long. */
+/** How long a stale document is used while the provider is unavailable or the rate limit is exhausted. */
 const USABLE_FOR = hours(24);
 
-/** How long "there is no such document" is believed. */
+/** How long a missing document is cached as missing. */
 const ABSENT_FOR = seconds(300);
 
-/** How often an instance looks for what others keep. */
+/** How often an instance reads the shared cache. */
 const LOOK_EVERY = seconds(60);
 
-/** Documents that are remembered. Genuine ones are a handful, and each use makes one young again. */
+/** The size of the in-memory LRU cache. There are only a few genuine documents. */
 const MAX_REMEMBERED = 32;
 
 interface Remembered {
   readonly at: EpochMs;
   readonly answer: DocumentAnswer;
-  /** Other instances can find it. */
+  /** Whether the document is in the shared cache. */
   readonly isKept?: boolean;
 }
 
 export type ProviderDocuments = ReturnType<typeof createProviderDocuments>;
 
-/** Asks providers; how often is bounded, whoever makes us ask. */
+/** Creates the cached, rate-limited source of providers' documents. */
 export function createProviderDocuments(exchange: Exchange, kept: KeptDocuments, clock: Clock) {
-  /** In the order of last use. */
+  /** Ordered from least to most recently used. */
   const found = new Map<string, Remembered>();
   const absent = new Map<string, Remembered>();
   const running = new Map<string, Promise<DocumentAnswer>>();
@@ -82,9 +82,9 @@ export function createProviderDocuments(exchange: Exchange, kept: KeptDocuments,
 
   return {
     /**
-     * A document that changes rarely, from a cache where it is fresh.
+     * Returns a document from the cache if it is fresh, and otherwise fetches it.
      *
-     * @param sender The address of who makes us ask.
+     * @param sender The IP address of the delivery that needs the document.
      */
     async read(request: DocumentRequest, sender: string): Promise<DocumentAnswer> {
       const { name } = request;
@@ -99,7 +99,7 @@ export function createProviderDocuments(exchange: Exchange, kept: KeptDocuments,
       running.set(name, asking);
       return asking;
     },
-    /** What was read verified a delivery: other instances shall have it too. */
+    /** Adds a document to the shared cache, after it has verified a delivery. */
     async keep({ name }: DocumentRequest): Promise<void> {
       const proven = found.get(name);
       if (proven?.answer.kind !== 'found' || proven.isKept === true) return;
@@ -109,7 +109,7 @@ export function createProviderDocuments(exchange: Exchange, kept: KeptDocuments,
       );
       await kept.save([...others, { name, text: proven.answer.text, readAt: proven.at }]);
     },
-    /** Asks once and remembers nothing: a call that does something. */
+    /** Sends an uncached request that has a side effect, such as a subscription confirmation. */
     call: async (request: DocumentRequest) => (allowance.known(request) ? await exchange(request) : USED_UP),
   };
 }

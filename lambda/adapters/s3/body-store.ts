@@ -13,10 +13,10 @@ export interface ObjectStore extends BodyStore {
 }
 
 /**
- * Bodies that are too large for a message, and those that many events share, in S3. The client is loaded when the first
- * one comes: many deployments never see one, and it would be the largest part of the bundle.
+ * Stores bodies in S3 if they are too large for a message, or shared by many events. The S3 client is loaded on first
+ * use, because many deployments never need it and it would be the largest part of the bundle.
  *
- * @param requestTimeoutMs Less where somebody waits for an answer.
+ * @param requestTimeoutMs Use a shorter timeout where a provider is waiting for a response.
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-managing-large-messages.html
  */
 export function createBodyStore(bodiesBucket: string, requestTimeoutMs = 3000): ObjectStore {

@@ -6,9 +6,12 @@ import { decodeSecrets } from './signing-secrets.ts';
 
 export type ApiKeys = ReturnType<typeof createApiKeys>;
 
-/** The keys with which providers are asked what they sent. They are kept as the signing secrets are, in a secret of their own. */
+/**
+ * Reads the API keys that reconciliation uses to call providers. They are stored in the same format as the signing
+ * secrets, in a separate secret.
+ */
 export const createApiKeys = (client: Pick<SecretsManagerClient, 'send'>, secretId: string) => ({
-  /** Reads it anew. @throws UserError when there is none, or it cannot be read. */
+  /** Reads the key without caching. @throws UserError if the key is missing or cannot be read. */
   async keyOf(source: string): Promise<string> {
     const name = apiKeyNameOf(source);
     const answer = decodeSecrets(await readValue(client, secretId))(name);

@@ -1,9 +1,9 @@
 /**
- * Whether a read failed because Secrets Manager, or the way to it, failed, and not because of what was
- * asked or who asked: no answer, a 5xx, or a refusal for load. What is not known to be one is none.
+ * Whether a read failed because of a Secrets Manager or network outage: no response, a 5xx status or throttling. Any
+ * other error, including an unknown one, is not an outage.
  *
- * The status counts beside `$fault`: an error that the client has no model of is `client` to it, also
- * with status 503.
+ * The status is checked as well as `$fault`, because the SDK reports an unmodelled error as a `client` fault even with
+ * status 503.
  *
  * @see https://docs.aws.amazon.com/secretsmanager/latest/apireference/CommonErrors.html
  */

@@ -1,7 +1,7 @@
 import { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 
 /**
- * Stands in for `secrets-manager.ts` in the bundles. A function has this client at its start, or no `secret` at all; one that is
- * loaded later has whatever it shares with the other clients compiled twice.
+ * Replaces `secrets-manager.ts` in the bundles, and imports the client statically. Loading it lazily would compile the
+ * code that it shares with the other SDK clients twice. A bundle that never calls `secret` does not include it.
  */
 export const loadSecretsManager = async () => ({ GetSecretValueCommand, SecretsManagerClient });

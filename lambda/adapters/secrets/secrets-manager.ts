@@ -1,2 +1,2 @@
-/** The client of Secrets Manager, loaded by those who have a secret: a test of a handler has none. */
+/** Loads the Secrets Manager client on first use, so that handler tests, which read no secrets, never load it. */
 export const loadSecretsManager = () => import('@aws-sdk/client-secrets-manager');

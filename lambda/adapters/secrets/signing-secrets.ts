@@ -1,6 +1,4 @@
-/**
- * The signing secrets of all sources: one Secrets Manager secret, read once and remembered.
- */
+/** Reads and caches the signing secrets of all sources, which are stored in one Secrets Manager secret. */
 import { GetSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { isOncehookError } from '../../core/errors.ts';
 import type { Clock } from '../../core/ports.ts';
@@ -8,16 +6,16 @@ import { type EpochMs, seconds } from '../../core/time.ts';
 import { createBudget } from '../budget.ts';
 import { isOutage } from './is-outage.ts';
 
-/** A secret that was taken out stays valid this long at most. */
+/** How long the secrets are cached, and so how long a removed secret is normally still accepted. */
 const FRESH_FOR = seconds(300);
 
-/** While Secrets Manager itself fails, what it said last still counts, for this long. */
+/** How long the cached secrets are still used during a Secrets Manager outage. */
 const USABLE_FOR = seconds(3600);
 
 /**
- * Reads that may come at once, and how soon another one may. It bounds what a flood of bad signatures, or a missing
- * secret, costs, to a read a second an instance; and because a flood asks for each of them, a new secret is known a
- * second after it was added even then. Without a flood it is known to the first delivery that is signed with it.
+ * The rate limit for reads: a burst of five, then one per second for each instance. It bounds the cost of a flood of
+ * bad signatures or of a missing secret. A new secret is normally picked up by the first delivery signed with it.
+ * During a flood it is picked up within a second, because the flood triggers every allowed read.
  */
 const READS = 5;
 const READS_GROW_EVERY = seconds(1);
@@ -30,7 +28,7 @@ interface Known {
 /** A source's signing secrets. */
 export type SecretAnswer =
   | { readonly kind: 'found'; readonly secrets: readonly string[] }
-  /** `reason` names what is wrong for an operator, never a value. */
+  /** `reason` describes the problem for an operator, and never contains a secret. */
   | { readonly kind: 'none'; readonly reason: string };
 
 export type SigningSecrets = ReturnType<typeof createSigningSecrets>;
@@ -46,7 +44,7 @@ export function createSigningSecrets(client: Pick<SecretsManagerClient, 'send'>,
       const { SecretString: text } = await client.send(new GetSecretValueCommand({ SecretId: secretId }));
       known = { at: now, answer: decodeSecrets(text) };
     } catch (error) {
-      // Whoever deleted the secret, or took our right to read it, meant that it counts no more.
+      // Only an outage keeps the cached value. Deleting the secret or removing the permission to read it revokes it.
       if (known !== undefined && now - known.at < USABLE_FOR && isOutage(error)) return;
       const reason = `the signing secret could not be read: ${reasonOf(error)}`;
       known = { at: now, answer: () => ({ kind: 'none', reason }) };
@@ -55,15 +53,15 @@ export function createSigningSecrets(client: Pick<SecretsManagerClient, 'send'>,
 
   return {
     /**
-     * The secrets of a source, current one first, from a cache.
+     * Returns a source's secrets from the cache, with the current one first.
      *
-     * @param after `mismatch` asks for a fresh read because nothing matched; it is granted only so often.
+     * @param after `mismatch` requests a fresh read because no secret matched. Such reads are rate-limited.
      */
     async secretsOf(source: string, after: 'start' | 'mismatch'): Promise<SecretAnswer> {
       const now = clock.now();
       const stale = known === undefined || now - known.at >= FRESH_FOR || after === 'mismatch';
       if (reading !== undefined || (stale && budget.spend())) {
-        // Requests that come together share one read.
+        // Concurrent requests share one read.
         reading ??= readOnce().finally(() => {
           reading = undefined;
         });

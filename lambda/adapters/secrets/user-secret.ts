@@ -4,7 +4,7 @@ import { userSecretVariable } from '../../environment.ts';
 import { clientLimits } from '../client-limits.ts';
 import { loadSecretsManager } from './secrets-manager.ts';
 
-/** A new value is used everywhere after this. */
+/** How long a value is cached, and so how long a changed secret takes to reach every instance. */
 const FRESH_MS = 300_000;
 
 /**

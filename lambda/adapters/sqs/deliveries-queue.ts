@@ -12,12 +12,12 @@ export interface AddressedMessage extends OutboxMessage {
 
 export type DeliveriesQueue = ReturnType<typeof createDeliveriesQueue>;
 
-/** The deliveries queue in SQS: one message a target, of the kind that the outbox queue is. */
+/** The deliveries queue, which holds one message per target. It is a FIFO queue if the outbox queue is. */
 export const createDeliveriesQueue = (
   client: Pick<SQSClient, 'send'>,
   { url, isFifo }: { readonly url: string; readonly isFifo: boolean },
 ) => ({
-  /** Sends any number of messages, as {@link sendBatch} does a few. */
+  /** Sends any number of messages in batches. See {@link sendBatch} for the results. */
   async send(messages: readonly AddressedMessage[]): Promise<readonly SendResult[]> {
     const results: SendResult[] = [];
     for (const batch of toBatches(
@@ -34,7 +34,8 @@ const toMessage = ({ id, topic, payload, group, target }: AddressedMessage, isFi
   MessageBody: toMessageBody(payload),
   MessageAttributes: textAttributes({ id, topic, group, target }),
   MessageGroupId: fairGroupOf(target),
-  // Hashes, as in the outbox queue. A target has groups of its own, so that none waits for another; its name has no #.
+  // The IDs are hashed, as in the outbox queue. Each target has its own groups, so that one cannot block another.
+  // Target names contain no `#`.
   ...(isFifo && {
     MessageDeduplicationId: sha256Hex(`${target}#${id}`),
     MessageGroupId: sha256Hex(group === undefined ? `${target}#id#${id}` : `${target}#group#${group}`),

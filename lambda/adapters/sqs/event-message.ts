@@ -6,29 +6,29 @@ import { encodeEnvelope } from '../../core/queue/envelope-codec.ts';
 import { toMessageBody } from './message-body.ts';
 
 /**
- * Left free in every message: who postpones, forces or parks the event writes more into it, and must not have to store
- * its body for that. An error's name and message have 300 characters each, of at most 6 bytes.
+ * Space reserved in every message for the fields that postponing, forcing or parking adds, so that those never have to
+ * move the body to S3. An error's name and message have up to 300 characters each, of at most 6 bytes.
  */
 const ROOM_FOR_LATER_FIELDS = 5 * 1024;
 
-/** Longest message with a body in it, without what is written later. */
+/** The size limit for a message with an inline body, before any later fields are added. */
 export const MAX_INLINE_MESSAGE_BYTES = MAX_MESSAGE_BYTES - ROOM_FOR_LATER_FIELDS;
 
 /**
- * Most bytes of a list of events that the message of each of them has in it: each is sent, read and parsed with all of
- * them. A longer list is stored once, and so an event costs the same however many there are.
+ * The largest batch body that is inlined in the message of each of its events. A larger batch is stored once in S3, so
+ * that the cost per event does not grow with the size of the batch.
  */
 export const MAX_INLINE_LIST_BYTES = 10 * 1024;
 
 /**
- * Makes messages of events.
+ * Creates a function that encodes an envelope as a message body. The function rejects with OncehookError
+ * `QUEUE_UNAVAILABLE` if a body cannot be stored.
  *
- * @param bodies Where a body goes that does not belong into a message; the message says where. Absent where events come
- * out of messages, because whatever was written later, there is room for the body that was in one.
- * @returns rejects with OncehookError `QUEUE_UNAVAILABLE` when the store did not take the body.
+ * @param bodies Stores a body that is too large to inline, and the message then holds its location. Omit it if the
+ * events come from messages, because a body that was inline before always fits again.
  */
 export function createEventMessages(bodies: Pick<BodyStore, 'put'> | undefined) {
-  /** By the bytes themselves: the events of a delivery share them, and they are hashed and stored once. */
+  /** Keyed by the byte array, which all events of a delivery share, so that the body is hashed and stored only once. */
   const puts = new WeakMap<Uint8Array, Promise<StoredBody>>();
 
   function store(source: string, bytes: Uint8Array, into: Pick<BodyStore, 'put'>): Promise<StoredBody> {
@@ -49,7 +49,7 @@ export function createEventMessages(bodies: Pick<BodyStore, 'put'> | undefined) 
 }
 
 function fits(envelope: Envelope, { length }: Uint8Array): boolean {
-  // Most bodies that are too large are known by their length, and need not be encoded to be measured.
+  // Checking the length first avoids encoding most oversized bodies.
   const most = envelope.itemIndex === undefined ? MAX_INLINE_MESSAGE_BYTES : MAX_INLINE_LIST_BYTES;
   return length <= most && inlineBytes(envelope) <= MAX_INLINE_MESSAGE_BYTES;
 }

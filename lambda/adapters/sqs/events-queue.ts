@@ -8,12 +8,12 @@ import { sendBatch, toBatches } from './send-batch.ts';
 import { sendMessage } from './send-message.ts';
 
 /**
- * Longest delay in seconds.
+ * The longest message delay that SQS allows.
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_SendMessage.html
  */
 const MAX_DELAY_SECONDS = 900;
 
-/** Batches under way at once: enough to send the thousand events of a large delivery within a second. */
+/** The number of concurrent batch requests. It is enough to send a thousand events within a second. */
 const BATCHES_AT_ONCE = 5;
 
 type Client = Pick<SQSClient, 'send'>;
@@ -22,18 +22,19 @@ export type EventsQueue = ReturnType<typeof createEventsQueue>;
 export type DeadLetters = ReturnType<typeof createDeadLetters>;
 
 /**
- * The events queue in SQS. Each message says whose it is: a source with a backlog then does not hold back the others.
+ * The events queue. Each message's group is its source, so that SQS fair queuing stops one source's backlog from
+ * delaying the others.
  *
- * @param bodies As in {@link createEventMessages}.
+ * @param bodies See {@link createEventMessages}.
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-fair-queues.html
  */
 export function createEventsQueue(client: Client, url: string, bodies?: Pick<BodyStore, 'put'>) {
   const toMessage = createEventMessages(bodies);
   return {
     /**
-     * Resolves when the queue has the event durably.
+     * Resolves once SQS has stored the event.
      *
-     * @param delay For so long nobody gets it; more than 15 minutes become 15 minutes.
+     * @param delay How long the message stays invisible. It is capped at 15 minutes.
      * @throws OncehookError `QUEUE_UNAVAILABLE`
      */
     async send(envelope: Envelope, delay: DurationMs): Promise<void> {
@@ -41,7 +42,7 @@ export function createEventsQueue(client: Client, url: string, bodies?: Pick<Bod
       const message = { MessageBody: await toMessage(envelope), DelaySeconds, MessageGroupId: envelope.source };
       await sendMessage(client, url, message);
     },
-    /** Sends the events of one delivery. Says in their order which of them the queue has now; nothing is thrown. */
+    /** Sends the events of one delivery, and returns whether each one was accepted. An AWS failure does not throw. */
     async sendAll(envelopes: readonly Envelope[]): Promise<readonly boolean[]> {
       try {
         const messages = await Promise.all(envelopes.map(toMessage));
@@ -54,18 +55,18 @@ export function createEventsQueue(client: Client, url: string, bodies?: Pick<Bod
   };
 }
 
-/** The dead-letter queue in SQS, as far as we fill it ourselves. @param bodies As in {@link createEventMessages}. */
+/** Sends parked events to the dead-letter queue. @param bodies See {@link createEventMessages}. */
 export function createDeadLetters(client: Client, url: string, bodies?: Pick<BodyStore, 'put'>) {
   const toMessage = createEventMessages(bodies);
   return {
-    /** Resolves when the event is kept. @throws OncehookError `QUEUE_UNAVAILABLE` */
+    /** Resolves once SQS has stored the event. @throws OncehookError `QUEUE_UNAVAILABLE` */
     async send(envelope: Envelope): Promise<void> {
       await sendMessage(client, url, { MessageBody: await toMessage(envelope) });
     },
   };
 }
 
-/** @param group Of all of them: they are events of one delivery. */
+/** @param group The group ID for all the messages, which belong to one delivery. */
 async function sendInBatches(
   client: Client,
   url: string,

@@ -1,5 +1,5 @@
 /**
- * JSON as SQS takes it: two characters that JSON may have as they are and SQS may not; escaped, they mean the same.
+ * Escapes U+FFFE and U+FFFF, which are valid in JSON but not in an SQS message. The JSON value is unchanged.
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_SendMessage.html
  */
 export const toMessageBody = (json: string): string =>

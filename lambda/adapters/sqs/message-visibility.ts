@@ -4,8 +4,8 @@ import type { QueueMessage } from '../../core/queue/queue-message.ts';
 import type { DurationMs } from '../../core/time.ts';
 
 /**
- * How long SQS hides a message at most, counted from its receipt: 12 hours, less a margin for the time since then, the
- * 15 minutes that a function may run at most.
+ * The longest visibility timeout that can be set. SQS allows 12 hours from the receive, and up to 15 minutes of that
+ * may have passed in the function.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ChangeMessageVisibility.html
  */
@@ -13,15 +13,15 @@ const MAX_HIDDEN_SECONDS = 12 * 3600 - 900;
 
 export type MessageVisibility = ReturnType<typeof createMessageVisibility>;
 
-/** Says when a message that is kept comes again. */
+/** Controls when SQS redelivers a message that was not deleted. */
 export const createMessageVisibility = (
   client: Pick<SQSClient, 'send'>,
   url: string,
   telemetry: Pick<Telemetry, 'warn'>,
 ) => ({
   /**
-   * Hides a received message for so long from now; more than SQS allows becomes what it allows. Nothing is thrown: if
-   * it fails, the message comes again when the queue's own time-out ends.
+   * Makes a received message invisible for `duration`, capped at the SQS limit. It never throws: if the request fails,
+   * the message reappears after the queue's visibility timeout.
    */
   async hide(message: QueueMessage, duration: DurationMs): Promise<void> {
     try {

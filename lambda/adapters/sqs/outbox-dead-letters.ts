@@ -6,28 +6,28 @@ import { sendMessage } from './send-message.ts';
 
 export type OutboxDeadLetters = ReturnType<typeof createOutboxDeadLetters>;
 
-/** The outbox DLQ in SQS, as far as we fill it ourselves. */
+/** Sends parked messages to the outbox dead-letter queue. */
 export const createOutboxDeadLetters = (
   client: Pick<SQSClient, 'send'>,
   queue: { readonly url: string; readonly isFifo: boolean },
 ) => ({
   /**
-   * Sends the message as it came, with the reason. Resolves when it is kept.
+   * Sends the original message with a `reason` attribute. Resolves once SQS has stored it.
    *
    * @throws OncehookError `QUEUE_UNAVAILABLE`
    */
   send: (message: QueueMessage, reason: ParkReason): Promise<void> =>
     sendMessage(client, queue.url, {
       MessageBody: message.body,
-      // As the message first was: a decision about its age was for this one time.
+      // `force` is removed, because an operator's override of the age check applies to one redrive only.
       MessageAttributes: textAttributes({ ...message.attributes, force: undefined, reason }),
       ...(queue.isFifo ? fifoIds(message) : {}),
     }),
 });
 
 /**
- * One deduplication id a receive. SQS drops what carries an id that it had within five minutes, and a message may be
- * parked, redriven and parked again in less.
+ * Uses a new deduplication ID for each receive. SQS drops a message whose ID it has seen in the last five minutes, and
+ * a message can be parked, redriven and parked again within that time.
  */
 const fifoIds = ({ groupId, messageId, receives }: QueueMessage) => ({
   MessageGroupId: groupId ?? messageId,

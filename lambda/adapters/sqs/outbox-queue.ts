@@ -13,11 +13,11 @@ export const createOutboxQueue = (
   client: Pick<SQSClient, 'send'>,
   { url, isFifo }: { readonly url: string; readonly isFifo: boolean },
 ) => ({
-  /** Whether messages of one group leave it in the order in which they came. */
+  /** Whether the queue preserves the order of messages within a group. */
   isFifo,
   /**
-   * As {@link toBatches}. Where the queue keeps an order, a batch has one message of a group: it may be taken in part, and the
-   * next would be before the first.
+   * Splits messages into batches, like {@link toBatches}. For a FIFO queue, a batch has at most one message per group.
+   * A batch can fail partially, which would let a later message overtake an earlier one.
    */
   toBatches: (messages: readonly PendingMessage[]): readonly (readonly PendingMessage[])[] =>
     toBatches(
@@ -25,7 +25,7 @@ export const createOutboxQueue = (
       (message) => sizeOf(toMessage(message, isFifo)),
       ({ group }, batch) => !isFifo || group === undefined || batch.every((earlier) => earlier.group !== group),
     ),
-  /** As {@link sendBatch}. */
+  /** Sends one batch. See {@link sendBatch}. */
   send: (messages: readonly PendingMessage[]): Promise<readonly SendResult[]> =>
     sendBatch(
       client,
@@ -36,9 +36,10 @@ export const createOutboxQueue = (
 
 const toMessage = ({ id, topic, payload, createdAt, group }: PendingMessage, isFifo: boolean): BatchMessage => ({
   MessageBody: toMessageBody(payload),
-  // The time is the same on every copy, whenever it is sent: what a consumer tells the age by.
+  // `createdAt` is the commit time, so it is the same every time the message is sent. Consumers use it to determine the
+  // message's age.
   MessageAttributes: textAttributes({ id, topic, createdAt: toIso(createdAt), group }),
   MessageGroupId: fairGroupOf(topic),
-  // Hashes, because ids and groups may be longer or have other characters than SQS takes (128 of a few kinds).
+  // The values are hashed, because SQS limits these IDs to 128 characters from a restricted set.
   ...(isFifo && { MessageDeduplicationId: sha256Hex(id), MessageGroupId: sha256Hex(group ?? id) }),
 });

@@ -2,7 +2,7 @@ import { GetQueueAttributesCommand, type SQSClient } from '@aws-sdk/client-sqs';
 
 const DEPTHS = ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'] as const;
 
-/** About how many messages a queue has, those that somebody has received included. */
+/** The approximate number of messages in a queue, including those in flight. */
 export async function readDepth(client: Pick<SQSClient, 'send'>, url: string): Promise<number> {
   const { Attributes: attributes = {} } = await client.send(
     new GetQueueAttributesCommand({ QueueUrl: url, AttributeNames: [...DEPTHS] }),

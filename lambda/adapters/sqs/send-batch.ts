@@ -6,26 +6,26 @@ import {
 } from '@aws-sdk/client-sqs';
 import { MAX_BATCH_MESSAGES, MAX_MESSAGE_BYTES } from '../../contract.ts';
 
-/** A message of a batch, which numbers it. */
+/** A batch entry without its `Id`, which `sendBatch` assigns. */
 export type BatchMessage = Omit<SendMessageBatchRequestEntry, 'Id'>;
 
-/** Whether the queue has a message now. */
+/** The result of sending one message. */
 export type SendResult =
   | { readonly kind: 'sent' }
-  /** May pass later; `reason` is a code. */
+  /** A retry may succeed. `reason` is an error code. */
   | { readonly kind: 'not-sent'; readonly reason: string }
-  /** Can never be taken as it is. */
+  /** The message is invalid, so a retry cannot succeed. */
   | { readonly kind: 'refused'; readonly reason: string };
 
 /**
- * What the message itself is to blame for. `SenderFault` is no measure: SQS says it of throttling too, and of a setting
- * that is wrong.
+ * The error codes that mean the message itself is invalid. `SenderFault` cannot be used for this, because SQS also sets
+ * it for throttling and misconfiguration.
  */
 const REFUSALS = ['BatchRequestTooLong', 'InvalidMessageContents'];
 
 /**
- * Sends at most ten messages that fit one batch. The results are in the order of the messages; what the queue does not
- * mention was not sent. Nothing is thrown.
+ * Sends one batch of at most ten messages, and returns their results in order. A message that the response does not
+ * list counts as not sent. It never throws.
  */
 export async function sendBatch(
   client: Pick<SQSClient, 'send'>,
@@ -46,17 +46,17 @@ export async function sendBatch(
     });
   } catch (error) {
     const name = error instanceof Error ? error.name : 'unknown';
-    // A batch of one that is too large can never be sent; of a larger batch nobody knows which one it was.
+    // The error applies to the whole request, so it identifies the invalid message only if the batch has just one.
     const kind = REFUSALS.includes(name) && messages.length === 1 ? 'refused' : 'not-sent';
     return messages.map((): SendResult => ({ kind, reason: name }));
   }
 }
 
 /**
- * Puts messages together for {@link sendBatch}, in their order and as many at a time as fit. One that fits no batch goes alone,
- * for the queue to refuse.
+ * Splits messages into batches for {@link sendBatch}, preserving their order. An oversized message gets a batch of its
+ * own, so that SQS rejects only that one.
  *
- * @param mayJoin Whether a message may be in a batch with those before it.
+ * @param mayJoin Whether a message may be added to the current batch.
  */
 export function toBatches<Message>(
   messages: Iterable<Message>,
@@ -80,7 +80,7 @@ export function toBatches<Message>(
   return batches;
 }
 
-/** Attributes of a message, all of them text. */
+/** Builds string message attributes, omitting undefined values. */
 export const textAttributes = (
   texts: Readonly<Record<string, string | undefined>>,
 ): Record<string, MessageAttributeValue> =>
@@ -90,7 +90,7 @@ export const textAttributes = (
     ),
   );
 
-/** Bytes of a message as SQS counts them: body, and of each attribute name, type and value. */
+/** A message's size as SQS counts it: the body, plus each attribute's name, type and value. */
 export const sizeOf = ({ MessageBody: body = '', MessageAttributes: attributes = {} }: BatchMessage): number =>
   Object.entries(attributes).reduce(
     (bytes, [name, { DataType: type = '', StringValue: value = '' }]) =>

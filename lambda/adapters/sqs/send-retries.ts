@@ -46,7 +46,7 @@ const LONGEST_FAULT = seconds(10);
 /** Time kept for the last request, releasing the claim and the response. */
 const RESERVE = seconds(2);
 
-/** SQS blames the sender for throttling too. */
+/** SQS reports throttling as a sender fault, so it is recognized by its error code. */
 const THROTTLED = /throttl/i;
 
 /** Logs a failure, then waits and returns true if another try is due. */

@@ -8,10 +8,12 @@ import { errorFields } from './error-fields.ts';
 import { isOutage } from './is-outage.ts';
 import { createLog, type MetricValue } from './log.ts';
 
-/** Most of a topic that a line shows. */
+/** Topics are truncated to this length in logs. */
 const MAX_TOPIC_CHARACTERS = 100;
 
-/** Logs and metrics of the consumer: one line a message with id, topic and outcome, never a payload. */
+/**
+ * Logs and metrics for the consumer. Each message gets one line with its ID, topic and outcome, and never its payload.
+ */
 export function createConsumerTelemetry(
   namespace: string,
 ): ConsumerTelemetry & { readonly setRequestId: (requestId: string) => void } {
@@ -33,7 +35,7 @@ export function createConsumerTelemetry(
         values: [...countsOf(outcome), ...('warnings' in outcome ? [{ name: METRICS.eventWarnings, value: 1 }] : [])],
       });
     },
-    // How long a message's handler takes is no part of how long an event takes.
+    // Not reported, so that consumers' durations do not distort the metrics for event handlers.
     attemptMeasured: () => {},
     warn: (message, fields) => log.write('WARN', message, fields),
     setRequestId: log.setRequestId,

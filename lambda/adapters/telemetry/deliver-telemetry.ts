@@ -3,7 +3,10 @@ import { sourceOfMessage } from '../../core/inbox/inbox-key.ts';
 import { type DeliverTelemetry, isDelivered } from '../../core/ports.ts';
 import { createLog } from './log.ts';
 
-/** Logs and metrics of the deliverer: ids, topics, names of targets and statuses; no payload, URL or header. */
+/**
+ * Logs and metrics for the deliver function. They contain IDs, topics, target names and statuses, and never a payload,
+ * URL or header.
+ */
 export function createDeliverTelemetry(
   namespace: string,
 ): DeliverTelemetry & { readonly setRequestId: (requestId: string) => void } {

@@ -7,7 +7,7 @@ export interface MetricValue {
   readonly value: number;
 }
 
-/** Values, and the source they belong to; without one there are the totals alone. */
+/** Metric values and their source. Without a source, only the totals are reported. */
 export interface Measured {
   readonly source: string | undefined;
   readonly values: readonly MetricValue[];
@@ -15,21 +15,21 @@ export interface Measured {
 
 export type Fields = Readonly<Record<string, string | number | undefined>>;
 
-/** The log of a function: what is said at once is one line, its metrics included, because lines are paid for by the byte. */
+/** A function's structured log. A message and its metrics share one line, because CloudWatch charges by the byte. */
 export interface Log {
   write(level: 'INFO' | 'WARN' | 'ERROR', message: string, fields: Fields, measured?: Measured): void;
-  /** A line of totals and nothing else. */
+  /** Writes a line that contains only metric totals. */
   measure(values: readonly MetricValue[]): void;
   /** Adds the request id to every message until the next call. */
   setRequestId(requestId: string): void;
 }
 
 /**
- * Lines go straight to the standard output: through `console` Lambda would wrap them in lines of its own, where
- * CloudWatch sees no metrics. Each is one line whatever texts of others are in it: JSON may hold U+2028 as it is, and there
- * are readers that end a line there.
+ * Creates a log that writes directly to stdout. With `console`, Lambda would add a prefix to each line, and CloudWatch
+ * would not extract its metrics. Control characters are escaped so that each entry stays on one line: JSON allows a raw
+ * U+2028, which some readers treat as a line break.
  *
- * @param namespace of the metrics.
+ * @param namespace The CloudWatch namespace of the metrics.
  */
 export function createLog(namespace: string): Log {
   let requestId: string | undefined;
@@ -52,14 +52,16 @@ export function createLog(namespace: string): Log {
 }
 
 /**
- * Metrics as members of a line: by source and as a total, or as a total alone. No id ever becomes a dimension.
+ * Builds the embedded metric fields of a log line. Each metric is reported as a total, and most also by source. IDs are
+ * never used as dimensions.
  *
- * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html
+ * @see
+ * https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html
  */
 function embed(namespace: string, { source, values }: Measured = { source: undefined, values: [] }): object {
   if (values.length === 0) return {};
 
-  // One that was measured several times has a list of values.
+  // A metric that was measured several times gets an array of values.
   const members: Partial<Record<MetricName, number | number[]>> = {};
   for (const { name, value } of values) {
     const before = members[name];
@@ -79,7 +81,7 @@ function embed(namespace: string, { source, values }: Measured = { source: undef
         .map(({ Dimensions, listed }) => ({
           Namespace: namespace,
           Dimensions,
-          // Without units, which CloudWatch does not need: what a number means is in the metric's name.
+          // Units are optional, and are omitted because the metric's name includes its unit.
           Metrics: listed.map((Name) => ({ Name })),
         })),
     },

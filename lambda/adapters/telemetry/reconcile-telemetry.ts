@@ -2,11 +2,11 @@ import { LOG_FIELDS, METRICS } from '../../contract.ts';
 import type { DurationMs } from '../../core/time.ts';
 import { createLog } from './log.ts';
 
-/** What a run found. */
+/** The findings of one reconciliation run. */
 export interface Compared {
   readonly source: string;
   readonly sent: number;
-  /** Events by what became of them. */
+  /** The number of events in each status. */
   readonly counts: ReadonlyMap<string, number>;
   /** Ids of events that never arrived. */
   readonly missing: readonly string[];
@@ -15,12 +15,12 @@ export interface Compared {
   readonly duration: DurationMs;
 }
 
-/** As many as help to find out what they have in common. */
+/** The most missing event IDs that are logged. This many are enough to see what they have in common. */
 const MAX_IDS = 10;
 
 export type ReconcileTelemetry = ReturnType<typeof createReconcileTelemetry>;
 
-/** Logs and metrics of the comparisons with providers: one line a run, with counts and ids. */
+/** Logs and metrics for reconciliation. Each run gets one line with counts and IDs. */
 export function createReconcileTelemetry(namespace: string) {
   const log = createLog(namespace);
   return {

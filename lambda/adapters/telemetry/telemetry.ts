@@ -1,6 +1,6 @@
 /**
- * Logs and metrics of the functions: one JSON line an outcome, with its metrics in CloudWatch's embedded format. What
- * reaches this file is names, counts and durations; bodies, headers and secrets are not in any of its parameters.
+ * Logs and metrics for the receive and work functions. Each outcome gets one JSON line, with metrics in CloudWatch's
+ * embedded format. Only names, counts and durations are logged, and never a body, header or secret.
  */
 
 import { DOCTOR_HEADER, LOG_FIELDS, METRICS, type MetricName, OUTCOME_MESSAGE } from '../../contract.ts';
@@ -13,33 +13,38 @@ import { errorFields } from './error-fields.ts';
 import { isOutage } from './is-outage.ts';
 import { createLog, type MetricValue } from './log.ts';
 
-/** Most of a type that a line shows; a type is the sender's text, and a name needs no more. */
+/** Event types are truncated to this length in logs, because the sender controls them. */
 const MAX_TYPE_CHARACTERS = 100;
 
 export interface FunctionTelemetry extends Telemetry {
-  /** A delivery was answered 5xx. */
+  /** Counts a delivery that got a 5xx response. */
   notAcknowledged(): void;
-  /** Something nobody foresaw; name and message only. */
+  /** Logs the name and message of an unexpected error. */
   unexpected(name: string, message: string): void;
   /** Adds the request id to every line until the next call. */
   setRequestId(requestId: string): void;
 }
 
 /**
- * @param namespace of the metrics.
- * @param origin Events from the events queue were counted as received when they came from the provider.
+ * @param namespace The CloudWatch namespace of the metrics.
+ * @param origin Events from `events-queue` are not counted as received, because the receive function has already
+ * counted them.
  */
 export function createTelemetry(
   namespace: string,
   origin: 'provider' | 'events-queue' = 'provider',
 ): FunctionTelemetry {
   const log = createLog(namespace);
-  /** Of attempts whose outcome is not told yet. Events that are worked on at once are of one delivery, and so of one source. */
+  /**
+   * The measurements of attempts whose outcome has not been logged yet. Concurrent attempts belong to one delivery, and
+   * so share a source.
+   */
   let measures: readonly MetricValue[] = [];
   return {
     eventEnded(event, outcome, duration) {
       const { count = 1 } = event;
-      // A probe is signed with the stored secret, so counting it would hide that the provider has another.
+      // A `doctor` probe is signed with the stored secret, so counting it as received would hide that the provider uses
+      // a different one.
       const isProbe = event.isFromDoctor === true && outcome.kind === 'ignored';
       const received = origin === 'provider' && !isProbe ? [METRICS.received] : [];
       const fields = {
@@ -64,7 +69,7 @@ export function createTelemetry(
       log.write(level, OUTCOME_MESSAGE, fields, { source: event.source, values });
     },
     deliveryRejected(request, rejection, isSource) {
-      // A name that no source has is a stranger's text: it never becomes a dimension or a log field.
+      // An unknown source name is untrusted input, so it is never used as a dimension or log field.
       const source = isSource ? request.source : undefined;
       const fields = {
         [LOG_FIELDS.outcome]: rejection.kind,
@@ -101,7 +106,7 @@ const WRONG_SECRET_REASONS = ['signature_mismatch', 'unexpected_topic', 'key_not
 const isWrongSignature = (rejection: Rejection): boolean =>
   rejection.kind === 'unauthenticated' && WRONG_SECRET_REASONS.includes(rejection.reason);
 
-/** What one event's outcome counts as, beside being received. */
+/** The metrics that an outcome increments, in addition to the count of received events. */
 function metricsOf(outcome: EventOutcome): readonly MetricName[] {
   switch (outcome.kind) {
     case 'processed':

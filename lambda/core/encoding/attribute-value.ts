@@ -1,15 +1,15 @@
 /**
- * Values in the form in which DynamoDB stores them, and back.
+ * Converts between JavaScript values and DynamoDB attribute values.
  *
- * A serialiser that drops a function, turns a `Date` into `{}` or shifts list positions where
- * `undefined` was stores something that nobody asked for. This one stores a value faithfully or names the
- * path of what it cannot store. It looks at prototypes and never at `constructor`, which a webhook's body may bring.
+ * The encoder either stores a value exactly or throws an error with its path. It never silently drops a function, turns
+ * a `Date` into `{}` or removes `undefined` from a list. It checks prototypes rather than `constructor`, because a
+ * webhook body can have a field with that name.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.NamingRulesDataTypes.html
  */
 import { OncehookError } from '../errors.ts';
 
-/** One value on the wire. */
+/** An attribute value in DynamoDB's wire format. */
 export type AttributeValue =
   | { readonly S: string }
   | { readonly N: string }
@@ -24,25 +24,28 @@ export type AttributeValue =
 
 export type Item = Record<string, AttributeValue>;
 
-/** Lists and maps inside each other. @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */
+/**
+ * The deepest nesting of lists and maps. @see
+ * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ */
 export const MAX_DEPTH = 31;
 
-/** Digits that a number keeps exactly. Same source as above. */
+/** The precision of a DynamoDB number, from the same page. */
 export const MAX_DIGITS = 38;
 
-/** Magnitudes that a number can have, zero aside. Same source. */
+/** The range of magnitudes of a nonzero DynamoDB number, from the same page. */
 const SMALLEST = 1e-130;
 const TOO_LARGE = 1e126;
 
 /**
- * @param path Where the value stands, for the message.
- * @param depth How many lists and maps are around it.
+ * @param path The value's location, for error messages.
+ * @param depth The number of lists and maps that enclose the value.
  * @throws OncehookError `INVALID_WORK`, such as `items[0].when is a Date; store a string, a number or a plain object`.
  */
 export function encodeValue(value: unknown, path: string, depth = 0): AttributeValue {
   switch (typeof value) {
     case 'string':
-      // UTF-8 has one replacement for every lone surrogate: two texts would become one.
+      // UTF-8 replaces every lone surrogate with the same character, so two different strings would be stored as one.
       return value.isWellFormed() ? { S: value } : refuse(path, 'is not well-formed Unicode');
     case 'boolean':
       return { BOOL: value };
@@ -58,7 +61,7 @@ export function encodeValue(value: unknown, path: string, depth = 0): AttributeV
   }
 }
 
-/** The attributes of an item, a key or an expression's values. @throws as {@link encodeValue}. */
+/** Encodes an item, a key or an expression's values. @throws The same errors as {@link encodeValue}. */
 export function encodeItem(value: Readonly<Record<string, unknown>>, path = ''): Item {
   return encodeMembers(value, path, 0);
 }
@@ -118,11 +121,11 @@ function encodeSet(set: ReadonlySet<unknown>, path: string): AttributeValue {
   return refuse(path, 'is a Set that is empty or not all strings, all numbers or all bytes');
 }
 
-/** The document client's exact number, known by its shape: classes have other names in a minified bundle. */
+/** Recognizes the document client's `NumberValue` by its shape, because minification changes class names. */
 export const isNumberValue = (value: object): value is { toAttributeValue(): { readonly N: string } } =>
   'toAttributeValue' in value && typeof value.toAttributeValue === 'function';
 
-/** What an object of this prototype is called in a message. */
+/** Describes an object's class for an error message, such as "a Date". */
 const nameOfClass = (prototype: unknown): string =>
   typeof prototype === 'object' &&
   prototype !== null &&
@@ -136,8 +139,8 @@ function refuse(path: string, what: string): never {
 }
 
 /**
- * Whole numbers beyond 2^53 come back as `bigint`, all others as `number`, so a small `bigint` comes
- * back as a `number`.
+ * Decodes an attribute value. Integers beyond 2^53 become `bigint` and all other numbers become `number`, even if they
+ * were stored from a `bigint`.
  */
 export function decodeValue(value: AttributeValue): unknown {
   if ('S' in value) return value.S;

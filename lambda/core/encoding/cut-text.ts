@@ -1,4 +1,4 @@
-/** The beginning of a text, at most `max` UTF-16 code units long, without half a character at its end. */
+/** Truncates a string to at most `max` UTF-16 code units, without splitting a surrogate pair. */
 export function cutText(text: string, max: number): string {
   if (text.length <= max) return text;
   const endsInside = (text.codePointAt(max - 1) ?? 0) > 0xffff;

@@ -1,6 +1,6 @@
 /**
- * Text that others wrote, for a terminal or a log: what moves a cursor, ends a line or turns letters around is written as JSON
- * escapes it. So JSON text means the same as before. Tabs stay.
+ * Makes untrusted text safe for a terminal or log. Control characters, line separators and bidirectional overrides
+ * become `\uXXXX` escapes, so JSON text keeps its meaning. Tabs are unchanged.
  */
 export const escapeControls = (text: string): string =>
   !/[^ -~]/.test(text)

@@ -3,9 +3,9 @@ import { type EpochMs, epochMs } from '../time.ts';
 export type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Reads fields of what was stored or sent.
+ * Creates typed readers for the fields of a stored row or a message.
  *
- * @param unreadable Makes the error of what is wrong, which names the field and never a value.
+ * @param unreadable Creates the error for an invalid field. Its argument names the field, but never the value.
  */
 export function createFieldReader(unreadable: (what: string) => Error) {
   function text(fields: Fields, name: string): string {

@@ -1,9 +1,9 @@
 /**
- * JSON that keeps every digit. `JSON.parse` rounds integers beyond 2^53, so two ids or
- * amounts could become one; here they become `bigint`, and are written back as they were.
+ * Parses and serializes JSON without losing digits. `JSON.parse` rounds integers beyond 2^53, which can make two IDs or
+ * amounts equal. Here they are parsed as `bigint`, and serialized unchanged.
  *
- * Where a key is repeated in one object the last one wins, as in `JSON.parse`; identity,
- * handler and outbox all read this one parsed value, so they cannot disagree.
+ * If an object repeats a key, the last value wins, as in `JSON.parse`. The event ID, the handler and the outbox all use
+ * the same parsed value, so they cannot disagree.
  *
  * @see https://tc39.es/proposal-json-parse-with-source/
  */
@@ -60,10 +60,10 @@ interface RawJson {
 }
 const hasRawJson = (json: object): json is RawJson => 'rawJSON' in json;
 
-/** What `JSON.stringify` writes as this text, which is JSON of a text or a number. */
+/** Returns a value that `JSON.stringify` writes as exactly `text`, which must be a JSON string or number. */
 export const rawJson = (text: string): unknown => (hasRawJson(JSON) ? JSON.rawJSON(text) : JSON.parse(text));
 
-/** JSON text of a value that has a JSON form; `bigint` is written as a number. */
+/** Like `JSON.stringify`, but writes a `bigint` as a number. */
 export function stringifyJson(value: unknown): string {
   return JSON.stringify(value, (_key, member: unknown) =>
     typeof member === 'bigint' ? rawJson(String(member)) : member,

@@ -50,9 +50,11 @@ export class ConditionFailed extends Error {
   }
 }
 
-/** By name, so that a second copy of this module is still recognised. */
+/**
+ * Checks the name instead of using `instanceof`, so that an error from a second copy of this module is recognized too.
+ */
 export const isPermanent = (error: unknown): error is Permanent => error instanceof Error && error.name === 'Permanent';
 
-/** By name, see {@link isPermanent}. */
+/** Checks the name, like {@link isPermanent}. */
 export const isRetryLater = (error: unknown): error is RetryLater =>
   error instanceof Error && error.name === 'RetryLater' && 'seconds' in error && Number.isInteger(error.seconds);

@@ -14,7 +14,7 @@ import {
 } from './history-record.ts';
 import { type AttemptResponse, addResponse } from './route-response.ts';
 
-/** Something that happened to an event. It carries enough to create the record. */
+/** A change to an event's history. It carries enough data to create the record. */
 export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | 'backfillUntil' | 'parkReason'> {
   readonly envelope: Envelope;
   readonly state: Exclude<HistoryState, 'discarded'>;
@@ -27,7 +27,10 @@ export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | '
   readonly ignoredHash?: string | undefined;
 }
 
-/** Two rounds of the default `maxAttempts`. Every write is billed for the size of the whole record. */
+/**
+ * Enough for twice the default `maxAttempts`. The lists are limited because every write is billed for the size of the
+ * whole record.
+ */
 const MAX_FAILURES = 10;
 
 const MAX_REDELIVERIES = 10;
@@ -62,7 +65,7 @@ function applyDelivery(record: HistoryRecord, receivedAt: EpochMs): HistoryRecor
   return { ...record, redeliveredAt: all.slice(-MAX_REDELIVERIES) };
 }
 
-/** The latest claim names the inbox row. One under the current ID removes `rowKey`. */
+/** Sets `rowKey` from the latest claim. A claim under the current ID removes it. */
 function applyRowKey(record: HistoryRecord, { claimedHash, rowKey, at }: HistoryChange): HistoryRecord {
   if (claimedHash === undefined || rowKey === record.rowKey || at < (record.rowKeyAt ?? 0)) return record;
   return { ...record, rowKey, rowKeyAt: at };

@@ -3,9 +3,10 @@ import { days, type EpochMs, type EpochSeconds, plus, toEpochSeconds } from '../
 import type { RecordedResponse } from './route-response.ts';
 
 /**
- * What history knows about an event. It decides retention; the inbox is the authority on status.
+ * An event's state in history, which determines its retention. The inbox is the authority on the event's status.
  *
- * - `accepted`: claimed during its delivery. A successful first attempt leaves this state, which saves a write.
+ * - `accepted`: claimed during its delivery. The state stays the same after a successful first attempt, which saves a
+ *   write.
  * - `queued`, `parked`: unfinished, so the record does not expire.
  * - `finished`: finished after it had been in another state.
  * - `ignored`: it had no handler. `expired`: its source dropped it as too old.
@@ -57,7 +58,7 @@ export interface HistoryRecord {
   readonly redrivenAt?: EpochMs | undefined;
   /** Oldest first. */
   readonly failures?: readonly FailedAttempt[] | undefined;
-  /** What the route responded to forwarded attempts, oldest first. */
+  /** The route's responses to forwarded attempts, oldest first. */
   readonly responses?: readonly RecordedResponse[] | undefined;
   /** When other deliveries of the event were received, oldest first. Only those that caused a write are known. */
   readonly redeliveredAt?: readonly EpochMs[] | undefined;

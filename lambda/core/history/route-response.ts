@@ -1,5 +1,5 @@
 /**
- * What a route responded to forwarded attempts. A response's metadata is part of the history record. Its body is payload,
+ * A route's responses to forwarded attempts. A response's metadata is part of the history record. Its body is payload,
  * and is stored in a numbered attribute, its slot, so that a write can add one body without reading the others.
  */
 import type { DurationMs, EpochMs } from '../time.ts';
@@ -27,7 +27,10 @@ export interface RecordedResponse extends Omit<RouteResponse, 'bodyBase64'> {
 /** The response of an attempt that has ended. */
 export type AttemptResponse = RouteResponse & Pick<RecordedResponse, 'at' | 'attempt'>;
 
-/** As many as the record keeps failures. Every write is billed for the size of the whole item. */
+/**
+ * One slot for each failure that a record keeps. The number is limited because every write is billed for the size of
+ * the whole item.
+ */
 export const RESPONSE_SLOTS: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
 
 /** New content by slot. `undefined` empties the slot. */

@@ -20,7 +20,7 @@ export function timelineOf(record: HistoryRecord): Timeline {
 export const partitionsOf = (timeline: Timeline): readonly string[] =>
   Array.from({ length: SHARDS }, (_, shard) => `${timeline}#${shard}`);
 
-/** Sorts before every position of that millisecond, and after every earlier one. */
+/** The position that sorts before every item of that millisecond, and after every earlier item. */
 export const positionAt = (at: number): string => String(at).padStart(14, '0');
 
 /** The time of a position, in epoch milliseconds. */

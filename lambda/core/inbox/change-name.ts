@@ -1,22 +1,27 @@
 import { inboxEventId, inboxKey } from './inbox-key.ts';
 
-/** What a change is known by: its event, or the name that its handler gave it because it comes as two events. */
+/** Identifies a change: either by its event, or by the name that the handler passed to `work.alsoOnce`. */
 export interface ChangeName {
   readonly source: string;
   readonly eventId: string;
-  /** Of its row in the inbox. */
+  /** The key of its inbox row. */
   readonly key: string;
   /** For a consumer's name: the key under which earlier releases stored it, together with the names of events. */
   readonly sharedKey?: string;
 }
 
-/** What stands for the source of a given name. No event can have its key: the name of a source has no colon. */
+/**
+ * The pseudo-source of `alsoOnce` names. Its keys cannot collide with an event's, because source names have no colon.
+ */
 export const ALSO_SOURCE = 'also:';
 
 /** The key prefix of the names that consumers give. A message is never the twin of an event. */
 export const ALSO_MESSAGE_SOURCE = 'also:outbox';
 
-/** A consumer's name. It keeps `source` and `eventId`, from which idempotency keys derive. */
+/**
+ * Identifies a change that a consumer named with `alsoOnce`. Only its key differs from an event's name, because
+ * idempotency keys derive from `source` and `eventId`.
+ */
 export function messageNamed(name: string): ChangeName {
   const shared = changeNamed(name);
   return { ...shared, key: inboxKey(ALSO_MESSAGE_SOURCE, shared.eventId), sharedKey: shared.key };

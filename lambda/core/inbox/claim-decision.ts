@@ -1,39 +1,38 @@
 /**
- * What the row that is already there means for somebody who wants to claim the event.
+ * Decides what an existing inbox row means for a worker that wants to claim the event.
  *
- * The conditional put of the claim returns the old row when it fails, and this table reads it.
- * The order matters: my own token first, because a put whose answer was lost is sent again by the
- * SDK and fails on its own row; taking that for a duplicate would acknowledge an event that nobody
- * works on.
+ * A failed conditional put returns the existing row, which is interpreted here. The worker's own token is checked
+ * first. If the response to a put is lost, the SDK resends it, and it fails on the row that it has just written.
+ * Treating that as a duplicate would acknowledge an event that no worker is processing.
  */
 import { assertNever } from '../assert-never.ts';
 import { type EpochMs, seconds } from '../time.ts';
 import { type InboxRow, isExpired } from './inbox-row.ts';
 
 export type ClaimDecision =
-  /** My put was applied and its answer lost. */
+  /** This worker's put succeeded, but its response was lost. */
   | { readonly kind: 'mine' }
   | { readonly kind: 'in-progress'; readonly leaseUntil: EpochMs }
   | { readonly kind: 'duplicate' }
-  /** Finished, but its window has passed and DynamoDB has not deleted it yet. */
+  /** The row is finished and its dedup window has ended, but TTL has not deleted it yet. */
   | { readonly kind: 'forgotten' }
-  /** A copy that is older than the parking: automatic attempts have ended. */
+  /** The message was queued before the event was parked, so it must not restart the attempts. */
   | { readonly kind: 'already-parked' }
   | { readonly kind: 'take-over'; readonly attempts: number; readonly failures: number };
 
-/** A copy that comes from a queue. */
+/** Describes the queue message that carries an event. */
 export interface QueuedCopy {
-  /** When it was put there, by the queue's clock. */
+  /** When the message was sent, by the SQS clock. */
   readonly sentAt: EpochMs;
-  /** Somebody put it back to work after it was parked. The message says so itself. */
+  /** Whether an operator redrove the event after it was parked, which the message itself records. */
   readonly isRedrive: boolean;
-  /** When the delivery that it carries was received. Unlike `sentAt`, it stays the same when the copy is postponed. */
+  /** When the event's delivery was received. Unlike `sentAt`, it stays the same when the event is postponed. */
   readonly receivedAt?: EpochMs | undefined;
   /** An operator redrove it with `--process-unconfirmed`. Other overrides do not cover an unconfirmed event. */
   readonly resendsUnconfirmed?: boolean;
 }
 
-/** @param copy Absent for a delivery. */
+/** @param copy Absent if the event comes directly from a delivery. */
 export function decideClaim(row: InboxRow, token: string, now: EpochMs, copy?: QueuedCopy): ClaimDecision {
   switch (row.status) {
     case 'claimed':
@@ -55,20 +54,20 @@ export function decideClaim(row: InboxRow, token: string, now: EpochMs, copy?: Q
   }
 }
 
-/** Somebody may have fixed what was wrong: the attempts begin anew. */
+/** Restarts the attempt count, because the cause of the failure may have been fixed. */
 const ANEW = { kind: 'take-over', attempts: 1, failures: 0 } as const;
 
 /**
- * An event is in the dead-letter queue before its row says so, so a redrive may find a row that is still claimed, or
- * given back with every attempt used up. It begins anew all the same, but once: its message comes again after a
- * failure, and the row then has its time. That time and the message's are both the queue's.
+ * A dead letter is sent before its row is marked as parked, so a redrive can find a row that is still claimed, or
+ * failed with no attempts left. The redrive restarts the attempt count anyway, but only once: SQS redelivers its
+ * message after a failure, and by then the row records that message's sent time. Both times come from the SQS clock.
  */
 const nextAttempt = (row: InboxRow, copy: QueuedCopy | undefined): ClaimDecision =>
   copy?.isRedrive === true && isNewRedrive(row, copy.sentAt)
     ? ANEW
     : { kind: 'take-over', attempts: row.attempts + 1, failures: row.failures };
 
-/** Whether no attempt was made yet for a redrive that was sent then, nor for a later one. */
+/** Whether a redrive sent at `redrivenAt` is newer than every redrive that has already been attempted. */
 export const isNewRedrive = (row: InboxRow, redrivenAt: EpochMs | undefined): boolean =>
   redrivenAt !== undefined && redrivenAt > (row.redrivenAt ?? 0);
 
@@ -76,9 +75,9 @@ export const isNewRedrive = (row: InboxRow, redrivenAt: EpochMs | undefined): bo
 const CLOCK_DIFFERENCE = seconds(10);
 
 /**
- * Whoever delivers or redrives a parked event wants it tried again. Any other copy was queued before the parking, as one
- * more of the automatic attempts that ended with it, or after it, for a new delivery. Where the clocks cannot tell, it is
- * an attempt: the last one once more, and not all of them.
+ * A new delivery or a redrive restarts a parked event's attempts. Any other message is judged by when it was sent. If
+ * that was before the event was parked, it belongs to the automatic attempts that have ended. If it was afterwards, it
+ * comes from a new delivery. If the times are too close to tell, the last attempt is repeated once.
  */
 function decideParked(row: InboxRow, copy: QueuedCopy | undefined): ClaimDecision {
   if (copy !== undefined && row.operatorPark?.isCurrent === true)

@@ -7,17 +7,17 @@ import type { Lock } from './lock.ts';
 import type { StepRecord } from './step-record.ts';
 
 /**
- * The right to work on one event, proven by `token`. Every write after the claim demands it and
- * has the condition that the row still carries it.
+ * A worker's exclusive right to process one event. Every later write to the row is conditional on the row still having
+ * `token`.
  */
 export interface Claim extends RetryTimes {
   readonly event: InboundEvent;
   readonly token: string;
   readonly attempts: number;
   readonly failures: number;
-  /** Of the attempts before. */
+  /** The last error of the earlier attempts. */
   readonly lastError: FailureSummary | undefined;
-  /** Receipt of the first copy. */
+  /** When the event was first received. */
   readonly receivedAt: EpochMs;
   readonly steps: Readonly<Record<string, StepRecord>>;
   /** The row's replay generation; see `generation.ts`. */
@@ -26,7 +26,7 @@ export interface Claim extends RetryTimes {
   readonly isNew: boolean;
   /** Set if the event may have been committed outside DynamoDB. */
   readonly store?: string | undefined;
-  /** Until when the event waits for a twin in the default scope; see `process/check-order.ts`. */
+  /** The deadline of the event's wait for a twin in the default scope; see `process/check-order.ts`. */
   readonly orderWaitUntil?: EpochMs | undefined;
   /** Set if an operator has ever cleared the row. */
   readonly wasCleared?: true | undefined;
@@ -53,7 +53,7 @@ export interface WantedClaim {
   readonly token: string;
   readonly leaseUntil: EpochMs;
   readonly expiresAt: EpochSeconds | undefined;
-  /** When the redrive was sent that it is for. */
+  /** For a redrive: when its message was sent. */
   readonly redrivenAt: EpochMs | undefined;
   /** See `QueuedCopy.resendsUnconfirmed`. */
   readonly resendsUnconfirmed?: boolean | undefined;
@@ -65,7 +65,7 @@ export interface WantedClaim {
   readonly store?: string | undefined;
 }
 
-/** What a row counts: attempts begun, and those of them that ended in an error. */
+/** The counts on an inbox row: the attempts that started, and how many of them ended in an error. */
 export interface AttemptCounts extends RetryTimes {
   readonly attempts: number;
   readonly failures: number;

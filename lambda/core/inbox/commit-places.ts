@@ -1,19 +1,20 @@
 import type { EventOrder } from './order.ts';
 
 /**
- * Where our own items stand in the transaction of a commit. DynamoDB gives the reasons of a refusal by position alone, so
- * what builds the transaction, what reads its refusal and what counts the room that is left all go by this.
+ * The positions of Oncehook's own items in the commit transaction. DynamoDB reports cancellation reasons only by
+ * position, so the code that builds the transaction, interprets its cancellation and counts its free items all use
+ * these.
  */
 export interface CommitPlaces {
-  /** Of the sequence row, where the event has an order. The inbox row is at 0. */
+  /** The position of the sequence row, if the event is ordered. The inbox row is always at 0. */
   readonly order: number | undefined;
-  /** Of the row of the change's name, where the handler gave it one. */
+  /** The position of the `alsoOnce` row, if the handler named the change. */
   readonly alsoOnce: number | undefined;
-  /** Of the sequence shared between sources, where an ordered event has a scope or a name. */
+  /** The position of the sequence shared between sources, if an ordered event has a scope or an `alsoOnce` name. */
   readonly sharedOrder: number | undefined;
-  /** Of the `serialize` lock. */
+  /** The position of the `serialize` lock. */
   readonly lock: number | undefined;
-  /** Of the handler's first write: as many items are ours. */
+  /** The position of the handler's first write, which equals the number of Oncehook's own items before it. */
   readonly writes: number;
 }
 
@@ -35,7 +36,7 @@ export function placesOf(commit: {
 }
 
 /**
- * Items in one transaction.
+ * The most items in one DynamoDB transaction.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html
  */
 export const MAX_ITEMS_PER_COMMIT = 100;

@@ -10,9 +10,9 @@ import type { ReadGuard } from './read-guard.ts';
 /** One of the handler's writes, as it will be sent. */
 export interface EncodedWrite {
   readonly operation: 'Put' | 'Update' | 'Delete' | 'ConditionCheck';
-  /** As the handler named it: a name or an ARN. */
+  /** The table name or ARN, as the handler gave it. */
   readonly table: string;
-  /** A `Put`'s whole item, or the key of the others. */
+  /** The whole item for a `Put`, and the key for other operations. */
   readonly attributes: Item;
   /** The operation's whole input. */
   readonly input: Readonly<Record<string, unknown>>;
@@ -25,7 +25,7 @@ export interface CommitRequest {
   readonly claim: Claim;
   readonly committedAt: EpochMs;
   readonly expiresAt: EpochSeconds | undefined;
-  /** What the handler returned, as the row keeps it. */
+  /** The handler's encoded result. */
   readonly result: AttributeValue | undefined;
   /** See `core/event-warning.ts`. */
   readonly warnings?: readonly string[] | undefined;

@@ -1,11 +1,10 @@
 /**
- * Reads why DynamoDB refused a commit.
+ * Interprets why DynamoDB cancelled a commit.
  *
- * The reasons of a cancelled transaction are positional: index 0 is the inbox row, then come the
- * sequence row and the row of the name that the change was given, where there are any, and the handler's writes
- * follow. The first match wins. What the inbox row says comes before anything else, because
- * after it nothing else matters; and of a change that was applied under another name, neither its
- * order nor the handler's conditions say anything, because they met what its twin had written.
+ * Cancellation reasons are positional: the inbox row is at index 0, followed by the sequence and `alsoOnce` rows if
+ * there are any, and then the handler's writes. When several conditions fail, the inbox row is checked first, because
+ * nothing else matters once the claim has ended. The `alsoOnce` row is next: if a twin was applied, its writes may be
+ * the only reason why the sequence and the handler's conditions failed.
  */
 import type { CommitPlaces } from './commit-places.ts';
 import { type InboxRow, isFinished } from './inbox-row.ts';
@@ -28,16 +27,16 @@ export type CommitVerdict =
   | { readonly kind: 'superseded' }
   /** The change was applied before, as another event. */
   | { readonly kind: 'applied-as'; readonly key: string }
-  /** A condition of the handler's; `index` counts its writes from 0. */
+  /** One of the handler's conditions failed. `index` is the zero-based position among its writes. */
   | { readonly kind: 'condition-failed'; readonly index: number }
-  /** Another transaction holds an item, or DynamoDB throttles: the same commit may pass in a moment. */
+  /** A transaction conflict or throttling. The same commit may succeed if it is retried. */
   | { readonly kind: 'busy'; readonly reason: 'conflict' | 'throttled' }
-  /** No repetition can pass. */
+  /** The request is invalid, so a retry cannot succeed. */
   | { readonly kind: 'invalid'; readonly message: string }
-  /** It may or may not have been applied. */
+  /** The commit may or may not have been applied. */
   | { readonly kind: 'unknown'; readonly message: string };
 
-/** What the inbox row alone can say. */
+/** The results that can be determined from the inbox row. */
 export type InboxVerdict = Extract<
   CommitVerdict,
   { readonly kind: 'committed' | 'duplicate' | 'claim-lost' | 'superseded' }
@@ -47,9 +46,9 @@ const CONFLICT = ['TransactionConflict'];
 const THROTTLED = ['ThrottlingError', 'ProvisionedThroughputExceeded', 'RequestLimitExceeded'];
 
 /**
- * What the inbox row says after its condition failed.
+ * Interprets the inbox row after its condition failed.
  *
- * @param row `undefined` when the row is gone.
+ * @param row `undefined` if the row no longer exists.
  */
 export function readInboxRow(row: InboxRow | undefined, token: string): InboxVerdict {
   if (row === undefined || !isFinished(row)) return { kind: 'claim-lost' };
@@ -68,9 +67,9 @@ export function busyReasonOf(reasons: readonly CancellationReason[]): 'conflict'
 export interface CancelledCommit {
   readonly token: string;
   readonly places: CommitPlaces;
-  /** The old inbox row, where its condition failed. */
+  /** The existing inbox row, if its condition failed. */
   readonly inboxRow: InboxRow | undefined;
-  /** The old row of the given name, where its condition failed. */
+  /** The existing `alsoOnce` row, if its condition failed. */
   readonly nameRow: InboxRow | undefined;
 }
 
@@ -82,7 +81,7 @@ export function readCancellation(
     index !== undefined && reasons[index]?.code === 'ConditionalCheckFailed';
   if (failed(0)) return readInboxRow(inboxRow, token);
   if (failed(places.alsoOnce)) {
-    // Without a row the name has become free since.
+    // If the row has since been deleted, the name is free and the commit can be retried.
     return nameRow?.appliedAs === undefined
       ? { kind: 'busy', reason: 'conflict' }
       : { kind: 'applied-as', key: nameRow.appliedAs };

@@ -1,25 +1,26 @@
 import type { InboundEvent } from '../event.ts';
 import { type DurationMs, days, type EpochMs, type EpochSeconds, hours, plus, toEpochSeconds } from '../time.ts';
 
-/** How long an applied event is remembered. */
+/** How long a finished event is deduplicated. */
 export type DedupWindow = DurationMs | 'forever';
 
-/** The window of so many days. */
+/** Converts a number of days to a dedup window. */
 export const dedupWindow = (windowDays: number | 'forever'): DedupWindow =>
   windowDays === 'forever' ? windowDays : days(windowDays);
 
-/** Taken off the window, so that a copy which is just inside it is still checked before the row can vanish. */
+/**
+ * A safety margin subtracted from the window, so that a row cannot expire between an event's age check and its claim.
+ */
 export const AGE_MARGIN = hours(1);
 
-/** When the memory of an event that was touched at `at` may be deleted; `undefined` for never. */
+/** The TTL of a row that is written at `at`, or `undefined` if rows never expire. */
 export const expiryOf = (at: EpochMs, window: DedupWindow): EpochSeconds | undefined =>
   window === 'forever' ? undefined : toEpochSeconds(plus(at, window));
 
 /**
- * Whether the memory of this event may have been deleted already, so that the absence of a row
- * proves nothing.
+ * Whether the event is so old that its row may have expired. A missing row then does not prove that the event is new.
  *
- * @param event A provider's time that lies in the future counts as the receipt.
+ * @param event Its age counts from the provider's timestamp or from its receipt, whichever is earlier.
  */
 export function mayBeForgotten(
   event: Pick<InboundEvent, 'receivedAt' | 'occurredAt'>,

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 
 /**
- * Longest event id kept as it is, in UTF-8 bytes. Long enough for every known provider, short
- * enough that a finished row stays under 1 KB, one write unit.
+ * The longest event ID that is stored unhashed, in UTF-8 bytes. It fits every known provider's IDs, and keeps a
+ * finished row under 1 KB, which is one write unit.
  */
 export const MAX_EVENT_ID_BYTES = 256;
 
@@ -11,16 +11,16 @@ export const OUTBOX_SOURCE = 'outbox:';
 
 const RESERVED = /^(body_|sha256_)/;
 
-/** A byte that no UTF-8 text has. */
+/** A byte that never occurs in UTF-8. */
 const NOT_UTF8 = Buffer.of(0xff);
 
 /**
- * The name under which an event is remembered: the provider's id, or `sha256_` and the hash of
- * it for an id that is too long or looks like one of our own names. No two ids share a name.
+ * Returns the ID under which an event is stored. It is the provider's ID, or `sha256_` and its hash if the ID is too
+ * long or starts with one of Oncehook's reserved prefixes. Different IDs never produce the same result.
  */
 export function inboxEventId(providerId: string): string {
-  // A lone surrogate has no UTF-8 form: all of them would be stored as one replacement character. Its
-  // escaped form could be the text of another id, so the hash is of bytes that no other id has.
+  // UTF-8 would replace every lone surrogate with the same character, so the ID is escaped before it is hashed. The
+  // escaped form could equal another ID, so it is prefixed with a byte that no other ID can contain.
   if (!providerId.isWellFormed()) {
     return `sha256_${sha256Hex(Buffer.concat([NOT_UTF8, Buffer.from(JSON.stringify(providerId))]))}`;
   }
@@ -30,14 +30,15 @@ export function inboxEventId(providerId: string): string {
 }
 
 /**
- * The name of an event without an id: of the bytes as they were signed, so that nothing is rounded into one.
+ * Returns the ID of an event that has none. It uses the hash of the signed bytes rather than the parsed value, so that
+ * rounding cannot make two events equal.
  *
- * @param index Its place in a list; `all` names the delivery that is the list.
+ * @param index The event's index in its batch, or `all` for the whole batch.
  */
 export const bodyEventId = (bodyHash: string, index?: number | 'all'): string =>
   index === undefined ? `body_${bodyHash}` : `body_${bodyHash}_${index}`;
 
-/** `<source>#<event id>`. A source has no `#`, so the key has one reading. */
+/** `<source>#<event id>`. The key is unambiguous, because source names contain no `#`. */
 export const inboxKey = (source: string, eventId: string): string => `${source}#${eventId}`;
 
 /** `<inbox key>#<n>`, n counting from 1; the same on every attempt, so consumers can deduplicate. */
@@ -46,7 +47,7 @@ export const outboxId = (key: string, n: number): string => `${key}#${n}`;
 /** The source in an outbox id. */
 export const sourceOfMessage = (id: string): string => id.slice(0, Math.max(0, id.indexOf('#')));
 
-/** The place of a message among those of its commit. */
+/** Extracts the message number, `n`, from an outbox ID. */
 export const numberOfMessage = (id: string): number => Number(id.slice(id.lastIndexOf('#') + 1));
 
 /** `<source>#<resource id>`. */

@@ -4,10 +4,12 @@ import type { EpochMs, EpochSeconds } from '../time.ts';
 import type { StepRecord } from './step-record.ts';
 
 /**
- * - `claimed`: an attempt runs, or died; the lease tells.
- * - `processed`, `superseded`: finished. Nothing changes such a row before its window has passed.
- * - `failed`: the last attempt ended in an error; anybody may claim it.
- * - `parked`: automatic attempts ended. `cleared`: an operator wants it applied again.
+ * The statuses of an inbox row:
+ * - `claimed`: an attempt is running, or has crashed if the lease has expired.
+ * - `processed`, `superseded`: finished. Only an operator can change the row before its dedup window ends.
+ * - `failed`: the last attempt ended in an error, and any worker may claim the event.
+ * - `parked`: automatic attempts have ended.
+ * - `cleared`: an operator has allowed the event to be applied again.
  */
 export const INBOX_STATUSES = ['claimed', 'processed', 'superseded', 'failed', 'parked', 'cleared'] as const;
 export type InboxStatus = (typeof INBOX_STATUSES)[number];
@@ -31,7 +33,7 @@ export interface OperatorPark {
   readonly isCurrent: boolean;
 }
 
-/** One row of the inbox, read. */
+/** A decoded inbox row. */
 export interface InboxRow extends RetryTimes {
   readonly key: string;
   readonly source: string;
@@ -48,12 +50,12 @@ export interface InboxRow extends RetryTimes {
   /** When the last attempt failed; present on failed and parked rows. */
   readonly failedAt: EpochMs | undefined;
   readonly lastError: FailureSummary | undefined;
-  /** When the latest redrive was sent that an attempt was made for, by the queue's clock. */
+  /** The sent time, by the SQS clock, of the latest redrive that has been attempted. */
   readonly redrivenAt: EpochMs | undefined;
   /** Absent on failed and parked rows, and when the window is `forever`. */
   readonly expiresAt: EpochSeconds | undefined;
   readonly steps: Readonly<Record<string, StepRecord>>;
-  /** Inbox key of the event that the change was applied as: on its superseded twin, and on the row of a given name. */
+  /** The inbox key of the event that applied the change. It is set on a superseded twin and on an `alsoOnce` row. */
   readonly appliedAs: string | undefined;
   /** The replay generation; see `generation.ts`. */
   readonly generation?: number | undefined;
@@ -73,7 +75,7 @@ export interface InboxRow extends RetryTimes {
   readonly isUnsent?: true | undefined;
   /** Set if an attempt of an unfinished event made SQL writes that were rolled back. */
   readonly followsRollback?: true | undefined;
-  /** Until when the event waits for a twin in the default scope; see `process/check-order.ts`. */
+  /** The deadline of the event's wait for a twin in the default scope; see `process/check-order.ts`. */
   readonly orderWaitUntil?: EpochMs | undefined;
   /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */
   readonly heldSequence?: string | undefined;

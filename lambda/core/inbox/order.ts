@@ -2,7 +2,7 @@ import type { OrderRule, WebhookEvent } from '../handler/handler.ts';
 import { Permanent } from '../handler/handler-errors.ts';
 import { timestampToSequence } from './sequence-number.ts';
 
-/** The place of an event among those of one resource. */
+/** An event's position among the events of one resource. */
 export interface EventOrder {
   readonly resource: string;
   /** Decimal text. Only a timestamp can have a fraction. */
@@ -14,15 +14,21 @@ export interface EventOrder {
 }
 
 /**
- * Digits that a DynamoDB number keeps exactly.
+ * The precision of a DynamoDB number.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/HowItWorks.NamingRulesDataTypes.html
  */
 export const MAX_SEQUENCE_DIGITS = 38;
 
-/** Longer texts are refused unread. No number of {@link MAX_SEQUENCE_DIGITS} needs so much, leading zeros and all. */
+/**
+ * Longer strings are rejected without being parsed. The limit leaves room for {@link MAX_SEQUENCE_DIGITS} digits and
+ * leading zeros.
+ */
 export const MAX_SEQUENCE_CHARACTERS = 100;
 
-/** Longest resource id in UTF-8 bytes: it is a partition key with the source before it (limit: 2,048 bytes). */
+/**
+ * The longest resource ID in UTF-8 bytes. With the source as a prefix, it must fit a partition key's limit of 2,048
+ * bytes.
+ */
 export const MAX_RESOURCE_BYTES = 1024;
 
 /**
@@ -35,7 +41,7 @@ export function readOrder<Body>(rule: OrderRule<Body>, event: WebhookEvent<Body>
   if (typeof resource !== 'string' || resource.trim() === '' || Buffer.byteLength(resource) > MAX_RESOURCE_BYTES) {
     throw new Permanent(`the order's resource must be a string of 1 to ${MAX_RESOURCE_BYTES} bytes`);
   }
-  // Stored as UTF-8, which has one replacement character for all lone surrogates: two resources would be one.
+  // UTF-8 replaces every lone surrogate with the same character, so two different resources could share a key.
   if (!resource.isWellFormed()) throw new Permanent("the order's resource must be well-formed Unicode");
   return { resource, sequence: toDigits(rule.sequence(event)), tie: rule.tie ?? 'drop', scope: rule.scope };
 }
@@ -67,7 +73,7 @@ function toDigits(sequence: unknown): string {
 function toText(sequence: unknown): string {
   switch (typeof sequence) {
     case 'bigint':
-      // Writing out millions of digits takes seconds, and none of them could be compared.
+      // The size is checked first, because converting a bigint with millions of digits to a string takes seconds.
       if (BigInt.asIntN(MAX_SEQUENCE_BITS, sequence) !== sequence) throw new Permanent(TOO_LONG);
       return String(sequence);
     case 'string':
@@ -80,7 +86,7 @@ function toText(sequence: unknown): string {
   }
 }
 
-/** Room for more than {@link MAX_SEQUENCE_DIGITS}, whose exact number is checked afterwards. */
+/** A quick upper bound that exceeds {@link MAX_SEQUENCE_DIGITS}. The exact digit count is checked afterwards. */
 const MAX_SEQUENCE_BITS = 256;
 
 const TOO_LONG = `the order's sequence is too long; at most ${MAX_SEQUENCE_DIGITS} digits can be compared`;

@@ -6,7 +6,7 @@
 /** The values of an inbox row's `store`. They are stored data. */
 export type StoreName = 'postgres' | 'forward';
 
-/** What the driver and the operator commands may assume about a store. */
+/** The capabilities that the attempt driver and the operator commands can rely on. */
 export interface StoreCapabilities {
   /** It can be asked whether an event was committed, without applying it. The driver does so before parking. */
   readonly findsCommits: boolean;

@@ -1,13 +1,11 @@
-/**
- * Outbox messages, and the one codec of their rows. A row exists until a queue has its message.
- */
+/** Outbox messages, and the codec for their rows. A row exists until its message has been sent to the queue. */
 import { sizeOfItem } from '../encoding/attribute-size.ts';
 import { decodeItem, encodeItem, type Item } from '../encoding/attribute-value.ts';
 import { createFieldReader, type Fields } from '../encoding/fields.ts';
 import { isOncehookError, OncehookError } from '../errors.ts';
 import { type EpochMs, epochMs } from '../time.ts';
 
-/** Something to tell the outside, written by the commit. */
+/** A message that a handler emitted, which the commit writes to the outbox. */
 export interface OutboxMessage {
   /** `<source>#<event id>#<n>`; consumers deduplicate by it. */
   readonly id: string;
@@ -17,34 +15,35 @@ export interface OutboxMessage {
   readonly group: string | undefined;
 }
 
-/** What names an outbox message. */
+/** The fields that identify an outbox message. */
 export type MessageName = Omit<OutboxMessage, 'payload'>;
 
-/** A message that no queue has yet, as its row says. */
+/** A message in the outbox table that has not been sent yet. */
 export interface PendingMessage extends OutboxMessage {
   /** The time of the commit. */
   readonly createdAt: EpochMs;
   readonly dueAt: EpochMs;
   readonly state: PendingState;
-  /** Sendings that failed. */
+  /** The number of failed sends. */
   readonly attempts: number;
 }
 
 /**
- * - `new`: as the commit wrote it; the stream tells `dispatch`.
- * - `retry`: could not be sent; `sweep` tries again when it is due.
- * - `stuck`: will not be tried again by itself.
+ * The states of an unsent message:
+ * - `new`: written by the commit. The table's stream triggers `dispatch`.
+ * - `retry`: a send failed. `sweep` retries it when it is due.
+ * - `stuck`: no longer retried automatically.
  */
 export type PendingState = 'new' | 'retry' | 'stuck';
 
 const STATES: readonly PendingState[] = ['new', 'retry', 'stuck'];
 
-/** A row, read; one that nobody can read has its id alone. */
+/** A decoded outbox row. An unreadable row has no message, only its ID and the reason. */
 export type OutboxRow =
   | { readonly kind: 'pending'; readonly message: PendingMessage }
   | { readonly kind: 'unreadable'; readonly id: string; readonly isStuck: boolean; readonly reason: string };
 
-/** After so many failed sendings a message is `stuck`: more than half a day with the longest waits. */
+/** A message becomes `stuck` after this many failed sends, which take more than half a day with the longest waits. */
 export const MAX_SEND_ATTEMPTS = 20;
 
 /** The format version of an outbox row. A row without `v` is version 1. */
@@ -60,17 +59,17 @@ export const encodeOutboxRow = ({ createdAt, dueAt, group, ...message }: Pending
   });
 
 /**
- * Longest item in bytes, names and values.
+ * DynamoDB's item size limit, which includes attribute names.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
  */
 export const MAX_ROW_BYTES = 400 * 1024;
 
-/** As long as any time of the next two centuries. */
+/** A timestamp with as many digits as any in the next two centuries. */
 const ANY_TIME = epochMs(9_999_999_999_999);
 
 /**
- * Bytes of a message's row in the longest form that it can take until it is sent: a row that the commit can write and
- * nobody could put off would stop the sweep.
+ * The largest size that a message's row can reach before it is sent. If a row fit in the commit but grew too large when
+ * a failed send was recorded, it would block the sweep.
  */
 export const largestRowBytes = (message: OutboxMessage): number =>
   sizeOfItem(

@@ -1,24 +1,26 @@
 import type { DurationMs } from '../time.ts';
 
-/** A place outside that messages of the outbox are posted to. */
+/** An external HTTP endpoint to which outbox messages are posted. */
 export interface Target {
   readonly name: string;
-  /** https, and no address or name of a private network. What the name resolves to is looked at when it is called. */
+  /** An `https` URL whose host is not on a private network. The resolved addresses are checked on each request. */
   readonly url: string;
-  /** The topics it wants; all when absent. */
+  /** The topics that it subscribes to. Absent means all topics. */
   readonly topics: readonly string[] | undefined;
-  /** For one request, from the look-up of the name to the status. */
+  /** The timeout for one request, from the DNS lookup to the response status. */
   readonly timeout: DurationMs;
 }
 
-/** Under what the signing secrets hold those of a target: no source has a colon in its name. */
+/**
+ * The name under which a target's signing secrets are stored. It cannot collide with a source name, which has no colon.
+ */
 export const secretNameOf = (target: string): string => `${SECRET_PREFIX}${target}`;
 
-/** The target whose secrets are meant; `undefined` for a source's. */
+/** Returns the target that a secret name belongs to, or `undefined` for a source's secret. */
 export const targetOfSecretName = (name: string): string | undefined =>
   name.startsWith(SECRET_PREFIX) ? name.slice(SECRET_PREFIX.length) : undefined;
 
 const SECRET_PREFIX = 'deliver:';
 
-/** What a target may be called, and a source, whose name is a part of every inbox key. */
+/** Whether a source or target name is valid. A source's name is part of every inbox key. */
 export const isName = (name: string): boolean => /^[a-z0-9-]{1,40}$/.test(name);

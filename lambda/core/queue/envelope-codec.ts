@@ -44,7 +44,7 @@ export function encodeEnvelope(envelope: Envelope): string {
   });
 }
 
-/** @throws OncehookError `MESSAGE_UNREADABLE` naming what is wrong, never a value. */
+/** @throws OncehookError `MESSAGE_UNREADABLE`. The message names the invalid field, but never its value. */
 export function decodeEnvelope(text: string): Envelope {
   const fields = recordOf(parse(text), 'no object');
   if (fields['v'] !== VERSION && fields['v'] !== DECODED_VERSION) {
@@ -86,7 +86,10 @@ function recordOf(value: unknown, problem: string): Fields {
   return Object.fromEntries(Object.entries(value));
 }
 
-/** A version that does not know `all` finds no number, and keeps the message for one that does. */
+/**
+ * A release that does not know `all` rejects it as not a number, and leaves the message in the queue for a later
+ * release.
+ */
 const placeIn = (fields: Fields, name: string): number | 'all' =>
   fields[name] === 'all' ? 'all' : countIn(fields, name);
 
@@ -96,7 +99,7 @@ function textsIn(fields: Fields, name: string): readonly string[] {
   return value.map((text: unknown) => (typeof text === 'string' ? text : textIn({}, name)));
 }
 
-/** An unknown verdict is read as the one that parks the event. */
+/** An unknown `onOtherBody` value is read as `ambiguous`, which parks the event. */
 function earlierIdsIn(fields: Fields, name: string): readonly EarlierId[] {
   const list = fields[name];
   if (!Array.isArray(list)) throw unreadable(`no list in ${name}`);
@@ -124,7 +127,7 @@ function bodyIn(fields: Fields): EnvelopeBody {
   return { kind: 'stored', bucket: textIn(at, 'bucket'), key: textIn(at, 'key') };
 }
 
-// Which one it is is shown to people and never decided by, so a reason that this code does not know is passed on.
+// The reason is not validated, so that one written by a later release can still be shown to operators.
 function parkedIn(fields: Fields): Envelope['parked'] {
   if (fields['reason'] === undefined) return undefined;
   const lastError = optional(fields, 'lastError', (all, name): FailureSummary => {

@@ -1,16 +1,16 @@
 /**
- * Envelope: an event as a message of the events queue and of its dead-letter queue.
+ * An envelope is an event in the form of a message in the events queue or its dead-letter queue.
  *
- * It carries what was verified and identified, so that nobody verifies or identifies again, and the
- * delivery's raw bytes unchanged. It has a version: messages outlive a deploy by up to fourteen days, and every
- * version that was ever sent stays readable.
+ * It carries the verified, identified event and the delivery's unchanged raw bytes, so the worker does not verify or
+ * identify it again. The format is versioned, because a message can outlive a deployment by up to 14 days. Every
+ * version that was ever sent must stay readable.
  */
 import type { InboundEvent } from '../event.ts';
 import { inboxKey } from '../inbox/inbox-key.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import type { EpochMs } from '../time.ts';
 
-/** Where the delivery's bytes are when they are not in the message. */
+/** The S3 location of a body that is not inline in the message. */
 export interface StoredBody {
   readonly bucket: string;
   readonly key: string;
@@ -23,18 +23,18 @@ export type EnvelopeBody =
 export const isStored = (body: EnvelopeBody): body is Extract<EnvelopeBody, { readonly kind: 'stored' }> =>
   body.kind === 'stored';
 
-/** A queued event: all of it that is not read out of its delivery's bytes, those bytes, and what was decided about it since. */
+/** A queued event: its metadata, the delivery's raw bytes, and any retry or parking state added since. */
 export interface Envelope extends Omit<InboundEvent, 'key' | 'body' | 'rawBody' | 'packedBody' | 'bodyHash'> {
   readonly body: EnvelopeBody;
   /** Set if the body is a {@link InboundEvent.packedBody}: the byte offset of the decoded payload. */
   readonly decodedOffset?: number | undefined;
-  /** Not to be worked on before; longer waits than SQS keeps. */
+  /** The worker does not process the event before this time. It allows longer waits than an SQS delay. */
   readonly notBefore?: EpochMs | undefined;
-  /** When its handler first asked for a later attempt. */
+  /** When the event was first postponed, for example by `RetryLater`. */
   readonly postponedSince?: EpochMs | undefined;
-  /** Somebody decided that its age does not matter. */
+  /** An operator forced the redrive, so the event is processed regardless of its age. */
   readonly force?: boolean | undefined;
-  /** Why it was given up: in the dead-letter queue, and of a redrive. */
+  /** Why the event was parked. Present on a dead letter and on a redriven message. */
   readonly parked?: { readonly reason: ParkReason; readonly lastError: FailureSummary | undefined } | undefined;
 }
 
@@ -63,7 +63,7 @@ export const unpackBody = ({ decodedOffset }: Envelope, bytes: Uint8Array): Unpa
     ? { rawBody: bytes }
     : { rawBody: bytes.subarray(0, decodedOffset), decoded: bytes.subarray(decodedOffset), packedBody: bytes };
 
-/** As it first was, without what was decided since. */
+/** Returns the envelope as it was first received, without retry or parking state. */
 export const asReceived = ({
   notBefore: _notBefore,
   postponedSince: _postponedSince,
@@ -72,7 +72,7 @@ export const asReceived = ({
   ...envelope
 }: Envelope): Envelope => envelope;
 
-/** The event that was put into the envelope. @param body The event's own part of the parsed bytes. */
+/** Rebuilds the event from its envelope. @param body The event's entry in the parsed delivery. */
 export const fromEnvelope = (
   envelope: Envelope,
   { rawBody, packedBody, bodyHash }: Pick<InboundEvent, 'rawBody' | 'packedBody' | 'bodyHash'>,

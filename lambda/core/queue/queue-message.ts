@@ -1,21 +1,21 @@
 import type { EpochMs } from '../time.ts';
 
-/** One message of a queue, as a function gets it. */
+/** An SQS message as a Lambda function receives it. */
 export interface QueueMessage {
   readonly messageId: string;
-  /** Proves this receipt of the message. */
+  /** The receipt handle of this receive. */
   readonly receipt: string;
   readonly body: string;
-  /** Receipts so far, this one included. */
+  /** The receive count, including this receive. */
   readonly receives: number;
-  /** A move to the DLQ of a FIFO queue and every redrive begin it anew. */
+  /** When the message was sent. A redrive resets it, and so does a move to a FIFO dead-letter queue. */
   readonly sentAt: EpochMs | undefined;
   readonly firstReceivedAt: EpochMs | undefined;
-  /** Of a FIFO queue. */
+  /** The message group ID. Set only for a FIFO queue. */
   readonly groupId: string | undefined;
-  /** Texts that were sent beside the body, by name. */
+  /** The string message attributes, by name. */
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** What becomes of a received message: deleted, or left in the queue to come again. */
+/** Whether a received message is deleted (`done`) or left in the queue for redelivery (`keep`). */
 export type MessageFate = 'done' | 'keep';

@@ -9,7 +9,7 @@ const VERSION = 1;
 /** @param key The key of the event's history record. */
 export const encodeRetryMessage = (key: string): string => JSON.stringify({ retry: VERSION, key });
 
-/** Tells this message from an envelope, without parsing it. */
+/** Distinguishes a retry message from an envelope without parsing it. */
 export const isRetryMessage = (text: string): boolean => text.startsWith('{"retry":');
 
 /** @returns the key, or `undefined` for an unknown version or shape. */
