@@ -13,16 +13,16 @@ import type { Retries } from './worker/retries.ts';
 /** A receiver's child constructs, for monitoring, outputs and the operator policy. */
 export interface Parts extends PartProps {
   readonly sources: readonly SourceDescription[];
-  /** What comes before a source's name in its URL. */
+  /** The URL path before a source's name. */
   readonly path: string;
   readonly secret: IssuedSecret;
   readonly ingress: Ingress;
   readonly receive: FunctionWithRole;
   readonly retries: Retries;
   readonly outbox: Outbox;
-  /** Absent in a stack whose outbox queue has no consumer. */
+  /** Absent unless the entry exports a `consumer`. */
   readonly consume: FunctionWithRole | undefined;
-  /** Absent in a stack without the deliverer. */
+  /** Absent without `deliverTo`. */
   readonly deliveries: Deliveries | undefined;
   /** Absent unless a source has `reconcileEvery`. */
   readonly reconciliation: Reconciliation | undefined;

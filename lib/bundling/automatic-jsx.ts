@@ -5,13 +5,13 @@ import type { BuildOptions, OnLoadResult, Plugin } from 'esbuild';
 /** esbuild's `define` replaces only identifiers that a file does not declare. */
 const UNDECLARED = 'oncehookUndeclaredReact';
 
-/** `define` skips the calls that JSX compiles to, so the file gets an ordinary reference. */
+/** Appends an ordinary reference to `React`, because `define` skips the calls that JSX compiles to. */
 const mentionReact: Plugin = {
   name: 'mention-react',
   setup: ({ onLoad }) => onLoad({ filter: /\.[jt]sx$/ }, ({ path }) => withLastLine(path, ';React();')),
 };
 
-/** Appending keeps every source position. */
+/** Appends a line to a file's source, which leaves every existing source position unchanged. */
 const withLastLine = (path: string, line: string): OnLoadResult => ({
   contents: `${readFileSync(path, 'utf8')}\n${line}`,
   loader: 'default',

@@ -16,7 +16,8 @@ export function buildFunctions(
   const { minify, sourceMap = true } = job.bundling;
   return runEsbuild(esbuild, job.entry, job.bundling, {
     entryPoints: names.map((name) => join(job.runtime, `${name}.mjs`)),
-    // Nothing is written here. It makes source paths relative to the app, so asset hashes do not depend on its location.
+    // Nothing is written to `outdir`. It makes source paths relative to the app, so asset hashes do not depend on the
+    // app's location.
     outdir: '.',
     outExtension: { '.js': '.mjs' },
     target: 'node24',
@@ -34,7 +35,10 @@ export function buildFunctions(
   });
 }
 
-/** Connects the runtime and the entry, so that a function has one copy of Oncehook whichever the app would resolve. */
+/**
+ * Links the runtime and the entry, so that a function has a single copy of Oncehook, whichever version the app would
+ * resolve.
+ */
 const linkRuntime = ({ entry, runtime }: BundleJob): Plugin => ({
   name: 'link-runtime',
   setup({ onResolve, resolve: resolveImport }) {

@@ -10,7 +10,7 @@ const LISTS = ['conditions', 'drop', 'drop-labels', 'inject', 'main-fields', 'pu
 const NUMBERS = ['line-limit', 'log-limit'];
 const PATTERNS = ['mangle-props', 'reserve-props'];
 
-/** The functions depend on these. */
+/** Flags that users cannot override, because the functions depend on their values. */
 const FIXED = [
   'bundle',
   'entry-names',

@@ -65,7 +65,7 @@ export function installModules(dependencies: Dependencies, cpu: Cpu, folder: str
     if (status !== 0)
       throw new UserError(`bundling.nodeModules: npm install failed for linux-${cpu}.\n${stderr.trim()}`);
     const modules = join(staging, 'node_modules');
-    // It contains the staging folder's random name, which would change the asset hash.
+    // This file contains the staging folder's random name, which would change the asset hash.
     rmSync(join(modules, '.package-lock.json'), { force: true });
     checkBinaries(modules, cpu);
     // A concurrent synthesis may have finished first.

@@ -2,15 +2,15 @@ import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts
 
 const MS_PER_DAY = 86_400_000;
 
-/** Long enough to look into a failure after a weekend and a holiday, and cheap to store. */
+/** Long enough to investigate a failure after a weekend and a holiday, and cheap to store. */
 const SHORTEST_DEFAULT_DAYS = 14;
 
-/** How long an applied event is remembered: whole days, or for ever. */
+/** How long an applied event is remembered: a whole number of days, or forever. */
 export type DedupWindowDays = number | 'forever';
 
 /**
- * The window when none is set: 14 days, or twice the longest time over which a source may send
- * an event again, whichever is larger. In whole days, rounded up.
+ * Returns the default dedup window in days, rounded up: 14, or twice the longest retry period of the sources if that is
+ * longer.
  */
 export function defaultDedupWindowDays(sources: readonly SourceDescription[]): number {
   const horizons = sources.map((source) => source.provider.retryHorizon);
@@ -19,8 +19,8 @@ export function defaultDedupWindowDays(sources: readonly SourceDescription[]): n
 }
 
 /**
- * One line for each source that may send an event again after it was forgotten, which would
- * apply it twice.
+ * Returns one message for each source that may redeliver an event after the window has ended, which would apply it
+ * twice.
  */
 export function windowProblems(windowDays: DedupWindowDays, sources: readonly SourceDescription[]): readonly string[] {
   if (windowDays === 'forever') return [];
@@ -35,5 +35,8 @@ export function windowProblems(windowDays: DedupWindowDays, sources: readonly So
     );
 }
 
-/** Rounded up to hundredths, so that a longer time never reads as an equal one. */
+/**
+ * Formats a number of days. It rounds up to hundredths, so that a retry period just above the window does not look
+ * equal to it.
+ */
 const daysText = (days: number): string => `${Math.ceil(days * 100) / 100} ${days === 1 ? 'day' : 'days'}`;

@@ -4,7 +4,7 @@ import { fromJson, type SettingRule } from './setting-rules.ts';
 const ALLOWED =
   'an object by target, `{ "<name>": { "url": "https://…", "topics": ["…"], "timeoutSeconds": 10 } }`, or its JSON text';
 
-/** What the setting `deliverTo` takes. A URL may have a key in it, so nothing that is refused is repeated. */
+/** The validation rule for `deliverTo`. Errors never quote the rejected value, because a URL may contain a key. */
 export const deliverTo: SettingRule<DeliverTo> = {
   allowed: ALLOWED,
   parse: (given) => (problemsOf(given).length === 0 ? (fromJson(given) as DeliverTo) : undefined),

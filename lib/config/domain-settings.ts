@@ -1,6 +1,6 @@
 import type { SettingsProps } from '../props.ts';
 
-/** What is wrong with the settings of a domain that each of them alone does not show. */
+/** Checks the domain settings together: a name requires a certificate, and all ARNs must be in the same Region. */
 export function domainProblems(settings: SettingsProps): readonly string[] {
   const { domainName, domainCertificateArn } = settings;
   const pair =
@@ -17,7 +17,7 @@ export function domainProblems(settings: SettingsProps): readonly string[] {
       ];
 }
 
-/** The settings that are in one Region, with the one that their ARNs name. */
+/** Lists the settings that are ARNs, each with the Region in its ARN. */
 export const settingRegionsOf = ({ domainCertificateArn, customerKeyArn }: SettingsProps) =>
   Object.entries({ domainCertificateArn, customerKeyArn }).flatMap(([name, arn]) => {
     const [, region] = /^arn:[^:]+:[^:]+:([^:]+):/.exec(arn ?? '') ?? [];

@@ -18,7 +18,7 @@ import {
   yesOrNo,
 } from './setting-rules.ts';
 
-/** One setting: what it takes, and what it is when left out. */
+/** A setting's validation rule and default value. */
 export interface Setting<Value> {
   readonly rule: SettingRule<Value>;
   readonly fallback: (sources: readonly SourceDescription[]) => Value;
@@ -29,15 +29,15 @@ export type Stage = (typeof STAGES)[number];
 export const DEFAULT_STAGE: Stage = 'dev';
 
 /**
- * The largest body a function can be handed: Lambda takes 6 MB of request, in which API Gateway
- * may put the body as base64, a third longer, beside up to 10 KB of headers. 4 MiB become 5.6 MB.
+ * The largest body that fits in a Lambda request, which is limited to 6 MB. API Gateway may encode the body as base64,
+ * which turns 4 MiB into 5.6 MB, and adds up to 10 KB of headers.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html
  */
 const LARGEST_BODY_BYTES = 4 * 1024 * 1024;
 
 /**
- * HTTP API gives up on an integration after 30 s; the function has to be done before.
+ * An HTTP API integration times out after 30 seconds, so the function must finish before that.
  *
  * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-quotas.html
  */
@@ -51,7 +51,7 @@ const LOG_RETENTION_DAYS = [
   1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653,
 ];
 
-/** The settings of this repository's own app alone, documented as the others are. */
+/** Settings that only this repository's own CDK app has. They are not props of the construct. */
 export const APP_SETTINGS = {
   /**
    * Part of the stack's name, so that both stages fit in one account. `prod` has the removal policy `RETAIN`, and `dev`

@@ -3,18 +3,21 @@ import { CfnVPCEndpoint, type IVpc } from 'aws-cdk-lib/aws-ec2';
 import type { Construct } from 'constructs';
 import type { Settings } from './settings.ts';
 
-/** What the functions ask, by the last part of its endpoint's name. */
+/** The AWS services that the functions call, by the last part of their VPC endpoint's service name. */
 const ASKED = { dynamodb: 'DynamoDB', s3: 'S3', sqs: 'SQS', secretsmanager: 'Secrets Manager' } as const;
 
-/** Warns where the functions would run in subnets that lead nowhere: the deploy goes well, and then nothing works. */
+/**
+ * Warns if the functions' subnets cannot reach AWS services. Such a stack deploys successfully, but every delivery
+ * times out.
+ */
 export function warnOfNetwork(scope: Construct, { vpc, vpcSubnets }: Settings['network']): void {
   if (vpc === undefined) return;
   const { subnets, isPendingLookup } = vpc.selectSubnets(vpcSubnets);
-  // Of a subnet that is not one of the VPC's, such as one named by its id, nothing is known.
+  // Only the VPC's own subnets can be classified. The routes of an imported subnet are unknown.
   const closed = [...vpc.isolatedSubnets, ...vpc.publicSubnets];
   if (isPendingLookup || !subnets.every((subnet) => closed.includes(subnet))) return;
 
-  // At synth, because the app may add endpoints after the receiver.
+  // An aspect defers the check to synthesis, because the app may add endpoints after the receiver.
   Aspects.of(scope).add({
     visit(node) {
       const missing = node === scope ? withoutEndpoint(vpc) : [];
@@ -33,7 +36,7 @@ const withoutEndpoint = (vpc: IVpc): readonly string[] => {
     .findAll()
     .filter((each) => each instanceof CfnVPCEndpoint)
     .filter(({ vpcId }) => vpcId === vpc.vpcId)
-    // A name may be one of CloudFormation's functions, with the end among its parts.
+    // A service name may be an intrinsic function such as `Fn::Join`, so search its JSON for the suffix.
     .map((each) => JSON.stringify(Stack.of(each).resolve(each.serviceName)));
   return Object.entries(ASKED).flatMap(([end, title]) =>
     endpoints.some((name) => name.includes(`.${end}"`)) ? [] : [title],

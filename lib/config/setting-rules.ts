@@ -1,23 +1,23 @@
 import { Token } from 'aws-cdk-lib';
 import { Tracing } from 'aws-cdk-lib/aws-lambda';
 
-/** Which values a setting takes. */
+/** Validates and parses a setting's value. */
 export interface SettingRule<Value> {
-  /** Ends the sentence "… must be". */
+  /** Describes the allowed values. It completes the sentence "… must be". */
   readonly allowed: string;
   /**
-   * Reads a value from `cdk.json` (JSON) or from the command line, where everything is a string.
-   * `undefined` when it is not allowed.
+   * Parses a value from `cdk.json`, or from the command line, where every value is a string. Returns `undefined` for an
+   * invalid value.
    */
   readonly parse: (given: unknown) => Value | undefined;
   /**
-   * What is wrong with a value that is not allowed, in place of {@link SettingRule.allowed} and the value itself: where
-   * the value has parts, or must not be shown.
+   * Explains why a value is invalid, replacing the default message, which quotes {@link SettingRule.allowed} and the
+   * value. Use it for structured or sensitive values.
    */
   readonly problemsOf?: (given: unknown) => readonly string[];
 }
 
-/** A whole number from `min` to `max`, both included. `008`, `1e3`, ` 8` and `8.0` are not among them. */
+/** Accepts a whole number from `min` to `max`, inclusive. Strings such as `008`, `1e3`, ` 8` and `8.0` are rejected. */
 export function wholeNumber(min: number, max: number): SettingRule<number> {
   return {
     allowed: `a whole number from ${min} to ${max}`,
@@ -28,7 +28,7 @@ export function wholeNumber(min: number, max: number): SettingRule<number> {
   };
 }
 
-/** One of these. On the command line it is text, spelled exactly so: `1`, `yes` and `True` are no `true`. */
+/** Accepts one of the choices, or its exact string form. For example, `1`, `yes` and `True` do not match `true`. */
 export function oneOf<const Choice extends string | number | boolean>(
   ...choices: readonly Choice[]
 ): SettingRule<Choice> {
@@ -50,7 +50,7 @@ export function fromJson(given: unknown): unknown {
   }
 }
 
-/** `{ days }` with no other key. */
+/** Accepts `{ days }` with no other key. */
 export function retention(min: number, max: number): SettingRule<{ readonly days: number }> {
   const rule = wholeNumber(min, max);
   return {
@@ -63,7 +63,7 @@ export function retention(min: number, max: number): SettingRule<{ readonly days
   };
 }
 
-/** Lambda's own word for it in code; a yes or a no in `cdk.json`. */
+/** Accepts the CDK's `Tracing` values, or a boolean as in `cdk.json`. */
 export const tracingMode: SettingRule<Tracing> = {
   allowed: yesOrNo.allowed,
   parse: (given) => {
@@ -73,7 +73,7 @@ export const tracingMode: SettingRule<Tracing> = {
   },
 };
 
-/** What the first rule takes, or else what the second one takes. */
+/** Accepts a value that either rule accepts, trying `first` first. */
 export function either<A, B>(first: SettingRule<A>, second: SettingRule<B>): SettingRule<A | B> {
   return {
     allowed: `${first.allowed}, or ${second.allowed}`,
@@ -81,14 +81,17 @@ export function either<A, B>(first: SettingRule<A>, second: SettingRule<B>): Set
   };
 }
 
-/** A text of some form. What the app itself makes is known at the deploy alone, and taken as it is. */
+/**
+ * Accepts a string that passes `isAllowed`. CDK tokens are accepted unchecked, because their value is known only at
+ * deployment.
+ */
 const textOf = (allowed: string, isAllowed: (text: string) => boolean): SettingRule<string> => ({
   allowed,
   parse: (given) => (typeof given === 'string' && (Token.isUnresolved(given) || isAllowed(given)) ? given : undefined),
 });
 
 /**
- * The ARN of a KMS key. An alias is not taken: a policy cannot grant the use of a key by its alias's ARN.
+ * The ARN of a KMS key. Aliases are rejected, because an IAM policy cannot grant the use of a key through an alias ARN.
  *
  * @see https://docs.aws.amazon.com/kms/latest/developerguide/alias-authorization.html
  */
@@ -106,26 +109,29 @@ export const certificateArn = textOf(
   (text) => /^arn:aws[a-z-]*:acm:[a-z0-9-]+:\d{12}:certificate\/[A-Za-z0-9-]+$/.test(text),
 );
 
-/** DNS: at most so many characters in a name, and 63 in a part of it. @see https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4 */
+/**
+ * The DNS limit for a host name. Each label is limited to 63 characters. @see
+ * https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4
+ */
 const MAX_HOST_NAME = 253;
 const HOST_LABEL = /^(?!-)[a-z0-9-]{1,63}(?<!-)$/;
 
-/** A host name of at least two parts, as it is in a URL: no scheme, no path, no capital letter, no star. */
+/** A lowercase host name with at least two labels, and no scheme, path or wildcard. */
 export const hostName = textOf('a host name in lower case, such as `hooks.example.com`', (text) => {
   const labels = text.split('.');
   return (
     text.length <= MAX_HOST_NAME &&
     labels.length > 1 &&
     labels.every((label) => HOST_LABEL.test(label)) &&
-    // A last part of digits is an address, not a name.
+    // A numeric last label means that the value is an IP address.
     /[a-z]/.test(labels.at(-1) ?? '')
   );
 });
 
-/** The longest address that mail is sent to. @see https://www.rfc-editor.org/rfc/rfc5321#section-4.5.3.1 */
+/** The longest email address that SMTP allows. @see https://www.rfc-editor.org/rfc/rfc5321#section-4.5.3.1 */
 const MAX_EMAIL = 254;
 
-/** One address; whether it is one of somebody, its confirmation shows. */
+/** A single email address. Only the format is checked; the SNS confirmation shows whether the mailbox exists. */
 export const emailAddress = textOf(
   'one e-mail address',
   (text) => text.length <= MAX_EMAIL && /^[^\s@,;<>"]+@[^\s@,;<>"]+\.[a-z0-9-]+$/i.test(text),

@@ -9,26 +9,29 @@ import { APP_SETTINGS, DEFAULT_STAGE, SETTINGS, type Setting, type Stage } from 
 
 type ValueOf<Of> = Of extends Setting<infer Value> ? Value : never;
 
-/** The settings, every one of them checked. Units are in the names. */
+/** The validated settings, with defaults filled in. Each name includes its unit. */
 export type CheckedSettings = { readonly [Name in keyof typeof SETTINGS]: ValueOf<(typeof SETTINGS)[Name]> };
 
 /** The resolved configuration that a receiver's child constructs share. */
 export interface Settings extends CheckedSettings {
   readonly removalPolicy: RemovalPolicy;
-  /** What tells this receiver from others of its stack, in names: letters and digits, or nothing where there is but one. */
+  /**
+   * The letters and digits that distinguish this receiver's names from others in the stack. Empty if its construct ID
+   * is `Default`.
+   */
   readonly ownPart: string;
   /** CloudWatch namespace of this receiver's own metrics. */
   readonly metricNamespace: string;
-  /** The folder that has one folder a function, each with its bundle. */
+  /** The folder that contains one subfolder per function, each with that function's bundle. */
   readonly bundles: string;
-  /** Where every function runs. */
+  /** The VPC configuration of all functions. */
   readonly network: Pick<
     FunctionOptions,
     'vpc' | 'vpcSubnets' | 'securityGroups' | 'allowPublicSubnet' | 'ipv6AllowedForDualStack'
   >;
-  /** What the functions have that run the user's code. */
+  /** Environment variables for the functions that run the user's code. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Secret IDs by the keys that handlers know. */
+  /** Secret IDs, by the key that handlers pass to `secret()`. */
   readonly secrets: Readonly<Record<string, string>>;
   readonly architecture: Architecture;
   /** Whether the entry module exports a consumer. */
@@ -41,19 +44,19 @@ export interface Settings extends CheckedSettings {
 /** The settings in the CDK context of this repository's app. */
 export interface AppSettings extends SettingsProps {
   readonly stage: Stage;
-  /** What the ARNs among the settings tie the stack to; else the deploy decides. */
+  /** The Region of the ARNs in the settings. Without an ARN, the Region is chosen at deployment. */
   readonly region: string | undefined;
   readonly removalPolicy: RemovalPolicy;
 }
 
 /**
- * Takes the settings of this repository's app out of a CDK context: `cdk.json`, or `-c name=value`, which wins. The
- * construct checks them, all but the stage.
+ * Reads the settings of this repository's app from the CDK context: `cdk.json`, or `-c name=value`, which takes
+ * precedence. Only the stage is validated here; the construct validates the rest.
  *
- * A context key of letters and digits alone is one of them. CDK's own keys all hold a colon, a slash, an `@` or a hyphen,
- * and so must a key of yours.
+ * Every context key that has only letters and digits is treated as a setting. The CDK's own keys all contain a colon, a
+ * slash, an `@` or a hyphen, and any key that you add must too.
  *
- * @throws UserError for an unknown stage, and for a setting in another spelling, which would be ignored.
+ * @throws UserError for an unknown stage, or for a misspelled setting that would otherwise be ignored.
  */
 export function readContext(context: Readonly<Record<string, unknown>>): AppSettings {
   const settings: SettingsProps & { readonly stage?: unknown } = Object.fromEntries(
@@ -77,11 +80,11 @@ export function readContext(context: Readonly<Record<string, unknown>>): AppSett
 }
 
 /**
- * Checks the settings and fills in what was left out. A value may be text, as the command line has it.
+ * Validates the settings and fills in the defaults. Values may be strings, as on the command line.
  *
- * @param problems what is wrong with the rest of what was given, to be told with it.
- * @throws UserError with every problem: a value that is not allowed, an unknown name, a dedup window
- * shorter than a source's retry horizon, a domain without its certificate, ARNs of two Regions.
+ * @param problems Errors found in the other props, to be reported together with these.
+ * @throws UserError that lists every problem: an invalid value, an unknown name, a dedup window shorter than a source's
+ * retry horizon, a domain without a certificate, or ARNs in different Regions.
  */
 export function readSettings(
   given: Readonly<Record<string, unknown>>,

@@ -3,9 +3,9 @@ import type { Construct } from 'constructs';
 import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts';
 
 /**
- * Warns of what a source is allowed to declare and should not without meaning it.
+ * Warns about source options that are valid but risky.
  *
- * @param keepsData whether the data outlive the stack: real events are due there.
+ * @param keepsData Whether the data outlives the stack, which suggests that the stack receives live events.
  */
 export function warnOfSources(scope: Construct, sources: readonly SourceDescription[], keepsData: boolean): void {
   warnOfDefaultScope(scope, sources);
@@ -47,7 +47,10 @@ export function warnOfSources(scope: Construct, sources: readonly SourceDescript
   }
 }
 
-/** Only handlers that call `alsoOnce` use the default scope. Unless that is certain, a warning must not fail `--strict`. */
+/**
+ * Warns if several ordered sources share the default scope. Only handlers that call `alsoOnce` use that scope, so
+ * unless two sources are known to, this adds an info message, which does not fail `--strict`.
+ */
 function warnOfDefaultScope(scope: Construct, sources: readonly SourceDescription[]): void {
   const unscoped = sources.filter(({ hasUnscopedOrder }) => hasUnscopedOrder);
   if (unscoped.length < 2) return;

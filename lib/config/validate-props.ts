@@ -11,7 +11,7 @@ import { cdkProblems, cdkVersion } from './oldest-cdk.ts';
 import type { ReceiverProps } from './receiver-props.ts';
 import { type CheckedSettings, readSettings } from './settings.ts';
 
-/** The names of props that are of no use with an API of the user's, which has its own. */
+/** Props that apply only to an API that the construct creates. An existing API has its own domain and throttling. */
 const OF_OUR_API = [
   'domainName',
   'domainCertificateArn',
@@ -20,7 +20,7 @@ const OF_OUR_API = [
   'throttleBurst',
 ] as const;
 
-/** The props that are no settings. */
+/** The props that are not in `SETTINGS`. */
 const OTHERS: ReadonlySet<string> = new Set([
   'allowPublicSubnet',
   'api',
@@ -46,12 +46,12 @@ const OTHERS: ReadonlySet<string> = new Set([
 ] satisfies Exclude<keyof ReceiverProps, keyof SettingsProps>[]);
 
 /**
- * Looks at all props at once.
+ * Validates all props together, so that one error reports every problem.
  *
- * @param receiver or what it will be in.
- * @param found what is known to be wrong already.
- * @returns the settings among them.
- * @throws UserError with a line for each problem.
+ * @param receiver The receiver, or its scope if it does not exist yet.
+ * @param found Problems that the caller has already found.
+ * @returns The validated settings.
+ * @throws UserError with one line per problem.
  */
 export function checkProps(
   receiver: Construct,
@@ -82,7 +82,7 @@ export function checkProps(
 function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>): readonly string[] {
   const { secrets = {}, environment = {}, path, initialPath, api, removalPolicy, deliverTo, declarations } = props;
   return [
-    // The CDK's table asks for it.
+    // The CDK's `TableV2` needs the Region to use a customer managed key.
     ...(props.customerKeyArn !== undefined && Token.isUnresolved(Stack.of(receiver).region)
       ? ['a customer managed key requires a stack with an explicit Region: env: { region: … }']
       : []),
@@ -158,7 +158,7 @@ const badKeys = (prop: string, values: object): readonly string[] =>
     .filter((key) => !/^[A-Za-z][A-Za-z0-9]{0,39}$/.test(key))
     .map((key) => `${prop}: the key ${JSON.stringify(key)} must be a letter followed by up to 39 letters or digits`);
 
-/** The functions ask the services of their own Region. */
+/** Rejects a resource in another Region, because the functions call only their own Region's endpoints. */
 function checkRegion(receiver: Construct, name: string, region: string | undefined): readonly string[] {
   const { region: here } = Stack.of(receiver);
   return region !== undefined && Token.compareStrings(region, here) === TokenComparison.DIFFERENT
@@ -168,9 +168,10 @@ function checkRegion(receiver: Construct, name: string, region: string | undefin
 
 const regionIn = (arn: string): string | undefined => /^arn:[^:]+:[^:]+:([^:]+):/.exec(arn)?.[1];
 
-/** One transaction writes to the tables of one account and Region. */
+/** Rejects a table in another account or Region, because a DynamoDB transaction cannot span them. */
 function elsewhere(receiver: Construct, name: string, { tableArn, env }: ITable): readonly string[] {
-  // An imported table is nowhere but in its ARN; the ARN of one that is made in the app is not known yet.
+  // Only the ARN shows where an imported table is. For a table created in the app, the ARN is a token, so use its
+  // `env`.
   const [, region = env.region, account = env.account] = /^arn:[^:]+:dynamodb:([^:]+):([^:]+):/.exec(tableArn) ?? [];
   const here = Stack.of(receiver);
   return [

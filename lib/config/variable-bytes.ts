@@ -1,15 +1,15 @@
 import { Tokenization } from 'aws-cdk-lib';
 
 /**
- * For the names and values of a function's variables together.
+ * Lambda's limit for the combined names and values of a function's environment variables.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html
  */
 export const MAX_VARIABLE_BYTES = 4096;
 
 /**
- * What is sure to be measured of variables: their JSON, as Lambda shows it when it refuses one. What only the deploy knows,
- * such as the name of a table, counts for nothing.
+ * Returns a lower bound for the size of the variables. It measures their JSON, as Lambda's error message does. Tokens,
+ * such as table names, count as empty because they are resolved only at deployment.
  *
  * @see https://github.com/github-aws-runners/terraform-aws-github-runner/issues/3594
  */

@@ -32,7 +32,10 @@ export interface EventHistoryProps {
   readonly reconcile: FunctionWithRole | undefined;
 }
 
-/** The lowest that Lambda allows, so that a backlog of history writes leaves the concurrency to events. */
+/**
+ * The lowest value that Lambda allows, so that a backlog of history writes does not take concurrency from event
+ * processing.
+ */
 const WRITER_CONCURRENCY = 2;
 
 /** Event history: its table, a bucket for large bodies, and a queue for writes that must be retried. */
@@ -89,7 +92,7 @@ export class EventHistory extends Construct {
   }
 }
 
-/** Separate from the inbox, because a throttled index throttles its base table. */
+/** History has its own table instead of indexes on the inbox, because a throttled index throttles its base table. */
 function addTable(scope: Construct, settings: Settings, { key }: Storage): ITable {
   const table = new TableV2(scope, 'Table', {
     ...durabilityOf(settings).tables,
@@ -109,7 +112,7 @@ function addTable(scope: Construct, settings: Settings, { key }: Storage): ITabl
   return table;
 }
 
-/** It has no lifecycle rule: a parked event keeps its body indefinitely, and the worker deletes the others. */
+/** The bucket has no lifecycle rule: a parked event keeps its body indefinitely, and the worker deletes the others. */
 function addBucket(scope: Construct, settings: Settings): IBucket {
   const bucket = new Bucket(scope, 'Bucket', {
     blockPublicAccess: BlockPublicAccess.BLOCK_ALL,

@@ -25,12 +25,12 @@ import { durabilityOf } from '../resources/durability.ts';
 import { uniqueName } from '../resources/unique-name.ts';
 
 /**
- * What the access log has of a request: who sent it and which route it took, but nothing of its headers, query or body,
- * and not its path, which is as long as a stranger likes and would be paid for by the byte.
+ * The access log records the sender and the route, but no headers, query or body. It also omits the path, because
+ * anyone can send a very long one and logs are billed by the byte.
  */
 const ACCESS_LOG_FIELDS = {
   requestId: '$context.requestId',
-  // The `requestId` of the function's own lines.
+  // Matches `requestId` in the function's own log lines.
   invocationId: '$context.awsEndpointRequestId',
   sourceIp: '$context.identity.sourceIp',
   httpMethod: '$context.httpMethod',
@@ -46,24 +46,27 @@ export interface IngressProps {
   /** Names of the sources. */
   readonly sources: readonly string[];
   readonly receive: IFunction;
-  /** The user's own, which gets the routes and keeps its stages, its domain and its throttle. */
+  /** An existing API to add the routes to. Its stages, domain and throttling are left unchanged. */
   readonly api: IHttpApi | undefined;
-  /** What comes before a source's name in its URL. */
+  /** The URL path before a source's name. */
   readonly path: string;
   readonly initialPath: string;
 }
 
 /**
- * The webhook URLs: a route for each source in an HTTP API, so that a name that no source has costs no invocation. In an
- * API of ours each has a throttle of its own: whoever floods one holds back no other.
+ * The webhook URLs. Each source has its own HTTP API route, so a request for an unknown source invokes no function. If
+ * this construct creates the API, each route also has its own throttle, so a flood on one source does not affect the
+ * others.
  */
 export class Ingress extends Construct {
-  /** Of the API, without a slash at the end. */
+  /** The API's base URL, without a trailing slash. */
   readonly url: string;
   readonly api: IHttpApi;
-  /** The same, unless it is one of the user's: the metrics of that have the answers of other routes too. */
+  /**
+   * The API, if this construct created it. The metrics of an existing API also count responses from unrelated routes.
+   */
   readonly ownApi: IHttpApi | undefined;
-  /** Where DNS has to lead the host name of the settings; absent without one. */
+  /** The DNS target for `domainName`, if that is set. */
   readonly domainTarget: string | undefined;
 
   constructor(scope: Construct, id: string, props: IngressProps) {
@@ -73,7 +76,7 @@ export class Ingress extends Construct {
     const api =
       props.api ??
       new HttpApi(this, 'Api', {
-        // Shown in the console only; two APIs may share it.
+        // The name is only displayed in the console, and need not be unique.
         apiName: Aws.STACK_NAME,
         description: 'Oncehook webhooks',
         createDefaultStage: false,
@@ -82,15 +85,15 @@ export class Ingress extends Construct {
     this.api = api;
     this.ownApi = props.api === undefined ? api : undefined;
 
-    // `receive` reads payload format 2.0 and no other. The timeout is left at API Gateway's 30 s, the longest there is, so
-    // that the function's own comes first.
+    // `receive` supports only payload format 2.0. The timeout stays at API Gateway's maximum of 30 seconds, so that the
+    // function times out first.
     const integration = new HttpIntegration(this, 'Receive', {
       httpApi: api,
       integrationType: HttpIntegrationType.AWS_PROXY,
       integrationUri: props.receive.functionArn,
       payloadFormatVersion: PayloadFormatVersion.VERSION_2_0,
     });
-    // One for all routes: a function's policy has 20 KB, which is room for some fifty.
+    // All routes share one permission, because a function's policy is limited to 20 KB, or about fifty statements.
     const permission = new CfnPermission(this, 'MayCall', {
       action: 'lambda:InvokeFunction',
       functionName: props.receive.functionArn,
@@ -107,7 +110,7 @@ export class Ingress extends Construct {
     const routes = props.sources.map((source) =>
       this.addRoute(`ANY ${webhookPath(source, path)}`, `Webhook-${source}${suffix}`, integration),
     );
-    // A route answers as soon as it is there.
+    // A route receives requests as soon as it exists, so the permission must exist first.
     for (const route of routes) route.node.addDependency(permission);
 
     const stage = props.api === undefined ? this.addStage(api, routes, settings) : undefined;
@@ -119,7 +122,8 @@ export class Ingress extends Construct {
   private addRoute(routeKey: string, id: string, integration: HttpIntegration): CfnRoute {
     const route = new CfnRoute(this, id, {
       apiId: integration.httpApi.apiId,
-      // Any method: a handshake may be a GET, and a method nobody routes would get API Gateway's own 404.
+      // The route matches any method: a handshake may be a GET, and an unrouted method would get a 404 from API
+      // Gateway.
       routeKey,
       target: `integrations/${integration.integrationId}`,
       authorizationType: 'NONE',
@@ -135,8 +139,8 @@ export class Ingress extends Construct {
 
   private addStage(api: IHttpApi, routes: readonly CfnRoute[], settings: Settings): HttpStage {
     const accessLog = new LogGroup(this, 'AccessLog', {
-      // AWS allows API Gateway to write to all groups with this beginning at once. Any other name gets a line of its own in
-      // a policy of the whole account, which is full after some dozens, and then the deploy fails.
+      // One statement lets API Gateway write to all log groups with this prefix. Any other name adds its own entry to
+      // an account-wide policy, which fills up after a few dozen groups and then fails the deployment.
       // https://docs.aws.amazon.com/step-functions/latest/dg/bp-cwl.html
       logGroupName: `/aws/vendedlogs/${uniqueName(this, settings.ownPart, 'access')}`,
       retention: settings.logRetentionDays,
@@ -146,12 +150,12 @@ export class Ingress extends Construct {
     const stage = new HttpStage(this, 'Stage', { httpApi: api, stageName: '$default', autoDeploy: true, throttle });
     const { defaultChild } = stage.node;
     if (!(defaultChild instanceof CfnStage)) throw new Error('the stage is not one of this stack');
-    // Not in the props above: older versions of the CDK do not know it there.
+    // Set on the L1 construct, because `HttpStage` lacks this prop in older CDK versions.
     defaultChild.accessLogSettings = {
       destinationArn: accessLog.logGroupArn,
       format: JSON.stringify({
         ...ACCESS_LOG_FIELDS,
-        // With a second name, one wants to see who still uses the old one.
+        // Shows which providers still use the default endpoint after a move to a custom domain.
         ...(settings.domainName !== undefined && { domainName: '$context.domainName' }),
       }),
     };
@@ -159,7 +163,7 @@ export class Ingress extends Construct {
     return stage;
   }
 
-  /** `undefined` when the webhook URLs have API Gateway's own name. */
+  /** Adds the custom domain, or returns `undefined` if there is none. */
   private addDomain(settings: Settings, api: IHttpApi, stage: HttpStage): DomainName | undefined {
     const { domainName, domainCertificateArn } = settings;
     if (domainName === undefined || domainCertificateArn === undefined) return undefined;
@@ -169,30 +173,33 @@ export class Ingress extends Construct {
       endpointType: EndpointType.REGIONAL,
       securityPolicy: SecurityPolicy.TLS_1_2,
     });
-    // Without a key: the paths are the same as without a domain.
+    // There is no mapping key, so the paths are the same as on the default endpoint.
     new ApiMapping(this, 'DomainMapping', { api, domainName: domain, stage });
     return domain;
   }
 }
 
-/** That of the domain of its default stage, if it has one. The CDK says by an error that it has none. */
+/** Returns the URL of the default stage's custom domain, or else the default endpoint. */
 function urlOf(api: IHttpApi): string {
   const { defaultStage } = api;
   if (defaultStage instanceof HttpStage) {
     try {
       return defaultStage.domainUrl.replace(/\/$/, '');
     } catch {
-      // API Gateway's own name, then.
+      // The CDK throws if the stage has no custom domain.
     }
   }
   return api.apiEndpoint;
 }
 
-/** API Gateway would refuse the second route of a key in the middle of a deploy. Looked for at synth, when all are there. */
+/**
+ * Fails synthesis if two routes have the same key, which API Gateway would otherwise reject in the middle of a
+ * deployment.
+ */
 function refuseTakenRoute(route: CfnRoute): void {
   route.node.addValidation({
     validate: () => {
-      // In every stack: the API may be in another one than the receiver.
+      // Search all stacks, because the API may be in a different stack from the receiver.
       const others = route.node.root.node
         .findAll()
         .filter((other) => other instanceof CfnRoute)
@@ -204,7 +211,7 @@ function refuseTakenRoute(route: CfnRoute): void {
   });
 }
 
-/** Gives each route a throttle of its own, which the CDK's stage does not know. */
+/** Gives each route its own throttle. The CDK's `HttpStage` has no prop for this. */
 function throttleEach(
   routes: readonly CfnRoute[],
   stage: CfnStage,
@@ -212,6 +219,6 @@ function throttleEach(
 ): void {
   const limits = { ThrottlingRateLimit: rateLimit, ThrottlingBurstLimit: burstLimit };
   stage.addPropertyOverride('RouteSettings', Object.fromEntries(routes.map(({ routeKey }) => [routeKey, limits])));
-  // API Gateway refuses settings of a route that is not there yet.
+  // API Gateway rejects settings for a route that does not exist yet.
   for (const route of routes) stage.node.addDependency(route);
 }

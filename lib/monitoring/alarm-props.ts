@@ -12,22 +12,25 @@ import type { OwnMetrics } from './metrics.ts';
 /** One alarm. Its name is also that of its section in `docs/operations/runbook.md`. */
 export interface AlarmDefinition {
   readonly name: string;
-  /** `high`: something is lost or late until somebody acts. `medium`: something else has stepped in. */
+  /** `high`: work is lost or delayed until an operator acts. `medium`: a retry or fallback is handling the problem. */
   readonly severity: 'high' | 'medium';
-  /** One sentence. */
+  /** One sentence that explains what happened. */
   readonly meaning: string;
   readonly metric: IMetric;
   /** The threshold. @default 1 */
   readonly atLeast?: number;
   /** Consecutive five-minute periods at the threshold. @default 1 */
   readonly periods?: number;
-  /** Of the threshold, in the plural. */
+  /** The threshold's unit, in the plural. */
   readonly unit: 'responses' | 'attempts' | 'errors' | 'events' | 'messages' | 'ms' | 'seconds' | 'throttles';
-  /** Also fires on missing data: for a metric that is sent as long as all is well. */
+  /** Also fires on missing data. Use it for a metric that a healthy system reports continuously. */
   readonly firesWithoutData?: true;
 }
 
-/** The package is compiled, and ships its docs. A clone runs the TypeScript source. */
+/**
+ * The runbook's path: under `node_modules` for the compiled package, or in `docs` for a clone, which runs the
+ * TypeScript source.
+ */
 const RUNBOOK = `${import.meta.filename.endsWith('.ts') ? '' : 'node_modules/oncehook/'}docs/operations/runbook.md`;
 
 /** The console parses the name and severity from this text. */
@@ -67,7 +70,7 @@ export const quietAlarm = ({ named }: OwnMetrics, source: string, hours: number)
   treatMissingData: TreatMissingData.BREACHING,
 });
 
-/** One forged or misdirected request is not a pattern. `doctor` uses the same number. */
+/** The threshold ignores one or two forged or misdirected requests. `doctor` uses the same number. */
 const WRONG_SIGNATURES = 3;
 
 /**
@@ -104,13 +107,13 @@ const FINDINGS = {
   [METRICS.reconcileProblems]: 'unconfirmed or rejected events, or a misconfigured provider endpoint',
 };
 
-/** Fires from a reconciliation run that has a finding until a run that has none. */
+/** Fires when a reconciliation run has a finding, and clears after a run that has none. */
 export const reconcileAlarm = ({ named }: OwnMetrics, source: string, name: keyof typeof FINDINGS): AlarmProps => ({
   alarmDescription: describe(name, 'high', `Reconciliation of ${source} found ${FINDINGS[name]}.`),
   metric: named(name, source),
   threshold: 1,
   comparisonOperator: ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
   evaluationPeriods: 1,
-  // The state holds between runs.
+  // The alarm keeps its state between runs.
   treatMissingData: TreatMissingData.IGNORE,
 });

@@ -12,7 +12,7 @@ const MAX_DISPLAY_NAME = 100;
 const CLOUDWATCH = new ServicePrincipal('cloudwatch.amazonaws.com');
 
 export interface AlarmTopicProps {
-  /** Who gets a mail for each alarm, once the subscription is confirmed. */
+  /** The address that is emailed for each alarm, once the subscription is confirmed. */
   readonly email: string;
 }
 
@@ -22,12 +22,12 @@ export class AlarmTopic extends Construct {
 
   constructor(scope: Construct, id: string, props: AlarmTopicProps) {
     super(scope, id);
-    // A key of our own, because CloudWatch may not use the one that AWS manages for SNS.
+    // The topic needs a customer managed key, because CloudWatch cannot use the AWS managed key for SNS.
     // https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
     const key = new Key(this, 'Key', {
       description: 'Oncehook: messages of the alarm topic',
       enableKeyRotation: true,
-      // Nothing that is kept is encrypted with it.
+      // The key encrypts no stored data, so it is safe to delete.
       removalPolicy: RemovalPolicy.DESTROY,
     });
     key.addToResourcePolicy(
@@ -35,7 +35,7 @@ export class AlarmTopic extends Construct {
         effect: Effect.ALLOW,
         principals: [CLOUDWATCH],
         actions: ['kms:Decrypt', 'kms:GenerateDataKey'],
-        // This key. Whose alarms may publish is said by the topic.
+        // In a key policy, `*` means this key. The topic policy restricts which alarms may publish.
         resources: ['*'],
       }),
     );
@@ -45,7 +45,8 @@ export class AlarmTopic extends Construct {
       masterKey: key,
       enforceSSL: true,
     });
-    // A topic with a policy has no default one, by which its account may publish.
+    // `enforceSSL` replaces the default topic policy, which let the account publish, so CloudWatch needs its own
+    // statement.
     topic.addToResourcePolicy(
       new PolicyStatement({
         effect: Effect.ALLOW,
@@ -63,7 +64,7 @@ export class AlarmTopic extends Construct {
   }
 }
 
-/** The names of its alarms begin with the stack's. */
+/** An ARN pattern for this stack's alarms, whose names start with the stack name. */
 const alarmsOfThisStack = (scope: Construct): string =>
   Stack.of(scope).formatArn({
     service: 'cloudwatch',

@@ -9,33 +9,37 @@ import type { AlarmDefinition } from './alarm-props.ts';
 import type { OwnMetrics } from './metrics.ts';
 
 /**
- * Scanners and a stray old secret stay below it; a flood that costs a dollar a day does not, and neither does a throttle
- * that turns real deliveries away for more than some seconds.
+ * The threshold for 4xx responses in five minutes. Scanners and the occasional outdated secret stay below it. A flood
+ * that costs a dollar a day exceeds it, as does throttling that rejects real deliveries for more than a few seconds.
  */
 const MANY_REFUSED = 1000;
 
-/** One failed attempt waits no longer than this for the next one. */
+/** The longest delay between a failed attempt and the next one. */
 const EVENTS_QUEUE_AGE_SECONDS = 3600;
 
 /** Half of the queue's 14 days. `EventsQueueAge` fires throughout a pause, so it cannot warn of a forgotten one. */
 const EVENTS_QUEUE_RETENTION_SECONDS = 7 * 86_400;
 
 /**
- * Half of the 14 days for which the DLQ keeps an event. SQS counts them from when a message was first sent, but tells
- * the age from when it came to the DLQ: one that SQS itself moved there was up to 6.25 days old by then
- * (`MAX_RECEIVES.events`), and this fires before its end too.
+ * Half of the DLQ's 14-day retention. SQS measures retention from when a message was first sent, but reports its age
+ * from when it entered the DLQ. A message that SQS moved there can already be 6.25 days old (`MAX_RECEIVES.events`),
+ * and the alarm still fires before it expires.
  *
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
+ * @see
+ * https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
  */
 const EVENTS_DLQ_AGE_SECONDS = 7 * 86_400;
 
-/** The sweep sends what is overdue within three minutes by default; three times that is no longer a hiccup. */
+/**
+ * By default the sweep sends an overdue message within three minutes. Three times that long indicates a lasting
+ * failure.
+ */
 const OUTBOX_OLDEST_MS = 10 * 60_000;
 
-/** Far from the stream's 24 h, and far from the 6 h after which Lambda gives a record up: time to act before either. */
+/** Leaves time to act before Lambda discards a record (6 hours) and before the stream expires it (24 hours). */
 const ITERATOR_AGE_MS = 60 * 60_000;
 
-/** Every alarm of a stack, but for those that a source asks for. */
+/** Returns the receiver's alarms, except those that belong to individual sources. */
 export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly AlarmDefinition[] {
   const { ingress, receive, retries, outbox, deliveries, reconciliation } = parts;
   const { ownApi: api } = ingress;
@@ -46,7 +50,7 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       name: 'NotAcknowledged',
       severity: 'high',
       meaning: 'A delivery got a 5xx response, so its event was neither applied nor queued.',
-      // The API's metric also has what no function lived to tell; without it, that is left to the alarms on the function.
+      // The API's metric also counts crashes and timeouts. With an existing API, the function's own alarms cover those.
       metric: api?.metricServerError() ?? total(METRICS.notAcknowledged),
       unit: 'responses',
     },
@@ -54,7 +58,7 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       name: 'ManyRefused',
       severity: 'high',
       meaning: 'Many requests got a 4xx response. Check for a flood, a wrong signing secret or a low rate limit.',
-      // Here too: ours has nothing of what a throttle turned away.
+      // Prefer the API's metric, because only it counts throttled requests.
       metric: api?.metricClientError() ?? total(METRICS.rejected),
       atLeast: MANY_REFUSED,
       unit: 'responses',
@@ -99,14 +103,15 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
     },
     {
       name: 'Failed',
-      // The event is queued or its provider was told to send again; if that is in vain, `Parked` fires.
+      // The event is queued, or its provider was asked to retry. If the retries fail too, `Parked` fires.
       severity: 'medium',
       meaning: 'An attempt failed. The event will be retried.',
       metric: total(METRICS.failed),
       unit: 'attempts',
     },
 
-    // Of the two functions that apply events. The others have alarms on what they leave undone.
+    // Error and throttle alarms for the two functions that apply events. The others are covered by alarms on their
+    // backlog.
     {
       name: 'ReceiveErrors',
       severity: 'high',
@@ -123,7 +128,7 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
     },
     {
       name: 'WorkErrors',
-      // The message is still in the events queue, and its event is tried again when the lease has ended.
+      // The message stays in the events queue, and the event is retried after its lease expires.
       severity: 'medium',
       meaning: 'The worker crashed or timed out during an attempt.',
       metric: work.lambda.metricErrors(),
@@ -141,7 +146,7 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       name: 'OutboxStuck',
       severity: 'high',
       meaning: 'A message could not be sent to the outbox queue and is no longer retried.',
-      // How many there are, told by each run of the sweep: a sum would count one message once a minute.
+      // Each sweep run reports the current count, so a sum would count the same message once a minute.
       metric: highest(METRICS.outboxStuck),
       unit: 'messages',
     },

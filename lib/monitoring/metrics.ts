@@ -5,15 +5,18 @@ import { UserError } from '../../lambda/core/user-error.ts';
 /** Each run reports the current number, so a sum would count one item repeatedly. */
 const GAUGES: readonly MetricName[] = [METRICS.outboxStuck, METRICS.missing, METRICS.reconcileProblems];
 
-/** The metrics that the functions of a receiver write. */
+/** The custom metrics that a receiver's functions emit. */
 export type OwnMetrics = ReturnType<typeof metricsIn>;
 
-/** In periods of five minutes, as all metrics that the CDK makes. A label is for widgets: it makes an alarm's metric an expression. */
+/**
+ * Creates metrics in a namespace, with the CDK's default period of five minutes. Use labels only in widgets, because a
+ * label turns an alarm's metric into an expression.
+ */
 export function metricsIn(namespace: string) {
-  /** A count over all sources: the metric as it is emitted without a dimension. */
+  /** The sum over all sources, which is emitted without a dimension. */
   const total = (metricName: MetricName, options?: MetricOptions): Metric =>
     new Metric({ namespace, metricName, statistic: Stats.SUM, ...options });
-  /** A count of one source. */
+  /** The sum for one source. */
   const ofSource = (metricName: MetricName, source: string, options?: MetricOptions): Metric =>
     total(metricName, { dimensionsMap: { [SOURCE_DIMENSION]: source }, label: source, ...options });
 
@@ -33,13 +36,14 @@ export function metricsIn(namespace: string) {
     /** The highest value over all sources in a period. */
     highest: (metricName: MetricName, label?: string): Metric =>
       total(metricName, { statistic: Stats.MAXIMUM, ...(label !== undefined && { label }) }),
-    /** The value that so many percent of the measurements over all sources do not exceed. */
+    /** A percentile over all sources. */
     percentile: (metricName: MetricName, percent: number, label: string): Metric =>
       total(metricName, { statistic: Stats.percentile(percent), label }),
-    /** Copies in percent of the received events: over all sources, or of one. 0 where nothing was received. */
+    /** Duplicates as a percentage of received events, for one source or all. It is 0 when nothing was received. */
     duplicateRate(source?: string): IMetric {
       const of = (metricName: MetricName) => (source === undefined ? total(metricName) : ofSource(metricName, source));
-      // Ids are unique within a widget, of a-z, 0-9 and _; a source's name has no _.
+      // IDs must be unique within a widget and use only a-z, 0-9 and _. Source names have no _, so the suffixes cannot
+      // collide.
       const suffix = source === undefined ? '' : `_${source.replaceAll('-', '_')}`;
       const [duplicates, received] = [`duplicates${suffix}`, `received${suffix}`];
 

@@ -28,7 +28,7 @@ function groupSources(names: readonly string[]): readonly (readonly string[])[] 
   return names.flatMap((_, n) => (n % size === 0 ? [names.slice(n, n + size)] : []));
 }
 
-/** The dashboard, which opens on dedup hits, and the alarms. */
+/** The dashboard, which shows dedup hits first, and the alarms. */
 export class Observability extends Construct {
   readonly dashboardUrl: string;
   readonly alarms: readonly Alarm[];
@@ -37,7 +37,7 @@ export class Observability extends Construct {
     super(scope, id);
     const { settings, sources, alarmTopic } = parts;
     const metrics = metricsIn(settings.metricNamespace);
-    // Without a name of ours: dashboards share one list in all Regions of an account.
+    // CloudFormation generates the name, because dashboard names must be unique across all Regions of an account.
     const dashboard = new Dashboard(this, 'Dashboard', { defaultInterval: Duration.days(1) });
     for (const row of widgetsOf(parts, metrics)) dashboard.addWidgets(...row);
     this.dashboardUrl = Fn.join('', [

@@ -18,7 +18,7 @@ const MS = { min: 0, label: 'ms', showUnits: false };
 const SECONDS = { min: 0, label: 's', showUnits: false };
 const PERCENT = { min: 0, max: 100, label: '%', showUnits: false };
 
-/** Of the 24 columns of a dashboard it takes `width`. */
+/** A graph that spans `width` of the dashboard's 24 columns. */
 const graph = (width: number, title: string, props: GraphWidgetProps): IWidget =>
   new GraphWidget({
     title,
@@ -42,7 +42,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
   ].filter((each) => each !== undefined);
 
   return [
-    // How many copies came and were not applied again: as numbers, in time, and source by source.
+    // Deduplicated events: totals, over time, and by source.
     [
       new SingleValueWidget({
         title: 'Dedup hits',
@@ -94,7 +94,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       }),
     ],
 
-    // What came in and what became of it.
+    // Incoming events and their outcomes.
     [
       graph(8, 'Received, processed and ignored events', {
         left: [total(METRICS.received), total(METRICS.processed), total(METRICS.ignored)],
@@ -115,7 +115,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       }),
     ],
 
-    // How long it takes to apply an event, and what got in its way.
+    // Processing time, conflicts and skipped events.
     [
       graph(6, 'Handler duration', {
         left: [percentile(METRICS.handlerMs, 50, 'p50'), percentile(METRICS.handlerMs, 99, 'p99')],
@@ -131,7 +131,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       }),
     ],
 
-    // How soon messages leave the outbox, how many, and what did not arrive.
+    // Outbox latency, throughput and failures.
     [
       graph(8, 'Outbox: dispatch lag and oldest message', {
         left: [
@@ -177,7 +177,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
           ],
         ]),
 
-    // What providers sent and never arrived, as each run found it.
+    // Events that a provider sent but that never arrived, as found by each reconciliation run.
     ...(reconciliation === undefined
       ? []
       : [
@@ -191,7 +191,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
           ],
         ]),
 
-    // How the functions do, a line each: what Lambda itself sees of them.
+    // Lambda's own metrics, with one line per function.
     [
       graph(8, 'Functions: errors', {
         left: functions.map(({ lambda, name }) => lambda.metricErrors({ label: name })),
@@ -205,7 +205,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       }),
     ],
 
-    // The last copies by name, out of the functions that write a line for each event.
+    // The most recent duplicates, from the logs of the two functions that log each event's outcome.
     [
       new LogQueryWidget({
         title: 'Latest dedup hits',

@@ -20,7 +20,7 @@ export class OperatorPolicy extends Construct {
     const { storage, secret, retries, outbox, deliveries, reconciliation } = parts;
     const { queues: eventsQueues, work } = retries;
     const { inbox } = storage;
-    // With a star where its id would be: who asks by its name asks for a stack of that name.
+    // A lookup by name does not know the stack's ID, so the ARN has a wildcard in its place.
     const stack = `arn:${Aws.PARTITION}:cloudformation:${Aws.REGION}:${Aws.ACCOUNT_ID}:stack/${Aws.STACK_NAME}/*`;
     const mapping = `arn:${Aws.PARTITION}:lambda:${Aws.REGION}:${Aws.ACCOUNT_ID}:event-source-mapping:${work.mappingId}`;
     const can = OPERATOR_ACTIONS;

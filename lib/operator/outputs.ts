@@ -12,10 +12,10 @@ export interface OutputsProps extends Parts {
 }
 
 /**
- * What a person, the command line and the local stack need to know of a stack. Their logical ids are
- * a contract: scripts read them.
+ * Adds the stack outputs that operators, the CLI and the local emulator read. Their logical IDs are a public contract,
+ * because scripts depend on them.
  *
- * @throws UserError when the names of two sources, or of two tables, would be one output.
+ * @throws UserError if two sources or two tables would get the same output ID.
  */
 export function addOutputs(scope: Construct, props: OutputsProps): void {
   const { settings, storage, ingress, deliveries, reconciliation, history, alarmTopic } = props;
@@ -25,7 +25,7 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
   const add = (id: string, value: string, description: string) => {
     if (taken.has(id)) throw new UserError(`two sources or tables would share the output ${id}; rename one of them`);
     taken.add(id);
-    // By the receiver alone, and not by its place in the tree, which would end it in a hash.
+    // Override the generated logical ID, which would end in a hash of the construct path.
     new CfnOutput(scope, id, { value, description }).overrideLogicalId(`${settings.ownPart}${id}`);
   };
 
@@ -72,7 +72,7 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
   add('FunctionNames', props.selfTest.functionNames, 'The Lambda functions, by role');
 }
 
-/** `github-test` → `GithubTest`: an output's id is letters and digits only. */
+/** `github-test` → `GithubTest`, because an output ID allows only letters and digits. */
 const pascalCase = (source: string): string =>
   source
     .split('-')

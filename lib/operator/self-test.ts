@@ -5,7 +5,10 @@ import { SELF_TEST_SOURCE, tableActionsKey } from '../../lambda/contract.ts';
 import type { Parts } from '../parts.ts';
 import { acknowledgeWildcard } from '../resources/acknowledge.ts';
 
-/** What `oncehook doctor --deep` needs. Its policy is separate, so that operators cannot invoke functions by default. */
+/**
+ * The policy and function names for `oncehook doctor --deep`. The policy is separate, so that operators cannot invoke
+ * functions by default.
+ */
 export class SelfTest extends Construct {
   readonly policyArn: string;
   /** Comma-separated entries such as `receive=<function name>`. */

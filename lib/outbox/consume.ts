@@ -6,16 +6,16 @@ import { consumeGrants } from '../resources/grants.ts';
 import type { FunctionProps } from '../resources/part-props.ts';
 import { CONSUMER_TIMEOUT, type OutboxQueues } from './outbox-queues.ts';
 
-/** As much as receive has by default: it runs a handler of the same kind. */
+/** The same as the receive function's default, because both run the same kind of handler. */
 const MEMORY_MB = 512;
 
 /**
- * Every receive counts towards the queue's limit. Messages behind a slow one, one that fails in a FIFO group, or one that
- * kills its process would use up theirs unseen, and be in the DLQ without a single attempt.
+ * Every receive counts toward the queue's `maxReceiveCount`. In a larger batch, messages behind one that is slow,
+ * crashes or blocks its FIFO group would use up their receives and reach the DLQ without a single attempt.
  */
 const BATCH_SIZE = 1;
 
-/** The function of the user's `consumer`, which gets each message once. */
+/** The function that runs the user's `consumer`, applying each outbox message once. */
 export class ConsumeFunction extends FunctionWithRole {
   constructor(scope: Construct, id: string, { settings, storage, queues }: FunctionProps<OutboxQueues>) {
     super(scope, id, {

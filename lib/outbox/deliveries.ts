@@ -10,18 +10,23 @@ import type { IssuedSecret } from '../resources/issued-secret.ts';
 import { DeliveryQueues } from './delivery-queues.ts';
 import type { OutboxQueues } from './outbox-queues.ts';
 
-/** Beside the request: reading the secret, hiding the message, and a start of the function. */
+/**
+ * Time allowed in addition to the request, for a cold start, reading the secret and changing the message's visibility.
+ */
 const ROOM_SECONDS = 15;
 
 const MEMORY_MB = 512;
 
-/** Messages of the outbox queue that one invocation splits: the most without a window to wait in. */
+/** Outbox messages that one invocation splits by target. This is the largest batch that needs no batching window. */
 const SPLIT_BATCH_SIZE = 10;
 
-/** One request an invocation, which so has all of its time, and whose failure repeats no other. */
+/** One request per invocation, so that it gets the full timeout and its failure does not repeat other requests. */
 const POST_BATCH_SIZE = 1;
 
-/** At once, so that a backlog leaves concurrency to receive: 100 messages being split, and 50 requests to targets. */
+/**
+ * Concurrency limits, so that a backlog cannot starve the receive function: 10 batches being split, and 50 requests to
+ * targets.
+ */
 const MAX_SPLITS = 10;
 const MAX_POSTS = 50;
 
@@ -32,7 +37,7 @@ export interface DeliveriesProps {
   readonly secret: IssuedSecret;
 }
 
-/** The consumer of the outbox queue that posts each message to the targets of the settings. */
+/** Consumes the outbox queue and posts each message to the targets in `deliverTo`. */
 export class Deliveries extends Construct {
   readonly queues: DeliveryQueues;
   readonly deliver: FunctionWithRole;
@@ -60,8 +65,8 @@ export class Deliveries extends Construct {
       grants: deliverGrants(outbox, this.queues, secret),
     });
 
-    // The outbox queue hides a message for 3 minutes: less than six times what a request may take, and far more than the
-    // second that splitting does.
+    // The outbox queue's visibility timeout of 3 minutes can be less than the recommended six function timeouts. That
+    // is safe, because splitting a batch takes about a second.
     new EventSourceMapping(this.deliver, 'Messages', {
       target: this.deliver.lambda,
       eventSourceArn: outbox.outbox.queueArn,

@@ -7,11 +7,11 @@ import { addQueueWithDlq } from '../resources/add-queue.ts';
 
 export interface DeliveryQueuesProps {
   readonly settings: Settings;
-  /** Of the function that reads the queue. */
+  /** The timeout of the function that reads the queue. */
   readonly functionTimeout: Duration;
 }
 
-/** Where messages wait for their target, one message a target, and where those are kept that were given up. */
+/** The queue of outbound webhooks, with one message per target, and its dead-letter queue. */
 export class DeliveryQueues extends Construct {
   readonly deliveries: IQueue;
   readonly deadLetters: IQueue;
@@ -23,7 +23,7 @@ export class DeliveryQueues extends Construct {
     const { queue, deadLetters } = addQueueWithDlq(this, {
       settings,
       name: 'deliveries',
-      // What has an order in the outbox queue keeps it at each target.
+      // With a FIFO outbox, each target receives the messages in the same order.
       isFifo: settings.outboxFifo,
       readerTimeout: functionTimeout,
       maxReceives: MAX_RECEIVES.deliveries,

@@ -8,32 +8,34 @@ import { dispatchGrants } from '../resources/grants.ts';
 import type { FunctionProps } from '../resources/part-props.ts';
 import type { OutboxQueues } from './outbox-queues.ts';
 
-/** Ten sends of ten and a hundred deletes take a few seconds; this leaves room for a slow SQS and its retries. */
+/** A full batch (10 sends and 100 deletes) takes a few seconds. The rest allows for slow SQS calls and retries. */
 const TIMEOUT = Duration.seconds(30);
 
-/** As much as receive has by default: less would make a cold start, and with it the first message, later. */
+/** The same as the receive function's default. Less memory would slow the cold start and delay the first message. */
 const MEMORY_MB = 512;
 
 /**
- * Records of one invocation: ten full batches of SQS, enough for a burst. More would be repeated, and each repeat is
- * a second message, when one of them fails.
+ * Stream records per invocation: ten full SQS batches, which is enough for a burst. With more, one failure would repeat
+ * more records, and each repeat sends a duplicate message.
  */
 const BATCH_SIZE = 100;
 
-/** A batch that fails so often in a row is no hiccup: the shard should go on, and the sweep sends what is in it. */
+/**
+ * After this many retries the failure is not transient, so the shard moves on and the sweep sends the batch's messages.
+ */
 const RETRY_ATTEMPTS = 5;
 
 /**
- * A record so old has long been the sweep's. A quarter of the 24 h that
- * DynamoDB keeps a record: Lambda, not the stream's end, decides what is given up, and says so.
+ * The sweep sends a message long before its record reaches this age. The limit is a quarter of the stream's 24-hour
+ * retention, so that Lambda discards and reports a record instead of letting it expire silently.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Streams.html
  */
 const MAX_RECORD_AGE = Duration.hours(6);
 
 /**
- * The function that sends what the outbox owes as soon as the stream tells of it. The stream is a doorbell: whatever it
- * loses, gives up or repeats, the rows say what is owed, and the sweep reads them.
+ * The function that sends outbox messages as soon as they appear on the table's stream. The stream only reduces
+ * latency: the table is the source of truth, and the sweep sends any message that the stream misses.
  */
 export class DispatchFunction extends FunctionWithRole {
   constructor(scope: Construct, id: string, { settings, storage, queues }: FunctionProps<OutboxQueues>) {
@@ -51,7 +53,8 @@ export class DispatchFunction extends FunctionWithRole {
       target: this.lambda,
       eventSourceArn: storage.outboxStreamArn,
       startingPosition: StartingPosition.TRIM_HORIZON,
-      // What a commit wrote, and nothing that dispatch or sweep did to it: those would come back as records for ever.
+      // Match only rows inserted by a commit. Updates by dispatch or the sweep would otherwise invoke the function in a
+      // loop.
       filters: [
         FilterCriteria.filter({
           dynamodb: { NewImage: { [OUTBOX.stateAttribute]: { S: [OUTBOX.newState] } } },
@@ -63,7 +66,7 @@ export class DispatchFunction extends FunctionWithRole {
       bisectBatchOnError: true,
       retryAttempts: RETRY_ATTEMPTS,
       maxRecordAge: MAX_RECORD_AGE,
-      // CDK's own destination would grant more than to send.
+      // The CDK's `SqsDlq` destination would grant more than `sqs:SendMessage`.
       onFailure: { bind: () => ({ destination: queues.streamFailures.queueArn }) },
     });
   }

@@ -5,15 +5,18 @@ import { MAX_RECEIVES } from '../../lambda/contract.ts';
 import { addQueue, addQueueWithDlq } from '../resources/add-queue.ts';
 import type { PartProps } from '../resources/part-props.ts';
 
-/** How long a consumer of the outbox queue may run: the stack's own, and, as far as the queue goes, one of yours. */
+/**
+ * The timeout of the consume function. It also sets the outbox queue's visibility timeout, which applies to external
+ * consumers too.
+ */
 export const CONSUMER_TIMEOUT = Duration.seconds(30);
 
-/** Where messages go that the outbox owes, and where what went wrong on the way is kept. */
+/** The outbox queue, its dead-letter queue and the queue of stream failures. */
 export class OutboxQueues extends Construct {
   readonly outbox: IQueue;
-  /** Messages that a consumer gave up, or received too often. */
+  /** Messages that a consumer stopped retrying, or that exceeded the maximum receive count. */
   readonly deadLetters: IQueue;
-  /** Batches of the stream that Lambda gave up: where they were, not what was in them. */
+  /** Stream batches that Lambda discarded. Each message has the batch's position in the stream, not its records. */
   readonly streamFailures: IQueue;
 
   constructor(scope: Construct, id: string, { settings }: Pick<PartProps, 'settings'>) {

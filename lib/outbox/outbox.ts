@@ -5,7 +5,9 @@ import { DispatchFunction } from './dispatch.ts';
 import { OutboxQueues } from './outbox-queues.ts';
 import { SweepFunction } from './sweep.ts';
 
-/** The way of a message from its row to its queue: at once by the stream, or a little later by the sweep. */
+/**
+ * Moves messages from the outbox table to the outbox queue: immediately through the stream, or later through the sweep.
+ */
 export class Outbox extends Construct {
   readonly queues: OutboxQueues;
   readonly dispatch: DispatchFunction;

@@ -10,22 +10,22 @@ import type { OutboxQueues } from './outbox-queues.ts';
 
 const EVERY = Duration.minutes(1);
 
-/** Less than a minute, so that a run has ended before the next one begins. */
+/** Less than a minute, so that each run ends before the next one starts. */
 const TIMEOUT = Duration.seconds(50);
 
-/** A run holds 16 pages of the table, 1 MB each, and the messages made of them. */
+/** A run holds 16 table pages of 1 MB each in memory, plus the messages built from them. */
 const MEMORY_MB = 512;
 
 /**
- * A run that could not begin is not made up for: the next one does its work. The shortest there is.
+ * The minimum that Lambda allows. A run that cannot start in time is dropped, because the next run does the same work.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/api/API_PutFunctionEventInvokeConfig.html
  */
 const MAX_EVENT_AGE = Duration.seconds(60);
 
 /**
- * The function that sends what the stream did not, once a minute. It has no reserved concurrency, which a new
- * account's quota would not allow: two runs at once send a message twice at worst.
+ * The function that runs once a minute and sends the messages that the stream missed. It has no reserved concurrency,
+ * which a new account's quota would not allow. At worst, two concurrent runs send a message twice.
  */
 export class SweepFunction extends FunctionWithRole {
   constructor(scope: Construct, id: string, { settings, storage, queues }: FunctionProps<OutboxQueues>) {
@@ -39,13 +39,15 @@ export class SweepFunction extends FunctionWithRole {
       grants: sweepGrants(storage, queues),
     });
 
-    // Once for Lambda, which tries a run again that failed, and once for EventBridge, which tries to hand it over.
+    // Disable retries in both Lambda, which retries a failed run, and EventBridge, which retries a failed invocation
+    // request.
     this.lambda.configureAsyncInvoke({ retryAttempts: 0, maxEventAge: MAX_EVENT_AGE });
     const retryPolicy = { maximumRetryAttempts: 0, maximumEventAgeInSeconds: MAX_EVENT_AGE.toSeconds() };
     const rule = new Rule(this, 'EveryMinute', {
       description: 'Oncehook: sweeps the outbox',
       schedule: Schedule.rate(EVERY),
-      // CDK's own target names its permission after the stage, so that no two stages have the same resources.
+      // The CDK's `LambdaFunction` target puts the stack name in its permission's logical ID, which would differ
+      // between stages.
       targets: [{ bind: () => ({ arn: this.lambda.functionArn, retryPolicy }) }],
     });
     this.lambda.addPermission('EveryMinute', {

@@ -9,22 +9,22 @@ import { IssuedSecret } from '../resources/issued-secret.ts';
 import type { FunctionProps } from '../resources/part-props.ts';
 import type { EventsQueues } from '../worker/events-queues.ts';
 
-/** The longest there is: a provider that asks to wait is waited for. */
+/** Lambda's maximum, so that a run can wait when a provider's API asks it to. */
 const TIMEOUT = Duration.minutes(15);
 
 const MEMORY_MB = 512;
 
-/** A run that finds no concurrency is made up for until the next one can be due. */
+/** A throttled run is retried for an hour, which is the shortest interval between runs. */
 const MAX_EVENT_AGE = Duration.hours(1);
 
 export interface ReconciliationProps extends FunctionProps<EventsQueues> {
   /** Hours between two runs, by source. */
   readonly everyHours: ReadonlyMap<string, number>;
-  /** What comes before a source's name in its URL, and the slash between them. */
+  /** The webhook URLs' common prefix, up to the slash before the source's name. */
   readonly webhooksUrl: string;
 }
 
-/** What asks providers on a schedule what they sent, a rule for each source. */
+/** Scheduled reconciliation, which asks providers which events they sent. Each source has its own EventBridge rule. */
 export class Reconciliation extends Construct {
   readonly apiKeys: IssuedSecret;
   readonly reconcile: FunctionWithRole;
@@ -43,7 +43,7 @@ export class Reconciliation extends Construct {
       description: 'Oncehook: checks provider event lists for missing events',
       timeout: TIMEOUT,
       memoryMb: MEMORY_MB,
-      // It names events as the receiver does, which may be by a function of the user's.
+      // It derives event IDs as the receive function does, which may call the user's code.
       runsHandlers: true,
       environment: writeEnvironment('reconcile', {
         ...settings,
@@ -55,7 +55,7 @@ export class Reconciliation extends Construct {
       grants: reconcileGrants(storage, this.apiKeys, queues),
     });
 
-    // A run that failed is not repeated: the next one looks at the same events.
+    // A failed run is not retried, because the next run checks the same events.
     const { lambda } = this.reconcile;
     lambda.configureAsyncInvoke({ retryAttempts: 0, maxEventAge: MAX_EVENT_AGE });
     for (const [source, hours] of props.everyHours) {

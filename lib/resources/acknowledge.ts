@@ -1,15 +1,15 @@
 import * as cdk from 'aws-cdk-lib';
 import type { IConstruct } from 'constructs';
 
-/** An exception from the checks that people run over their stacks, such as cdk-nag's. */
+/** A suppression for a rule of a validation tool such as cdk-nag. */
 export interface Acknowledgement {
   readonly id: string;
   readonly reason: string;
 }
 
-/** Records exceptions with their reasons. Does nothing before CDK 2.260, which lacks the API. */
+/** Records rule suppressions with their reasons. Does nothing before CDK 2.260, which lacks the API. */
 export function acknowledge(scope: IConstruct, ...rules: readonly Acknowledgement[]): void {
-  // Not by its name: an import of what is not there would fail in a compiled app.
+  // Look it up dynamically, because importing a missing export fails with older CDK versions.
   const validations: typeof cdk.Validations | undefined = Reflect.get(cdk, 'Validations');
   validations?.of(scope).acknowledge(...rules);
 }

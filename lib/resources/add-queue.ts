@@ -7,32 +7,34 @@ import { durabilityOf } from './durability.ts';
 import { uniqueName } from './unique-name.ts';
 
 /**
- * The longest SQS keeps a message. Where SQS itself moves one to a DLQ, a standard queue counts on from when it was
- * first sent, so no message is lost sooner than this after that.
+ * The maximum SQS retention. When SQS moves a message to a standard DLQ, retention still counts from when it was first
+ * sent, so every message is kept for at least this long from then.
  *
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
+ * @see
+ * https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
  */
 const RETENTION = Duration.days(14);
 
-/** Adds a queue, with what all of them have in common. */
+/** Adds a queue with the settings that all of the receiver's queues share. */
 export function addQueue(scope: Construct, id: string, settings: Settings, props: QueueProps): Queue {
   const queue = new Queue(scope, id, {
     retentionPeriod: RETENTION,
     encryption: QueueEncryption.SQS_MANAGED,
     enforceSSL: true,
-    // A message of a queue is nowhere else.
+    // A queued message may be the only record of its event, so the queue is retained like the tables.
     removalPolicy: durabilityOf(settings).removalPolicy,
     ...props,
   });
-  // What large events and messages need. Not by the prop: older versions of the CDK hold it against the old limit.
+  // Allow large messages. This is set on the L1 construct, because older CDK versions validate the prop against the old
+  // SQS limit.
   const { defaultChild } = queue.node;
   if (defaultChild instanceof CfnQueue) defaultChild.maximumMessageSize = MAX_MESSAGE_BYTES;
   return queue;
 }
 
 /**
- * A received message is hidden for so many times what its reader may take: AWS's advice. Lambda refuses a mapping whose
- * function may run longer than its message is hidden.
+ * The visibility timeout as a multiple of the reading function's timeout, as AWS recommends. Lambda rejects an event
+ * source mapping whose function timeout exceeds the visibility timeout.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
  */
@@ -40,12 +42,12 @@ const VISIBILITY_IN_TIMEOUTS = 6;
 
 export interface QueueWithDlqProps {
   readonly settings: Settings;
-  /** What the queue is for: the middle of its name. */
+  /** The queue's purpose, which becomes the middle part of its name. */
   readonly name: string;
   readonly isFifo: boolean;
-  /** How long a function that reads it may run. */
+  /** The timeout of the function that reads the queue. */
   readonly readerTimeout: Duration;
-  /** Receives before SQS itself moves a message to the DLQ. */
+  /** The number of receives before SQS moves a message to the DLQ. */
   readonly maxReceives: number;
 }
 
@@ -54,12 +56,14 @@ export interface QueueWithDlq {
   readonly deadLetters: IQueue;
 }
 
-/** A queue and its DLQ, which no other queue may take for its own. They become `Queue` and `DeadLetters` of `scope`. */
+/**
+ * Adds a queue and a DLQ that only this queue may use. Their construct IDs in `scope` are `Queue` and `DeadLetters`.
+ */
 export function addQueueWithDlq(scope: Construct, props: QueueWithDlqProps): QueueWithDlq {
   const { settings, name, isFifo, readerTimeout, maxReceives } = props;
-  // A DLQ is of the kind of its source.
+  // The DLQ of a FIFO queue must also be FIFO.
   const kind: QueueProps = isFifo ? { fifo: true, contentBasedDeduplication: false } : {};
-  // Not CloudFormation's own: queue and DLQ have to name each other, which two references cannot.
+  // The queue needs an explicit name: it and its DLQ refer to each other, and two references would form a cycle.
   const queueName = uniqueName(scope, settings.ownPart, name, isFifo ? '.fifo' : '');
 
   const deadLetters = addQueue(scope, 'DeadLetters', settings, {

@@ -5,17 +5,20 @@ import { acknowledge, acknowledgeWildcard } from './acknowledge.ts';
 import { durabilityOf } from './durability.ts';
 import type { PartProps } from './part-props.ts';
 
-/** The 14 days of the events queue, the 14 of its DLQ, and two to spare: a body outlives the messages that name it, unless somebody puts one back to work at its end. */
+/**
+ * 14 days in the events queue, 14 in its DLQ, and a margin of two. A body therefore outlives the messages that point to
+ * it, unless one is redriven near the end of its retention.
+ */
 const KEPT = Duration.days(30);
 
-/** Parts of an upload that never ended are no body of any event. */
+/** How long the parts of an incomplete multipart upload are kept. No event refers to them. */
 const UNFINISHED_KEPT = Duration.days(1);
 
 /**
- * The bucket for bodies that are too large for a message: the message has a pointer, the object the raw bytes.
+ * The bucket for bodies that are too large for an SQS message. The message then points to an object with the raw bytes.
  *
- * CloudFormation deletes no bucket that has objects. Emptying it is left to a person: the function that CDK would
- * deploy for it could delete every object of the bucket at any time.
+ * CloudFormation cannot delete a bucket that has objects, so an operator must empty it. The CDK's `autoDeleteObjects`
+ * is not used, because its function could delete every object at any time.
  */
 export class Bodies extends Construct {
   readonly bucket: IBucket;

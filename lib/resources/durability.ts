@@ -1,11 +1,12 @@
 import { RemovalPolicy } from 'aws-cdk-lib';
 
 /**
- * What happens to things that hold data when the stack, or their place in it, is deleted: `RETAIN` keeps them whatever
- * happens to the stack, `DESTROY` leaves nothing behind.
+ * Returns the removal policies of stateful resources, which apply when the stack or the resource is deleted. `RETAIN`
+ * keeps the data, and `DESTROY` deletes it.
  *
- * Where something is kept, it still goes with a first deploy that fails: it is empty then, and costs or confuses. Tables are
- * kept even then: DynamoDB itself refuses to delete a protected one, and the roll-back would fail at it.
+ * With `RETAIN`, resources are still deleted if the first deployment fails, because they are empty and would only cost
+ * money or cause confusion. Tables are kept even then: DynamoDB refuses to delete a protected table, which would fail
+ * the rollback.
  */
 export const durabilityOf = ({ removalPolicy }: { readonly removalPolicy: RemovalPolicy }) =>
   removalPolicy === RemovalPolicy.DESTROY

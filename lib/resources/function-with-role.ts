@@ -20,11 +20,12 @@ import { MAX_VARIABLE_BYTES, variableBytes } from '../config/variable-bytes.ts';
 import { acknowledge } from './acknowledge.ts';
 import { durabilityOf } from './durability.ts';
 
-/** By its name: `NODE_24` is younger than the oldest CDK that this works with. */
+/** Constructed by name, because the oldest supported CDK has no constant for Node.js 24. */
 const NODE_24 = new Runtime('nodejs24.x', RuntimeFamily.NODEJS, { supportsInlineCode: true });
 
 /**
- * What Lambda does in the name of a function in a VPC; none of it has a resource to name.
+ * The actions with which Lambda manages the network interfaces of a function in a VPC. They cannot be limited to a
+ * resource.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-vpc.html
  */
@@ -40,7 +41,7 @@ const IN_VPC = new PolicyStatement({
   resources: ['*'],
 });
 
-/** Three generated resource names and the retention, as JSON. */
+/** The size of the history variable: three generated resource names and the retention, as JSON. */
 const HISTORY_VARIABLE_BYTES = 450;
 
 export interface FunctionWithRoleProps {
@@ -49,20 +50,25 @@ export interface FunctionWithRoleProps {
   readonly description: string;
   readonly timeout: Duration;
   readonly memoryMb: number;
-  /** Invocations at once that are kept for it alone, and are the most it has. @default none, and no limit of its own */
+  /**
+   * The function's reserved concurrency, which is also its limit. @default none; it shares the account's concurrency
+   */
   readonly reservedConcurrency?: number | undefined;
-  /** What Lambda does with a function whose own messages call it again. @default it stops it after about 16 rounds */
+  /**
+   * How Lambda treats a function that its own messages invoke. @default Lambda stops the loop after about 16
+   * invocations
+   */
   readonly recursiveLoop?: RecursiveLoop;
   readonly environment: Readonly<Record<string, string>>;
-  /** Whether it runs the user's code, and so has the user's variables and layers. @default false */
+  /** Whether the function runs the user's code, and so gets the user's variables and layers. @default false */
   readonly runsHandlers?: boolean;
-  /** What it may do, but for writing its own log. */
+  /** The function's permissions, apart from writing to its own log group. */
   readonly grants: readonly PolicyStatement[];
 }
 
-/** One of our functions, with a role and a log group that are its own. */
+/** A Lambda function with its own role and log group. */
 export class FunctionWithRole extends Construct {
-  /** That of its bundle. */
+  /** The name of the function's bundle. */
   readonly name: FunctionName;
   readonly lambda: LambdaFunction;
   readonly logGroup: LogGroup;
@@ -78,7 +84,7 @@ export class FunctionWithRole extends Construct {
     const bytes =
       variableBytes(environment) + (runsHandlers && settings.history !== false ? HISTORY_VARIABLE_BYTES : 0);
     if (bytes > MAX_VARIABLE_BYTES) {
-      // Nothing else that is told to a function can be long.
+      // No other part of a function's configuration can be this large.
       const [whose, advice] = runsHandlers
         ? ['environment, tables and secrets', ': move long values into a secret or a module']
         : ['deliverTo', ''];
@@ -93,7 +99,7 @@ export class FunctionWithRole extends Construct {
       removalPolicy: durabilityOf(settings).removalPolicy,
     });
 
-    // Written out here: the managed policy for Lambda's logs allows every log group of the account.
+    // The role has an inline policy, because Lambda's managed logging policy allows every log group in the account.
     this.role = new Role(this, 'Role', {
       assumedBy: new ServicePrincipal('lambda.amazonaws.com'),
       inlinePolicies: {
@@ -122,10 +128,11 @@ export class FunctionWithRole extends Construct {
       environment,
       role: this.role,
       logGroup: this.logGroup,
-      // What our own lines are, so that one query reads them and the runtime's.
+      // Oncehook logs JSON, so one query can read both its lines and the runtime's.
       loggingFormat: LoggingFormat.JSON,
-      // Without the lines in which Lambda says that an invocation began and ended well: they would be as long as our own. What
-      // ends badly it still tells. https://docs.aws.amazon.com/lambda/latest/dg/monitoring-cloudwatchlogs-log-level.html
+      // Omits Lambda's start and report lines for successful invocations, which would double the log volume. Failures
+      // are still logged.
+      // https://docs.aws.amazon.com/lambda/latest/dg/monitoring-cloudwatchlogs-log-level.html
       systemLogLevelV2: SystemLogLevel.WARN,
       ...(recursiveLoop === undefined ? {} : { recursiveLoop }),
       ...(reservedConcurrency === undefined ? {} : { reservedConcurrentExecutions: reservedConcurrency }),

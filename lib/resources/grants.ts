@@ -10,8 +10,8 @@ import type { IssuedSecret } from './issued-secret.ts';
 import type { Storage } from './storage.ts';
 
 /**
- * What DynamoDB does with a customer's key in the name of its caller. AWS's page has `ReEncrypt*` and
- * `GenerateDataKey*`; these are the actions behind the stars.
+ * The KMS actions that DynamoDB performs on its caller's behalf. AWS documents `ReEncrypt*` and `GenerateDataKey*`;
+ * this list expands those wildcards.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
  */
@@ -26,15 +26,15 @@ const KEY_ACTIONS = [
 ];
 
 /**
- * What Lambda does with a queue in the name of the function that it calls with its messages.
+ * The actions that an SQS event source mapping performs with the function's role.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
  */
 const READ_QUEUE = ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes'];
 
 /**
- * Everything `receive` may do, besides logging. A transaction needs
- * no action of its own: DynamoDB asks for the action of each item in it.
+ * All permissions of `receive`, apart from logging. A transaction has no IAM action of its own: DynamoDB checks the
+ * action of each item in it.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis-iam.html
  */
@@ -46,18 +46,19 @@ export function receiveGrants(
   return [
     ...processGrants(storage),
     allow(['secretsmanager:GetSecretValue'], secret.arn),
-    // An event that is to be tried again, and one that is given up; their bodies where they are too large.
+    // To queue an event for a retry, to park it, and to store a body that is too large for SQS.
     allow(['sqs:SendMessage'], queues.events.queueArn),
     allow(['sqs:SendMessage'], queues.deadLetters.queueArn),
     allow(['s3:PutObject'], queues.bodies.arnForObjects('*')),
-    // Certificates and keys that verified something, so that a new instance has them.
+    // To read cached provider certificates and keys, so that a new instance need not download them.
     allow(['s3:GetObject'], queues.bodies.arnForObjects(DOCUMENTS_KEY)),
     ...onKey(storage),
   ];
 }
 
 /**
- * Everything `work` may do, besides logging. A message that is to wait is hidden for longer, or sent anew.
+ * All permissions of `work`, apart from logging. To delay a message, it extends the visibility timeout or sends the
+ * message again.
  *
  * @see https://docs.aws.amazon.com/AmazonS3/latest/API/API_GetObject.html
  */
@@ -67,13 +68,13 @@ export function workGrants(storage: Storage, queues: EventsQueues): readonly Pol
     allow([...READ_QUEUE, 'sqs:ChangeMessageVisibility', 'sqs:SendMessage'], queues.events.queueArn),
     allow(['sqs:SendMessage'], queues.deadLetters.queueArn),
     allow(['s3:GetObject'], queues.bodies.arnForObjects('*')),
-    // Without it a body that is gone looks to S3's caller like one that it may not read.
+    // Without it, S3 reports a missing body as access denied.
     allow(['s3:ListBucket'], queues.bodies.bucketArn),
     ...onKey(storage),
   ];
 }
 
-/** Everything `consume` may do, besides logging. */
+/** All permissions of `consume`, apart from logging. */
 export function consumeGrants(storage: Storage, queues: OutboxQueues): readonly PolicyStatement[] {
   return [
     ...inboxGrants(storage),
@@ -84,8 +85,8 @@ export function consumeGrants(storage: Storage, queues: OutboxQueues): readonly 
 }
 
 /**
- * Everything `deliver` may do, besides logging. It takes messages of the outbox queue, puts one a target into the
- * deliveries queue, and hides there what it could not deliver. It touches no table.
+ * All permissions of `deliver`, apart from logging. It reads the outbox queue, sends one message per target to the
+ * deliveries queue, and extends the visibility timeout after a failed request. It uses no table.
  */
 export function deliverGrants(
   outbox: OutboxQueues,
@@ -100,8 +101,8 @@ export function deliverGrants(
 }
 
 /**
- * Everything `dispatch` may do, besides logging. Lambda reads the stream and reports a batch it gave up with the
- * function's role. A batch of messages needs no action of its own: SQS asks for `SendMessage`.
+ * All permissions of `dispatch`, apart from logging. Lambda uses the function's role to read the stream and to report a
+ * discarded batch. `SendMessageBatch` has no IAM action of its own: SQS checks `SendMessage`.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/with-ddb.html
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-api-permissions-reference.html
@@ -109,7 +110,7 @@ export function deliverGrants(
 export function dispatchGrants(storage: Storage, queues: OutboxQueues): readonly PolicyStatement[] {
   return [
     onTable(storage.outboxStreamArn, ['DescribeStream', 'GetRecords', 'GetShardIterator', 'ListStreams']),
-    // A row that SQS has goes; one that it has not is put off.
+    // A row is deleted once SQS accepts its message, and rescheduled otherwise.
     onTable(storage.outbox.tableArn, ['DeleteItem', 'UpdateItem']),
     allow(['sqs:SendMessage'], queues.outbox.queueArn),
     allow(['sqs:SendMessage'], queues.streamFailures.queueArn),
@@ -117,7 +118,7 @@ export function dispatchGrants(storage: Storage, queues: OutboxQueues): readonly
   ];
 }
 
-/** Everything `sweep` may do, besides logging. */
+/** All permissions of `sweep`, apart from logging. */
 export function sweepGrants(storage: Storage, queues: OutboxQueues): readonly PolicyStatement[] {
   return [
     onTable(storage.outbox.tableArn, ['Scan', 'DeleteItem', 'UpdateItem']),
@@ -127,8 +128,8 @@ export function sweepGrants(storage: Storage, queues: OutboxQueues): readonly Po
 }
 
 /**
- * Everything `reconcile` may do, besides logging. It reads rows, and one secret that is its own. Of the DLQ it sees how many
- * messages there are, and receives none, which would hide it from operators.
+ * All permissions of `reconcile`, apart from logging. It reads inbox rows and its own secret. It may count the DLQ's
+ * messages but not receive them, which would hide them from operators.
  */
 export const reconcileGrants = (
   storage: Storage,
@@ -142,23 +143,23 @@ export const reconcileGrants = (
 ];
 
 /**
- * What it takes to read a secret of the user's. The CDK's own grant also names the roles in the policy of a customer's key: a
- * secret of another stack would then make each stack need the other.
+ * The permissions to read one of the user's secrets. The CDK's `grantRead` also adds the roles to the policy of the
+ * secret's KMS key, which creates a circular dependency if the secret is in another stack.
  */
 export const secretGrants = ({ secretArn, secretFullArn, encryptionKey }: ISecret): readonly PolicyStatement[] => [
-  // The ARN of a secret that is only named lacks its end, six characters that nobody knows.
+  // The ARN of a secret imported by name lacks its random six-character suffix.
   allow(['secretsmanager:GetSecretValue', 'secretsmanager:DescribeSecret'], secretFullArn ?? `${secretArn}-??????`),
   ...(encryptionKey === undefined ? [] : [through('secretsmanager', encryptionKey, ['kms:Decrypt'])]),
 ];
 
-/** What it takes to apply an event once, with its order and its messages. */
+/** The permissions to apply an event once, including its ordering and its outbox messages. */
 const processGrants = (storage: Storage): readonly PolicyStatement[] => [
   ...inboxGrants(storage),
   onTable(storage.outbox.tableArn, ['PutItem']),
   onTable(storage.sequences.tableArn, ['GetItem', 'UpdateItem']),
 ];
 
-/** Claim, join (reads), commit and release; and what the author does in the commit. */
+/** The permissions to claim, wait for, commit and release an event, and to use the user's tables in the commit. */
 const inboxGrants = (storage: Storage): readonly PolicyStatement[] => [
   onTable(storage.inbox.tableArn, ['PutItem', 'UpdateItem', 'GetItem']),
   ...storage.userTables.flatMap(({ table, actions }) => [
@@ -170,7 +171,7 @@ const inboxGrants = (storage: Storage): readonly PolicyStatement[] => [
   ]),
 ];
 
-/** The use of the customer's key through DynamoDB, if our tables have one. */
+/** The permission to use the tables' customer managed key through DynamoDB, if there is one. */
 export const onKey = ({ key }: Storage): readonly PolicyStatement[] =>
   key === undefined ? [] : [through('dynamodb', key, KEY_ACTIONS)];
 

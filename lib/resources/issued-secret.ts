@@ -10,18 +10,18 @@ export interface IssuedSecretProps {
 }
 
 /**
- * A secret with what providers have issued, by source, created empty. The template has no value and
- * asks for none to be made, so a deploy writes none: what `oncehook secret set` stored stays.
+ * A secret for credentials that providers issue, by source. It is created empty. The template neither contains nor
+ * generates a value, so a deployment never overwrites what `oncehook secret set` stored.
  *
  * @see https://docs.aws.amazon.com/AWSCloudFormation/latest/UserGuide/aws-resource-secretsmanager-secret.html
  */
 export class IssuedSecret extends Construct {
-  /** Also what every API takes as the secret's id. */
+  /** The secret's ARN, which Secrets Manager also accepts as its ID. */
   readonly arn: string;
 
   constructor(scope: Construct, id: string, { settings, description }: IssuedSecretProps) {
     super(scope, id);
-    // The higher construct would ask for a generated value.
+    // The L2 `Secret` construct would generate a value.
     const secret = new CfnSecret(this, 'Secret', { description });
     secret.applyRemovalPolicy(durabilityOf(settings).removalPolicy);
     this.arn = secret.ref;

@@ -6,7 +6,7 @@ import {
 } from 'aws-cdk-lib/aws-iam';
 import { DependencyGroup } from 'constructs';
 
-/** Several roles as one: what is granted to it, each of them is granted. */
+/** Combines several roles into one principal. A grant to it applies to each role. */
 export class JointPrincipal implements IPrincipal {
   readonly grantPrincipal = this;
   readonly assumeRoleAction = 'sts:AssumeRole';
@@ -16,7 +16,7 @@ export class JointPrincipal implements IPrincipal {
     this.#roles = roles;
   }
 
-  /** For policies of resources, such as a bucket's or a key's. */
+  /** Names the roles in resource policies, such as a bucket's or a key's. */
   get policyFragment(): PrincipalPolicyFragment {
     return new PrincipalPolicyFragment({ AWS: this.#roles.map(({ roleArn }) => roleArn) });
   }

@@ -27,8 +27,8 @@ export interface StorageProps {
 }
 
 /**
- * The tables. Their names are CloudFormation's, so a replacement never meets a name in use. None has
- * a replica: a global table checks conditions per Region, and two Regions would each apply an event.
+ * The DynamoDB tables. CloudFormation generates their names, so a replacement never conflicts with an existing name.
+ * They have no replicas: a global table checks conditions per Region, so two Regions could each apply the same event.
  */
 export class Storage extends Construct {
   readonly inbox: ITable;
@@ -36,7 +36,7 @@ export class Storage extends Construct {
   readonly outboxStreamArn: string;
   readonly sequences: ITable;
   readonly userTables: readonly UserTable[];
-  /** The customer's key of our tables, if there is one. */
+  /** The tables' customer managed key, if there is one. */
   readonly key: IKey | undefined;
 
   constructor(scope: Construct, id: string, props: StorageProps) {
@@ -67,7 +67,8 @@ export class Storage extends Construct {
         },
       ],
     });
-    // No TTL: a row of the outbox is owed, one of sequences is the memory of what was applied last.
+    // These two tables have no TTL: an outbox row is an unsent message, and a sequences row records the last applied
+    // sequence.
     const outbox = new TableV2(this, 'Outbox', {
       ...everyTable,
       ...warmThroughputOf(settings),
@@ -106,7 +107,7 @@ export class Storage extends Construct {
   }
 }
 
-/** Names of a table's key attributes, partition key first; `undefined` for one that is not made in this app. */
+/** Returns the names of a table's key attributes, partition key first, or `undefined` for an imported table. */
 function keyAttributesOf(table: ITable): readonly string[] | undefined {
   const made = table.node.defaultChild;
   if (!(made instanceof CfnTable || made instanceof CfnGlobalTable)) return undefined;

@@ -2,21 +2,24 @@ import { createHash } from 'node:crypto';
 import { Aws, Fn, Stack } from 'aws-cdk-lib';
 import type { Construct } from 'constructs';
 
-/** Of a queue. @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_CreateQueue.html */
+/**
+ * The maximum length of an SQS queue name. @see
+ * https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_CreateQueue.html
+ */
 const MAX_NAME = 80;
 
-/** The end of a stack's id, a UUID. */
+/** The length of the UUID at the end of a stack ID. */
 const ID_LENGTH = 36;
 
-/** Fits beside it and the longest `what` there is, `deliveries` with `.fifo` and the hyphens. */
+/** The characters that remain beside the UUID, two hyphens and the longest purpose, `deliveries` with `.fifo`. */
 const MAX_OWN_PART = 27;
 
 /** @see https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_CreateStack.html */
 const MAX_STACK_NAME = 128;
 
 /**
- * What tells a receiver from others of its stack: its place in it, of letters and digits. Like in CDK's logical ids
- * `Default` counts for nothing.
+ * Returns the letters and digits of a receiver's path within its stack, which distinguish it from other receivers. As
+ * in the CDK's logical IDs, `Default` is omitted.
  */
 export const ownPartOf = (receiver: Construct): string =>
   receiver.node.scopes
@@ -25,10 +28,10 @@ export const ownPartOf = (receiver: Construct): string =>
     .join('');
 
 /**
- * A name for what cannot be left to CloudFormation. The end of the stack's id is another one for each stack that is ever
- * made, so what outlives its stack is in nobody's way.
+ * Builds a physical name for a resource that CloudFormation cannot name. The name includes the UUID of the stack ID, so
+ * a retained resource never conflicts with a later stack of the same name.
  *
- * @param ownPart what tells the receiver from others of its stack.
+ * @param ownPart The text that distinguishes the receiver from others in its stack.
  */
 export function uniqueName(scope: Construct, ownPart: string, what: string, ending = ''): string {
   const rest = `-${what}-${ending}`.length + ID_LENGTH;
@@ -39,11 +42,11 @@ export function uniqueName(scope: Construct, ownPart: string, what: string, endi
   return `${begin}-${what}-${Fn.select(2, Fn.split('/', Aws.STACK_ID))}${ending}`;
 }
 
-/** Of the own part, what fits into so many characters together with the stack's name. */
+/** Shortens `ownPart` so that it and the stack name together have at most `max` characters. */
 export const besideStackName = (scope: Construct, ownPart: string, max: number): string =>
   shorten(ownPart, max - lengthOfStackName(scope));
 
-/** That of its stack, or where this is nested, and named by the deploy alone, of the one around it. */
+/** Returns the stack's name. A nested stack is named only at deployment, so the name of its top-level stack is used. */
 export function knownStackName(scope: Construct): string {
   const { nestedStackParent, stackName } = Stack.of(scope);
   return nestedStackParent === undefined ? stackName : knownStackName(nestedStackParent);
@@ -52,6 +55,6 @@ export function knownStackName(scope: Construct): string {
 const lengthOfStackName = (scope: Construct): number =>
   Stack.of(scope).nested ? MAX_STACK_NAME : knownStackName(scope).length;
 
-/** What is too long ends in a hash, so that two that begin alike do not meet. */
+/** Truncates text to `max` characters, ending in a hash so that two texts with the same prefix stay distinct. */
 export const shorten = (text: string, max: number): string =>
   text.length <= max ? text : `${text.slice(0, max - 8)}${createHash('sha256').update(text).digest('hex').slice(0, 8)}`;

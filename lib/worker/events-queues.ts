@@ -7,12 +7,15 @@ import { addQueueWithDlq } from '../resources/add-queue.ts';
 import { Bodies } from '../resources/bodies.ts';
 import type { PartProps } from '../resources/part-props.ts';
 
-/** Where verified events wait for their next attempt, and where those are kept that were given up. */
+/**
+ * The queue in which verified events wait for their next attempt, its dead-letter queue, and the bucket for large
+ * bodies.
+ */
 export class EventsQueues extends Construct {
   readonly events: IQueue;
-  /** Events that were parked, with their raw bytes. */
+  /** Parked events, with their raw bodies. */
   readonly deadLetters: IQueue;
-  /** Bodies that are too large for a message of either queue. */
+  /** Bodies that are too large for an SQS message. */
   readonly bodies: IBucket;
 
   constructor(scope: Construct, id: string, { settings }: Pick<PartProps, 'settings'>) {
@@ -20,7 +23,7 @@ export class EventsQueues extends Construct {
     const { queue, deadLetters } = addQueueWithDlq(this, {
       settings,
       name: 'events',
-      // Each event waits for itself: its order, if it has one, is in the commit.
+      // Events are retried independently. Ordering is enforced by the commit, not by the queue.
       isFifo: false,
       readerTimeout: Duration.seconds(settings.workTimeoutSeconds),
       maxReceives: MAX_RECEIVES.events,

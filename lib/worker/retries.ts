@@ -3,7 +3,7 @@ import type { PartProps } from '../resources/part-props.ts';
 import { EventsQueues } from './events-queues.ts';
 import { WorkFunction } from './work.ts';
 
-/** The way of an event that was verified and not applied at once: it waits, is tried again, and is parked at last. */
+/** The retry path for verified events that were not applied immediately: the events queue, its DLQ and the worker. */
 export class Retries extends Construct {
   readonly queues: EventsQueues;
   readonly work: WorkFunction;

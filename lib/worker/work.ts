@@ -10,12 +10,12 @@ import type { FunctionProps } from '../resources/part-props.ts';
 import type { EventsQueues } from './events-queues.ts';
 
 /**
- * One event an invocation: an attempt has the whole time, and a handler that takes its process down takes no other
- * event along. With one there is no window to wait in for more.
+ * One event per invocation, so that each attempt gets the full timeout and a crashing handler affects no other event.
+ * It also needs no batching window.
  */
 const BATCH_SIZE = 1;
 
-/** The function that applies events of the events queue. They were verified before they were queued. */
+/** The function that applies events from the events queue. They were verified before they were queued. */
 export class WorkFunction extends FunctionWithRole {
   /** The ID of the mapping that `oncehook pause` disables. */
   readonly mappingId: string;
@@ -27,8 +27,9 @@ export class WorkFunction extends FunctionWithRole {
       description: 'Oncehook: processes and retries queued events',
       timeout: Duration.seconds(settings.workTimeoutSeconds),
       memoryMb: settings.workMemoryMb,
-      // An event that is put off becomes a new message of the queue that calls this function. Lambda takes that for a
-      // runaway after about 16 rounds and would call it no more; ours ends with the day that an event may be put off.
+      // A deferred event is sent again to the queue that invokes this function. Lambda would treat that as a runaway
+      // loop and stop it after about 16 invocations. This loop is bounded by the time for which an event may be
+      // deferred.
       // https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html
       recursiveLoop: RecursiveLoop.ALLOW,
       runsHandlers: true,
@@ -43,9 +44,9 @@ export class WorkFunction extends FunctionWithRole {
       target: this.lambda,
       eventSourceArn: queues.events.queueArn,
       batchSize: BATCH_SIZE,
-      // A message that is to stay is named in the answer. An error would keep it too, and count as one of the function.
+      // The response lists the messages to keep. Throwing would keep them too, but would count as a function error.
       reportBatchItemFailures: true,
-      // In place of reserved concurrency, which the quota of a new account does not allow.
+      // Used instead of reserved concurrency, which a new account's quota does not allow.
       maxConcurrency: settings.workConcurrency,
     });
     this.mappingId = mapping.eventSourceMappingId;
