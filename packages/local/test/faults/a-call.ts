@@ -1,7 +1,7 @@
 import type { Call } from '../../faults/fault.ts';
 import { INBOX } from '../iam/a-role.ts';
 
-/** A put into the inbox. */
+/** Builds a `PutItem` call on the inbox table. */
 export const aCall = (changes: Partial<Call> = {}): Call => ({
   service: 'dynamodb',
   action: 'PutItem',

@@ -117,7 +117,7 @@ describe('a call that meets a fault', () => {
     end();
 
     await refused;
-    // The second call alone.
+    // Only the second call arrived.
     expect(opened.arrived).toHaveLength(1);
   });
 
@@ -179,7 +179,7 @@ describe('a call that meets a fault', () => {
 
     await put();
 
-    // Timers may fire within the millisecond before.
+    // Timers can fire up to a millisecond early.
     expect(performance.now() - begun).toBeGreaterThanOrEqual(39);
     expect(injected['delay-before']).toBe(1);
   });
@@ -195,7 +195,7 @@ describe('a call that meets a fault', () => {
 });
 
 describe('a fault that kills', () => {
-  /** A process in the place of an instance's. */
+  /** Starts a process that stands in for an instance. */
   function startProcess(): ChildProcess {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
     children.push(child);
@@ -261,7 +261,7 @@ describe('a gateway that closes', () => {
 
     await Promise.all([expect(asked).rejects.toMatchObject({ code: 'ECONNRESET' }), opened.gateway.close()]);
     release();
-    // What was let go before these would be there before the second.
+    // If the released call had been forwarded, it would arrive before the second of these requests.
     for (const body of ['one', 'two']) await fetch(opened.serviceUrl, { method: 'POST', body });
 
     expect(opened.arrived.map(({ body }) => body.toString())).toEqual(['one', 'two']);

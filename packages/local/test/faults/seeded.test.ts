@@ -7,7 +7,7 @@ const EVERYTHING = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0.1]));
 
 const subjects = Array.from({ length: 60 }, (_, n) => `Inbox evt_${n}`);
 
-/** The faults of each subject's three calls, asked for in some order of the calls. */
+/** Makes calls in the given order and returns the faults that each subject received. */
 function faultsOf(source: FaultSource, order: readonly string[]): Readonly<Record<string, (Fault | undefined)[]>> {
   const met: Record<string, (Fault | undefined)[]> = {};
   for (const subject of order) met[subject] = [...(met[subject] ?? []), source(aCall({ subject }))];

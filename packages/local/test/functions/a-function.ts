@@ -32,12 +32,12 @@ export const aFunction = (changes: Partial<FunctionSpec> = {}): FunctionSpec => 
 export interface RunningPool {
   readonly pool: FunctionPool;
   readonly logs: LogFeed;
-  /** Invokes with an event of the fixture's and returns the result parsed. */
+  /** Invokes the fixture function and returns its parsed result. */
   run(event: Readonly<Record<string, unknown>>): Promise<unknown>;
   close(): Promise<void>;
 }
 
-/** A pool of the function that does what its event says. */
+/** Starts a pool that runs the fixture function. */
 export function startPool(
   changes: Partial<FunctionSpec> = {},
   settings: Partial<PoolSettings> = {},

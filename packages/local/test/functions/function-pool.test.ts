@@ -15,7 +15,7 @@ const start = (...args: Parameters<typeof startPool>): RunningPool => {
   return running;
 };
 
-/** Answers nobody until `count` have come, so that all of them run at once. */
+/** Starts a server that holds all requests until `count` have arrived, which forces them to be concurrent. */
 async function startMeeting(count: number) {
   const present: ServerResponse[] = [];
   const server = createServer((_, response) => {
@@ -120,7 +120,7 @@ describe('a function here', () => {
     const { run } = start();
     const limit = 6 * 1024 * 1024;
 
-    // Two of the bytes are the quotes of the text as JSON.
+    // The JSON quotes add two bytes.
     const most = await run({ do: 'large', bytes: limit - 2 });
     const tooMuch = await run({ do: 'large', bytes: limit - 1 });
 
@@ -189,7 +189,7 @@ describe('a pool of instances', () => {
     expect(before).toBe('still in line');
     expect(await inLine).toEqual({ kind: 'throttled' });
     expect(logs.entries.at(-1)).toMatchObject({ from: 'platform', text: 'throttled: all 1 instances are busy' });
-    // The other has waited as long, but for its own instance to start.
+    // The first invocation waited just as long, but is not throttled because an instance was starting for it.
     await fetch(meeting.url);
     expect(await served).toMatchObject({ met: 'all here' });
     await meeting.close();

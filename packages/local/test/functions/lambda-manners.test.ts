@@ -114,11 +114,11 @@ describe('the memory of a function', () => {
     const heap = await pool.run({ do: 'heap' });
 
     expect(heapOptions(200)).toEqual(['--max-semi-space-size=10', '--max-old-space-size=180']);
-    // Old objects, and three halves of 16 MB for new ones: V8 rounds them to a power of two.
+    // The limit is the old generation plus three semi-spaces, each rounded up by V8 to 16 MB.
     expect(heap).toEqual({ limitMb: expect.toSatisfy((mb: number) => mb >= 180 && mb <= 180 + 3 * 16) });
   });
 
-  // Only Linux tells what a process uses.
+  // Measuring a process's memory requires Linux.
   describe.skipIf(!existsSync('/proc/self/status'))('where it can be seen', () => {
     it.each([
       { when: 'while it runs', hang: true },
@@ -152,7 +152,7 @@ describe('the memory of a function', () => {
       expect(after - before).toBeGreaterThan(48);
       expect(after - before).toBeLessThan(80);
       expect(more[0]).toBe(1);
-      // Process numbers end far below.
+      // This is far above the highest possible process ID.
       expect(readPrivateMemoryMb(2 ** 30)).toBeUndefined();
     });
   });

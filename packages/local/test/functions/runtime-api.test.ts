@@ -9,7 +9,7 @@ afterEach(async () => {
   await api?.close();
 });
 
-/** What the instance is told, and a way to ask as anybody. */
+/** Starts a Runtime API, and returns the events that it reports and a helper for sending requests. */
 async function start() {
   const told: string[] = [];
   const started = await startRuntimeApi(TOKEN, {

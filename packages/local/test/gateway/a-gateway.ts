@@ -10,7 +10,7 @@ import { createIam, type Denial } from '../../iam/iam.ts';
 import { A_PLACE } from '../fixtures/a-template.ts';
 import { allow, aRole } from '../iam/a-role.ts';
 
-/** A request as the service behind the gateway got it. */
+/** A request as received by the service behind the gateway. */
 export interface Arrived {
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
@@ -18,27 +18,27 @@ export interface Arrived {
 
 export interface TestGateway {
   readonly gateway: RunningGateway;
-  /** Of the service, past the gateway. */
+  /** The service's direct URL, which bypasses the gateway. */
   readonly serviceUrl: string;
-  /** What has come through to the service. */
+  /** The requests that reached the service. */
   readonly arrived: Arrived[];
-  /** How many connections the service was opened. */
+  /** Counts the connections opened to the service. */
   connections(): number;
-  /** What the service answers from now on. */
+  /** Sets the service's response to all later requests. */
   answerWith(answer: { status?: number; headers?: Record<string, string>; body: Buffer | string }): void;
   readonly troubles: string[];
   readonly denials: Denial[];
   admit(instanceId?: string): Caller;
-  /** The SDK's client with an instance's credentials; it tries once. */
+  /** Creates an SDK client with an instance's credentials and no retries. */
   clientOf(caller: Caller): DynamoDBClient;
   stopService(): Promise<void>;
   close(): Promise<void>;
 }
 
-/** May do everything that the tests do, on every table. */
+/** A role that allows every DynamoDB action on every table. */
 const GENEROUS = aRole(allow('dynamodb:*', 'arn:aws:dynamodb:us-east-1:000000000000:table/*'));
 
-/** The gateway before a service that takes everything and answers the same each time. */
+/** Starts a gateway in front of a stub service that records requests and returns a fixed response. */
 export async function openGateway(role: FunctionRole = GENEROUS): Promise<TestGateway> {
   const arrived: Arrived[] = [];
   let connections = 0;

@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(() => opened.close());
 
-/** Replaces the gateway by one before a function that may do only this. */
+/** Restarts the gateway with a role that has only these statements. */
 async function openWith(...statements: readonly object[]): Promise<void> {
   await opened.close();
   opened = await openGateway(aRole(...statements));
@@ -32,7 +32,7 @@ interface RawAnswer {
   readonly body: Buffer;
 }
 
-/** One request as it stands, with no SDK to put it right. */
+/** Sends a raw request, without the SDK. */
 function post(headers: Readonly<Record<string, string>>, body: string | Buffer): Promise<RawAnswer> {
   return new Promise((resolve, reject) => {
     const url = new URL(opened.gateway.endpoints['dynamodb'] ?? '');

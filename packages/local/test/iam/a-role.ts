@@ -11,7 +11,7 @@ export const allow = (Action: Texts, Resource: Texts, more: object = {}) => ({
 
 export const deny = (Action: Texts, Resource: Texts) => ({ Effect: 'Deny', Action, Resource });
 
-/** The role of `receive` with one policy of these statements. */
+/** Builds a role for `receive` with one policy that contains these statements. */
 export const aRole = (...statements: readonly object[]): FunctionRole => ({
   functionKey: 'receive',
   functionName: 'Oncehook-dev-Receive',

@@ -13,7 +13,7 @@ const role = aRole(
     },
   }),
 );
-// Shared, so that a cached verdict must not leak from one case into the next.
+// All cases share one instance, to check that a cached verdict does not leak from one case into the next.
 const iam = createIam(A_PLACE, () => {});
 await iam.replace([role]);
 

@@ -50,7 +50,7 @@ const ARNS = [
 const withIfExists = (operators: readonly string[]) =>
   fc.constantFrom(...operators.flatMap((operator) => [operator, `${operator}IfExists`]));
 
-/** One operator with one key and values of the kind that both are for. */
+/** Generates a condition with one operator, one key, and values of a matching type. */
 const comparison = (operator: fc.Arbitrary<string>, keys: readonly string[], values: readonly string[]) =>
   fc
     .tuple(operator, fc.constantFrom(...keys), someOf(values))
@@ -69,7 +69,7 @@ const condition = fc.oneof(
   ),
   comparison(withIfExists(['ArnEquals', 'ArnLike', 'ArnNotEquals', 'ArnNotLike']), [PRINCIPAL, 'aws:SourceArn'], ARNS),
   comparison(withIfExists(['Bool']), ['aws:SecureTransport', 'aws:ViaAWSService'], ['true', 'false']),
-  // Of these keys nothing is known here, whatever the operator.
+  // These keys are never in the local request context, so every operator sees a missing key.
   comparison(
     withIfExists([
       'ForAllValues:StringEquals',

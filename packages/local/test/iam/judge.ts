@@ -4,7 +4,7 @@ import { contextOf, sessionArn, type Verdict } from '../../iam/evaluate.ts';
 import type { FunctionRole } from '../../iam/function-role.ts';
 import type { Place } from '../../template/physical-names.ts';
 
-/** What an engine that is kept up with IAM's own rules says of a call. */
+/** Evaluates a call with an independent IAM simulator. */
 export const judge = (
   role: FunctionRole,
   place: Place,
@@ -13,7 +13,7 @@ export const judge = (
   request: Context = {},
 ): Verdict => runUnsafeSimulation(simulationOf(role, place, action, resource, request), {});
 
-/** What IAM would not take of a role's policies; `undefined` when it takes them all. */
+/** Returns the simulator's validation errors for a role's policies, or `undefined` if they are valid. */
 export async function objectionOf(role: FunctionRole, place: Place): Promise<string | undefined> {
   const answer = await runSimulation(simulationOf(role, place, 'sts:GetCallerIdentity', '*'), {});
   return answer.resultType === 'error' ? JSON.stringify(answer.errors) : undefined;

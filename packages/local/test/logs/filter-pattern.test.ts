@@ -4,7 +4,7 @@ import { readFilterPattern } from '../../logs/filter-pattern.ts';
 
 const LINE = '{"outcome":"duplicate","eventId":"evt_1","attempt":2,"error":{"name":"A \\"B\\""}}';
 
-/** `undefined` for a pattern that is refused. */
+/** Tests a line against a pattern. Returns `undefined` if the pattern is rejected. */
 function fits(pattern: string, text: string): boolean | undefined {
   const logs = createLogFeed();
   logs.write({ functionKey: 'receive', instanceId: 'i', from: 'function', text });

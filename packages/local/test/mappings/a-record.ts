@@ -1,6 +1,6 @@
 import type { StreamRecord } from '../../mappings/stream-record.ts';
 
-/** A record of a new row, by its sequence number. */
+/** Builds an INSERT stream record with the given sequence number. */
 export const aRecord = (sequenceNumber: string, createdAtSeconds = 0): StreamRecord => ({
   eventID: `event-${sequenceNumber}`,
   eventName: 'INSERT',

@@ -14,7 +14,7 @@ const failedFrom = (itemIdentifier: string): InvocationResult => ({
 
 const LIMITS = { bisectsOnError: false, reportsItemFailures: true, maxRetries: undefined, maxAgeMs: undefined };
 
-/** Delivers the records `1` to `n`; what happened, in order. The last answer is given from then on. */
+/** Delivers the records `1` to `n` and returns what happened, in order. The last response is repeated as needed. */
 async function deliver(
   n: number,
   answers: readonly Answer[],

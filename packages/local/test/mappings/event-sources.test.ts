@@ -46,7 +46,7 @@ const SCHEDULE: ScheduleSpec = {
   maxRetries: 0,
 };
 
-/** Event sources whose mappings end when they are let go. */
+/** Creates event sources with fake mappings that finish stopping only when the test releases them. */
 function aSet() {
   const happened: string[] = [];
   const letGo: (() => void)[] = [];

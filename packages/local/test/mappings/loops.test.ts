@@ -12,7 +12,7 @@ import { allow } from '../iam/a-role.ts';
 let folder: string;
 let aws: LocalAws;
 
-/** A function that sends what its queue brings to that queue. */
+/** Defines a function that sends each message back to its own queue. */
 function boomerang(name: string, properties: object) {
   const { Receive: receive } = aTemplateBody().Resources;
   const queueArn = { 'Fn::GetAtt': [`${name}Queue`, 'Arn'] };

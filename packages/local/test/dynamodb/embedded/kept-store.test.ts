@@ -43,7 +43,7 @@ interface StreamRecord {
   readonly userIdentity?: object;
 }
 
-/** What the stream has behind a record, or from its start. */
+/** Reads the stream after a sequence number, or from the start. */
 function read(store: ReturnType<typeof open>, StreamArn: string, after?: string): readonly StreamRecord[] {
   const place =
     after === undefined

@@ -48,7 +48,7 @@ afterAll(async () => {
   await server?.close();
 });
 
-/** The SDK's client as a function makes it: told nothing, with Lambda's variables and the endpoint's. */
+/** Creates an SDK client as a function does, configured only by environment variables. */
 async function clientWith(statements: readonly object[], maxAttempts?: number): Promise<S3Client> {
   await iam.replace([aRole(...statements)]);
   const { credentials } = gateway.callers.admit({ functionKey: 'receive', instanceId: 'i-1' });
