@@ -32,13 +32,16 @@ async function open(dataDirectory: string) {
   return { client, warnings, accounts: JSON.parse(writeJson(Items)) };
 }
 
-it.each(['f4b8760', '7e2a0ef', '0daabcc'])('a folder of %s keeps values of every type', async (release) => {
-  const { items } = JSON.parse(readFileSync(join(FIXTURES, release, 'data-items.json'), 'utf8'));
+it.each(['f4b8760', '7e2a0ef', '0daabcc'])(
+  'a data folder written by release %s opens with values of every type intact',
+  async (release) => {
+    const { items } = JSON.parse(readFileSync(join(FIXTURES, release, 'data-items.json'), 'utf8'));
 
-  const { accounts } = await open(copyOf(release));
+    const { accounts } = await open(copyOf(release));
 
-  expect(new Set(accounts)).toEqual(new Set(items.accounts));
-});
+    expect(new Set(accounts)).toEqual(new Set(items.accounts));
+  },
+);
 
 describe('a DynamoDB Local database', () => {
   it('is imported once and left unchanged', async () => {
@@ -54,7 +57,7 @@ describe('a DynamoDB Local database', () => {
     expect(readFileSync(join(folder, DATABASE)).equals(original)).toBe(true);
   });
 
-  it('adds only missing items to a folder that 7e2a0ef has used since', async () => {
+  it('imports only the missing items into a folder that release 7e2a0ef has since used', async () => {
     const folder = copyOf('f4b8760');
     const journal = join(folder, 'dynamodb.jsonl');
     cpSync(join(FIXTURES, '7e2a0ef/data/dynamodb.jsonl'), journal);
@@ -69,7 +72,7 @@ describe('a DynamoDB Local database', () => {
     expect(warnings).toEqual([expect.stringContaining('Skipped 10')]);
   });
 
-  it('stops the start if it is damaged', async () => {
+  it('makes startup fail if it is damaged', async () => {
     const folder = copyOf('f4b8760');
     writeFileSync(join(folder, DATABASE), readFileSync(join(folder, DATABASE)).subarray(0, 9000));
 

@@ -37,8 +37,8 @@ afterEach(async () => {
   await server.close();
 });
 
-describe('CloudFormation here, asked by the SDK', () => {
-  it('says of a stack with a domain of its own where it answers here', async () => {
+describe('the emulated CloudFormation API', () => {
+  it('replaces a custom domain in the stack outputs with the local API URL', async () => {
     const template = aTemplate(
       { Domain: { Type: 'AWS::ApiGatewayV2::DomainName', Properties: { DomainName: 'hooks.example.com' } } },
       {
@@ -58,7 +58,7 @@ describe('CloudFormation here, asked by the SDK', () => {
     ]);
   });
 
-  it('describes the stack with the outputs that have a meaning here, and URLs that work here', async () => {
+  it('returns outputs with local URLs and omits those that cannot be resolved', async () => {
     const { Stacks: stacks = [] } = await client.send(new DescribeStacksCommand({ StackName: 'Oncehook-dev' }));
 
     expect(stacks).toHaveLength(1);
@@ -76,7 +76,7 @@ describe('CloudFormation here, asked by the SDK', () => {
     });
   });
 
-  it('finds it by its id, and without a name', async () => {
+  it('describes the stack when given its ID or no name', async () => {
     const byId = await client.send(new DescribeStacksCommand({ StackName: STACK_ID }));
     const all = await client.send(new DescribeStacksCommand({}));
 
@@ -84,7 +84,7 @@ describe('CloudFormation here, asked by the SDK', () => {
     expect(all.Stacks?.map(({ StackName }) => StackName)).toEqual(['Oncehook-dev']);
   });
 
-  it('says of another name that there is no such stack, as AWS says it', async () => {
+  it('returns a ValidationError for an unknown stack name', async () => {
     const asked = client.send(new DescribeStacksCommand({ StackName: 'Oncehook-prod' }));
 
     await expect(asked).rejects.toMatchObject({
@@ -93,7 +93,7 @@ describe('CloudFormation here, asked by the SDK', () => {
     });
   });
 
-  it('says that a stack was updated when it is deployed again, and keeps when it was made', async () => {
+  it('reports UPDATE_COMPLETE after a second deploy and keeps the creation time', async () => {
     stack = readDeployedStack(TEMPLATE, PEOPLES_PLACE, 5000, stack);
 
     const { StackSummaries: listed } = await client.send(new ListStacksCommand({}));
@@ -107,7 +107,7 @@ describe('CloudFormation here, asked by the SDK', () => {
     expect(created.StackSummaries ?? []).toEqual([]);
   });
 
-  it('answers nobody else’s access key', async () => {
+  it('rejects an unknown access key', async () => {
     const stranger = clientWith('LOCAL2');
 
     await expect(stranger.send(new DescribeStacksCommand({}))).rejects.toMatchObject({ name: 'InvalidClientTokenId' });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatAttribute } from '../../console/table-view.ts';
 
-describe('an attribute on the console page', () => {
+describe('formatAttribute', () => {
   it.each([
     [undefined, ''],
     [{ S: 'text' }, 'text'],
@@ -12,7 +12,7 @@ describe('an attribute on the console page', () => {
     [{ L: [{ N: '1' }, { S: 'a' }] }, '[1, a]'],
     [{ M: { account: { S: 'a' }, list: { L: [] } } }, '{account: a, list: []}'],
     [{ SS: ['a', 'b'] }, 'a, b'],
-  ])('%j is %j', (value, text) => {
+  ])('formats %j as %j', (value, text) => {
     expect(formatAttribute(value)).toBe(text);
   });
 });

@@ -42,34 +42,34 @@ async function recoveryOf(TableName: string) {
   return found?.PointInTimeRecoveryDescription?.PointInTimeRecoveryStatus;
 }
 
-describe('DynamoDB for people', () => {
+describe('the DynamoDB proxy for operators', () => {
   it.each([
     ['Oncehook-dev-Inbox', 'ENABLED'],
     ['arn:aws:dynamodb:us-east-1:000000000000:table/Oncehook-dev-Inbox', 'ENABLED'],
     ['Oncehook-dev-Accounts', 'DISABLED'],
-  ])('says of the backups of %s what the template says', async (table, expected) => {
+  ])('reports the template’s point-in-time recovery setting for %s', async (table, expected) => {
     expect(await recoveryOf(table)).toBe(expected);
     expect(arrived).toEqual([]);
   });
 
-  it('knows nothing of the backups of another table', async () => {
+  it('returns TableNotFoundException for the backups of an unknown table', async () => {
     await expect(recoveryOf('other')).rejects.toMatchObject({ name: 'TableNotFoundException' });
   });
 
-  it('hands everything else on, and its answer back', async () => {
+  it('forwards other requests and returns their responses', async () => {
     const { Item: item } = await client.send(GET);
 
     expect(item).toEqual({ id: { S: 'a' } });
     expect(arrived.map((body) => JSON.parse(body))).toEqual([{ TableName: 'Inbox', Key: { id: { S: 'a' } } }]);
   });
 
-  it('gives no answer when there is none behind it', async () => {
+  it('resets the connection when DynamoDB is down', async () => {
     await closeServer(behind);
 
     await expect(client.send(GET)).rejects.toMatchObject({ code: 'ECONNRESET' });
   });
 
-  it('answers nobody else’s access key', async () => {
+  it('rejects an unknown access key', async () => {
     const stranger = clientWith('LOCAL2');
 
     await expect(stranger.send(GET)).rejects.toMatchObject({ name: 'UnrecognizedClientException' });

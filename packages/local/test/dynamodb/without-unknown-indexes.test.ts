@@ -9,7 +9,7 @@ const index = (name: string, type: 'ALL' | 'INCLUDE'): LocalSecondaryIndex => ({
   Projection: { ProjectionType: type },
 });
 
-it('a table has the indexes that are known here, and the others are named', () => {
+it('withoutUnknownIndexes keeps supported indexes and warns about each one that it removes', () => {
   const table = importedTable('orders', { partition: { name: 'customer', type: 'S' }, sort: undefined });
   const known = index('byDay', 'ALL');
   const warnings: string[] = [];

@@ -33,14 +33,14 @@ const TRANSACTION = new TransactWriteItemsCommand({ TransactItems: [{ Put }, { P
 const meet = (fault: Fault) => opened.gateway.faults.use(faultRule({ fault }));
 const put = () => opened.clientOf(caller).send(PUT);
 
-describe('a call that meets a fault', () => {
+describe('a call with an injected fault', () => {
   it.each([
     ['InternalServerError', 500],
     ['ProvisionedThroughputExceededException', 400],
     ['ThrottlingException', 400],
     ['RequestLimitExceeded', 400],
     ['TransactionInProgressException', 400],
-  ])('is refused with %s, status %d, and not applied', async (code, status) => {
+  ])('fails with %s and status %d, and is not applied', async (code, status) => {
     const { injected } = meet({ kind: 'refuse', code });
 
     await expect(put()).rejects.toMatchObject({
@@ -64,7 +64,7 @@ describe('a call that meets a fault', () => {
   it.each([
     { fault: { kind: 'conflict', at: 1 }, code: 'TransactionConflict' },
     { fault: { kind: 'throttle', at: 1 }, code: 'ThrottlingError' },
-  ] as const)('is cancelled as a transaction for the item at its place by $fault', async ({ fault, code }) => {
+  ] as const)('cancels a transaction with a reason for the selected item: $fault', async ({ fault, code }) => {
     meet(fault);
 
     const asked = opened.clientOf(caller).send(TRANSACTION);
@@ -77,7 +77,7 @@ describe('a call that meets a fault', () => {
     expect(opened.arrived).toEqual([]);
   });
 
-  it('is in the way of a transaction when it writes one item', async () => {
+  it('fails with TransactionConflictException if it is a single-item write', async () => {
     meet({ kind: 'conflict' });
 
     await expect(put()).rejects.toMatchObject({ name: 'TransactionConflictException' });
@@ -85,7 +85,7 @@ describe('a call that meets a fault', () => {
     expect(opened.arrived).toEqual([]);
   });
 
-  it('cannot be in the way of a transaction when it reads, and people are told of the rule', async () => {
+  it('is dropped with a warning if a conflict is injected into a read', async () => {
     const { injected } = meet({ kind: 'conflict' });
 
     await expect(opened.clientOf(caller).send(GET)).rejects.toMatchObject({ code: 'ECONNRESET' });
@@ -94,7 +94,7 @@ describe('a call that meets a fault', () => {
     expect(injected.conflict).toBe(0);
   });
 
-  it('has its connection cut before it is applied', async () => {
+  it('loses its connection and is not applied on a cut fault', async () => {
     meet({ kind: 'cut' });
 
     await expect(put()).rejects.toMatchObject({ code: 'ECONNRESET' });
@@ -102,7 +102,7 @@ describe('a call that meets a fault', () => {
     expect(opened.arrived).toEqual([]);
   });
 
-  it('has nobody answer it for a while, and is not applied either', async () => {
+  it('gets no response until a delayed cut ends, and is not applied', async () => {
     const { promise: silence, resolve: end } = Promise.withResolvers<void>();
     meet({ kind: 'cut', wait: silence });
     let isAnswered = false;
@@ -121,7 +121,7 @@ describe('a call that meets a fault', () => {
     expect(opened.arrived).toHaveLength(1);
   });
 
-  it('is applied and loses its answer', async () => {
+  it('is applied but gets no response on a drop-answer fault', async () => {
     meet({ kind: 'drop-answer' });
 
     await expect(put()).rejects.toMatchObject({ code: 'ECONNRESET' });
@@ -129,7 +129,7 @@ describe('a call that meets a fault', () => {
     expect(opened.arrived).toHaveLength(1);
   });
 
-  it('is applied late', async () => {
+  it('is applied only after a delay-before fault ends', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
     meet({ kind: 'delay-before', wait });
     const coming = opened.gateway.calls.next(() => true);
@@ -144,7 +144,7 @@ describe('a call that meets a fault', () => {
     expect(opened.arrived).toHaveLength(1);
   });
 
-  it('is applied late even when its sender has given up', async () => {
+  it('is applied after a delay-before fault even if the sender has aborted', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
     meet({ kind: 'delay-before', wait });
     const coming = opened.gateway.calls.next(() => true);
@@ -160,7 +160,7 @@ describe('a call that meets a fault', () => {
     expect(await settled).toBe(1);
   });
 
-  it('is applied at once and answered late', async () => {
+  it('is applied immediately but responds late on a delay-after fault', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
     meet({ kind: 'delay-after', wait });
 
@@ -173,7 +173,7 @@ describe('a call that meets a fault', () => {
     expect(await asked).toBe('answered');
   });
 
-  it('that is delayed by milliseconds takes at least as long', async () => {
+  it('takes at least 40 ms with a 40 ms delay', async () => {
     const { injected } = meet({ kind: 'delay-before', wait: 40 });
     const begun = performance.now();
 
@@ -184,7 +184,7 @@ describe('a call that meets a fault', () => {
     expect(injected['delay-before']).toBe(1);
   });
 
-  it('gets the service’s own refusal through when no fault is for it', async () => {
+  it('returns the service’s own error when no fault matches', async () => {
     opened.answerWith({
       status: 400,
       body: '{"__type":"com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException","Message":"The conditional request failed"}',
@@ -194,7 +194,7 @@ describe('a call that meets a fault', () => {
   });
 });
 
-describe('a fault that kills', () => {
+describe('a kill fault', () => {
   /** Starts a process that stands in for an instance. */
   function startProcess(): ChildProcess {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
@@ -206,7 +206,7 @@ describe('a fault that kills', () => {
   it.each([
     { kind: 'kill-before', when: 'before', applied: 0 },
     { kind: 'kill-after', when: 'after', applied: 1 },
-  ] as const)('by $kind ends the caller $when its call is applied', async ({ kind, when, applied }) => {
+  ] as const)('$kind kills the caller $when its call is applied', async ({ kind, when, applied }) => {
     const child = startProcess();
     const exited = once(child, 'exit');
     const { injected } = meet({ kind });
@@ -221,7 +221,7 @@ describe('a fault that kills', () => {
     ]);
   });
 
-  it('counts nothing when the caller has ended by itself', async () => {
+  it('is not counted if the caller has already exited', async () => {
     const child = startProcess();
     child.kill('SIGKILL');
     await once(child, 'exit');
@@ -235,8 +235,8 @@ describe('a fault that kills', () => {
   });
 });
 
-describe('several sources of faults', () => {
-  it('are asked in the order in which they came into use, and each counts its own', async () => {
+describe('multiple fault sources', () => {
+  it('are consulted in registration order, and each counts its own faults', async () => {
     const first = opened.gateway.faults.use(faultRule({ fault: { kind: 'throttle' } }));
     const second = opened.gateway.faults.use(faultRule({ times: 2, fault: { kind: 'cut' } }));
 
@@ -251,8 +251,8 @@ describe('several sources of faults', () => {
   });
 });
 
-describe('a gateway that closes', () => {
-  it('waits for no fault, and applies nothing that one holds', async () => {
+describe('closing the gateway', () => {
+  it('drops a delayed call without waiting for it or applying it', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
     meet({ kind: 'delay-before', wait });
     const coming = opened.gateway.calls.next(() => true);

@@ -62,8 +62,8 @@ async function bodies(): Promise<readonly (string | undefined)[]> {
   return messages.map(({ Body }) => Body);
 }
 
-describe('a batch that is sent in part', () => {
-  it('has the other entries in the queue, and says which failed by no fault of the sender', async () => {
+describe('a partial fault on SendMessageBatch', () => {
+  it('reports the selected entry as a server error and enqueues the others', async () => {
     const { injected } = meet({ kind: 'partial', failed: [1], code: 'ThrottlingException' });
 
     const answer = await sendAll('a', 'b', 'c');
@@ -76,7 +76,7 @@ describe('a batch that is sent in part', () => {
     expect(injected.partial).toBe(1);
   });
 
-  it('has nothing in the queue when every entry failed', async () => {
+  it('enqueues nothing when every entry fails', async () => {
     meet({ kind: 'partial', failed: [0, 1] });
 
     const { Successful, Failed } = await sendAll('a', 'b');
@@ -86,7 +86,7 @@ describe('a batch that is sent in part', () => {
     expect(await bodies()).toEqual([]);
   });
 
-  it('has in the queue what its answer does not speak of', async () => {
+  it('enqueues the entries that it omits from the response', async () => {
     meet({ kind: 'partial', failed: [0], unanswered: [2] });
 
     const { Successful, Failed } = await sendAll('a', 'b', 'c');
@@ -95,7 +95,7 @@ describe('a batch that is sent in part', () => {
     expect(await bodies()).toEqual(['body of b', 'body of c']);
   });
 
-  it('fails in entries that the rule chooses by the call', async () => {
+  it('can select the failing entries from the request', async () => {
     gateway.faults.use(
       faultRule({
         action: 'SendMessageBatch',
@@ -111,7 +111,7 @@ describe('a batch that is sent in part', () => {
     expect((await sendAll('a', 'b')).Failed?.map(({ Id }) => Id)).toEqual(['b']);
   });
 
-  it('cannot be made of what is no batch, or of an entry that it does not have', async () => {
+  it('fails with a warning for a non-batch request or an out-of-range index', async () => {
     meet({ kind: 'partial', failed: [0] });
     await expect(client.send(new SendMessageCommand({ QueueUrl, MessageBody: 'x' }))).rejects.toThrow();
     expect(troubles.at(-1)).toContain('SendMessage has no entries of which some could fail');

@@ -4,8 +4,8 @@ import { aCall } from './a-call.ts';
 
 const CUT = { kind: 'cut' } as const;
 
-describe('a rule for faults', () => {
-  it('meets the first call that satisfies it, and no other', () => {
+describe('a fault rule', () => {
+  it('applies only to the first matching call by default', () => {
     const source = faultRule({ action: 'PutItem', fault: CUT });
 
     const met = ['GetItem', 'PutItem', 'PutItem'].map((action) => source(aCall({ action })));
@@ -13,7 +13,7 @@ describe('a rule for faults', () => {
     expect(met).toEqual([undefined, CUT, undefined]);
   });
 
-  it('lets as many pass first as it is told, and meets as many as it is told', () => {
+  it('skips the first `skip` calls and then applies `times` times', () => {
     const source = faultRule({ skip: 1, times: 2, fault: CUT });
 
     const met = [1, 2, 3, 4].map(() => source(aCall()));
@@ -31,11 +31,11 @@ describe('a rule for faults', () => {
     { rule: { when: ({ n }: { n: { ofInvocation: number } }) => n.ofInvocation === 2 }, met: true },
     { rule: { when: ({ input }: { input: object }) => 'ConditionExpression' in input }, met: false },
     { rule: { action: 'PutItem', resource: 'Outbox' }, met: false },
-  ])('with $rule meets a put into the inbox: $met', ({ rule, met }) => {
+  ])('with $rule matches a PutItem on the inbox: $met', ({ rule, met }) => {
     expect(faultRule({ ...rule, fault: CUT })(aCall())).toEqual(met ? CUT : undefined);
   });
 
-  it('may choose its fault by the call', () => {
+  it('can compute its fault from the call', () => {
     const source = faultRule({ fault: ({ items }) => ({ kind: 'conflict', at: items - 1 }) });
 
     expect(source(aCall({ items: 4 }))).toEqual({ kind: 'conflict', at: 3 });

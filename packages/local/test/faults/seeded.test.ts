@@ -16,8 +16,8 @@ function faultsOf(source: FaultSource, order: readonly string[]): Readonly<Recor
 
 const thrice = (list: readonly string[]) => [...list, ...list, ...list];
 
-describe('faults by seed', () => {
-  it('are the same for the same seed, in whatever order the calls come', () => {
+describe('seeded faults', () => {
+  it('are the same for the same seed, regardless of call order', () => {
     const inOrder = faultsOf(seededFaults({ seed: '7', chances: EVERYTHING }), thrice(subjects));
     const backwards = faultsOf(seededFaults({ seed: '7', chances: EVERYTHING }), thrice(subjects.toReversed()));
     const oneByOne = faultsOf(
@@ -29,7 +29,7 @@ describe('faults by seed', () => {
     expect(oneByOne).toEqual(inOrder);
   });
 
-  it('are others for another seed, another action, and the next call of the same kind', () => {
+  it('differ for a different seed, a different action, and a repeated call', () => {
     const list = (source: FaultSource, changes = {}) =>
       subjects.map((subject) => source(aCall({ subject, ...changes })));
     const source = seededFaults({ seed: '7', chances: EVERYTHING });
@@ -40,7 +40,7 @@ describe('faults by seed', () => {
     expect(list(seededFaults({ seed: '7', chances: EVERYTHING }), { action: 'UpdateItem' })).not.toEqual(first);
   });
 
-  it('come about as often as they should, each kind', () => {
+  it('occur at about the configured rate for each kind', () => {
     const source = seededFaults({ seed: '1', chances: EVERYTHING });
 
     const input = { Entries: [{ Id: 'a' }, { Id: 'b' }] };
@@ -53,7 +53,7 @@ describe('faults by seed', () => {
     }
   });
 
-  it('never come where the chance is none, and always where it is one', () => {
+  it('never occur with probability 0 and always occur with probability 1', () => {
     const never = seededFaults({ seed: '1', chances: { cut: 0 } });
     const always = seededFaults({ seed: '1', chances: { cut: 1 } });
 
@@ -63,26 +63,26 @@ describe('faults by seed', () => {
     }
   });
 
-  it('cannot have chances over one', () => {
+  it('reject probabilities that add up to more than 1', () => {
     expect(() => seededFaults({ seed: '1', chances: { cut: 0.5, refuse: 0.5 } })).not.toThrow();
     expect(() => seededFaults({ seed: '1', chances: { cut: 0.5, refuse: 0.51 } })).toThrow(RangeError);
   });
 
-  it('keep to the calls they are about', () => {
+  it('affect only the calls selected by `only`', () => {
     const source = seededFaults({ seed: '1', chances: { cut: 1 }, only: ({ action }) => action === 'GetItem' });
 
     expect(source(aCall())).toBeUndefined();
     expect(source(aCall({ action: 'GetItem' }))).toEqual({ kind: 'cut' });
   });
 
-  it('are never a conflict of a call that no transaction can be in the way of', () => {
+  it('never inject a conflict into a call that cannot conflict', () => {
     const source = seededFaults({ seed: '1', chances: { conflict: 1 } });
 
     expect(source(aCall({ items: 0 }))).toBeUndefined();
     expect(source(aCall({ items: 1 }))).toEqual({ kind: 'conflict', at: 0 });
   });
 
-  it('fail every entry of a batch now and then, at least one at a time, and are never of what is no batch', () => {
+  it('fail at least one entry of a batch, can fail any entry, and skip non-batch calls', () => {
     const source = seededFaults({ seed: '1', chances: { partial: 1 } });
     const input = { Entries: [{ Id: 'a' }, { Id: 'b' }, { Id: 'c' }] };
 
@@ -94,7 +94,7 @@ describe('faults by seed', () => {
     expect(source(aCall())).toBeUndefined();
   });
 
-  it('meet every item of a transaction, and delays of at most the longest', () => {
+  it('can conflict on any item of a transaction, and keep delays within longestDelayMs', () => {
     const conflicts = seededFaults({ seed: '1', chances: { conflict: 1 } });
     const delays = seededFaults({ seed: '1', chances: { 'delay-before': 1 }, longestDelayMs: 3 });
 

@@ -26,8 +26,8 @@ async function startMeeting(count: number) {
   return { url: `http://127.0.0.1:${port}`, close: () => closeServer(server) };
 }
 
-describe('a function here', () => {
-  it('has the environment that Lambda gives it and of ours the path alone', async () => {
+describe('an emulated function', () => {
+  it('gets Lambda’s environment variables and inherits only PATH', async () => {
     const { run, pool } = start();
 
     const seen = await run({ do: 'describe' });
@@ -64,7 +64,7 @@ describe('a function here', () => {
     });
   });
 
-  it('is told how much of its timeout is left', async () => {
+  it('gets its remaining time from the context', async () => {
     const { run } = start({ timeoutMs: 7000 });
 
     const seen = await run({ do: 'describe' });
@@ -72,7 +72,7 @@ describe('a function here', () => {
     expect(seen).toMatchObject({ remainingMs: expect.toSatisfy((left: number) => left > 5000 && left <= 7000) });
   });
 
-  it('fails with what its handler threw, and the instance goes on', async () => {
+  it('fails with the error that its handler throws, and keeps its instance', async () => {
     const { run, pool } = start();
 
     const failed = await run({ do: 'throw' });
@@ -83,7 +83,7 @@ describe('a function here', () => {
     expect(pool.instances()).toHaveLength(1);
   });
 
-  it('that ends its process has crashed, and the next call gets a new instance', async () => {
+  it('crashes when its process exits, and gets a new instance for the next invocation', async () => {
     const { run, pool } = start();
 
     const crashed = await run({ do: 'exit' });
@@ -104,7 +104,7 @@ describe('a function here', () => {
     expect(logs.entries.at(-1)).toMatchObject({ from: 'platform', text: 'Task timed out after 0.30 seconds' });
   });
 
-  it('whose module does not load answers each call with the reason', async () => {
+  it('fails each invocation with the load error if its module does not load', async () => {
     const { run, pool } = start({ environment: { FIXTURE_INIT: 'throw' } });
 
     const results = await Promise.all([run({ do: 'answer' }), run({ do: 'answer' })]);
@@ -116,7 +116,7 @@ describe('a function here', () => {
     expect(pool.instances()).toEqual([]);
   });
 
-  it('may return as much as Lambda takes, and not a byte more', async () => {
+  it('can return 6 MiB, but fails at one byte more', async () => {
     const { run } = start();
     const limit = 6 * 1024 * 1024;
 
@@ -128,7 +128,7 @@ describe('a function here', () => {
     expect(tooMuch).toEqual({ kind: 'failed', reason: `the result is over ${limit} bytes` });
   });
 
-  it('has its lines in the log, with fields when they are JSON', async () => {
+  it('writes its output to the log feed, with JSON lines parsed into fields', async () => {
     const { run, logs } = start();
 
     await run({ do: 'print', text: 'one line' });
@@ -143,7 +143,7 @@ describe('a function here', () => {
 });
 
 describe('a pool of instances', () => {
-  it('starts an instance for each call that runs at once, and one call each', async () => {
+  it('starts one instance for each concurrent invocation', async () => {
     const { run, pool } = start();
     const meeting = await startMeeting(6);
 
@@ -154,7 +154,7 @@ describe('a pool of instances', () => {
     await meeting.close();
   });
 
-  it('uses the instance again that was used last', async () => {
+  it('reuses the most recently used instance', async () => {
     const { run } = start();
     const meeting = await startMeeting(2);
     await Promise.all([1, 2].map(() => run({ do: 'meet', url: meeting.url })));
@@ -166,7 +166,7 @@ describe('a pool of instances', () => {
     expect(second).toEqual(first);
   });
 
-  it('at its limit lets calls wait in line', async () => {
+  it('queues invocations when it is at maxInstances', async () => {
     const { run, pool } = start({}, { maxInstances: 1 });
 
     const pids = await Promise.all([1, 2, 3].map(() => run({ do: 'answer' })));
@@ -175,7 +175,7 @@ describe('a pool of instances', () => {
     expect(pool.instances()).toHaveLength(1);
   });
 
-  it('at its limit lets a call wait for its time, and no longer', async () => {
+  it('throttles a queued invocation after exactly waitMs', async () => {
     const timers = createManualTimers();
     const { run, logs } = start({}, { maxInstances: 1, waitMs: 1000 }, timers);
     const meeting = await startMeeting(2);
@@ -195,7 +195,7 @@ describe('a pool of instances', () => {
     await meeting.close();
   });
 
-  it('at its limit refuses at once, when told so, the call for which there is no instance', async () => {
+  it('throttles an excess invocation immediately when waitMs is 0', async () => {
     const { run, pool } = start({}, { maxInstances: 2, waitMs: 0 });
 
     const results = await Promise.all([1, 2, 3].map(() => run({ do: 'answer' })));
@@ -204,7 +204,7 @@ describe('a pool of instances', () => {
     expect(pool.instances()).toHaveLength(2);
   });
 
-  it('ends an instance that nobody has used for a time', async () => {
+  it('stops an instance that has been idle for idleMs', async () => {
     const timers = createManualTimers();
     const { run, pool } = start({}, { idleMs: 1000 }, timers);
     const first = await run({ do: 'answer' });
@@ -221,7 +221,7 @@ describe('a pool of instances', () => {
     expect(fourth).not.toEqual(first);
   });
 
-  it('answers the call of an instance that is killed, and starts another for the next', async () => {
+  it('reports a crash when an instance is killed, and starts a new one for the next invocation', async () => {
     const { run, pool, logs } = start();
     const hanging = run({ do: 'hang' });
     await logs.waitFor(({ fields }) => fields?.['message'] === 'hanging');
@@ -233,7 +233,7 @@ describe('a pool of instances', () => {
     expect(await run({ do: 'answer' })).toMatchObject({ statusCode: 200 });
   });
 
-  it('gives new code new instances, and lets old ones finish first', async () => {
+  it('runs new code on new instances while old instances finish their invocations', async () => {
     const { run, pool } = start();
     const meeting = await startMeeting(2);
     const onOldCode = run({ do: 'meet', url: meeting.url });

@@ -40,7 +40,7 @@ it.each([
 });
 
 describe('an instance between two invocations', () => {
-  it('is frozen, and what it left running goes on in the next one', async () => {
+  it('is frozen, and resumes its background work in the next invocation', async () => {
     const pool = start();
     const counter = await startCounter();
 
@@ -55,7 +55,7 @@ describe('an instance between two invocations', () => {
     await counter.close();
   });
 
-  it('can be killed all the same', async () => {
+  it('can be killed while frozen', async () => {
     const pool = start();
     const first = await pool.run({ do: 'answer' });
     await expect.poll(() => stateOf(pidOf(pool))).toBe('frozen');
@@ -67,7 +67,7 @@ describe('an instance between two invocations', () => {
     expect(await pool.run({ do: 'answer' })).not.toEqual(first);
   });
 
-  it('that ended meanwhile is not used for the next', async () => {
+  it('is not reused if its process has exited', async () => {
     const pool = start();
     await pool.run({ do: 'answer' });
     process.kill(pidOf(pool) ?? 0, 'SIGKILL');
@@ -77,8 +77,8 @@ describe('an instance between two invocations', () => {
   });
 });
 
-describe('the time-out', () => {
-  it('is whole again for each invocation, however long the instance has lived', async () => {
+describe('the function timeout', () => {
+  it('restarts for each invocation on the same instance', async () => {
     const timers = createManualTimers();
     const pool = start({ timeoutMs: 1000 }, {}, timers);
     const first = await pool.run({ do: 'answer' });
@@ -91,7 +91,7 @@ describe('the time-out', () => {
     expect(await pool.run({ do: 'answer' })).toEqual(first);
   });
 
-  it('counts from the start of the invocation that it ends', async () => {
+  it('is measured from the start of the invocation', async () => {
     const timers = createManualTimers();
     const pool = start({ timeoutMs: 1000 }, {}, timers);
     await pool.run({ do: 'answer' });
@@ -107,8 +107,8 @@ describe('the time-out', () => {
   });
 });
 
-describe('the memory of a function', () => {
-  it('is told to V8 as Lambda tells it', async () => {
+describe('a function’s memory limit', () => {
+  it('sets the same V8 heap flags as Lambda', async () => {
     const pool = start({ memoryMb: 200 });
 
     const heap = await pool.run({ do: 'heap' });
@@ -119,11 +119,11 @@ describe('the memory of a function', () => {
   });
 
   // Measuring a process's memory requires Linux.
-  describe.skipIf(!existsSync('/proc/self/status'))('where it can be seen', () => {
+  describe.skipIf(!existsSync('/proc/self/status'))('on Linux', () => {
     it.each([
       { when: 'while it runs', hang: true },
       { when: 'and answers before anybody has looked', hang: false },
-    ])('ends an instance that outgrows it $when', async ({ hang }) => {
+    ])('kills an instance that exceeds it $when', async ({ hang }) => {
       const pool = start({ memoryMb: 128 });
       const first = await pool.run({ do: 'answer' });
 
@@ -137,14 +137,14 @@ describe('the memory of a function', () => {
       expect(next).not.toEqual(first);
     });
 
-    it('lets an instance be that stays within it', async () => {
+    it('does not kill an instance that stays within it', async () => {
       const pool = start({ memoryMb: 128 });
 
       expect(await pool.run({ do: 'grow', mb: 40 })).toBe('grown');
       expect(pool.pool.instances()).toHaveLength(1);
     });
 
-    it('is that of a process alone, and of none when it has gone', () => {
+    it('is checked against private memory, which is undefined for a process that does not exist', () => {
       const before = readPrivateMemoryMb(process.pid) ?? Number.NaN;
       const more = Buffer.alloc(64 * 1024 * 1024, 1);
       const after = readPrivateMemoryMb(process.pid) ?? Number.NaN;

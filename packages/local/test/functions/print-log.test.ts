@@ -9,8 +9,8 @@ function printed(text: string, from: 'function' | 'platform' = 'function'): stri
   return entry === undefined ? undefined : formatLogEntry(entry, paintPlain);
 }
 
-describe('what is printed of a function’s log', () => {
-  it('is one short line for an outcome', () => {
+describe('formatLogEntry', () => {
+  it('prints an outcome as one short line', () => {
     const line = printed(
       '{"level":"INFO","message":"event outcome","outcome":"duplicate","source":"stripe","eventType":"invoice.paid","eventId":"evt_1","durationMs":4}',
     );
@@ -26,7 +26,7 @@ describe('what is printed of a function’s log', () => {
     expect(line(0)).not.toContain('secret');
   });
 
-  it('has the error of an outcome that has one', () => {
+  it('includes the error of a failed outcome', () => {
     const line = printed(
       '{"message":"event outcome","outcome":"failed","source":"s","errorName":"TypeError","errorMessage":"x is not"}',
     );
@@ -34,7 +34,7 @@ describe('what is printed of a function’s log', () => {
     expect(line).toBe('receive  failed       s  TypeError: x is not');
   });
 
-  it('has the error also of an event that is tried again', () => {
+  it('includes the error of an event that is queued for retry', () => {
     const line = printed(
       '{"message":"event outcome","outcome":"queued","source":"s","reason":"failed","errorName":"TypeError","errorMessage":"x is not"}',
     );
@@ -42,7 +42,7 @@ describe('what is printed of a function’s log', () => {
     expect(line).toBe('receive  queued       s  failed: TypeError: x is not');
   });
 
-  it('names an outbox message by its topic and its id', () => {
+  it('identifies an outbox message by its topic and ID', () => {
     const line = printed(
       '{"message":"message outcome","outcome":"failed","messageId":"stripe#evt_1#1","topic":"receipt.requested","errorName":"Error"}',
     );
@@ -67,16 +67,16 @@ describe('what is printed of a function’s log', () => {
     ],
     ['a message', { level: 'INFO', message: '\u001b[31m' }],
     ['a warning', { level: 'WARN', message: 'm', type: '\u009b31m' }],
-  ])('has nothing in %s that steers the terminal', (_what, fields) => {
+  ])('escapes terminal control characters in %s', (_what, fields) => {
     expect(printed(JSON.stringify(fields))).not.toMatch(/\p{Cc}/u);
   });
 
-  it('has nothing in a text of a function that steers the terminal', () => {
+  it('escapes terminal control characters in plain text', () => {
     expect(printed('seen \u001b[31mred')).toBe('receive  seen \\u001b[31mred');
     expect(printed('Runtime \u001b[31m', 'platform')).toBe('receive  Runtime \\u001b[31m');
   });
 
-  it('is that line too when it carries metrics', () => {
+  it('prints an outcome as one short line even if it carries metrics', () => {
     const line = printed('{"message":"event outcome","outcome":"ignored","source":"s","_aws":{},"Received":1}');
 
     expect(line).toBe('receive  ignored      s');
@@ -87,11 +87,11 @@ describe('what is printed of a function’s log', () => {
     ['Powertools', { level: 'INFO', message: 'credited', timestamp: 't', service: 'billing', customer: 'cus_1' }],
     ['a logger with its own outcome field', { level: 'INFO', message: 'charged', outcome: 'ok', customer: 'cus_1' }],
     ['a logger without a message', { level: 'INFO' }],
-  ])('is the whole line of %s', (_logger, fields) => {
+  ])('prints a line from %s in full', (_logger, fields) => {
     expect(printed(JSON.stringify(fields))).toBe(`receive  ${JSON.stringify(fields)}`);
   });
 
-  it('has the stack and causes of a failure on their own lines', () => {
+  it('prints the stack and causes of a failure on separate lines', () => {
     const error = {
       errorName: 'Error',
       errorStack: 'pay (lambda/pay.ts:3:9)\nnode_modules/oncehook/work.mjs:1:1',
@@ -106,11 +106,11 @@ describe('what is printed of a function’s log', () => {
     ]);
   });
 
-  it('leaves out a line of metrics alone', () => {
+  it('omits a line that contains only metrics', () => {
     expect(printed('{"_aws":{"CloudWatchMetrics":[]},"Processed":1}')).toBeUndefined();
   });
 
-  it('is the whole line of a warning and the message of other lines', () => {
+  it('prints warnings in full, and only the message of plain console lines', () => {
     const warning = '{"level":"WARN","message":"secret is stale","age":3}';
 
     expect(printed(warning)).toBe(`receive  ${warning}`);

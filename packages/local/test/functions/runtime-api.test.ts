@@ -36,7 +36,7 @@ describe('the Runtime API of an instance', () => {
   it.each([
     ['no token', {}],
     ['another token', { authorization: 'a guess' }],
-  ])('tells and believes nothing to who comes with %s', async (_case, headers) => {
+  ])('returns 403 and reports nothing for requests with %s', async (_case, headers) => {
     const { told, ask } = await start();
 
     const answers = await Promise.all([
@@ -50,7 +50,7 @@ describe('the Runtime API of an instance', () => {
     expect(told).toEqual([]);
   });
 
-  it('hears with a result how much memory its instance has taken', async () => {
+  it('reports the memory use that is sent with a result', async () => {
     const { told, ask } = await start();
     const headers = { authorization: TOKEN, [MEMORY_HEADER]: String(144 * 2 ** 20) };
 
@@ -59,7 +59,7 @@ describe('the Runtime API of an instance', () => {
     expect(told).toEqual(['r1 {} 144 MB']);
   });
 
-  it('gives its instance one invocation, however often it asks for the next', async () => {
+  it('returns 409 for a second concurrent request for the next invocation', async () => {
     const { told, ask, deliver } = await start();
     const headers = { authorization: TOKEN };
     const next = ask('invocation/next', { headers });

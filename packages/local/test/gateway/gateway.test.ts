@@ -50,8 +50,8 @@ const signedFor = ({ credentials }: Pick<Caller, 'credentials'>, action = 'GetIt
   'x-amz-target': `DynamoDB_20120810.${action}`,
 });
 
-describe('a call that passes the gateway', () => {
-  it('comes through byte for byte, with a header it does not know', async () => {
+describe('a call through the gateway', () => {
+  it('reaches the service with its body and unknown headers unchanged', async () => {
     const body = '{ "TableName":"Inbox",\n "Key": {"id":{"S":"\\u00e9é"}} }';
 
     await post({ ...signedFor(opened.admit()), 'x-something': 'Else, 1' }, body);
@@ -65,7 +65,7 @@ describe('a call that passes the gateway', () => {
     });
   });
 
-  it('is answered byte for byte, with the headers of the service', async () => {
+  it('returns the service’s status, headers and body unchanged', async () => {
     const body = Buffer.from([0x7b, 0x7d, 0x0a, 0xff, 0x00]);
     opened.answerWith({ status: 418, headers: { 'x-amzn-RequestId': 'r-1', 'x-amz-crc32': '77' }, body });
 
@@ -76,7 +76,7 @@ describe('a call that passes the gateway', () => {
     expect(answer.headers.join(' ')).toContain('x-amzn-RequestId r-1 x-amz-crc32 77');
   });
 
-  it('carries the shared access key and no session, and the rest of its signature', async () => {
+  it('is forwarded with the shared access key and without its session token', async () => {
     await post(signedFor(opened.admit()), '{"TableName":"Inbox"}');
 
     const [arrived] = opened.arrived;
@@ -86,7 +86,7 @@ describe('a call that passes the gateway', () => {
     expect(arrived?.headers['x-amz-security-token']).toBeUndefined();
   });
 
-  it('shares its connection to the service with the next', async () => {
+  it('reuses the previous call’s connection to the service', async () => {
     const client = opened.clientOf(opened.admit());
 
     for (let n = 0; n < 5; n += 1) await client.send(GET);
@@ -95,7 +95,7 @@ describe('a call that passes the gateway', () => {
     expect(opened.connections()).toBe(1);
   });
 
-  it('has its connection cut when the service is gone, and people are told', async () => {
+  it('has its connection reset, with a warning, when the service is down', async () => {
     const client = opened.clientOf(opened.admit());
     await opened.stopService();
 
@@ -106,7 +106,7 @@ describe('a call that passes the gateway', () => {
   });
 });
 
-describe('a caller that the gateway does not know', () => {
+describe('an unknown caller', () => {
   const nobody = { credentials: { accessKeyId: 'LOCALNOBODY', secretAccessKey: 's', sessionToken: 't' } };
 
   it.each([
@@ -125,7 +125,7 @@ describe('a caller that the gateway does not know', () => {
       error: 'UnrecognizedClientException',
     },
     { who: 'without a signature', headers: () => ({}), error: 'MissingAuthenticationTokenException' },
-  ])('$who is refused as by AWS, and not counted', async ({ headers, error }) => {
+  ])('$who is rejected with the AWS error and is not logged', async ({ headers, error }) => {
     const answer = await post(headers(), '{"TableName":"Inbox"}');
 
     expect(answer.status).toBe(400);
@@ -136,7 +136,7 @@ describe('a caller that the gateway does not know', () => {
 });
 
 describe('a call that the function’s role does not allow', () => {
-  it('is refused in the words of AWS and not applied', async () => {
+  it('is rejected with AWS’s access denied message and is not applied', async () => {
     await openWith(allow('dynamodb:GetItem', INBOX));
     const caller = opened.admit('i-7');
 
@@ -155,7 +155,7 @@ describe('a call that the function’s role does not allow', () => {
     ]);
   });
 
-  it('is one that the SDK knows as AccessDeniedException', async () => {
+  it('fails in the SDK with AccessDeniedException', async () => {
     await openWith(allow('dynamodb:GetItem', INBOX));
     const client = opened.clientOf(opened.admit());
 
@@ -166,7 +166,7 @@ describe('a call that the function’s role does not allow', () => {
     await expect(client.send(GET)).resolves.toBeDefined();
   });
 
-  it('is a transaction with one item that is not allowed, whatever the others are', async () => {
+  it('fails an entire transaction, even if only one item is denied', async () => {
     await openWith(allow(['dynamodb:UpdateItem', 'dynamodb:PutItem'], INBOX), allow('dynamodb:UpdateItem', OUTBOX));
     const client = opened.clientOf(opened.admit());
     const Update = { TableName: 'Inbox', Key: { id: { S: 'a' } }, UpdateExpression: 'SET x = y' };
@@ -182,17 +182,20 @@ describe('a call that the function’s role does not allow', () => {
   });
 });
 
-describe('a call that the gateway cannot judge', () => {
-  it.each(['ExecuteStatement', 'DropEverything'])('such as %s is refused, and people are told', async (action) => {
-    const answer = await post(signedFor(opened.admit(), action), '{}');
+describe('a call that the gateway cannot parse', () => {
+  it.each(['ExecuteStatement', 'DropEverything'])(
+    'is rejected with a warning if its action is the unsupported %s',
+    async (action) => {
+      const answer = await post(signedFor(opened.admit(), action), '{}');
 
-    expect(answer.status).toBe(400);
-    expect(answer.body.toString()).toContain('com.amazon.coral.service#UnknownOperationException');
-    expect(opened.troubles).toEqual([`the local emulator does not support dynamodb DynamoDB_20120810.${action}`]);
-    expect(opened.arrived).toEqual([]);
-  });
+      expect(answer.status).toBe(400);
+      expect(answer.body.toString()).toContain('com.amazon.coral.service#UnknownOperationException');
+      expect(opened.troubles).toEqual([`the local emulator does not support dynamodb DynamoDB_20120810.${action}`]);
+      expect(opened.arrived).toEqual([]);
+    },
+  );
 
-  it('because it is no JSON is refused', async () => {
+  it('is rejected with SerializationException if its body is not JSON', async () => {
     const answer = await post(signedFor(opened.admit()), '{"TableName":');
 
     expect(answer.status).toBe(400);
@@ -200,8 +203,8 @@ describe('a call that the gateway cannot judge', () => {
   });
 });
 
-describe('the record of calls', () => {
-  it('has every call that came, with its instance and its number there and in its invocation', async () => {
+describe('the call log', () => {
+  it('records each call with its instance, invocation and sequence numbers', async () => {
     const [one, other] = [opened.admit('i-1'), opened.admit('i-2')];
     const [client, otherClient] = [opened.clientOf(one), opened.clientOf(other)];
 
@@ -225,7 +228,7 @@ describe('the record of calls', () => {
     expect(opened.gateway.calls.total).toBe(5);
   });
 
-  it('has the calls that were refused, too', async () => {
+  it('also records denied calls', async () => {
     await openWith(allow('dynamodb:GetItem', INBOX));
     const coming = opened.gateway.calls.next(({ action }) => action === 'PutItem');
 
@@ -238,7 +241,7 @@ describe('the record of calls', () => {
   });
 });
 
-describe('a connection of an instance', () => {
+describe('an instance’s connection to the gateway', () => {
   it('can be closed between two calls, and the SDK opens another', async () => {
     const client = opened.clientOf(opened.admit());
     await client.send(GET);

@@ -24,8 +24,8 @@ const build = (changes: Partial<FrontRequest> = {}) => buildHttpApiEvent({ ...A_
 
 const withHeaders = (...headers: string[]) => build({ rawHeaders: ['Host', 'localhost:3000', ...headers] });
 
-describe('the event an HTTP API makes of a request', () => {
-  it('has everything that payload format 2.0 has', () => {
+describe('the Lambda event for an HTTP request', () => {
+  it('has every field of payload format 2.0', () => {
     const event = build();
 
     expect(event).toEqual({
@@ -67,7 +67,7 @@ describe('the event an HTTP API makes of a request', () => {
     });
   });
 
-  it('leaves out what the request does not have', () => {
+  it('omits the body, query parameters and cookies when the request has none', () => {
     const event = build({ target: '/webhooks/stripe', body: Buffer.alloc(0) });
 
     expect(event).not.toHaveProperty('body');
@@ -76,7 +76,7 @@ describe('the event an HTTP API makes of a request', () => {
     expect(event.isBase64Encoded).toBe(false);
   });
 
-  it('joins a header that is repeated with commas', () => {
+  it('joins repeated headers with commas', () => {
     const event = withHeaders('Stripe-Signature', 't=1', 'stripe-signature', 't=2');
 
     expect(event.headers['stripe-signature']).toBe('t=1,t=2');
@@ -104,14 +104,14 @@ describe('the event an HTTP API makes of a request', () => {
     ['application/x-www-form-urlencoded', true],
     ['application/cloudevents+json', true],
     ['application/octet-stream', true],
-  ])('of the content type %s has a base64 body: %s', (contentType, base64) => {
+  ])('with content type %s has a base64 body: %s', (contentType, base64) => {
     const event = withHeaders('Content-Type', contentType);
 
     expect(event.isBase64Encoded).toBe(base64);
     expect(event.body).toBe(base64 ? 'eyJpZCI6ImV2dF8xIn0=' : '{"id":"evt_1"}');
   });
 
-  it('has a base64 body without a content type, and of JSON that is compressed', () => {
+  it('has a base64 body when the content type is missing or the JSON is compressed', () => {
     expect(withHeaders().isBase64Encoded).toBe(true);
     expect(withHeaders('Content-Type', 'application/json', 'Content-Encoding', 'gzip').isBase64Encoded).toBe(true);
   });

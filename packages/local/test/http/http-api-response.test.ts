@@ -6,8 +6,8 @@ const answerTo = (result: unknown) => {
   return { ...rest, body: body.toString('utf8') };
 };
 
-describe('what an HTTP API answers', () => {
-  it('is what the function says', () => {
+describe('the HTTP API’s response', () => {
+  it('has the status, headers, cookies and body that the function returns', () => {
     const answer = answerTo({ statusCode: 202, headers: { 'X-Outcome': 'queued' }, cookies: ['a=1'], body: 'later' });
 
     expect(answer).toEqual({
@@ -18,11 +18,11 @@ describe('what an HTTP API answers', () => {
     });
   });
 
-  it('is decoded when the function says base64', () => {
+  it('has a decoded body when the function sets isBase64Encoded', () => {
     expect(answerTo({ statusCode: 200, isBase64Encoded: true, body: 'aGk=' }).body).toBe('hi');
   });
 
-  it('is the result itself as JSON when it has no status code', () => {
+  it('is a 200 with the result as JSON when the result has no status code', () => {
     expect(answerTo({ ok: true })).toMatchObject({
       status: 200,
       headers: { 'content-type': 'application/json' },
@@ -35,7 +35,7 @@ describe('what an HTTP API answers', () => {
     ['a status that is none', { statusCode: 'fine' }],
     ['a body that is no text', { statusCode: 200, body: { ok: true } }],
     ['headers that are a list', { statusCode: 200, headers: ['a'] }],
-  ])('is an internal server error for %s', (_, result) => {
+  ])('is a 500 for a result with %s', (_, result) => {
     expect(answerTo(result)).toMatchObject({ status: 500, body: '{"message":"Internal Server Error"}' });
   });
 
@@ -44,7 +44,7 @@ describe('what an HTTP API answers', () => {
     ['crashed', { kind: 'crashed', reason: 'x' }, 500, 'Internal Server Error'],
     ['timed out', { kind: 'timed-out' }, 503, 'Service Unavailable'],
     ['was throttled', { kind: 'throttled' }, 503, 'Service Unavailable'],
-  ] as const)('for a function that %s is its own', (_, result, status, message) => {
+  ] as const)('is API Gateway’s own error for a function that %s', (_, result, status, message) => {
     const answer = buildFrontResponse(result);
 
     expect(answer.status).toBe(status);

@@ -22,8 +22,8 @@ async function start(invoke: Invoke = echo, spec = SPEC): Promise<string> {
   return front.url;
 }
 
-describe('the HTTP front', () => {
-  it('hands a request to its function and the answer back, with a request id', async () => {
+describe('the HTTP API server', () => {
+  it('invokes the route’s function and returns its response with a request ID', async () => {
     const url = await start();
 
     const response = await fetch(`${url}/webhooks/stripe`, { method: 'POST', body: 'hi' });
@@ -33,7 +33,7 @@ describe('the HTTP front', () => {
     expect(await response.json()).toMatchObject({ rawPath: '/webhooks/stripe', body: 'hi' });
   });
 
-  it('answers an unknown path itself', async () => {
+  it('returns 404 for an unknown path', async () => {
     const url = await start();
 
     const response = await fetch(`${url}/elsewhere`);
@@ -54,7 +54,7 @@ describe('the HTTP front', () => {
     expect(warnings).toEqual([expect.stringContaining('trailing slash')]);
   });
 
-  it('takes a body of exactly the limit only as far as an event can hold it', async () => {
+  it('returns 413 for a body that exceeds the Lambda or the API Gateway limit', async () => {
     const url = await start(async () => ({ kind: 'returned', payload: 'null' }));
     const post = (bytes: number) =>
       fetch(`${url}/webhooks/stripe`, {
@@ -68,7 +68,7 @@ describe('the HTTP front', () => {
     expect(statuses.map(({ status }) => status)).toEqual([200, 413, 413]);
   });
 
-  it('gives up on a function at the time limit of its integration', async () => {
+  it('returns 503 when the integration times out', async () => {
     const routes = [{ key: '$default', target: { functionName: 'receive', timeoutMs: 1 } }];
     const url = await start(() => new Promise(() => {}), { ...SPEC, routes });
 
@@ -78,7 +78,7 @@ describe('the HTTP front', () => {
     expect(await response.text()).toBe('{"message":"Service Unavailable"}');
   });
 
-  it('says what to do when its port is in use', async () => {
+  it('suggests --port when its port is in use', async () => {
     const url = await start();
 
     const second = startHttpFront(Number(new URL(url).port), echo);

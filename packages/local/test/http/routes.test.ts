@@ -14,19 +14,19 @@ const match = (method: string, path: string, among = routes) => {
   return found === undefined ? undefined : { to: found.route.target, ...found.pathParameters };
 };
 
-describe('the route of a request', () => {
+describe('matchRoute', () => {
   it.each([
     ['GET', '/webhooks/stripe', { to: 'any source', source: 'stripe' }],
     ['POST', '/webhooks/stripe', { to: 'post source', source: 'stripe' }],
     ['POST', '/webhooks/health', { to: 'health' }],
     ['GET', '/files/a/b', { to: 'files', path: 'a/b' }],
     ['GET', '/elsewhere', { to: 'default' }],
-  ])('%s %s', (method, path, expected) => {
+  ])('selects the most specific route for %s %s', (method, path, expected) => {
     expect(match(method, path)).toEqual(expected);
   });
 
   it.each(['/webhooks', '/webhooks/', '/webhooks/stripe/', '/webhooks/a/b', '/Webhooks/stripe'])(
-    'is none for %s, which is another path',
+    'does not match %s to /webhooks/{source}',
     (path) => {
       const found = match('POST', path, [{ key: 'ANY /webhooks/{source}', target: 'any source' }]);
 

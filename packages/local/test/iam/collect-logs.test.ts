@@ -19,7 +19,7 @@ async function feedWith(...statements: readonly object[]) {
 }
 
 describe('a function’s log', () => {
-  it('is kept when its role may make a stream and write to it', async () => {
+  it('is kept when its role can create a log stream and write to it', async () => {
     const { iam, logs, write, collected } = await feedWith(
       allow(['logs:CreateLogStream', 'logs:PutLogEvents'], `${GROUP}:*`),
     );
@@ -32,7 +32,7 @@ describe('a function’s log', () => {
   });
 
   it.each(['logs:CreateLogStream', 'logs:PutLogEvents'])(
-    'is lost with %s alone, which is said once an instance, and what the platform says is kept',
+    'keeps only platform messages when its role has only %s, with one denial per instance',
     async (action) => {
       const { logs, write, denials } = await feedWith(allow(action, `${GROUP}:*`));
 

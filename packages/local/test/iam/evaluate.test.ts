@@ -98,8 +98,8 @@ const statement = fc
     ...(drawn.condition !== null && { Condition: drawn.condition }),
   }));
 
-describe('the verdict on a call', () => {
-  it('is that of an engine that is kept up with IAM, whatever the policies', () => {
+describe('policy evaluation', () => {
+  it('agrees with an independent IAM simulator on random policies', () => {
     const verdicts = new Set<string>();
 
     fc.assert(

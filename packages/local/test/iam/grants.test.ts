@@ -6,7 +6,7 @@ import { allow, aRole, deny, INBOX, OUTBOX } from './a-role.ts';
 const receive = (action: string, resource: string): Access => ({ functionKey: 'receive', action, resource });
 
 describe('the grants of a role', () => {
-  it('are each action on each resource of what its statements allow', () => {
+  it('list every action and resource pair in its Allow statements', () => {
     const role = aRole(
       allow(['dynamodb:GetItem', 'dynamodb:PutItem'], INBOX),
       allow('dynamodb:PutItem', [INBOX, OUTBOX]),
@@ -22,14 +22,14 @@ describe('the grants of a role', () => {
     ]);
   });
 
-  it('are those of a statement outside a list, too', () => {
+  it('include a Statement that is a single object instead of a list', () => {
     const role = aRole();
     const policies = [{ name: 'p', document: { Version: '2012-10-17', Statement: allow('sqs:SendMessage', 'q') } }];
 
     expect(grantsOf({ ...role, policies })).toEqual([receive('sqs:SendMessage', 'q')]);
   });
 
-  it('without one are all others, in every statement', () => {
+  it('lose only the selected grant, in every statement, when it is removed', () => {
     const role = aRole(
       allow(['dynamodb:GetItem', 'dynamodb:PutItem'], [INBOX, OUTBOX]),
       allow('dynamodb:PutItem', INBOX),
@@ -46,7 +46,7 @@ describe('the grants of a role', () => {
     expect(narrowed.policies[0]?.document['Statement']).toContainEqual(deny('dynamodb:PutItem', INBOX));
   });
 
-  it('stay as they are when another function’s is taken out', () => {
+  it('are unchanged when another function’s grant is removed', () => {
     const role = aRole(allow('dynamodb:PutItem', INBOX));
 
     expect(withoutGrant(role, { ...receive('dynamodb:PutItem', INBOX), functionKey: 'work' })).toBe(role);
@@ -64,11 +64,11 @@ describe('a grant', () => {
     ['dynamodb:PutItem', INBOX.replace('Inbox', '*'), true],
     ['dynamodb:PutItem', INBOX.replace(':table', '.table'), false],
     ['dynamodb:GetItem', INBOX, false],
-  ])('of %s on %s covers a put into the inbox: %j', (action, resource, covered) => {
+  ])('of %s on %s covers a PutItem on the inbox: %j', (action, resource, covered) => {
     expect(covers(receive(action, resource), receive('dynamodb:PutItem', INBOX))).toBe(covered);
   });
 
-  it('covers nothing that another function does', () => {
+  it('does not cover another function’s access', () => {
     const put = receive('dynamodb:PutItem', INBOX);
 
     expect(covers(put, { ...put, functionKey: 'work' })).toBe(false);

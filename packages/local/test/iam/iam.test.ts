@@ -14,8 +14,8 @@ async function iamWith(...statements: readonly object[]) {
 
 const BUCKET = 'arn:aws:s3:::bodies/*';
 
-describe('what IAM decides', () => {
-  it('is yes for what a statement allows, with its wildcards, and no for the rest', async () => {
+describe('IAM authorization', () => {
+  it('allows what a statement allows, including wildcards, and denies everything else', async () => {
     const { ask } = await iamWith(allow(['dynamodb:GetItem', 'dynamodb:Put*'], INBOX), allow('s3:GetObject', BUCKET));
 
     expect(ask('dynamodb:GetItem', INBOX)).toBe(true);
@@ -27,14 +27,14 @@ describe('what IAM decides', () => {
     expect(ask('s3:PutObject', 'arn:aws:s3:::bodies/a/b')).toBe(false);
   });
 
-  it('is no for a function that has no role', async () => {
+  it('denies a function that has no role', async () => {
     const { ask, denials } = await iamWith(allow('dynamodb:GetItem', INBOX));
 
     expect(ask('dynamodb:GetItem', INBOX, 'stranger')).toBe(false);
     expect(denials[0]?.message).toContain('User: stranger is not authorized');
   });
 
-  it('is no where a statement denies, in words of its own', async () => {
+  it('reports an explicit deny when a Deny statement matches', async () => {
     const { ask, denials } = await iamWith(allow('dynamodb:*', INBOX), deny('dynamodb:DeleteItem', INBOX));
 
     expect(ask('dynamodb:PutItem', INBOX)).toBe(true);
@@ -47,13 +47,13 @@ describe('what IAM decides', () => {
     [{ StringEquals: { 'aws:RequestedRegion': 'eu-west-1' } }, false],
     [{ Bool: { 'aws:SecureTransport': 'true' } }, true],
     [{ StringEquals: { 'aws:SourceVpce': 'vpce-1' } }, false],
-  ])('with the condition %j is %j', async (Condition, allowed) => {
+  ])('with the condition %j allows the call: %j', async (Condition, allowed) => {
     const { ask } = await iamWith(allow('dynamodb:GetItem', INBOX, { Condition }));
 
     expect(ask('dynamodb:GetItem', INBOX)).toBe(allowed);
   });
 
-  it('changes with the roles', async () => {
+  it('uses the new roles after they are replaced', async () => {
     const { iam, ask } = await iamWith(allow('dynamodb:GetItem', INBOX));
     ask('dynamodb:GetItem', INBOX);
 
@@ -69,7 +69,7 @@ describe('what IAM decides', () => {
     [{ Effect: 'Allow', NotAction: 'dynamodb:PutItem' }, 'a statement has no Resource'],
     // biome-ignore lint/suspicious/noTemplateCurlyInString: a variable of IAM, which JavaScript must not fill in
     [allow('s3:GetObject', 'arn:aws:s3:::bodies/${aws:userid}/*'), 'a statement uses a policy variable'],
-  ])('stays what it was when a new policy cannot be judged: %j', async (statement, trouble) => {
+  ])('keeps the previous roles when a new statement is unsupported: %j', async (statement, trouble) => {
     const { iam, ask } = await iamWith(allow('dynamodb:GetItem', INBOX));
 
     const replaced = iam.replace([aRole(statement)]);
@@ -81,8 +81,8 @@ describe('what IAM decides', () => {
   });
 });
 
-describe('a grant that is withheld', () => {
-  it('is refused until it is given back, and the others are not', async () => {
+describe('a withheld grant', () => {
+  it('is denied until it is restored, without affecting other grants', async () => {
     const { iam, ask } = await iamWith(allow(['dynamodb:GetItem', 'dynamodb:PutItem'], [INBOX, OUTBOX]));
     const put = { functionKey: 'receive', action: 'dynamodb:PutItem', resource: INBOX };
     ask('dynamodb:PutItem', INBOX);
@@ -95,7 +95,7 @@ describe('a grant that is withheld', () => {
     expect(ask('dynamodb:PutItem', INBOX)).toBe(true);
   });
 
-  it('is still withheld after a deploy, and still one of the grants', async () => {
+  it('stays withheld after a deploy, and is still listed in `grants`', async () => {
     const { iam, ask } = await iamWith(allow('dynamodb:PutItem', INBOX));
     const put = { functionKey: 'receive', action: 'dynamodb:PutItem', resource: INBOX };
     iam.withhold(put);
@@ -107,8 +107,8 @@ describe('a grant that is withheld', () => {
   });
 });
 
-describe('what IAM remembers', () => {
-  it('is each access once, those allowed and those refused', async () => {
+describe('the IAM access record', () => {
+  it('lists each allowed and each denied access once', async () => {
     const { iam, ask, denials } = await iamWith(allow('dynamodb:GetItem', INBOX));
 
     for (const action of ['dynamodb:GetItem', 'dynamodb:GetItem', 'dynamodb:PutItem', 'dynamodb:PutItem'])
@@ -119,7 +119,7 @@ describe('what IAM remembers', () => {
     expect(denials).toHaveLength(2);
   });
 
-  it('tells which grants nothing has used, and starts anew when told', async () => {
+  it('reports unused grants, and is reset by forgetAccesses', async () => {
     const { iam, ask } = await iamWith(allow(['dynamodb:GetItem', 'dynamodb:PutItem'], INBOX), allow('s3:*', BUCKET));
     const actions = () => iam.unusedGrants().map(({ action }) => action);
     ask('dynamodb:GetItem', INBOX);

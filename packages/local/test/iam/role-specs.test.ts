@@ -12,7 +12,7 @@ const policy = (Action: string, Resource: unknown) => ({
 const TABLE = 'arn:aws:dynamodb:us-east-1:000000000000:table/Oncehook-dev';
 
 describe('the role of a function', () => {
-  it('has the policies in it, with every reference resolved', () => {
+  it('includes its inline policies, with all references resolved', () => {
     const [role] = rolesOf({
       ReceiveRole: {
         Type: 'AWS::IAM::Role',
@@ -60,7 +60,7 @@ describe('the role of a function', () => {
     ]);
   });
 
-  it('has the policies attached to it, and no other', () => {
+  it('includes only the policies that are attached to it', () => {
     const [role] = rolesOf({
       ReceiveRole: { Type: 'AWS::IAM::Role', Properties: { ManagedPolicyArns: [{ Ref: 'Managed' }] } },
       OtherRole: { Type: 'AWS::IAM::Role', Properties: {} },
@@ -86,13 +86,13 @@ describe('the role of a function', () => {
     ]);
   });
 
-  it('that is not in the template is refused by name', () => {
+  it('is rejected, naming the function, if it is not in the template', () => {
     expect(() => rolesOf({ ReceiveRole: { Type: 'AWS::Logs::LogGroup' } })).toThrow(
       'Receive has a role of another stack',
     );
   });
 
-  it('allows nothing by a policy whose text is not in the template, nor by a statement on what is not here', () => {
+  it('gets no access from external managed policies or unresolvable resources, and warns about ignored policies', () => {
     const { roles, warnings } = readStackSpec(
       aTemplate({
         ReceiveRole: {

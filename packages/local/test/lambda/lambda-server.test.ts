@@ -59,9 +59,9 @@ async function states(input: { FunctionName?: string; EventSourceArn?: string })
   return found.map(({ UUID, State }) => [UUID, State]);
 }
 
-describe('Lambda here, asked by the SDK', () => {
+describe('the emulated Lambda API', () => {
   it.each([{}, { FunctionName: NAME }, { FunctionName: ARN }, { EventSourceArn: QUEUE_ARN }])(
-    'lists the mappings of %j, those too that are switched off',
+    'lists the mappings that match %j, including disabled ones',
     async (input) => {
       expect(await states(input)).toEqual([
         ['Oncehook-dev-On', 'Enabled'],
@@ -70,11 +70,11 @@ describe('Lambda here, asked by the SDK', () => {
     },
   );
 
-  it('lists none of another queue', async () => {
+  it('lists no mappings for an unknown queue', async () => {
     expect(await states({ EventSourceArn: `${QUEUE_ARN}x` })).toEqual([]);
   });
 
-  it('says of a mapping that is paused that it is disabled', async () => {
+  it('reports a paused mapping as Disabled', async () => {
     paused = ['On'];
 
     const found = await client.send(new GetEventSourceMappingCommand({ UUID: 'Oncehook-dev-On' }));
@@ -88,7 +88,7 @@ describe('Lambda here, asked by the SDK', () => {
     });
   });
 
-  it('goes on from page to page', async () => {
+  it('paginates mappings with MaxItems and Marker', async () => {
     const first = await client.send(new ListEventSourceMappingsCommand({ MaxItems: 1 }));
     const second = await client.send(new ListEventSourceMappingsCommand({ MaxItems: 1, Marker: first.NextMarker }));
 
@@ -98,7 +98,7 @@ describe('Lambda here, asked by the SDK', () => {
     expect(second.NextMarker).toBeUndefined();
   });
 
-  it.each([NAME, ARN])('describes the function %s as the template has it', async (FunctionName) => {
+  it.each([NAME, ARN])('returns the template’s configuration for the function %s', async (FunctionName) => {
     const found = await client.send(new GetFunctionConfigurationCommand({ FunctionName }));
 
     expect(found).toMatchObject({
@@ -113,7 +113,7 @@ describe('Lambda here, asked by the SDK', () => {
     });
   });
 
-  it('says of what is not there that it is not', async () => {
+  it('returns ResourceNotFoundException for an unknown function or mapping', async () => {
     const notFound = { name: 'ResourceNotFoundException' };
 
     await expect(client.send(new GetFunctionConfigurationCommand({ FunctionName: 'x' }))).rejects.toMatchObject(
@@ -123,7 +123,7 @@ describe('Lambda here, asked by the SDK', () => {
     await expect(client.send(new GetEventSourceMappingCommand({ UUID: 'x' }))).rejects.toMatchObject(notFound);
   });
 
-  it('answers nobody else’s access key', async () => {
+  it('rejects an unknown access key', async () => {
     const stranger = clientWith('LOCAL2');
 
     await expect(stranger.send(new ListEventSourceMappingsCommand({}))).rejects.toMatchObject({

@@ -11,7 +11,7 @@ function fits(pattern: string, text: string): boolean | undefined {
   return logs.entries.map((entry) => readFilterPattern(pattern)?.(entry))[0];
 }
 
-describe('a filter pattern of terms', () => {
+describe('a filter pattern with terms', () => {
   it.each([
     ['', true],
     ['evt_1', true],
@@ -25,12 +25,12 @@ describe('a filter pattern of terms', () => {
     ['evt_1 -failed', true],
     ['"\\"evt_1\\""', true],
     ['"evt_1 "', false],
-  ])('%j fits: %j', (pattern, expected) => {
+  ])('%j matches the sample line: %j', (pattern, expected) => {
     expect(fits(pattern, LINE)).toBe(expected);
   });
 });
 
-describe('a filter pattern of fields', () => {
+describe('a JSON filter pattern', () => {
   it.each([
     ['{ $.outcome = "duplicate" }', true],
     ['{$.outcome="duplicate"}', true],
@@ -50,16 +50,16 @@ describe('a filter pattern of fields', () => {
     ['{ $.attempt < 3 }', true],
     ['{ $.error.name = "A \\"B\\"" }', true],
     ['{ $.eventId = "evt.1" }', false],
-  ])('%j fits: %j', (pattern, expected) => {
+  ])('%j matches the sample line: %j', (pattern, expected) => {
     expect(fits(pattern, LINE)).toBe(expected);
   });
 
-  it('fits no line that is no JSON', () => {
+  it('does not match a line that is not JSON', () => {
     expect(fits('{ $.outcome != "processed" }', 'plain text')).toBe(false);
   });
 });
 
-describe('a filter pattern that is refused', () => {
+describe('an invalid or unsupported filter pattern', () => {
   it.each([
     'evt-1',
     '"evt',
@@ -73,7 +73,7 @@ describe('a filter pattern that is refused', () => {
     '{ outcome = "a" }',
     '{ $.outcome > "a" }',
     '{ }',
-  ])('is %j', (pattern) => {
+  ])('is rejected: %j', (pattern) => {
     expect(fits(pattern, LINE)).toBeUndefined();
   });
 });

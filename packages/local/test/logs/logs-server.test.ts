@@ -49,8 +49,8 @@ async function messages(input: Partial<FilterLogEventsCommandInput>) {
   return events.map(({ message }) => message);
 }
 
-describe('CloudWatch Logs here, asked by the SDK', () => {
-  it('has the lines of the group’s functions with their times, by name and by ARN', async () => {
+describe('the emulated CloudWatch Logs API', () => {
+  it('returns the timestamped lines of a group’s functions, by group name or ARN', async () => {
     write('one');
     write('of another function', { functionKey: 'work' });
     logs.write({ functionKey: 'receive', instanceId: 'i-1', from: 'platform', text: 'access denied' });
@@ -70,13 +70,13 @@ describe('CloudWatch Logs here, asked by the SDK', () => {
     expect(byArn).toEqual(['one']);
   });
 
-  it('has those from the start to the end, both included', async () => {
+  it('treats startTime and endTime as inclusive', async () => {
     for (const atMs of [999, 1000, 2000, 2001]) write(String(atMs), { atMs });
 
     expect(await messages({ startTime: 1000, endTime: 2000 })).toEqual(['1000', '2000']);
   });
 
-  it('has those that fit the pattern', async () => {
+  it('returns only the lines that match the filter pattern', async () => {
     for (const outcome of ['processed', 'duplicate']) write(JSON.stringify({ outcome, source: 'stripe' }));
 
     const found = await messages({ filterPattern: '{ $.outcome = "duplicate" && $.source = "stripe" }' });
@@ -84,7 +84,7 @@ describe('CloudWatch Logs here, asked by the SDK', () => {
     expect(found).toEqual(['{"outcome":"duplicate","source":"stripe"}']);
   });
 
-  it('goes on from page to page, over pages on which nothing fits', async () => {
+  it('paginates across pages that have no matches', async () => {
     for (let n = 0; n < 2500; n += 1) write(n % 2400 === 0 ? 'found' : 'other');
 
     const pages: number[] = [];
@@ -97,7 +97,7 @@ describe('CloudWatch Logs here, asked by the SDK', () => {
     expect(pages).toEqual([1, 0, 1]);
   });
 
-  it('gives as many as the limit, and the others after the token', async () => {
+  it('returns up to `limit` events, and the rest with nextToken', async () => {
     for (const text of ['a', 'b', 'c']) write(text);
 
     const first = await client.send(new FilterLogEventsCommand({ logGroupName: GROUP, limit: 2 }));
@@ -110,7 +110,7 @@ describe('CloudWatch Logs here, asked by the SDK', () => {
     expect(second.nextToken).toBeUndefined();
   });
 
-  it('refuses what CloudWatch Logs refuses', async () => {
+  it('rejects an unknown group and an invalid limit, token or pattern', async () => {
     await expect(messages({ logGroupName: 'other' })).rejects.toMatchObject({ name: 'ResourceNotFoundException' });
     await expect(messages({ limit: 0 })).rejects.toMatchObject({ name: 'InvalidParameterException' });
     await expect(messages({ limit: 10_001 })).rejects.toMatchObject({ name: 'InvalidParameterException' });
@@ -119,7 +119,7 @@ describe('CloudWatch Logs here, asked by the SDK', () => {
     expect(await messages({ limit: 10_000, logGroupName: 'Oncehook-dev-AccessLog' })).toEqual([]);
   });
 
-  it('answers nobody else’s access key', async () => {
+  it('rejects an unknown access key', async () => {
     const stranger = clientWith('LOCAL2');
 
     await expect(stranger.send(new FilterLogEventsCommand({ logGroupName: GROUP }))).rejects.toMatchObject({

@@ -6,10 +6,13 @@ const answerTo = (payload: string, reports = true) => readBatchAnswer({ kind: 'r
 const failures = (...itemIdentifiers: unknown[]) =>
   JSON.stringify({ batchItemFailures: itemIdentifiers.map((itemIdentifier) => ({ itemIdentifier })) });
 
-describe('the answer to a batch of a stream', () => {
-  it.each(['', 'null', '{}', '{"batchItemFailures":null}', '{"batchItemFailures":[]}'])('%j is success', (payload) => {
-    expect(answerTo(payload)).toEqual({ kind: 'done' });
-  });
+describe('a function’s response to a stream batch', () => {
+  it.each(['', 'null', '{}', '{"batchItemFailures":null}', '{"batchItemFailures":[]}'])(
+    '%j means success',
+    (payload) => {
+      expect(answerTo(payload)).toEqual({ kind: 'done' });
+    },
+  );
 
   it.each([
     ['one number', failures('200'), 1],
@@ -23,19 +26,19 @@ describe('the answer to a batch of a stream', () => {
     ['no list', '{"batchItemFailures":"200"}', 0],
     ['a text', '"done"', 0],
     ['a list', '[]', 0],
-  ])('with %s brings the batch again from there', (_, payload, index) => {
+  ])('with %s retries the batch from the expected record', (_, payload, index) => {
     expect(answerTo(payload)).toEqual({ kind: 'failed-from', index });
   });
 
-  it('is not looked at without partial answers', () => {
+  it('is ignored without ReportBatchItemFailures', () => {
     expect(answerTo(failures('200'), false)).toEqual({ kind: 'done' });
   });
 
-  it.each(['failed', 'crashed'] as const)('is a failure of the whole batch when the function has %s', (kind) => {
+  it.each(['failed', 'crashed'] as const)('fails the entire batch when the function has %s', (kind) => {
     expect(readBatchAnswer({ kind, reason: 'x' }, BATCH, true)).toEqual({ kind: 'failed' });
   });
 
-  it('is a failure when the function ran out of time, and none when it was not run', () => {
+  it('counts as a failure after a timeout, but not after throttling', () => {
     expect(readBatchAnswer({ kind: 'timed-out' }, BATCH, true)).toEqual({ kind: 'failed' });
     expect(readBatchAnswer({ kind: 'throttled' }, BATCH, true)).toEqual({ kind: 'throttled' });
   });

@@ -52,12 +52,12 @@ async function deliver(
   return { happened, waits };
 }
 
-describe('a batch of a stream', () => {
-  it('is passed when the function is done with it', async () => {
+describe('a stream batch', () => {
+  it('is checkpointed when the function succeeds', async () => {
     expect((await deliver(3, [DONE])).happened).toEqual(['run 123', 'passed 3']);
   });
 
-  it('is run once more when it is to be repeated, and is as good as its second answer', async () => {
+  it('is delivered twice on a repeat fault, and the second response decides the result', async () => {
     const repeats = () => true;
 
     expect((await deliver(2, [DONE], {}, { repeats })).happened).toEqual(['run 12', 'run 12', 'passed 2']);
@@ -70,14 +70,14 @@ describe('a batch of a stream', () => {
     ]);
   });
 
-  it('comes again as it was after an error, with longer and longer waits', async () => {
+  it('is retried unchanged after an error, with exponential backoff', async () => {
     const { happened, waits } = await deliver(2, [ERROR, ERROR, ERROR, DONE]);
 
     expect(happened).toEqual(['run 12', 'run 12', 'run 12', 'run 12', 'passed 2']);
     expect(waits).toEqual([100, 200, 400]);
   });
 
-  it('comes again from the record that the answer names', async () => {
+  it('is retried from the record that the response reports as failed', async () => {
     expect((await deliver(4, [failedFrom('3'), DONE])).happened).toEqual([
       'run 1234',
       'passed 2',
@@ -86,7 +86,7 @@ describe('a batch of a stream', () => {
     ]);
   });
 
-  it('is split in two after an error, and only the record that fails is discarded', async () => {
+  it('is bisected after an error, and only the failing record is discarded', async () => {
     const poison: Answer = (numbers) => (numbers.includes('3') ? ERROR : DONE);
 
     const { happened } = await deliver(4, [poison], { bisectsOnError: true, maxRetries: 1 });
@@ -105,7 +105,7 @@ describe('a batch of a stream', () => {
     ]);
   });
 
-  it('is discarded when its retries are used up, and not one retry earlier', async () => {
+  it('is discarded only after exactly maxRetries retries', async () => {
     expect((await deliver(1, [ERROR, ERROR, DONE], { maxRetries: 2 })).happened).toEqual([
       'run 1',
       'run 1',
@@ -121,7 +121,7 @@ describe('a batch of a stream', () => {
     ]);
   });
 
-  it('has its retries counted anew once it has got on', async () => {
+  it('has its retry count reset when it makes progress', async () => {
     const { happened } = await deliver(2, [failedFrom('1'), failedFrom('2'), failedFrom('2'), DONE], { maxRetries: 1 });
 
     expect(happened).toEqual([
@@ -134,7 +134,7 @@ describe('a batch of a stream', () => {
     ]);
   });
 
-  it('is not tried when it was throttled, however often', async () => {
+  it('does not use up retries when it is throttled', async () => {
     const throttled: InvocationResult = { kind: 'throttled' };
 
     const { happened } = await deliver(1, [throttled, throttled, throttled, DONE], { maxRetries: 0 });
@@ -145,11 +145,11 @@ describe('a batch of a stream', () => {
   it.each([
     [160_000, ['run 1', 'passed 1']],
     [160_001, ['discarded 1 RecordAgeExceeded after 0', 'passed 1']],
-  ])('that may be 100 s old, to the minute, is at %d ms: %j', async (nowMs, expected) => {
+  ])('with a maximum age of 100 s and a one-minute margin, at %d ms: %j', async (nowMs, expected) => {
     expect((await deliver(1, [DONE], { maxAgeMs: 100_000 }, { now: () => nowMs })).happened).toEqual(expected);
   });
 
-  it('is left where it was when the end comes while it runs', async () => {
+  it('is not checkpointed if the mapping stops during the invocation', async () => {
     let ended = false;
     const crash: Answer = () => {
       ended = true;

@@ -77,7 +77,7 @@ function aSet() {
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('the event sources of a stack', () => {
-  it('that are the same after a deploy go on untouched', async () => {
+  it('keep an unchanged mapping running across a deploy', async () => {
     const { sources, happened } = aSet();
 
     await sources.replace([aMapping('A')], []);
@@ -86,7 +86,7 @@ describe('the event sources of a stack', () => {
     expect(happened).toEqual(['start A 100']);
   });
 
-  it('that are schedules keep their time across a deploy, unless they have changed', async () => {
+  it('restart a schedule on a deploy only if it has changed', async () => {
     const { sources, happened } = aSet();
 
     await sources.replace([], [SCHEDULE]);
@@ -96,7 +96,7 @@ describe('the event sources of a stack', () => {
     expect(happened).toEqual(['stop Sweep']);
   });
 
-  it('that have changed are started anew only when the one before has ended', async () => {
+  it('start a changed mapping only after the old one has ended', async () => {
     const { sources, happened, letGo } = aSet();
     await sources.replace([aMapping('A')], []);
 
@@ -109,7 +109,7 @@ describe('the event sources of a stack', () => {
     expect(happened).toEqual(['start A 100', 'stop A', 'start A 7']);
   });
 
-  it('that are paused stay so across a deploy', async () => {
+  it('keep a mapping paused across a deploy', async () => {
     const { sources, happened, letGo } = aSet();
     await sources.replace([aMapping('A')], []);
     await sources.pause('dispatch');
@@ -128,7 +128,7 @@ describe('the event sources of a stack', () => {
     ['a kind', { from: 'queue' as const }, ['Q', 'R']],
     ['both', { functionKey: 'consume', from: 'queue' as const }, ['R']],
     ['nothing', undefined, ['A', 'Q', 'R']],
-  ])('are paused and resumed by %s', async (_, which, paused) => {
+  ])('pause and resume the mappings selected by %s', async (_, which, paused) => {
     const { sources, happened } = aSet();
     await sources.replace([aMapping('A'), aQueueMapping('Q', 'work'), aQueueMapping('R', 'consume')], []);
     happened.splice(0);
@@ -140,7 +140,7 @@ describe('the event sources of a stack', () => {
     await expect(sources.pause({ functionKey: 'work', from: 'stream' })).rejects.toThrow('no stream leads to work');
   });
 
-  it('go wrong by their own sources of faults, which count what they did and end', async () => {
+  it('inject and count the faults that a source selects, until the source is ended', async () => {
     const { sources, troubles } = aSet();
     await sources.replace([aMapping('A'), aQueueMapping('Q', 'work')], []);
     const use = sources.faults.use(
@@ -155,7 +155,7 @@ describe('the event sources of a stack', () => {
     expect(troubles.get('Q')?.befalls('read-fails')).toBe(false);
   });
 
-  it('are fired by rule or function, and refused by a name that is neither', async () => {
+  it('fire a schedule by rule ID or function key, and reject an unknown name', async () => {
     const { sources } = aSet();
     await sources.replace([], [SCHEDULE]);
 
@@ -165,7 +165,7 @@ describe('the event sources of a stack', () => {
     await expect(sources.pause('sweep')).rejects.toThrow('no stream or queue leads to sweep');
   });
 
-  it('have ended when every one of them has', async () => {
+  it('report that they have ended only after every mapping has', async () => {
     const { sources, happened, letGo } = aSet();
     await sources.replace([aMapping('A'), aMapping('B')], [SCHEDULE]);
     let ended = false;

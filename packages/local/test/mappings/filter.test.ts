@@ -10,8 +10,8 @@ const passes = (record: unknown, ...patterns: object[]): boolean =>
 
 const NEW = { dynamodb: { NewImage: { state: { S: ['new'] } } }, eventName: ['INSERT'] };
 
-describe('a filter of a stream', () => {
-  it('lets a record pass that has every value of the pattern', () => {
+describe('an event filter', () => {
+  it('passes a record that matches every field of the pattern', () => {
     expect(passes(aRecord('1'), NEW)).toBe(true);
   });
 
@@ -20,17 +20,17 @@ describe('a filter of a stream', () => {
     ['another value deep inside', { ...aRecord('1'), dynamodb: { NewImage: { state: { S: 'retry' } } } }],
     ['no image', { eventName: 'REMOVE', dynamodb: {} }],
     ['nothing there', undefined],
-  ])('keeps back a record with %s', (_, record) => {
+  ])('drops a record with %s', (_, record) => {
     expect(passes(record, NEW)).toBe(false);
   });
 
-  it('lets everything pass without a pattern, and with several what fits one', () => {
+  it('passes every record if there is no pattern, and otherwise those that match any pattern', () => {
     expect(passes({ a: 1 })).toBe(true);
     expect(passes({ a: 2 }, { a: [1] }, { a: [2, 3] })).toBe(true);
     expect(passes({ a: 4 }, { a: [1] }, { a: [2, 3] })).toBe(false);
   });
 
-  it('knows whether a field is there', () => {
+  it('supports the exists rule', () => {
     expect(passes({ a: null }, { a: [{ exists: true }] })).toBe(true);
     expect(passes({}, { a: [{ exists: true }] })).toBe(false);
     expect(passes({}, { a: [{ exists: false }] })).toBe(true);
@@ -41,7 +41,7 @@ describe('a filter of a stream', () => {
     ['{"a":"x"}', 'not an object'],
     ['[1]', 'not an object'],
     ['{"a":', 'not JSON'],
-  ])('is refused when it is %s', (pattern, message) => {
+  ])('rejects the pattern %s', (pattern, message) => {
     expect(() => readFilter([pattern], 'Mapping')).toThrow(message);
   });
 });

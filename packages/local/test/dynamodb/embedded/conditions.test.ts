@@ -31,7 +31,7 @@ const updateIf = (condition: string, rest: object = {}): UpdateItemCommand =>
     ...rest,
   });
 
-describe('a condition', () => {
+describe('a condition expression', () => {
   it.for([
     'claimToken = :mine AND #status = :claimed',
     'attribute_not_exists(lastSequence) OR lastSequence < :big',
@@ -40,7 +40,7 @@ describe('a condition', () => {
     'attribute_exists(steps.mail) AND NOT attribute_exists(steps.sms)',
     'size(steps) < :big',
     'nowhere <> :mine',
-  ])('that holds lets the write through: %s', async (condition) => {
+  ])('allows the write when it is true: %s', async (condition) => {
     const store = await storeWith([claimed]);
 
     await store.send(updateIf(condition));
@@ -56,7 +56,7 @@ describe('a condition', () => {
     'nowhere = :mine',
     'nowhere < :big',
     'NOT claimToken = :mine',
-  ])('that fails changes nothing: %s', async (condition) => {
+  ])('rejects the write and changes nothing when it is false: %s', async (condition) => {
     const store = await storeWith([claimed]);
 
     const refused = await refusalOf(store.send(updateIf(condition)));
@@ -66,7 +66,7 @@ describe('a condition', () => {
     expect(store.dump(EVENTS)).toEqual([claimed]);
   });
 
-  it('returns the old item in raw form when asked to', async () => {
+  it('that fails returns the existing item with ALL_OLD', async () => {
     const store = await storeWith([claimed]);
 
     const refused = await refusalOf(
@@ -76,7 +76,7 @@ describe('a condition', () => {
     expect(refused.Item).toEqual(claimed);
   });
 
-  it('on an item that is not there returns no item', async () => {
+  it('that fails on a missing item returns no item, even with ALL_OLD', async () => {
     const store = await storeWith();
     const command = new PutItemCommand({
       TableName: EVENTS,
@@ -99,7 +99,7 @@ describe('a condition', () => {
     ['((claimToken = :mine))', 'redundant parentheses'],
     ['claimToken = claimToken', 'must be distinct'],
     ['done < :done', 'Incorrect operand type'],
-  ] as const)('%s is refused: %s', async ([condition, reason]) => {
+  ] as const)('%s is rejected with "%s"', async ([condition, reason]) => {
     const store = await storeWith([claimed]);
 
     const refused = await refusalOf(store.send(updateIf(condition)));
@@ -108,7 +108,7 @@ describe('a condition', () => {
     expect(refused.message).toContain(reason);
   });
 
-  it('with a name or value it does not use is refused', async () => {
+  it('is rejected if an attribute name or value is unused', async () => {
     const store = await storeWith([claimed]);
     const unusedName = updateIf('attribute_exists(id)', { ExpressionAttributeNames: { '#n': 'n' } });
     const unusedValue = updateIf('attribute_exists(id)', {
@@ -119,7 +119,7 @@ describe('a condition', () => {
     await expect(store.send(unusedValue)).rejects.toThrow('unused in expressions: keys: {:unused}');
   });
 
-  it('of 4096 bytes is the longest', async () => {
+  it('is accepted at 4096 bytes and rejected at 4097', async () => {
     const store = await storeWith([claimed]);
     const condition = (bytes: number): string => `attribute_exists(${'n'.repeat(bytes - 'attribute_exists()'.length)})`;
 
@@ -127,7 +127,7 @@ describe('a condition', () => {
     await expect(store.send(updateIf(condition(4097)))).rejects.toThrow('maximum allowed size');
   });
 
-  it('on a put lets exactly one of many win', async () => {
+  it('lets exactly one of 20 concurrent puts succeed', async () => {
     const store = await storeWith();
     const put = () =>
       store.send(

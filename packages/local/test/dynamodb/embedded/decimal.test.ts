@@ -42,7 +42,10 @@ describe('a DynamoDB number', () => {
     expect(() => parseDecimal('-9.9e-131')).toThrow('Number underflow');
   });
 
-  it.for(['', ' ', '1 ', 'abc', '1,5', '1_0', '0x1', '--1', '1e', '.', 'NaN', 'Infinity'])('is not "%s"', (text) => {
-    expect(() => parseDecimal(text)).toThrow('cannot be converted to a numeric value');
-  });
+  it.for(['', ' ', '1 ', 'abc', '1,5', '1_0', '0x1', '--1', '1e', '.', 'NaN', 'Infinity'])(
+    'cannot be parsed from "%s"',
+    (text) => {
+      expect(() => parseDecimal(text)).toThrow('cannot be converted to a numeric value');
+    },
+  );
 });

@@ -64,7 +64,7 @@ afterEach(async () => {
 });
 
 describe('the embedded DynamoDB', () => {
-  it('gives an item back to the SDK as it was put, bytes included', async () => {
+  it('returns an item unchanged through the SDK, including binary values', async () => {
     await open();
     await createTable();
 
@@ -73,7 +73,7 @@ describe('the embedded DynamoDB', () => {
     expect((await client.send(new GetItemCommand({ TableName, Key }))).Item).toEqual(row);
   });
 
-  it('says of a refused write and a cancelled transaction what was there', async () => {
+  it('returns the existing item when a conditional write or a transaction fails', async () => {
     await open();
     await createTable();
     await client.send(new PutItemCommand({ TableName, Item: row }));
@@ -95,7 +95,7 @@ describe('the embedded DynamoDB', () => {
     });
   });
 
-  it('refuses an operation that it does not know by its name, with the way out', async () => {
+  it('rejects an unsupported operation by name and suggests DynamoDB Local', async () => {
     await open();
 
     await expect(client.send(new BatchWriteItemCommand({ RequestItems: {} }))).rejects.toThrow(
@@ -103,13 +103,13 @@ describe('the embedded DynamoDB', () => {
     );
   });
 
-  it('refuses who signs with another access key', async () => {
+  it('rejects an unknown access key', async () => {
     await open(undefined, 'LOCAL2');
 
     await expect(client.send(new ListTablesCommand({}))).rejects.toThrow('security token');
   });
 
-  it('has after a restart what it answered before, and cuts calls meanwhile', async () => {
+  it('drops connections during a restart and keeps all acknowledged writes', async () => {
     await open(folder);
     await createTable();
     const ttl = { Enabled: true, AttributeName: 'endsAt' };
@@ -128,7 +128,7 @@ describe('the embedded DynamoDB', () => {
     expect(TimeToLiveDescription).toEqual({ TimeToLiveStatus: 'ENABLED', AttributeName: 'endsAt' });
   });
 
-  it('opens a file whose last line was cut off in the middle', async () => {
+  it('opens a journal whose last line is truncated', async () => {
     await open(folder);
     await createTable();
     await close();
@@ -140,7 +140,7 @@ describe('the embedded DynamoDB', () => {
     expect(readFileSync(join(folder, 'dynamodb.jsonl'), 'utf8')).toMatch(/\}\n$/);
   });
 
-  it('cannot be restarted in memory', async () => {
+  it('cannot be restarted without a data directory', async () => {
     await open();
 
     await expect(server.restart()).rejects.toThrow('would come back empty');

@@ -4,7 +4,7 @@ import { EVENTS, event, N, S } from '../../../../../test/support/memory-dynamodb
 import { addToEvent, putEvent, storeWith } from '../../../../../test/support/memory-dynamodb/store-with.ts';
 
 describe('an intercepted request', () => {
-  it('can be refused before it is applied', async () => {
+  it('can be made to fail before it is applied', async () => {
     const store = await storeWith();
     const throttled = new Error('throttled');
     store.intercept(() => ({ before: throttled }));
@@ -14,7 +14,7 @@ describe('an intercepted request', () => {
     expect(store.dump(EVENTS)).toEqual([]);
   });
 
-  it('can be applied and lose its answer', async () => {
+  it('can be applied and then lose its response', async () => {
     const store = await storeWith();
     const lost = new Error('socket hang up');
     store.intercept(() => ({ after: lost }));
@@ -24,7 +24,7 @@ describe('an intercepted request', () => {
     expect(store.dump(EVENTS)).toEqual([event()]);
   });
 
-  it('answers its own refusal even when the answer of an applied one would be lost', async () => {
+  it('reports a failed condition instead of the injected lost response', async () => {
     const store = await storeWith([event()]);
     store.intercept(() => ({ after: new Error('socket hang up') }));
     const conditional = new PutItemCommand({
@@ -36,7 +36,7 @@ describe('an intercepted request', () => {
     await expect(store.send(conditional)).rejects.toThrow('The conditional request failed');
   });
 
-  it('can wait, and then sees what was written meanwhile', async () => {
+  it('can be delayed, and then sees writes made in the meantime', async () => {
     const store = await storeWith();
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
     store.intercept(({ n }) => (n === 3 ? { wait } : undefined));
@@ -51,7 +51,7 @@ describe('an intercepted request', () => {
     expect(store.dump(EVENTS)).toEqual([event({ n: N(11) })]);
   });
 
-  it('is chosen by name, input and place in the order of requests', async () => {
+  it('is passed to the interceptor with its name, input and sequence number', async () => {
     const store = await storeWith();
     const asked: unknown[] = [];
     store.intercept(({ name, input, n }) => {
@@ -74,7 +74,7 @@ describe('an intercepted request', () => {
 });
 
 describe('a request whose signal is aborted', () => {
-  it('is not applied when the signal was aborted before', async () => {
+  it('is not applied if the signal was aborted before sending', async () => {
     const store = await storeWith();
 
     const sent = store.send(putEvent(), { abortSignal: AbortSignal.abort() });
@@ -83,7 +83,7 @@ describe('a request whose signal is aborted', () => {
     expect(store.dump(EVENTS)).toEqual([]);
   });
 
-  it('is not applied when the signal is aborted while it waits', async () => {
+  it('is not applied if the signal is aborted while the request is delayed', async () => {
     const store = await storeWith();
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
     const controller = new AbortController();
@@ -99,7 +99,7 @@ describe('a request whose signal is aborted', () => {
   });
 });
 
-describe('what the store does not model', () => {
+describe('the in-memory store', () => {
   it.for([
     ['a command', new BatchWriteItemCommand({ RequestItems: {} })],
     ['a parameter', new PutItemCommand({ TableName: EVENTS, Item: event(), Expected: {} })],
@@ -111,13 +111,13 @@ describe('what the store does not model', () => {
       'consumed capacity',
       new GetItemCommand({ TableName: EVENTS, Key: { id: S('e1') }, ReturnConsumedCapacity: 'TOTAL' }),
     ],
-  ] as const)('fails: %s', async ([, command]) => {
+  ] as const)('rejects %s that it does not support', async ([, command]) => {
     const store = await storeWith();
 
     await expect(store.send(command as PutItemCommand)).rejects.toThrow('--dynamodb URL');
   });
 
-  it('fails: an answer by callback', async () => {
+  it('rejects a request that passes a callback', async () => {
     const store = await storeWith();
 
     const sent = store.send(putEvent(), () => undefined) as unknown;
@@ -126,7 +126,7 @@ describe('what the store does not model', () => {
     expect(store.dump(EVENTS)).toEqual([]);
   });
 
-  it('has no table that was not created', async () => {
+  it('throws ResourceNotFoundException for an unknown table', async () => {
     const store = await storeWith();
 
     const sent = store.send(new GetItemCommand({ TableName: 'nowhere', Key: event() }));

@@ -56,8 +56,8 @@ function read(store: ReturnType<typeof open>, StreamArn: string, after?: string)
 const imagesOf = (records: readonly StreamRecord[]) =>
   records.map(({ dynamodb: { OldImage, NewImage } }) => [OldImage?.n.N, NewImage?.n.N]);
 
-describe('a store that is kept', () => {
-  it('has the stream of the last day when it is opened again, old images included', () => {
+describe('a persistent store', () => {
+  it('restores the last 24 hours of the stream when reopened, including old images', () => {
     const store = open();
     const arn = createTable(store);
     put(store, 1);
@@ -75,7 +75,7 @@ describe('a store that is kept', () => {
     expect(records).toEqual(read(store, arn));
   });
 
-  it('forgets what no stream and no table has any more', () => {
+  it('compacts away changes that are in neither a stream nor a table', () => {
     const store = open();
     createTable(store);
     for (const n of Array(100).keys()) put(store, n);
@@ -88,7 +88,7 @@ describe('a store that is kept', () => {
     expect(readFileSync(file, 'utf8').trimEnd().split('\n').slice(1)).toHaveLength(2);
   });
 
-  it('numbers its changes on from the last one, though that was long ago and a deletion', () => {
+  it('continues sequence numbers after reopening, even if the last change was an old deletion', () => {
     const store = open();
     const arn = createTable(store);
     put(store, 1);
@@ -103,18 +103,18 @@ describe('a store that is kept', () => {
   });
 });
 
-it('a store with a damaged line is not opened, and nothing of the line is shown', () => {
+it('a journal with a damaged line is rejected without quoting the line', () => {
   writeFileSync(file, '{"kind":"change","item":{"hush\n{}\n');
 
   expect(open).toThrow(`${file} cannot be read. Restore it, or choose another folder with --data DIR.`);
 });
 
-describe('an item whose time to live is over', () => {
+describe('TTL expiry', () => {
   it.each([
     { endsIn: -1, left: 0 },
     { endsIn: 1, left: 1 },
     { endsIn: -5 * 365 * 24 * 60 * 60 - 1, left: 1 },
-  ])('$endsIn s from now leaves $left', ({ endsIn, left }) => {
+  ])('leaves $left item(s) when the TTL is $endsIn s from now', ({ endsIn, left }) => {
     const store = open();
     const arn = createTable(store);
     const TimeToLiveSpecification = { Enabled: true, AttributeName: 'endsAt' };

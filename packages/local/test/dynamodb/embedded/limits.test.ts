@@ -60,7 +60,7 @@ describe('the size of an item', () => {
 });
 
 describe('a key', () => {
-  it('is not empty', async () => {
+  it('is rejected if it is empty', async () => {
     const store = await storeWith();
 
     await expect(store.send(putEvent({}, ''))).rejects.toThrow('cannot contain an empty string value. Key: id');
@@ -68,7 +68,7 @@ describe('a key', () => {
     await expect(store.send(putEvent({ attention: S('') }))).rejects.toThrow('empty string value. Key: attention');
   });
 
-  it('has at most 2048 bytes', async () => {
+  it('is rejected if it is longer than 2048 bytes', async () => {
     const store = await storeWith();
 
     await expect(store.send(putEvent({}, 'k'.repeat(2048)))).resolves.toBeDefined();
@@ -77,7 +77,7 @@ describe('a key', () => {
     await expect(store.send(putEvent({}, 'ž'.repeat(1025)))).rejects.toThrow('maximum size limit of2048 bytes');
   });
 
-  it('has exactly the attributes and types of the table', async () => {
+  it('is rejected unless its attributes and types match the key schema', async () => {
     const store = await storeWith();
     const get = (TableName: string, Key: ReturnType<typeof event>) =>
       store.send(new GetItemCommand({ TableName, Key }));
@@ -91,7 +91,7 @@ describe('a key', () => {
 });
 
 describe('a transaction', () => {
-  it('has from 1 to 100 items', async () => {
+  it('is rejected unless it has 1 to 100 items', async () => {
     const store = await storeWith();
     const events = (count: number) => Array.from({ length: count }, (_, index) => event({}, `e${index}`));
 
@@ -101,7 +101,7 @@ describe('a transaction', () => {
     expect(store.dump(EVENTS)).toHaveLength(100);
   });
 
-  it('has at most 4 MB of items', async () => {
+  it('is rejected if its items exceed 4 MB', async () => {
     const store = await storeWith();
     const tenLarge = Array.from({ length: 10 }, (_, index) => eventOfSize(400_000, `b${index}`));
     const rest = MAX_TRANSACTION_BYTES - 10 * 400_000;

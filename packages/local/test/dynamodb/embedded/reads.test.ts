@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { EVENTS, event, LEDGER, N, S } from '../../../../../test/support/memory-dynamodb/parity/parity-case.ts';
 import { storeWith } from '../../../../../test/support/memory-dynamodb/store-with.ts';
 
-describe('a get', () => {
-  it('returns the item, a part of it, or nothing', async () => {
+describe('GetItem', () => {
+  it('returns the item, a projection of it, or no item for an unknown key', async () => {
     const store = await storeWith([event({ n: N('1.0'), steps: { M: { a: S('1'), b: S('2') } } })]);
     const get = (id: string, rest: object = {}) =>
       store.send(new GetItemCommand({ TableName: EVENTS, Key: { id: S(id) }, ConsistentRead: true, ...rest }));
@@ -19,7 +19,7 @@ describe('a get', () => {
 });
 
 describe('a scan', () => {
-  it('visits every item once, page by page, while items are deleted behind it', async () => {
+  it('returns every item exactly once across pages', async () => {
     const ids = Array.from({ length: 7 }, (_, index) => `e${index}`);
     const store = await storeWith(ids.map((id) => event({}, id)));
     const seen: (string | undefined)[] = [];
@@ -37,7 +37,7 @@ describe('a scan', () => {
     expect(sizes).toEqual([3, 3, 1]);
   });
 
-  it('filters after the limit', async () => {
+  it('applies the filter after the limit', async () => {
     const store = await storeWith([event({ n: N(1) }, 'e1'), event({ n: N(2) }, 'e2')]);
 
     const { Items, Count, ScannedCount, LastEvaluatedKey } = await store.send(
@@ -53,7 +53,7 @@ describe('a scan', () => {
     expect(LastEvaluatedKey).toBeDefined();
   });
 
-  it('reads at most 1 MB a page', async () => {
+  it('ends a page after 1 MB', async () => {
     const store = await storeWith(
       Array.from({ length: 12 }, (_, index) => event({ fill: S('x'.repeat(100_000)) }, `e${index}`)),
     );
@@ -96,7 +96,7 @@ describe('a query', () => {
     ).toEqual(['1.5', '9']);
   });
 
-  it('of a sparse keys-only index sees only the keys of items that have its attribute', async () => {
+  it('on a sparse keys-only index returns only the keys of items that have the index attribute', async () => {
     const store = await storeWith([event({ n: N(1), attention: S('failed#1') }, 'e1'), event({ n: N(1) }, 'e2')]);
     const query = (rest: object = {}) =>
       store.send(

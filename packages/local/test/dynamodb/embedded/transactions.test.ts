@@ -77,7 +77,7 @@ describe('a transaction', () => {
     expect(store.dump(EVENTS)).toEqual([old, event({}, 'e2')]);
   });
 
-  it('that does not fit the schema names the item in its reasons', async () => {
+  it('reports a ValidationError reason for each item that violates the key schema', async () => {
     const store = await storeWith();
     const wrongKey = { Put: { TableName: EVENTS, Item: { id: N(1) } } };
 
@@ -96,14 +96,14 @@ describe('a transaction', () => {
     ['an item of none', [{}]],
     ['a malformed expression', [put('e1'), add(1, 'e2', 'SET n')]],
     ['a check without a condition', [{ ConditionCheck: { TableName: EVENTS, Key: { id: S('e1') } } as never }]],
-  ] as const)('with %s is refused before anything is tried', async ([, items]) => {
+  ] as const)('with %s is rejected without applying anything', async ([, items]) => {
     const store = await storeWith();
 
     await expect(store.send(transact(items))).rejects.toMatchObject({ name: 'ValidationException' });
     expect(store.dump(EVENTS)).toEqual([]);
   });
 
-  it('on a table that is not there is refused', async () => {
+  it('is rejected if a table does not exist', async () => {
     const store = await storeWith();
 
     const sent = store.send(transact([put('e1'), put('e2', { TableName: 'nowhere' })]));
@@ -114,7 +114,7 @@ describe('a transaction', () => {
 });
 
 describe('a client token', () => {
-  it('lets the same transaction apply once within ten minutes', async () => {
+  it('makes a transaction that is repeated within ten minutes apply only once', async () => {
     let nowMs = 0;
     const store = await storeWith([], { now: () => nowMs });
     const commit = () => store.send(transact([add(1), put('e2', isNew)], 'token'));
@@ -137,7 +137,7 @@ describe('a client token', () => {
     expect(store.dump(EVENTS)).toEqual([event({ n: N(2) })]);
   });
 
-  it('is refused with other parameters', async () => {
+  it('is rejected when reused with different parameters', async () => {
     const store = await storeWith();
     await store.send(transact([add(1)], 'token'));
 
@@ -156,7 +156,7 @@ describe('a client token', () => {
     expect(store.dump(EVENTS)).toHaveLength(2);
   });
 
-  it('has at most 36 characters', async () => {
+  it('is rejected if it is longer than 36 characters', async () => {
     const store = await storeWith();
 
     await expect(store.send(transact([add(1)], 't'.repeat(36)))).resolves.toBeDefined();

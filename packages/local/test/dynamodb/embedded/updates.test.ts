@@ -48,7 +48,7 @@ describe('an update', () => {
     ['ADD fresh :n', { fresh: N('2.5') }],
     ['ADD people :cem', { people: { SS: ['ada', 'bob', 'cem'] } }],
     ['DELETE people :ada', { people: { SS: ['bob'] } }],
-  ] as const)('%s', async ([expression, changed]) => {
+  ] as const)('applies %s', async ([expression, changed]) => {
     const store = await storeWith([before]);
 
     const { Attributes } = await store.send(update(expression, { ReturnValues: 'ALL_NEW' }));
@@ -65,7 +65,7 @@ describe('an update', () => {
     expect(store.dump(EVENTS)).toEqual([event({ n: N('10') })]);
   });
 
-  it('of an item that is not there creates it with its key', async () => {
+  it('of a missing item creates the item', async () => {
     const store = await storeWith();
 
     await store.send(update('SET n = :n'));
@@ -79,7 +79,7 @@ describe('an update', () => {
     ['ALL_NEW', { ...before, n: N('12.5'), steps: { M: { mail: S('new') } } }],
     ['UPDATED_OLD', { n: N('10'), steps: { M: { mail: S('m1') } } }],
     ['UPDATED_NEW', { n: N('12.5'), steps: { M: { mail: S('new') } } }],
-  ] as const)('returns %s', async ([ReturnValues, attributes]) => {
+  ] as const)('returns the attributes selected by ReturnValues %s', async ([ReturnValues, attributes]) => {
     const store = await storeWith([before]);
 
     const { Attributes } = await store.send(update('SET steps.mail = :s ADD n :n', { ReturnValues }));
@@ -87,7 +87,7 @@ describe('an update', () => {
     expect(Attributes).toEqual(attributes);
   });
 
-  it('takes names with dots and reserved words through placeholders', async () => {
+  it('accepts names with dots and reserved words through placeholders', async () => {
     const store = await storeWith([before]);
 
     await store.send(
@@ -113,7 +113,7 @@ describe('an update', () => {
     ['SET status = :s', 'reserved keyword'],
     ['SET id = :s', 'This attribute is part of the key'],
     ['SET attention = :n', 'secondary index key to unsupported type'],
-  ] as const)('%s is refused: %s', async ([expression, reason]) => {
+  ] as const)('%s is rejected with "%s"', async ([expression, reason]) => {
     const store = await storeWith([before]);
 
     const refused = await refusalOf(store.send(update(expression)));
@@ -123,7 +123,7 @@ describe('an update', () => {
     expect(store.dump(EVENTS)).toEqual([before]);
   });
 
-  it('does not reach items through what it returned or was given', async () => {
+  it('stores a copy, so mutating its input or output does not change the item', async () => {
     const store = await storeWith([before]);
     const given = { M: { mail: S('kept') } };
 

@@ -61,14 +61,14 @@ const KNOWN: readonly (readonly [string, object, readonly (readonly [string, str
   ],
 ];
 
-describe('what IAM must allow for a request to DynamoDB', () => {
-  it.each(KNOWN)('%s of %j is %j', (action, input, expected) => {
+describe('the IAM permissions that a DynamoDB request requires', () => {
+  it.each(KNOWN)('for %s with %j are %j', (action, input, expected) => {
     const call = read(action, input);
 
     expect(call?.needs).toMatchObject(expected.map(([needed, resource]) => ({ action: needed, resource })));
   });
 
-  it('is an action that IAM knows, on a resource that it can be granted for', async () => {
+  it('are all valid action and resource pairs according to the IAM simulator', async () => {
     const needs = KNOWN.flatMap(([, , expected]) => expected);
 
     for (const [action, resource] of needs) {
@@ -95,12 +95,15 @@ describe('what IAM must allow for a request to DynamoDB', () => {
     }
   });
 
-  it.each(['ExecuteStatement', 'CreateTable', 'DynamoDBStreams_20120810.GetRecords'])('is unknown for %s', (action) => {
-    expect(read(action, { TableName: 'Inbox' })).toBeUndefined();
-  });
+  it.each(['ExecuteStatement', 'CreateTable', 'DynamoDBStreams_20120810.GetRecords'])(
+    'are unknown for the unsupported action %s',
+    (action) => {
+      expect(read(action, { TableName: 'Inbox' })).toBeUndefined();
+    },
+  );
 });
 
-describe('what a request to DynamoDB is about', () => {
+describe('a parsed DynamoDB request', () => {
   it.each([
     ['GetItem', onInbox(), 'Inbox {"id":{"S":"a"}}'],
     ['PutItem', { TableName: 'Inbox', Item: { id: { S: 'a' }, token: { S: 'x' } } }, 'Inbox {"S":"a"}'],
@@ -110,7 +113,7 @@ describe('what a request to DynamoDB is about', () => {
       'Inbox {"id":{"S":"a"}}',
     ],
     ['ListTables', {}, ' '],
-  ])('%s of %j is the first item', (action, input, subject) => {
+  ])('uses the first item as the subject of %s with %j', (action, input, subject) => {
     expect(read(action, input)?.subject).toBe(subject);
   });
 
@@ -118,7 +121,7 @@ describe('what a request to DynamoDB is about', () => {
     ['PutItem', onInbox(), 1],
     ['GetItem', onInbox(), 0],
     ['TransactWriteItems', { TransactItems: [{ Update: onInbox() }, { Put: onInbox() }] }, 2],
-  ])('%s of %j has as many items in the way of a transaction: %d', (action, input, items) => {
+  ])('for %s with %j has %d item(s) that can conflict with a transaction', (action, input, items) => {
     expect(read(action, input)?.items).toBe(items);
   });
 });

@@ -20,12 +20,12 @@ const json = (target: string, input: object) => ({
 });
 const get = (path: string) => ({ method: 'GET', path, headers: {}, body: Buffer.alloc(0) });
 
-describe('what IAM must allow', () => {
+describe('the IAM permission that an operator request requires', () => {
   it.each([
     ['Action=DescribeStacks&StackName=A-b', 'arn:aws:cloudformation:us-east-1:000000000000:stack/A-b/*'],
     ['Action=DescribeStacks&StackName=arn%3Aaws%3Acloudformation%3Ax', 'arn:aws:cloudformation:x'],
     ['Action=DescribeStacks', '*'],
-  ])('to describe stacks by %s is that on the stack', (body, resource) => {
+  ])('for %s is cloudformation:DescribeStacks on the named stack', (body, resource) => {
     expect(cloudFormation.read(form(body))?.needs).toEqual([{ action: 'cloudformation:DescribeStacks', resource }]);
   });
 
@@ -34,13 +34,13 @@ describe('what IAM must allow', () => {
     [{ logGroupIdentifier: 'A' }],
     [{ logGroupIdentifier: 'arn:aws:logs:us-east-1:000000000000:log-group:A' }],
     [{ logGroupIdentifier: 'arn:aws:logs:us-east-1:000000000000:log-group:A:*' }],
-  ])('to look for lines in %j is that on the streams of the group', (input) => {
+  ])('for FilterLogEvents with %j is checked on the group’s log streams', (input) => {
     expect(logs.read(json('Logs_20140328.FilterLogEvents', input))?.needs).toEqual([
       { action: 'logs:FilterLogEvents', resource: 'arn:aws:logs:us-east-1:000000000000:log-group:A:log-stream:' },
     ]);
   });
 
-  it('to read metrics is that on everything', () => {
+  it('for GetMetricData is checked on all resources', () => {
     expect(monitoring.read(json('GraniteServiceVersion20100801.GetMetricData', {}))?.needs).toEqual([
       { action: 'cloudwatch:GetMetricData', resource: '*' },
     ]);
@@ -64,11 +64,11 @@ describe('what IAM must allow', () => {
       'GetFunctionConfiguration',
       'arn:aws:lambda:us-east-1:000000000000:function:f',
     ],
-  ])('to ask Lambda for %s is %s', (path, action, resource) => {
+  ])('for the Lambda path %s is %s', (path, action, resource) => {
     expect(lambda.read(get(path))?.needs).toEqual([{ action: `lambda:${action}`, resource }]);
   });
 
-  it('is unknown for what nobody wrote down', () => {
+  it('is unknown for unsupported actions', () => {
     expect(cloudFormation.read(form('Action=DeleteStack&StackName=A'))).toBeUndefined();
     expect(logs.read(json('Logs_20140328.DeleteLogGroup', {}))).toBeUndefined();
     expect(monitoring.read(json('GraniteServiceVersion20100801.PutMetricData', {}))).toBeUndefined();

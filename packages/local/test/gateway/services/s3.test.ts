@@ -66,8 +66,8 @@ const service = s3Service('http://127.0.0.1:1');
 const read = (method: string, path: string, headers = {}) =>
   service.read({ method, path, headers, body: Buffer.alloc(0) });
 
-describe('an unmodified client of S3', () => {
-  it('puts, gets, heads, lists and deletes an object of any bytes through the gateway', async () => {
+describe('an unmodified S3 client', () => {
+  it('puts, gets, heads, lists and deletes a binary object through the gateway', async () => {
     const s3 = await clientWith(ALL);
     const Body = Buffer.from(Array.from({ length: 3_000_000 }, (_, n) => n % 256));
     const Key = 'stripe/evt ü+1';
@@ -84,7 +84,7 @@ describe('an unmodified client of S3', () => {
     await expect(s3.send(new GetObjectCommand({ Bucket, Key }))).rejects.toMatchObject({ name: 'NoSuchKey' });
   });
 
-  it('sends a stream, whose checksum comes after it', async () => {
+  it('uploads a stream with a trailing checksum', async () => {
     const s3 = await clientWith(ALL);
     const Body = Readable.from([Buffer.from('streamed')]);
 
@@ -94,7 +94,7 @@ describe('an unmodified client of S3', () => {
     expect(await back?.transformToString()).toBe('streamed');
   });
 
-  it('is refused what its role does not allow, in S3’s own words', async () => {
+  it('gets S3’s AccessDenied error for an action that its role does not allow', async () => {
     const s3 = await clientWith([allow('s3:PutObject', `${ARN}/mine/*`)], 1);
 
     await s3.send(new PutObjectCommand({ Bucket, Key: 'mine/a', Body: 'x' }));
@@ -110,7 +110,7 @@ describe('an unmodified client of S3', () => {
     });
   });
 
-  it('is not told that an object is gone unless it may list the bucket', async () => {
+  it('gets AccessDenied instead of NoSuchKey for a missing object if it lacks s3:ListBucket', async () => {
     const s3 = await clientWith([allow(OBJECTS, `${ARN}/*`)], 1);
 
     await s3.send(new PutObjectCommand({ Bucket, Key: 'there', Body: 'x' }));
@@ -123,7 +123,7 @@ describe('an unmodified client of S3', () => {
     });
   });
 
-  it('is asked to slow down when it is throttled, and tries again by itself', async () => {
+  it('gets SlowDown when throttled, and retries automatically', async () => {
     const s3 = await clientWith(ALL, 2);
     const put = new PutObjectCommand({ Bucket, Key: 'slow', Body: 'x' });
     const throttle = { service: 's3', action: 'PutObject', resource: Bucket, fault: { kind: 'throttle' } } as const;
@@ -135,7 +135,7 @@ describe('an unmodified client of S3', () => {
     expect((await s3.send(put)).$metadata).toMatchObject({ attempts: 2, httpStatusCode: 200 });
   });
 
-  it('meets the errors of a service that fails', async () => {
+  it('gets InternalError when a server error is injected', async () => {
     const s3 = await clientWith(ALL, 1);
     gateway.faults.use(faultRule({ fault: { kind: 'refuse', code: 'InternalServerError' } }));
 
@@ -145,7 +145,7 @@ describe('an unmodified client of S3', () => {
     });
   });
 
-  it('is told by name of what nobody has written down', async () => {
+  it('gets NotImplemented for CopyObject, which is unsupported', async () => {
     const s3 = await clientWith(ALL, 1);
 
     const copy = s3.send(new CopyObjectCommand({ Bucket, Key: 'copy', CopySource: `${Bucket}/there` }));
@@ -155,8 +155,8 @@ describe('an unmodified client of S3', () => {
   });
 });
 
-describe('a stranger to S3', () => {
-  it('is refused by the gateway and by the server behind it', async () => {
+describe('an S3 request with an unknown access key', () => {
+  it('is rejected by both the gateway and the server behind it', async () => {
     const signed = { region: A_PLACE.region, credentials: { accessKeyId: 'LOCALOTHER', secretAccessKey: 'x' } };
     for (const endpoint of [gateway.endpoints['s3'] ?? '', server.url]) {
       const stranger = new S3Client({ ...signed, endpoint, maxAttempts: 1 });
@@ -170,7 +170,7 @@ describe('a stranger to S3', () => {
   });
 });
 
-describe('what IAM must allow for a request to S3', () => {
+describe('parsing an S3 request', () => {
   it.each([
     ['PUT', '/b/a/c%20d?x-id=PutObject', 'PutObject', 's3:PutObject', 'arn:aws:s3:::b/a/c d'],
     ['GET', '/b/k', 'GetObject', 's3:GetObject', 'arn:aws:s3:::b/k'],
@@ -178,7 +178,7 @@ describe('what IAM must allow for a request to S3', () => {
     ['DELETE', '/b/k', 'DeleteObject', 's3:DeleteObject', 'arn:aws:s3:::b/k'],
     ['GET', '/b/?list-type=2&prefix=x', 'ListObjectsV2', 's3:ListBucket', 'arn:aws:s3:::b'],
     ['HEAD', '/b', 'HeadBucket', 's3:ListBucket', 'arn:aws:s3:::b'],
-  ])('%s %s is %s, which needs %s on %s', (method, path, action, needed, resource) => {
+  ])('reads %s %s as %s, which requires %s on %s', (method, path, action, needed, resource) => {
     expect(read(method, path)).toMatchObject({ action, needs: [{ action: needed, resource }] });
   });
 
@@ -189,7 +189,7 @@ describe('what IAM must allow for a request to S3', () => {
     ['GET', '/b/?lifecycle'],
     ['GET', '/b/'],
     ['DELETE', '/b'],
-  ])('is unknown for %s %s', (method, path) => {
+  ])('returns undefined for the unsupported %s %s', (method, path) => {
     expect(read(method, path)).toBeUndefined();
   });
 });

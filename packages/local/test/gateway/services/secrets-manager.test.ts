@@ -17,23 +17,23 @@ const read = (action: string, SecretId: string) =>
     body: Buffer.from(JSON.stringify({ SecretId })),
   });
 
-describe('what IAM must allow for a request to Secrets Manager', () => {
+describe('the IAM permission that a Secrets Manager request requires', () => {
   it.each([
     ['the ARN', ARN, ARN],
     ['the name', 'signing', ARN],
     ['the name of none', 'other', 'arn:aws:secretsmanager:us-east-1:000000000000:secret:other'],
     ['the ARN of none', `${ARN}x`, `${ARN}x`],
-  ])('is the action on the secret’s ARN, also by %s', (_, id, resource) => {
+  ])('is checked on the secret’s ARN when the request gives %s', (_, id, resource) => {
     expect(read('GetSecretValue', id)?.needs).toEqual([{ action: 'secretsmanager:GetSecretValue', resource }]);
   });
 
-  it('is unknown for an action that nobody wrote down', () => {
+  it('is unknown for an unsupported action', () => {
     expect(read('DeleteSecret', ARN)).toBeUndefined();
   });
 });
 
-describe('a refusal of Secrets Manager', () => {
-  it('has no prefix before its name', () => {
+describe('a Secrets Manager error response', () => {
+  it('has no namespace prefix in its __type', () => {
     const answer = service.describeError({ code: 'AccessDeniedException', message: 'User: x is not authorized' });
 
     expect(answer.status).toBe(400);

@@ -20,7 +20,7 @@ const parsed = (answer: ReturnType<typeof service.describeError>) => ({
   body: JSON.parse(answer.body.toString()),
 });
 
-describe('what IAM must allow for a request to SQS', () => {
+describe('the IAM permission that an SQS request requires', () => {
   it.each([
     ['SendMessage', 'SendMessage'],
     ['SendMessageBatch', 'SendMessage'],
@@ -30,38 +30,38 @@ describe('what IAM must allow for a request to SQS', () => {
     ['ChangeMessageVisibility', 'ChangeMessageVisibility'],
     ['ChangeMessageVisibilityBatch', 'ChangeMessageVisibility'],
     ['GetQueueAttributes', 'GetQueueAttributes'],
-  ])('%s on the queue of its URL is sqs:%s', (action, needed) => {
+  ])('for %s is sqs:%s on the queue in its URL', (action, needed) => {
     expect(read(action, { QueueUrl })?.needs).toEqual([{ action: `sqs:${needed}`, resource: ARN }]);
   });
 
-  it('is asked for a queue by its name', () => {
+  it('for GetQueueUrl is checked on the named queue', () => {
     expect(read('GetQueueUrl', { QueueName: 'outbox.fifo' })?.needs).toEqual([
       { action: 'sqs:GetQueueUrl', resource: ARN },
     ]);
   });
 
-  it('is unknown for an action that nobody wrote down', () => {
+  it('is unknown for an unsupported action', () => {
     expect(read('PurgeQueue', { QueueUrl })).toBeUndefined();
   });
 });
 
-describe('what a request to SQS is about', () => {
+describe('the subject of an SQS request', () => {
   it.each([
     ['SendMessage', { MessageBody: 'b' }, 'outbox.fifo b'],
     ['SendMessageBatch', { Entries: [{ Id: '0', MessageBody: 'b' }, { Id: '1' }] }, 'outbox.fifo b'],
     ['SendMessageBatch', { Entries: [{ MessageBody: 'b', MessageDeduplicationId: 'd' }] }, 'outbox.fifo d'],
     ['DeleteMessage', { ReceiptHandle: 'r' }, 'outbox.fifo r'],
-  ])('%s of %j is its queue and first message', (action, input, subject) => {
+  ])('for %s with %j is its queue and first message', (action, input, subject) => {
     expect(read(action, { QueueUrl, ...input })?.subject).toBe(subject);
   });
 });
 
-describe('a refusal of SQS', () => {
+describe('an SQS error response', () => {
   it.each([
     ['AccessDeniedException', 400, 'com.amazon.coral.service#AccessDeniedException', 'AccessDenied;Sender'],
     ['InternalFailure', 500, 'com.amazon.coral.service#InternalFailure', 'InternalFailure;Receiver'],
     ['QueueDoesNotExist', 400, 'com.amazonaws.sqs#QueueDoesNotExist', 'AWS.SimpleQueueService.NonExistentQueue;Sender'],
-  ])('%s has its names in both protocols', (code, status, type, queryError) => {
+  ])('for %s includes both the JSON and the query protocol codes', (code, status, type, queryError) => {
     expect(parsed(service.describeError({ code, message: 'm' }))).toEqual({
       status,
       queryError,
@@ -69,7 +69,7 @@ describe('a refusal of SQS', () => {
     });
   });
 
-  it('for want of capacity is one that the SDK tries again', () => {
+  it('is RequestThrottled for throttling, and does not exist for conflicts', () => {
     const call = read('SendMessage', { QueueUrl });
     if (call === undefined) throw new Error('not read');
 
