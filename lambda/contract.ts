@@ -17,10 +17,10 @@ export const INBOX = {
   attentionAttribute: 'attention',
 } as const;
 
-/** Shards of one attention status, so that an outage cannot heat one index partition. */
+/** The number of index partitions for each attention status, so that an outage does not create a hot partition. */
 export const ATTENTION_SHARDS = 8;
 
-/** Key of the outbox table, and what a row has in `state` when the commit writes it. */
+/** The outbox table's key and state attribute, and the state of a newly committed row. */
 export const OUTBOX = { partitionKey: 'id', stateAttribute: 'state', newState: 'new' } as const;
 
 /** Key of the sequences table. */
@@ -40,17 +40,20 @@ export const HISTORY = {
   cleanupEvent: { oncehook: 'history-cleanup' },
 } as const;
 
-/** The object of the bodies' bucket that holds certificates and keys of providers; bodies are named by hashes. */
+/**
+ * The S3 key, in the bodies bucket, of the cache of providers' certificates and keys. Bodies are named by hash, so it
+ * cannot collide.
+ */
 export const DOCUMENTS_KEY = 'documents.json';
 
 /** The path of a source's webhook. */
 export const webhookPath = (source: string, under = '/webhooks'): string => `${under}/${source}`;
 
 /**
- * The CloudWatch namespace of a receiver's metrics, which is its own: two stages in one account, or two receivers in one stack,
- * would else be counted as one.
+ * The CloudWatch namespace of a receiver's metrics. Each receiver has its own, so that two stages in one account, or
+ * two receivers in one stack, are counted separately.
  *
- * @param ownPart what tells the receiver from others of its stack, or nothing.
+ * @param ownPart Distinguishes the receiver from others in its stack. It may be empty.
  */
 export const metricNamespace = (stack: string, ownPart: string): string =>
   ['Oncehook', stack, ownPart].filter((part) => part !== '').join('/');
@@ -129,8 +132,8 @@ export const METRICS = {
 export type MetricName = (typeof METRICS)[keyof typeof METRICS];
 
 /**
- * Metrics that have no value by source, only the total: nobody asks whose they are, and CloudWatch bills each source's
- * series by the month.
+ * Metrics that are reported only as a total. A breakdown by source is not useful for them, and CloudWatch bills each
+ * series monthly.
  */
 export const TOTALS_ONLY: ReadonlySet<MetricName> = new Set([
   METRICS.notAcknowledged,
@@ -169,13 +172,13 @@ export const LOG_FIELDS = {
   secretIndex: 'secretIndex',
   /** The name of a failed attempt's error. */
   errorName: 'errorName',
-  /** Its message, truncated. */
+  /** The error's message, truncated. */
   errorMessage: 'errorMessage',
   /** The file, line and column in your code. */
   errorLocation: 'errorLocation',
-  /** Its `cause` chain, one per line. */
+  /** The error's `cause` chain, one per line. */
   errorCauses: 'errorCauses',
-  /** Its source-mapped stack frames. */
+  /** The error's source-mapped stack frames. */
   errorStack: 'errorStack',
 } as const;
 
@@ -183,8 +186,8 @@ export const LOG_FIELDS = {
 export const OUTCOME_MESSAGE = 'event outcome';
 
 /**
- * Longest message in bytes, attributes and all; a batch of messages is held to the same. Queues that are older than August 2025
- * had a quarter of it.
+ * The SQS size limit for a message, including its attributes, and also for a whole batch. It was 256 KiB until August
+ * 2025.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/quotas-messages.html
  */
@@ -211,7 +214,7 @@ export const MAX_RECEIVES = {
  */
 export const WORKER_PROTOCOL = { variable: 'ONCEHOOK_WORKER_PROTOCOL', version: 1 } as const;
 
-/** Most messages of one batch. */
+/** The most messages in one SQS batch. */
 export const MAX_BATCH_MESSAGES = 10;
 
 /** Request header of `doctor`'s probes. It keeps them out of the metrics that show whether a provider's deliveries verify. */
@@ -221,8 +224,8 @@ export const DOCTOR_HEADER = 'x-oncehook-doctor';
 export const OUTCOME_HEADER = 'x-oncehook-outcome';
 
 /**
- * What `oncehook --stack` asks of AWS, by what it asks it of; the stack's operator policy grants this and nothing more.
- * An SQS batch needs the action of a single message.
+ * The IAM actions that `oncehook --stack` needs, by resource. The stack's operator policy grants exactly these. An SQS
+ * batch request is authorized by the action for a single message.
  */
 export const OPERATOR_ACTIONS = {
   stack: ['cloudformation:DescribeStacks', 'cloudformation:GetTemplateSummary'],
@@ -249,21 +252,21 @@ export const OPERATOR_ACTIONS = {
     'dynamodb:DescribeTable',
     'dynamodb:DescribeContinuousBackups',
   ],
-  /** The events, outbox and deliveries queues, to which dead letters go back. */
+  /** The events, outbox and deliveries queues, to which dead letters are redriven. */
   queues: ['sqs:SendMessage'],
-  /** Whether an event without a row may wait there. */
+  /** To check whether an event without an inbox row may still be in the queue. */
   eventsQueue: ['sqs:GetQueueAttributes'],
-  /** Their DLQs. */
+  /** The dead-letter queues of the events, outbox and deliveries queues. */
   deadLetters: ['sqs:ReceiveMessage', 'sqs:ChangeMessageVisibility', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes'],
   bodies: ['s3:GetObject'],
-  /** Of the bucket itself: without it a body that is gone looks like one that may not be read. */
+  /** Without `s3:ListBucket`, S3 reports a missing body as access denied. */
   bodiesBucket: ['s3:ListBucket'],
   /** The signing secrets, and the API keys of providers. */
   secrets: ['secretsmanager:DescribeSecret', 'secretsmanager:GetSecretValue', 'secretsmanager:PutSecretValue'],
   workFunction: ['lambda:GetFunctionConfiguration'],
   /** The worker's mapping of the events queue, for `pause` and `resume`. */
   workMapping: ['lambda:UpdateEventSourceMapping'],
-  /** These have no resource: who may ask them at all may ask them of the whole account. */
+  /** These actions do not support resource-level permissions, so they are granted for the whole account. */
   account: [
     'cloudwatch:DescribeAlarms',
     'cloudwatch:GetMetricData',

@@ -1,34 +1,37 @@
 /**
- * What the functions find in their environment. The stack writes it and `entry/` reads it, and both do so here: a
- * variable is a line of {@link VARIABLES}, and its place in {@link NEEDS} says which function gets it. One that is made of
- * a setting has the setting's name, so that the stack hands it on by itself.
+ * The functions' environment variables, which the stack writes and `entry/` reads. {@link VARIABLES} defines each
+ * variable, and {@link NEEDS} lists the functions that get it. A variable that comes from a setting has the setting's
+ * name as its key, so that the stack passes it on automatically.
  */
 import { UserError } from './core/user-error.ts';
 
-/** Environment variables by their names. */
+/** Environment variables, by name. */
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 interface Variable<Value> {
   readonly name: string;
-  /** Ends the sentence "… must be". A value is never repeated: a URL may have a key in it. */
+  /**
+   * Describes a valid value, completing the sentence "… must be". Errors never quote the value, because a URL may
+   * contain a key.
+   */
   readonly allowed: string;
   readonly read: (variables: Variables) => Value | undefined;
   readonly write: (value: Value) => Readonly<Record<string, string>>;
 }
 
 const VARIABLES = {
-  /** Of the receiver's own metrics in CloudWatch. */
+  /** The CloudWatch namespace of the receiver's metrics. */
   metricNamespace: text('ONCEHOOK_METRIC_NAMESPACE'),
   inboxTable: text('ONCEHOOK_INBOX_TABLE'),
   outboxTable: text('ONCEHOOK_OUTBOX_TABLE'),
   sequencesTable: text('ONCEHOOK_SEQUENCES_TABLE'),
-  /** Names of the user's tables by the keys that handlers know them by. */
+  /** The names of the user's tables, by their keys in the `tables` prop. */
   tables: byKey('ONCEHOOK_TABLE_'),
-  /** Key attributes of the user's tables by the same keys, as far as they are known. */
+  /** The key attributes of the user's tables, where known, by the same keys. */
   keyAttributes: one('ONCEHOOK_KEY_ATTRIBUTES', 'a JSON object', (given) => objectIn<readonly string[]>(given)),
-  /** ARNs of the user's secrets by the keys that handlers know them by. */
+  /** The ARNs of the user's secrets, by their keys in the `secrets` prop. */
   secrets: byKey('ONCEHOOK_SECRET_'),
-  /** Id or ARN of the Secrets Manager secret with every source's signing secrets. */
+  /** The ID or ARN of the Secrets Manager secret that holds every source's signing secrets. */
   signingSecretId: text('ONCEHOOK_SIGNING_SECRET_ID'),
   dedupWindowDays: one('ONCEHOOK_DEDUP_WINDOW_DAYS', 'a whole number of at least 1, or forever', (given) =>
     given === 'forever' ? given : numberIn(given, 1),
@@ -43,26 +46,29 @@ const VARIABLES = {
   bodiesBucket: text('ONCEHOOK_BODIES_BUCKET'),
   outboxQueueUrl: text('ONCEHOOK_OUTBOX_QUEUE_URL'),
   outboxDlqUrl: text('ONCEHOOK_OUTBOX_DLQ_URL'),
-  /** Whether the outbox queue is a FIFO queue, and with it its DLQ and the deliveries queue. */
+  /** Whether the outbox queue is a FIFO queue. Its dead-letter queue and the deliveries queue are of the same type. */
   outboxFifo: one('ONCEHOOK_OUTBOX_FIFO', 'true or false', (given) =>
     given === 'true' || given === 'false' ? given === 'true' : undefined,
   ),
   sweepAfterSeconds: wholeNumber('ONCEHOOK_SWEEP_AFTER_SECONDS', 1),
   deliverTo: one('ONCEHOOK_DELIVER_TO', 'a JSON object', (given) => objectIn<unknown>(given)),
   deliveriesQueueUrl: text('ONCEHOOK_DELIVERIES_QUEUE_URL'),
-  /** What comes before a source's name in its URL, and the slash between them. */
+  /** The base of the webhook URLs. A source's URL adds a slash and its name. */
   webhooksUrl: text('ONCEHOOK_WEBHOOKS_URL'),
-  /** Id or ARN of the Secrets Manager secret with the API keys of providers. */
+  /** The ID or ARN of the Secrets Manager secret that holds the providers' API keys. */
   apiKeysId: text('ONCEHOOK_API_KEYS_ID'),
 } as const;
 
-/** What the user's module may name while it loads: whoever loads it is told, also where no handler runs. */
+/**
+ * The user's entry module can read these while it loads, so every function that loads it gets them, even one that runs
+ * no handler.
+ */
 const MODULE = ['tables', 'secrets'] as const;
 
-/** To apply something once, by code of the user's. */
+/** Needed by every function that runs a user's handler or consumer. */
 const APPLY = [...MODULE, 'metricNamespace', 'inboxTable', 'dedupWindowDays', 'keyAttributes'] as const;
 
-/** To apply an event, and to put it back or give it up when that failed. */
+/** Needed to apply an event, and to queue or park it after a failure. */
 const EVENT = [
   ...APPLY,
   'outboxTable',
@@ -76,7 +82,7 @@ const EVENT = [
 
 const OUTBOX = ['metricNamespace', 'outboxTable', 'outboxQueueUrl', 'outboxFifo'] as const;
 
-/** What each function is told, and nothing else. */
+/** The variables that each function gets. */
 const NEEDS = {
   receive: [...EVENT, 'signingSecretId', 'maxBodyBytes', 'joinMs'],
   work: EVENT,
@@ -103,7 +109,7 @@ type FunctionName = keyof typeof NEEDS;
 
 export type Environment<Name extends FunctionName> = Pick<Values, (typeof NEEDS)[Name][number]>;
 
-/** The variables of a function. Of `values` it takes what the function needs; the rest is left out. */
+/** Returns a function's environment variables. Values that the function does not need are omitted. */
 export function writeEnvironment<Name extends FunctionName>(
   name: Name,
   values: Environment<Name>,
@@ -112,7 +118,7 @@ export function writeEnvironment<Name extends FunctionName>(
   return Object.assign({}, ...NEEDS[name].map((key) => VARIABLES[key].write(given[key] as never)));
 }
 
-/** @throws UserError naming everything that is missing or wrong at once. */
+/** @throws UserError that lists every missing or invalid variable. */
 export function readEnvironment<Name extends FunctionName>(name: Name, variables: Variables): Environment<Name> {
   const known = readKnown(variables);
   const problems = NEEDS[name].flatMap((key) =>
@@ -122,7 +128,7 @@ export function readEnvironment<Name extends FunctionName>(name: Name, variables
   return Object.fromEntries(NEEDS[name].map((key) => [key, known[key]])) as Environment<Name>;
 }
 
-/** Whatever an environment tells, for those who look at one from outside. */
+/** Reads all known variables without requiring any, for tools that inspect a function's environment. */
 export const readKnown = (variables: Variables): Partial<Values> =>
   Object.fromEntries(Object.entries(VARIABLES).map(([key, { read }]) => [key, read(variables)]));
 
@@ -163,7 +169,7 @@ function wholeNumber(name: string, least: number): Variable<number> {
   return one(name, `a whole number of at least ${least}`, (given) => numberIn(given, least));
 }
 
-/** A variable for each key: `prefix` and the key. */
+/** A map that is stored as one variable per entry, named `prefix` followed by the key. */
 function byKey(prefix: string): Variable<Readonly<Record<string, string>>> {
   return {
     name: prefix,
@@ -188,7 +194,7 @@ function objectIn<Value>(given: string): Readonly<Record<string, Value>> | undef
     const value: Readonly<Record<string, Value>> | null = JSON.parse(given);
     return typeof value === 'object' && value !== null ? { ...value } : undefined;
   } catch {
-    // Its message would repeat the text.
+    // The parse error is discarded, because it would quote the value.
     return undefined;
   }
 }

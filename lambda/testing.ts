@@ -30,13 +30,13 @@ import { invalidWork, isSameKey } from './process/writes.ts';
 /** A test event. Only `body` is required. */
 export interface Sample<Body> {
   readonly body: Body;
-  /** @default the hash of the body, as for a provider without ids */
+  /** The event ID. @default the hash of the body, as for a provider without IDs */
   readonly id?: string;
   /** @default 'sample' */
   readonly type?: string;
   /** @default 'test' */
   readonly source?: string;
-  /** Lower-case names. @default none */
+  /** Request headers, with lowercase names. @default none */
   readonly headers?: Readonly<Record<string, string>>;
   /** @default 2026-01-01T00:00:00Z */
   readonly receivedAt?: Date;
@@ -57,7 +57,7 @@ export interface AttemptOptions {
 /** A message that the handler emitted. */
 export interface EmittedMessage {
   readonly topic: string;
-  /** As a consumer reads it; whole numbers beyond 2^53 are `bigint`. */
+  /** The payload as a consumer would receive it. Integers beyond 2^53 are `bigint`. */
   readonly payload: unknown;
   readonly group: string | undefined;
 }
@@ -117,7 +117,7 @@ export async function attempt<Body>(
   const input = await readInput(rule, claim);
   const unit = createUnitOfWork(claim, invocation, steps, {
     reservedTables: [],
-    // A test has no stack that knows them.
+    // A unit test has no stack, so the tables' key attributes are unknown.
     keysOf: () => undefined,
     order: input.kind === 'input' ? input.order : undefined,
     reads: createReads({ reader: readerOf(options), reservedTables: [], retry: (read) => read() }),
@@ -172,7 +172,7 @@ const readerOf = ({ items = {} }: AttemptOptions): TableReader => ({
     Promise.reject(invalidWork('attempt() cannot run work.query; use testReceiver from oncehook-local/testing')),
 });
 
-/** A write as the handler wrote it; whole numbers beyond 2^53 are `bigint`. */
+/** Decodes a write to the form that the handler passed. Integers beyond 2^53 are `bigint`. */
 function decodeWrite({ operation, attributes, input }: EncodedWrite): TransactWriteItem {
   const { ExpressionAttributeValues: values, ReturnValuesOnConditionCheckFailure: _, ...rest } = input;
   const decoded = {

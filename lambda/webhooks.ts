@@ -30,5 +30,7 @@ export const sources = defineSources({
   },
 });
 
-/** Applies what handlers emit. Without a consumer the outbox queue is left to one of your own. */
+/**
+ * Applies the messages that handlers emit. If you export no consumer, your own code can read the outbox queue instead.
+ */
 export const consumer = onceConsumer(countReceipt);

@@ -31,12 +31,15 @@ import type {
 export type { EventEntry, IdentifiableEvent, Source, SourceDefinition, Sources } from './source.ts';
 
 /**
- * No alarm looks at a longer time.
+ * The longest period that a CloudWatch alarm can evaluate.
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_PutMetricAlarm.html
  */
 const LONGEST_QUIET = days(7);
 
-/** Twice as long is looked back, and every provider's list goes so far: the shortest is GitHub's, with three days. */
+/**
+ * Each run looks back twice this interval, which must fit every provider's event list. The shortest is GitHub's, at
+ * three days.
+ */
 const LONGEST_BETWEEN_RECONCILES = days(1);
 
 const wholeHours = (most: DurationMs) =>
@@ -49,7 +52,7 @@ const someText = textOf('a non-empty string', (given) => (given === '' ? undefin
 
 const isPreset = (given: unknown): given is AnyPreset => typeof given === 'object' && given !== null;
 
-/** Compared byte by byte with what the provider signed, so it is judged and never normalised. */
+/** The URL is validated but never normalized, because it must match the one that the provider signed byte for byte. */
 const isPlainUrl = (given: unknown): given is string =>
   typeof given === 'string' && /^https?:\/\/[^\s#]+$/.test(given) && URL.canParse(given);
 
@@ -80,7 +83,9 @@ const OPTIONS = {
   publicUrl: optional(anyThat('an absolute https:// or http:// URL without a fragment', isPlainUrl)),
 } satisfies OptionRules<SourceDefinition<Readonly<Record<string, never>>>>;
 
-/** A handler, a cold start and a commit rarely fit into less. */
+/**
+ * Sources with a deadline this short are queued by default, because a cold start, a handler and a commit may not fit.
+ */
 const SHORT_DEADLINE = seconds(5);
 
 /**
@@ -97,12 +102,15 @@ export function defineSources<
   const Bodies extends Readonly<Record<string, Readonly<Record<string, unknown>>>>,
   const Presets extends PresetsBySource = PresetsBySource,
 >(sources: SourceDefinitions<Bodies, Presets>, hooks?: Hooks): Sources;
-/** The same, for definitions in which some source has only inline handlers. */
+/** The overload for definitions in which some source has only inline handlers. */
 export function defineSources<
   const Bodies extends BodiesBySource,
   const Presets extends PresetsBySource = PresetsBySource,
 >(sources: SourceDefinitions<Bodies, Presets>, hooks?: Hooks): Sources;
-/** The same, with a preset such as `stripe<Stripe.Event>()`: each key of its `on` selects the type of `event.body`. */
+/**
+ * The overload for a typed preset such as `stripe<Stripe.Event>()`: each key of its `on` selects the type of
+ * `event.body`.
+ */
 export function defineSources<const Bodies extends BodiesBySource, const Presets extends PresetsBySource, Outputs>(
   sources: TypedSourceDefinitions<Bodies, Presets, Outputs>,
   hooks?: Hooks,
@@ -185,7 +193,7 @@ const rulesOf = (
     }),
   );
 
-/** What each option may be, and not together with the others. */
+/** Reports options that are valid on their own, but conflict with each other or with the provider. */
 function conflictsIn({ provider, process, onFailure, publicUrl, rules }: Source): readonly string[] {
   const problems: string[] = [];
   if (process === 'inline' && !provider.redelivers) {

@@ -27,13 +27,16 @@ export interface SourceDescription {
   readonly reconcileEveryHours: number | undefined;
   /** Event types that have a handler. */
   readonly types: readonly string[];
-  /** Those whose order is likely a time in whole seconds, and drops the later of two changes within one. */
+  /**
+   * The types whose `order` probably uses a timestamp in whole seconds, and so drops the second of two changes within
+   * one second.
+   */
   readonly typesWithTies: readonly string[];
   /** Whether a rule has `order` without `scope`. */
   readonly hasUnscopedOrder?: boolean;
   /** Whether the handler of such a rule visibly calls `alsoOnce`. A call in another function is not seen. */
   readonly usesDefaultScope?: boolean;
-  /** Whether its batch entries have no ID, and it does not say what equal entries mean. */
+  /** Whether its batch entries have no ID, and the source does not specify how to treat identical entries. */
   readonly hasAmbiguousEntries?: boolean;
   /** Whether a handler commits to PostgreSQL. */
   readonly usesSql?: boolean;
@@ -43,7 +46,7 @@ export interface SourceDescription {
   readonly snapshot?: string;
 }
 
-/** What a user's module declares. */
+/** The declarations in a user's entry module. */
 export interface EntryDescription {
   readonly sources: readonly SourceDescription[];
   /** Whether it has a consumer of the outbox queue. */

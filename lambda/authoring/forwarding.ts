@@ -1,4 +1,7 @@
-/** What source definitions know of `forward`. Its code arrives on the handler, so other programs do not bundle it. */
+/**
+ * The interface between source definitions and `forward`. The implementation is attached to the handler, so that
+ * programs which do not forward do not bundle it.
+ */
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { Source } from './source.ts';

@@ -1,16 +1,16 @@
 import { BlockList, isIP } from 'node:net';
 
 /**
- * Whether an IP address is one of the public internet. Everything else is refused as the host of a target: addresses of
- * this machine and its networks, of AWS's metadata services, multicast, documentation, and those that carry an IPv4
- * address within, by which a private one could be reached under another name.
+ * Whether an IP address is on the public internet, as a target's host must be. It excludes loopback, private, metadata,
+ * multicast and documentation addresses, and IPv6 addresses that embed an IPv4 address, which could be used to reach a
+ * private one.
  *
- * @param address IPv4 in four decimal parts, or IPv6, with or without a zone. What is neither is not public.
+ * @param address A dotted-decimal IPv4 address, or an IPv6 address with or without a zone. Anything else is not public.
  * @see https://www.iana.org/assignments/iana-ipv4-special-registry/
  * @see https://www.iana.org/assignments/iana-ipv6-special-registry/
  */
 export function isPublicAddress(address: string): boolean {
-  // BlockList finds nothing for an address with a zone.
+  // The zone is removed, because `BlockList` never matches an address that has one.
   const bare = address.replace(/%.*$/, '');
   switch (isIP(bare)) {
     case 4:
@@ -38,7 +38,7 @@ export function networkOfAddress(address: string): Network {
 
 /** Classifies a URL's host without a DNS lookup. A public name can still resolve to any address. */
 export function networkOfHost({ hostname }: URL): Network {
-  // URL writes every spelling of an IPv4 address in four decimal parts, and IPv6 in brackets.
+  // `URL` normalizes every form of IPv4 address to dotted decimal, and puts IPv6 addresses in brackets.
   const host = hostname.replace(/^\[|\]$/g, '').replace(/\.$/, '');
   if (isIP(host) !== 0) return networkOfAddress(host);
   if (/(^|\.)localhost$/.test(host)) return 'loopback';
@@ -50,17 +50,17 @@ const privateIpv4 = /* @__PURE__ */ listOf('ipv4', ['10.0.0.0/8', '100.64.0.0/10
 const privateIpv6 = /* @__PURE__ */ listOf('ipv6', ['fc00::/7']);
 const awsServicesIpv6 = /* @__PURE__ */ listOf('ipv6', ['fd00:ec2::/32']);
 
-// Two lists: in one, the IPv6 networks would hold every IPv4 address too, as ::ffff:0:0/96.
+// IPv4 and IPv6 need separate lists. In a combined one, `::/3` would match every IPv4 address, as ::ffff:0:0/96.
 const notPublicIpv4 = /* @__PURE__ */ listOf('ipv4', [
   '0.0.0.0/8', // this network
   '10.0.0.0/8', // private
-  '100.64.0.0/10', // shared by carriers, and some of AWS's own services
+  '100.64.0.0/10', // carrier-grade NAT, also used by some AWS services
   '127.0.0.0/8', // loopback
-  '169.254.0.0/16', // link-local, the metadata services among them
+  '169.254.0.0/16', // link-local, including the metadata services
   '172.16.0.0/12', // private
   '192.0.0.0/24', // protocol assignments
   '192.0.2.0/24', // documentation
-  '192.88.99.0/24', // relays to IPv6
+  '192.88.99.0/24', // 6to4 relays
   '192.168.0.0/16', // private
   '198.18.0.0/15', // benchmarks
   '198.51.100.0/24', // documentation
@@ -70,14 +70,14 @@ const notPublicIpv4 = /* @__PURE__ */ listOf('ipv4', [
 ]);
 
 const notPublicIpv6 = /* @__PURE__ */ listOf('ipv6', [
-  // Global unicast is 2000::/3. Outside of it are loopback, IPv4 as IPv6 (mapped, and NAT64), unique local with the
-  // metadata service fd00:ec2::254, link-local, site-local and multicast.
+  // Everything outside global unicast (2000::/3): loopback, IPv4-mapped and NAT64 addresses, unique local addresses
+  // including the metadata service fd00:ec2::254, link-local, site-local and multicast.
   '::/3',
   '4000::/2',
   '8000::/1',
-  '2001::/23', // protocol assignments, tunnels with an IPv4 address within among them
+  '2001::/23', // protocol assignments, including Teredo, which embeds an IPv4 address
   '2001:db8::/32', // documentation
-  '2002::/16', // tunnels with an IPv4 address within
+  '2002::/16', // 6to4, which embeds an IPv4 address
   '3fff::/20', // documentation
 ]);
 

@@ -3,21 +3,21 @@ import { isName, type Target } from '../core/outbox/target.ts';
 import { seconds } from '../core/time.ts';
 import { networkOfHost } from './public-address.ts';
 
-/** The targets of the deliverer by their names. */
+/** The outbound webhook targets, by name. */
 export type DeliverTo = Readonly<Record<string, TargetOptions>>;
 
 export interface TargetOptions {
-  /** Begins with `https:`. */
+  /** The target's URL, which must start with `https:`. */
   readonly url: string;
-  /** @default all */
+  /** The topics to send to this target. @default all topics */
   readonly topics?: readonly string[];
-  /** What a request may take, 1 to 30. @default 10 */
+  /** The timeout for one request, from 1 to 30 seconds. @default 10 */
   readonly timeoutSeconds?: number;
 }
 
 export interface ReadTargets {
   readonly targets: readonly Target[];
-  /** Sentences. None repeats a URL, which may have a secret in it. */
+  /** Error messages. They never quote a URL, which may contain a secret. */
   readonly problems: readonly string[];
 }
 
@@ -31,11 +31,11 @@ const OPTIONS = {
     objectionTo: objectionToUrl,
   },
   topics: optional(anyThat('a list of names; leave it out for all topics', isListOfTopics)),
-  /** Every second more is one for which a target that hangs keeps the function to itself. */
+  /** The limit is low, because an unresponsive target blocks the function for the whole timeout. */
   timeoutSeconds: withDefault(wholeNumber(1, 30), 10),
 } satisfies OptionRules<TargetOptions>;
 
-/** Reads what is to be a {@link DeliverTo}. */
+/** Validates a {@link DeliverTo} setting and returns its targets. */
 export function readTargets(given: Readonly<Record<string, unknown>>): ReadTargets {
   const targets: Target[] = [];
   const problems = Object.keys(given).length === 0 ? ['no targets are defined; add one or omit the setting'] : [];
@@ -51,7 +51,7 @@ export function readTargets(given: Readonly<Record<string, unknown>>): ReadTarge
   return { targets: problems.length > 0 ? [] : targets, problems };
 }
 
-/** What can be said against a URL before its name is looked up. */
+/** Returns the problem with a target's URL, as far as it can be found without a DNS lookup. */
 function objectionToUrl(text: string): string | undefined {
   const url = new URL(text);
   if (url.protocol !== 'https:') return 'needs url to begin with https:';

@@ -2,8 +2,8 @@ import { anyThat, type OptionRule, oneOf, optional, readOptions } from '../core/
 import { RETRY_FOR } from './retry-for.ts';
 
 /**
- * What is wrong with one entry of `on`, a handler or a rule. A rule that is not what it looks like would be found by the
- * first event, or leave it out of order.
+ * Returns the problems with one entry of `on`, which is a handler or a rule. Without this check, an invalid rule would
+ * fail only when its first event arrived, or would silently lose its ordering.
  */
 export function ruleProblems(entry: unknown): readonly string[] {
   if (typeof entry === 'function') return [];
@@ -41,7 +41,7 @@ function isStandardSchema(given: unknown): given is object {
   return isObject(standard) && typeof Reflect.get(standard, 'validate') === 'function';
 }
 
-/** Also one without `Object.prototype`, as some libraries make schemas. */
+/** Accepts functions and objects without `Object.prototype` too, because some libraries create schemas that way. */
 const isObject = (given: unknown): given is object =>
   typeof given === 'function' || (typeof given === 'object' && given !== null);
 

@@ -31,7 +31,7 @@ export type TypedSourceDefinitions<Bodies extends BodiesBySource, Presets extend
       : SuggestedTypes<Presets[Name], NoInfer<At<Bodies, Name>>> & InlineHandlers<At<Bodies, Name>>
   >;
 } & {
-  // Only a place to infer from: the condition always holds.
+  // This member exists only so that `Outputs` can be inferred. The condition is always true.
   readonly [Name in keyof Outputs]: Name extends PropertyKey ? unknown : Schemas<Outputs[Name]>;
 };
 

@@ -1,18 +1,19 @@
 /**
- * Consume: one message of the outbox queue, applied once.
+ * Applies each message of the outbox queue once.
  *
- * To the inbox a message is an event with the outbox id as its event id, and the same claim → handle → commit applies
- * it. So a message that the dispatcher sent twice, that SQS delivers twice, or that a redrive brings back is a
- * duplicate.
+ * The inbox treats a message as an event whose ID is the outbox ID, and applies it with the same claim → handle →
+ * commit. A message is therefore recognized as a duplicate if the dispatcher sends it twice, SQS delivers it twice or
+ * an operator redrives it.
  *
- * A message is deleted only when it is finished or dead-lettered. Otherwise it waits in place, which keeps a FIFO group in
- * order. Attempts are counted on the inbox row, and delays are paced so that SQS's receive limit is only a backstop.
+ * A message is deleted only when it is finished or dead-lettered. Otherwise it stays in the queue, which keeps a FIFO
+ * group in order. Attempts are counted on the inbox row, and delays are paced so that the SQS receive limit is only a
+ * backstop.
  *
- * What a crash leaves behind:
- * - before the commit: the message becomes visible when the queue's time-out ends, after the lease of what died;
- * - after it: the next receive is a duplicate;
- * - after the sending to the DLQ and before the row is parked: the message comes again and is sent there again. It may
- *   be there twice; it is applied once, by its id.
+ * After a crash:
+ * - before the commit: the message reappears after the visibility timeout, by which time the lease has expired;
+ * - after the commit: the next receive is a duplicate;
+ * - between sending the dead letter and parking the row: the message is redelivered and dead-lettered again. The
+ *   dead-letter queue may then hold it twice, but it is still applied only once.
  */
 
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
@@ -42,7 +43,7 @@ export const MAX_ATTEMPTS = 5;
  */
 const MAX_MESSAGE_AGE = days(7);
 
-/** The longest wait after the first failed attempt; twice that after the next, four minutes after the fourth. */
+/** The longest wait after the first failed attempt. It doubles with each attempt, to four minutes after the fourth. */
 export const RETRY_AFTER_SECONDS = 30;
 
 export interface ConsumeDeps {
@@ -55,7 +56,7 @@ export interface ConsumeDeps {
   readonly telemetry: ConsumerTelemetry;
 }
 
-/** One batch of the queue, a message after another; FIFO groups stay in their order. */
+/** Processes a batch of messages sequentially, keeping FIFO groups in order. */
 export const consumeBatch = (
   deps: ConsumeDeps,
   messages: readonly QueueMessage[],
@@ -91,7 +92,7 @@ async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Inv
   return 'keep';
 }
 
-/** Moves a message as SQS would at its receive limit, without changing the inbox. */
+/** Moves a message to the dead-letter queue, as SQS would at its receive limit, without changing the inbox. */
 async function deadLetter(deps: ConsumeDeps, message: QueueMessage): Promise<MessageFate> {
   try {
     await deps.deadLetters.send(message, 'receives');
@@ -111,7 +112,7 @@ const contextOf = (
   rule: messageRule(deps.consumer.handle, name, deps.consumer),
   deadline: undefined,
   olderThanWindow: force ? 'process' : 'park',
-  // A message cannot note when later was first asked for; it was not before its first receive.
+  // A message cannot be changed to record when it was first postponed, so its first receive is used as a lower bound.
   postponedSince: message.firstReceivedAt,
   copy:
     message.sentAt === undefined || message.attributes['reason'] === undefined

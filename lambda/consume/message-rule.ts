@@ -24,7 +24,8 @@ export function messageRule<Payload>(
       try {
         return await run({ ...name, payload: body }, withoutEmit(work));
       } catch (error) {
-        // The consumer asks again for the rest. Uncapped, one request would use up the 24 hours allowed in total.
+        // The delay is capped at what SQS allows, and the consumer can ask again for the rest. An uncapped delay could
+        // use up the total of 24 hours at once.
         if (isRetryLater(error) && error.seconds > LONGEST_WAIT_SECONDS) {
           throw new RetryLater(LONGEST_WAIT_SECONDS, error.message);
         }

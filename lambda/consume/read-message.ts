@@ -10,12 +10,12 @@ export type ReadMessage =
       readonly kind: 'read';
       readonly name: MessageName;
       readonly event: InboundEvent;
-      /** Somebody decided that its age does not matter. */
+      /** An operator forced the redrive, so the message is processed regardless of its age. */
       readonly force: boolean;
     }
   | { readonly kind: 'unreadable'; readonly reason: string };
 
-/** A message of the outbox queue as the event that it is to the inbox. */
+/** Converts a message of the outbox queue to an event that the inbox can track. */
 export function readMessage(message: QueueMessage): ReadMessage {
   const { id = '', topic = '', group, createdAt = '', force } = message.attributes;
   if (id === '' || topic === '') return { kind: 'unreadable', reason: 'no id or no topic among its attributes' };
@@ -41,14 +41,14 @@ export function readMessage(message: QueueMessage): ReadMessage {
       bodyHash: sha256Hex(rawBody),
       headers: {},
       receivedAt,
-      // The age counts from the commit. SQS's own time begins anew with every sending: the sweep's second one, a
-      // redrive, and in a FIFO queue the move to the DLQ.
+      // The age counts from the commit. The SQS timestamp is reset by every send: a resend by the sweep, a redrive, and
+      // a move to a FIFO dead-letter queue.
       occurredAt: committedAt,
     },
   };
 }
 
-// The error would quote the payload.
+// The parse error is discarded, because it would quote the payload.
 function parse(body: string): { readonly value: unknown } | undefined {
   try {
     return { value: parseJson(body) };

@@ -1,4 +1,7 @@
-/** The part of `doctor --deep` that probes a forwarding URL. It sends no event, and leaves the route's state alone. */
+/**
+ * The part of `doctor --deep` that probes a forwarding URL. It sends no event, and does not change the route's cached
+ * state.
+ */
 import { isDelivered, type PostAnswer } from '../core/ports.ts';
 import type { RouteCheckResult } from '../core/self-test.ts';
 import { type DurationMs, milliseconds, seconds } from '../core/time.ts';

@@ -1,4 +1,4 @@
-/** Which URLs and addresses `forward` may call. */
+/** Validates the URLs and addresses that `forward` may call. */
 import { type Network, networkOfAddress, networkOfHost } from '../authoring/public-address.ts';
 import { UserError } from '../core/user-error.ts';
 
@@ -21,7 +21,7 @@ export function parseDestination(text: unknown, allowPrivateNetwork: boolean): U
   return url;
 }
 
-/** What decides whether an address may be called. */
+/** The settings that determine whether an address may be called. */
 export interface AddressPolicy {
   readonly isEncrypted: boolean;
   readonly allowPrivateNetwork: boolean;

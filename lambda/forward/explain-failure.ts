@@ -6,7 +6,7 @@ import type { RouteMark } from '../core/forward/route-mark.ts';
 import { isDelivered, type PostAnswer } from '../core/ports.ts';
 import { firewallOf, markOf } from './response-origin.ts';
 
-/** What an error message may say about a route. */
+/** The details of a route that an error message may include. */
 export interface RouteNames {
   readonly host: string;
   /** The key of the signing secret. */
@@ -17,7 +17,7 @@ export interface RouteNames {
   readonly isUrlSuspect?: boolean;
 }
 
-/** It has no stack, because no frame is in the user's code. */
+/** Creates a forwarding error. It has no stack, because no frame is in the user's code. */
 export const forwardFailed = (message: string): Error =>
   Object.assign(new Error(message), { name: 'ForwardFailed', stack: '' });
 

@@ -22,7 +22,7 @@ const PRUNED =
 /** Creates the store of one forwarding rule. */
 export const createForwardStore = (deps: ForwardDeps, target: Target): Store => ({
   name: 'forward',
-  // The route can be asked about an earlier commit only by sending the event.
+  // The only way to ask a route about an earlier commit is to send the event again.
   findEarlierCommit: async ({ claim, deps: { clock } }) =>
     claim.isUnsent !== true && mayBePruned(claim, clock.now())
       ? { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message: PRUNED } }

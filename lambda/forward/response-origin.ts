@@ -1,4 +1,4 @@
-/** Tells from a response's headers who sent it. */
+/** Uses a response's headers to determine whether the route or a firewall sent it. */
 import { decodeRouteMark, ROUTE_MARK_HEADER, type RouteMark } from '../core/forward/route-mark.ts';
 import type { PostAnswer } from '../core/ports.ts';
 

@@ -8,7 +8,7 @@ import { type Rerun, staleEpoch, type Verdict } from '../process/verdict.ts';
 import { explainFailure, explainUnconfirmed, forwardFailed, type RouteNames } from './explain-failure.ts';
 import { firewallOf, markOf } from './response-origin.ts';
 
-/** Spreads the retries of a burst that `db.route` turned away. */
+/** Spreads the retries of a burst that `db.route` rejected as busy. */
 const BUSY_SECONDS = 3;
 
 /** Decides what the route's response, or its absence, means for the event. */

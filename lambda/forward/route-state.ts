@@ -1,9 +1,9 @@
 /**
- * What one function instance knows about a route from its responses.
+ * The state of a route, as one function instance has observed it.
  *
  * With `exactlyOnce`, an event is sent only while the route is proven: its last response had `db.route`'s mark, and is
  * less than a minute old. Otherwise the event waits for a probe. A route without `db.route` therefore gets no event,
- * and when a page replaces the route, only the events that were already on their way become unconfirmed.
+ * and when a page replaces the route, only the events that were already in flight become unconfirmed.
  */
 import { type CircuitBreaker, createCircuitBreaker } from '../core/circuit-breaker.ts';
 import type { PostAnswer } from '../core/ports.ts';
@@ -13,7 +13,7 @@ import { markOf } from './response-origin.ts';
 /** How long a mark proves the route. Marked responses to events renew it, so a busy route is probed only once. */
 const PROOF_SECONDS = 60;
 
-/** Long enough to move a backlog out of the way, and short enough not to outlast a restart by much. */
+/** How long a failing route is skipped. It is long enough to postpone a backlog, and not much longer than a restart. */
 const SKIP_SECONDS = 10;
 
 /** The state of one route. */

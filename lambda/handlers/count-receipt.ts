@@ -1,13 +1,13 @@
 import { type MessageHandler, tables } from 'oncehook';
 
-/** What a credit emits as `receipt.requested`. */
+/** The payload of the `receipt.requested` message that each credit emits. */
 export interface ReceiptRequest {
   readonly account: string;
 }
 
 /**
- * Counts the receipts of an account. A mail with the receipt would be sent here too, by `work.step`, and not by the handler
- * that credits: its commit may be refused.
+ * Counts an account's receipts. A real application would email the receipt here, using `work.step`. The event handler
+ * must not send it, because its commit can still fail.
  */
 export const countReceipt: MessageHandler<ReceiptRequest> = async ({ payload }, work) => {
   work.write({

@@ -12,7 +12,7 @@ export interface InvoicePaid {
   };
 }
 
-/** Credits the customer with what was paid. */
+/** Credits the customer's account with the amount paid. */
 export const creditInvoice: Handler<InvoicePaid> = async (event, work) => {
   const { customer, amount_paid: amountPaid } = event.body.data.object;
   if (customer === null) throw new Permanent('the invoice has no customer to credit');

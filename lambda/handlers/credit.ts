@@ -1,12 +1,12 @@
 import { Permanent, tables, type Work } from 'oncehook';
 
 /**
- * Adds `amount` to an account and asks for a receipt: the operation that must not
- * happen twice. Both are committed together with the mark that the event is done.
+ * Adds `amount` to an account and requests a receipt. This is the operation that must not happen twice. Both changes
+ * are committed in the same transaction that marks the event as processed.
  *
- * @param amount Whole minor units (cents), as providers send them. A fraction or a text is never
- * rounded or guessed at.
- * @throws Permanent for anything else: the same event can never carry another amount.
+ * @param amount An integer in minor units, such as cents, as providers send it. Fractions and strings are rejected
+ * instead of being rounded or parsed.
+ * @throws Permanent for an invalid amount, because a retry of the same event would have the same amount.
  */
 export function credit(work: Work, account: string, amount: number | bigint): void {
   if (typeof amount !== 'bigint' && !Number.isSafeInteger(amount)) {

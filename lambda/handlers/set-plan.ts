@@ -9,7 +9,7 @@ export interface AccountUpdated {
   };
 }
 
-/** Sets the plan. The order rule in `sources.ts` drops an update that is older than the last one applied. */
+/** Sets the plan. The `order` rule in `webhooks.ts` drops an update that is older than the last one applied. */
 export const setPlan: Handler<AccountUpdated> = async (event, work) => {
   const { account, plan } = event.body.data;
 

@@ -9,14 +9,16 @@ export interface CleanupDeps {
   readonly table: Pick<HistoryTable, 'query' | 'read' | 'save'>;
   readonly historyBodies: Pick<HistoryBodies, 'delete' | 'postponeCheck'>;
   readonly clock: Pick<Clock, 'now'>;
-  /** Called when a run leaves bodies that were due for it. */
+  /** Called when a run ends with bodies whose cleanup is overdue. */
   readonly onOverdue?: ((overdue: DurationMs) => void) | undefined;
 }
 
-/** For each shard. All shards together stay within the SDK's 50 connections. */
+/**
+ * The number of items processed concurrently in each shard. All shards together stay within the SDK's 50 connections.
+ */
 const ITEMS_AT_ONCE = 12;
 
-/** Enough for one page. The next run continues where this one stops. */
+/** The time needed to process one page. With less left, the run stops, and the next run continues from there. */
 const TIME_FOR_A_PAGE = seconds(2);
 
 /**

@@ -72,7 +72,7 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       const source = sources.get(event.source);
       if (source === undefined || source.history === false) return processEvent(event, context, invocation);
 
-      // An extra attempt's message does not keep the event, so it never makes the record `queued`.
+      // An extra attempt's message is not responsible for the event, so it never makes the record `queued`.
       const isQueued = isWorker && context.caller.kind !== 'extra';
       let mayBeRetained = Promise.resolve(isQueued);
       let rowKey: string | undefined;
@@ -80,7 +80,7 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
         // After a claim under an earlier ID, a second claim only closes the row under the current one.
         if (claim.event.key !== event.key) rowKey = claim.event.key;
         const change = changeOf(source, event, isQueued ? 'queued' : 'accepted');
-        // An earlier attempt's write may still be queued, so the record alone does not settle it.
+        // A retry is always treated as retained, because an earlier attempt's history write may still be queued.
         const isRetry = claim.attempts > 1 || claim.lastError !== undefined;
         mayBeRetained = write([{ ...change, rowKey, claimedHash: event.bodyHash }]).then(
           ([record]) => isRetry || record?.state !== 'accepted',

@@ -33,7 +33,7 @@ export const MAX_ITEM_BODY_BYTES = 16 * 1024;
 /** Conflicts come from concurrent duplicates, which mostly have nothing to add once they have reread. */
 const MAX_ROUNDS = 4;
 
-/** A type is the sender's text and has no limit of its own. */
+/** Event types are truncated to this length, because the sender controls them. */
 const MAX_TYPE_CHARACTERS = 200;
 
 type StoredBodyFields = Pick<HistoryRecord, 'bodyHash' | 'bodyId'> & Pick<StoredPayload, 'gzipped'>;
@@ -119,7 +119,7 @@ async function storeBody(deps: WriteChangeDeps, envelope: Envelope): Promise<Sto
   const isLarge = Math.min(bytes.length, gzipped.length) > MAX_ITEM_BODY_BYTES;
   if (!isLarge && itemIndex === undefined) return { bodyHash, gzipped };
 
-  // Single events with equal bodies do not share one, so that each can be erased alone.
+  // A single event never shares its body with an identical one, so that each can be erased separately.
   const name = itemIndex === undefined ? sha256Hex(`${hash}${envelope.eventId}`) : hash;
   const bodyId = `${source}/${receivedAt}-${name}`;
   const checkAt = plus(deps.clock.now(), days(deps.days === 'forever' ? 365 : deps.days + 1));

@@ -6,11 +6,11 @@ import { typesAt } from '../providers/engine/read-location.ts';
 import type { Coverage } from './coverage.ts';
 import type { ProviderClient } from './provider-client.ts';
 
-/** What the provider reports about an event's delivery to the source. */
+/** The provider's report on an event's delivery to the source. */
 export type DeliveryReport = 'acknowledged' | 'unacknowledged' | 'unknown' | 'before-endpoint';
 
 export interface ListedEvent extends SentEvent {
-  /** Where a resend goes. */
+  /** The endpoint to which the event would be resent. */
   readonly endpoint: Endpoint;
   readonly delivery: DeliveryReport;
 }
@@ -36,7 +36,8 @@ export async function* listEvents(listing: Listing, period: Period): AsyncIterab
       const subscribes = (each: Endpoint): boolean =>
         each.isConnect !== true &&
         each.types.some((key) => key === '*' || eventTypes.some((type) => matchesType(key, type)));
-      // An endpoint's own list holds what it was sent, whatever it subscribes to today.
+      // A list that belongs to one endpoint holds every event that was sent to it, regardless of its current
+      // subscriptions.
       const own = api.endpoint.kind === 'named' ? checked : checked.filter(subscribes);
       const [endpoint] = own;
       if (endpoint === undefined) continue;

@@ -2,7 +2,9 @@ import type { SQSRecord } from 'aws-lambda';
 import type { Environment } from '../environment.ts';
 import type { ConsumeParts, ReceiveParts, Serve, WorkParts } from '../function-parts.ts';
 
-/** What a function is built from. The self-test builds a second instance from it, with its own handlers. */
+/**
+ * The inputs from which a function was built. The self-test uses them to build a second instance with its own handlers.
+ */
 interface Applying<Name extends 'receive' | 'work' | 'consume', Parts> {
   readonly name: Name;
   readonly config: Environment<Name>;

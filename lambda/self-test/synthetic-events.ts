@@ -25,7 +25,7 @@ import { hmac } from '../providers/hmac.ts';
 import type { QueueHost, ReceiveHost } from './host.ts';
 import { describeError } from './permissions.ts';
 
-/** What an interrupted run leaves behind expires after this many days. */
+/** Records left by an interrupted self-test expire after this many days. */
 const RETENTION_DAYS = 1;
 
 /** By then the CLI has given up and cleaned up, so processing a message would leave a record behind. */
@@ -93,7 +93,7 @@ export async function deliver(
     headers: { 'x-signature': createHmac('sha256', secret).update(body).digest('hex') },
     body,
   };
-  // The copies share one invocation, because ten invocations would be throttled in a new account.
+  // The duplicates share one invocation, because ten invocations would be throttled in a new account.
   await Promise.all(Array.from({ length: scenario === 'duplicates' ? COPIES : 1 }, () => receive(request, invocation)));
   return { outcomes, problems: [...new Set(problems)] };
 }
