@@ -25,11 +25,11 @@ interface Wishes {
   readonly options?: ConsumerOptions;
   readonly isFifo?: boolean;
   readonly clock?: ManualClock;
-  /** A real server in the place of the queue in memory. */
+  /** Uses an SQS server instead of the in-memory queue. */
   readonly sqs?: { readonly client: Pick<SQSClient, 'send'>; readonly queueUrl: string; readonly dlqUrl: string };
 }
 
-/** The consumer over DynamoDB in memory and a queue that keeps time by the test's clock. */
+/** Creates the consumer on the in-memory DynamoDB and a queue that follows the test's clock. */
 export async function aConsumer(handle: MessageHandler<never>, wishes: Wishes = {}) {
   const { isFifo = false, clock = createManualClock() } = wishes;
   const stage = await createMemoryStage();
@@ -75,7 +75,10 @@ export async function aConsumer(handle: MessageHandler<never>, wishes: Wishes = 
       };
       queue.put(payload, own, group);
     },
-    /** One batch, from the queue to what Lambda deletes. @returns the ids that were kept. */
+    /**
+     * Receives and consumes one batch, then deletes the successful messages as Lambda does.
+     * @returns the IDs of the messages that were kept.
+     */
     async round(remainingMs?: number) {
       const event = queue.receive();
       const { batchItemFailures } = await consume(event, remainingMs);

@@ -5,7 +5,7 @@ import { CONFIG } from '../../support/config.ts';
 
 const { outboxQueueUrl: QUEUE_URL, outboxDlqUrl: DLQ_URL } = CONFIG;
 
-/** What the stack sets on the queue. */
+/** The visibility timeout that the stack sets on the queue. */
 const VISIBILITY_MS = 180_000;
 
 interface Stored {
@@ -19,19 +19,19 @@ interface Stored {
   visibleAt: number;
 }
 
-/** The outbox queue and its DLQ behind the SQS client's interface, by the test's clock. Unknown requests are refused. */
+/** A fake SQS client for the outbox queue and its DLQ that follows the test's clock. It throws for unknown requests. */
 export interface AnOutboxQueue {
   readonly client: Pick<SQSClient, 'send'>;
   readonly waiting: readonly Stored[];
   readonly deadLetters: readonly DeadLetter[];
-  /** Every time that a message was hidden for, by its outbox id, in milliseconds. */
+  /** Every visibility change, with the message's outbox ID and the timeout in milliseconds. */
   readonly hides: readonly { readonly id: string | undefined; readonly ms: number }[];
-  /** Called before each request: an error is its answer, and what never resolves is a process that died. */
+  /** Called before each request. Return an error to fail it, or a promise that never settles to simulate a crash. */
   before: (command: string) => Promise<never> | Error | undefined;
   put(body: string, attributes: Readonly<Record<string, string>>, groupId?: string): void;
-  /** At most ten visible messages as Lambda's event; those received too often go to the DLQ instead. */
+  /** Returns up to ten visible messages as a Lambda event. Messages at the receive limit move to the DLQ instead. */
   receive(): { readonly Records: readonly { readonly messageId: string }[] };
-  /** What Lambda does after the answer: whatever it does not name is deleted. */
+  /** Deletes the received messages that are not in `kept`, as Lambda does after the function returns. */
   settle(received: readonly { readonly messageId: string }[], kept: readonly string[]): void;
 }
 
@@ -40,7 +40,7 @@ export interface DeadLetter {
   readonly attributes: Readonly<Record<string, string>>;
   readonly groupId: string | undefined;
   readonly deduplicationId: string | undefined;
-  /** Sent by the consumer, or moved by SQS itself. */
+  /** Whether the consumer sent it, or SQS moved it at the receive limit. */
   readonly by: 'consumer' | 'queue';
 }
 

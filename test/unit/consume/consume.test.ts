@@ -54,7 +54,7 @@ describe('a consumed message', () => {
     queue.settle([{ messageId: first?.messageId ?? '' }], []);
 
     expect(copy.batchItemFailures).toEqual([{ itemIdentifier: second?.messageId }]);
-    // What is left of the lease after a second of waiting for the other one, and a margin.
+    // The rest of the lease after waiting a second for the first message, plus a margin.
     expect(queue.hides).toEqual([{ id: ID, ms: 35_000 }]);
     clock.advance(36_000);
     await round();
@@ -163,7 +163,7 @@ describe('a batch', () => {
 
     expect(await balance()).toBe(110_110);
     expect(queue.waiting.map(({ attributes }) => attributes['id'])).toEqual(['s#e3#1']);
-    // Full jitter: a random 0.5 of the 30 s that follow the first attempt.
+    // Full jitter: 0.5 of the 30 s backoff after the first attempt.
     expect(queue.hides).toEqual([{ id: 's#e3#1', ms: 15_000 }]);
     clock.advance(14_999);
     expect(queue.receive().Records).toEqual([]);
@@ -183,14 +183,14 @@ describe('a batch', () => {
     for (const [n, message] of five.entries()) put({ ...message, group: n === 3 ? 'other' : 'one' });
     put({ id: 's#e6#1', payload: '{"amount":7}', group: 'one' });
 
-    // e2 fails: e3, e5 and e6 are behind it, e4 is of another group.
+    // e2 fails and blocks e3, e5 and e6. e4 is in another group.
     const kept = await round();
 
     expect(kept).toEqual(['message-2', 'message-3', 'message-5', 'message-6']);
     expect(applied).toEqual([10, 10_000]);
     expect(queue.receive().Records).toEqual([]);
 
-    // Nothing but the failed one is hidden, so its wait is the group's.
+    // Only the failed message is hidden, so its delay is the delay of the group.
     clock.advance(15_000);
     await round();
     clock.advance(30_000);

@@ -86,7 +86,7 @@ describe('a message that fails', () => {
     expect(queue.deadLetters).toMatchObject([{ attributes: { reason: 'crashes' } }]);
 
     isBroken = false;
-    // As the command line sends it.
+    // Redrives the message with the attributes that the CLI sends.
     put({ attributes: { ...queue.deadLetters[0]?.attributes, reason: 'receives' } });
     await round();
 
@@ -120,7 +120,7 @@ describe('a message that fails', () => {
       return addAmount(message, work);
     });
     put();
-    // A request that is never sent is what a killed process leaves.
+    // Simulates a killed process with a request that is never sent.
     const { promise: died, resolve: die } = Promise.withResolvers<void>();
     const never = new Promise<never>(() => {});
     const dieBefore = (name: string): Promise<never> | undefined => {

@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => sqs?.stop());
 
-/** What comes within a minute; nothing would be a fault of the consumer. */
+/** Waits for messages, and throws if none arrive within a minute. */
 async function receive(queue: string): Promise<readonly Message[]> {
   const signal = AbortSignal.timeout(60_000);
   for (;;) {
@@ -63,7 +63,7 @@ describe('a FIFO group on an SQS server', () => {
     const messages = [1, 2, 3, 4].map((n) => aMessage({ id: `s#e${n}#1`, group: 'one', createdAt: clock.now() }));
     await createOutboxQueue(sqs.client, { url: sqs.server.urlOf(OUTBOX), isFifo: true }).send(messages);
 
-    // SQS gives out as much of a group at once as it likes; this server gives one.
+    // SQS may return several messages of a group per receive. This server returns one.
     while ((await sqs.server.countMessages())[OUTBOX] !== undefined) await round();
 
     expect(applied).toEqual(['s#e1#1', 's#e2#1', 's#e4#1']);

@@ -8,7 +8,7 @@ import { itemSize } from '../../../packages/local/dynamodb/embedded/item-size.ts
 const nested = (levels: number): unknown =>
   Array.from({ length: levels }).reduce<unknown>((inner) => ({ a: inner }), 'x');
 
-/** Values that both the SDK's marshaller and ours take. */
+/** Values that both the SDK's marshaller and Oncehook's encoder accept. */
 const plain = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4 },

@@ -74,7 +74,7 @@ describe('the sequence of an event', () => {
     ['a text of zeros with a letter at its end', '0'.repeat(1_000_000).concat('x')],
     ['a number of ten million bits', 1n << 10_000_000n],
   ])('that is %s costs next to nothing to refuse', (_case, sequence) => {
-    // Processor time, because a busy machine may let it wait.
+    // Measures CPU time, because elapsed time is unreliable on a busy machine.
     const before = process.cpuUsage();
 
     expect(refusal('r', sequence)).toMatch(/at most 38 digits/);

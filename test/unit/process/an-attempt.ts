@@ -4,7 +4,7 @@ import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
 
-/** How an event ends whose handler does this with its work. */
+/** Processes an event whose handler calls `use` with its `work` object, and returns the outcome. */
 export async function outcomeOf(use: (work: Work) => void) {
   const protocol = createProtocol(await createMemoryStage());
   const outcome = await protocol.process(anEvent(), async (_event, work) => use(work));

@@ -7,11 +7,11 @@ import { createSimulatedTime, seededRandom } from '../../support/simulated-time.
 
 const INVOCATION_MS = 10_000;
 
-/** How long a transaction holds its items, and how long DynamoDB takes to refuse another one. */
+/** How long a transaction locks its items, and (below) how long DynamoDB takes to reject a conflicting one. */
 const HELD_MS = 10;
 const REFUSAL_MS = 5;
 
-/** Commits that all write one item, each in an invocation of its own, all begun at once. */
+/** Starts `events` commits at once, each in its own invocation, that all write the same item. */
 async function compete(events: number) {
   const clock = createSimulatedTime();
   const random = seededRandom(1);

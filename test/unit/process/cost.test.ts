@@ -5,7 +5,7 @@ import { anEvent } from '../../support/events.ts';
 import { createProtocol, credit } from '../../support/protocol.ts';
 
 /**
- * Write units by AWS's rules: one a started KB, twice that in a transaction.
+ * DynamoDB charges one write unit per KB, rounded up, and twice that in a transaction.
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/read-write-operations.html
  */
 const units = (bytes: number): number => Math.max(1, Math.ceil(bytes / 1024));
@@ -41,7 +41,7 @@ describe('what an event costs', () => {
 
     await process(anEvent(), credit());
 
-    // A refused conditional put is charged by the item that is there.
+    // A failed conditional put is charged by the size of the existing item.
     expect(stage.calls.slice(before).map(({ name }) => name)).toEqual(['PutItemCommand']);
     expect(units(await largest(stage, 'inbox'))).toBe(1);
   });

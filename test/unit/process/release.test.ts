@@ -18,7 +18,7 @@ const throwing = (error: unknown) => async () => {
 const down = new OncehookError('QUEUE_UNAVAILABLE', 'send: TimeoutError', { retryable: true });
 const refuse: EventContext['park'] = () => Promise.reject(down);
 
-/** An events queue that notes what was asked of it, and what the inbox row said at that moment. */
+/** A fake events queue that records each send, with the status of the inbox row at that moment. */
 function aQueue(protocol: Made) {
   const asked: { delay: number; wait: unknown; status: unknown }[] = [];
   const queue: QueueCopy = async (delay, wait) => {
@@ -30,7 +30,7 @@ function aQueue(protocol: Made) {
 
 const rowOf = async ({ stage }: Made) => (await stage.items('inbox'))[0];
 
-/** A worker that claimed the event and was killed in its handler: its lease is over. */
+/** Simulates a worker that is killed in its handler, and advances the clock past its lease. */
 async function crash(protocol: Made, options: ProcessOptions = {}): Promise<void> {
   const started = Promise.withResolvers<void>();
   protocol.process(
@@ -58,7 +58,7 @@ describe('after a failed attempt', () => {
       attempt: 1,
       error: { name: 'Error', message: 'boom' },
     });
-    // Half of the 30 s that may be waited after the first attempt: the test's chance is always one half.
+    // The backoff after the first attempt is at most 30 s, and the jitter in tests is always 0.5.
     expect(asked).toEqual([{ delay: 15_000, wait: undefined, status: 'claimed' }]);
     expect(await rowOf(protocol)).toMatchObject({ status: 'failed', attempts: 1, failures: 1 });
   });
@@ -215,7 +215,7 @@ describe('an attempt that ends its process', () => {
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) {
       let isFirst = true;
       protocol.stage.intercept(({ input }) => {
-        // The put of a row that is there is refused, and that is an answer.
+        // After the first round the row exists, so the put fails its condition. Only the takeover loses its response.
         if (n > 0 && 'Item' in input) return undefined;
         const answer = isFirst ? { after: lostAnswer() } : { before: lostAnswer() };
         isFirst = false;

@@ -5,9 +5,9 @@ import { type Handler, hmac } from '../../../lambda/oncehook.ts';
 import { createReceiver, EVENTS } from '../../support/receiver.ts';
 
 export const seen: { body: unknown; raw: string; headers: unknown }[] = [];
-/** What the handler does, which a test may change. */
+/** Lets a test change the handler's behaviour. */
 export const handler: {
-  /** Before anything else: it may stand still. */
+  /** Runs at the start of the handler, and can block it. */
   first: () => Promise<void>;
   failing: ((attempt: number) => unknown) | undefined;
 } = { first: async () => {}, failing: undefined };

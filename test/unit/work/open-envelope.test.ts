@@ -10,7 +10,7 @@ const provider = hmac({ header: 'x-signature', batch: '$', id: '$.id', type: '$.
 const sources = defineSources({ shop: { provider, on: { note: async () => {} } } });
 const source = sources.get('shop') as never;
 
-/** The envelopes of a stored list, and how often it is fetched when they are opened. */
+/** Opens envelopes whose batch body is stored in the bucket, and records each fetch. */
 function make(stored: Readonly<Record<string, Uint8Array>>) {
   const fetched: string[] = [];
   const open = createOpenEnvelope({

@@ -30,7 +30,7 @@ describe('a redrive', () => {
       let isRedriven = false;
       receiver.stage.intercept(({ name }) => {
         if (name !== 'UpdateItemCommand' || isRedriven) return undefined;
-        // DynamoDB does not answer, and the letter is in the dead-letter queue already.
+        // The dead letter has already been sent, and the update that marks the row times out.
         isRedriven = true;
         receiver.redrive(by);
         receiver.clock.advance(12_000);

@@ -179,7 +179,7 @@ describe('RetryLater of a queued event', () => {
     expect(await receiver.work()).toBe('done');
     expect(receiver.queued()).toMatchObject([{ notBefore: begun + 3_600_000, postponedSince: begun }]);
 
-    // SQS delays by a quarter of an hour at most; the rest is waited for without touching the event.
+    // SQS can delay a message by at most 15 minutes. The worker hides it for the remainder without claiming the event.
     receiver.clock.advance(900_000);
     expect(await receiver.work()).toBe('keep');
     expect(waitOf(receiver)).toBe(2700);
