@@ -21,7 +21,7 @@ const failingFor =
   };
 
 describe('a consumed message', () => {
-  it('is applied once, however many copies of it come', async () => {
+  it('is applied once, however many duplicates arrive', async () => {
     const { put, round, kinds, balance, queue } = await aConsumer(addAmount);
     for (let copy = 0; copy < 12; copy += 1) put();
 
@@ -34,7 +34,7 @@ describe('a consumed message', () => {
     expect(queue.waiting).toEqual([]);
   });
 
-  it('is applied once by concurrent copies, and one that cannot wait comes again after the lease', async () => {
+  it('is applied once if duplicates run concurrently, and the blocked one is retried after the lease', async () => {
     const { promise: gate, resolve: open } = Promise.withResolvers<void>();
     const { promise: begun, resolve: begin } = Promise.withResolvers<void>();
     const { put, consume, queue, clock, round, kinds, balance } = await aConsumer(async (message, work) => {
@@ -62,7 +62,7 @@ describe('a consumed message', () => {
     expect(await balance()).toBe(5);
   });
 
-  it('reaches the handler as it was emitted, with all its digits', async () => {
+  it('reaches the handler as it was emitted, including large integers', async () => {
     const seen: unknown[] = [];
     const { put, round, balance } = await aConsumer(async (message, work) => {
       seen.push(message);
@@ -78,7 +78,7 @@ describe('a consumed message', () => {
     expect(await balance()).toBe(9_007_199_254_740_993n);
   });
 
-  it('has a key that no event of a source can have', async () => {
+  it('has an inbox key that cannot collide with an event of a source named outbox', async () => {
     const { put, round, rows, stage, kinds } = await aConsumer(addAmount);
     await stage.put('inbox', { id: inboxKey('outbox', ID), status: 'somebody else' });
     put();
@@ -92,21 +92,24 @@ describe('a consumed message', () => {
   it.each([
     [256, (id: string) => id],
     [257, (id: string) => `sha256_${sha256Hex(id)}`],
-  ])('with an id of %d bytes is remembered by a bounded one, and keeps its own', async (length, toEventId) => {
-    const ids: string[] = [];
-    const { put, round, rows, kinds } = await aConsumer(async ({ id }) => void ids.push(id));
-    const id = `${'x'.repeat(length - 4)}#1#1`;
-    put({ id });
-    put({ id });
+  ])(
+    'with an ID of %d bytes is deduplicated by a key of bounded length, and the handler sees the full ID',
+    async (length, toEventId) => {
+      const ids: string[] = [];
+      const { put, round, rows, kinds } = await aConsumer(async ({ id }) => void ids.push(id));
+      const id = `${'x'.repeat(length - 4)}#1#1`;
+      put({ id });
+      put({ id });
 
-    await round();
+      await round();
 
-    expect(ids).toEqual([id]);
-    expect(kinds()).toEqual(['processed', 'duplicate']);
-    expect(await rows()).toMatchObject([{ id: `outbox:#${toEventId(id)}` }]);
-  });
+      expect(ids).toEqual([id]);
+      expect(kinds()).toEqual(['processed', 'duplicate']);
+      expect(await rows()).toMatchObject([{ id: `outbox:#${toEventId(id)}` }]);
+    },
+  );
 
-  it('is a duplicate when another message told of the same change', async () => {
+  it('is a duplicate if another message used the same work.alsoOnce name', async () => {
     const { put, round, kinds, balance } = await aConsumer(async (message, work) => {
       work.alsoOnce('receipt 7');
       return addAmount(message, work);
@@ -120,7 +123,7 @@ describe('a consumed message', () => {
     expect(await balance()).toBe(5);
   });
 
-  it('cannot be written to the inbox by its handler', async () => {
+  it('is dead-lettered if its handler writes to the inbox table', async () => {
     const { put, round, queue } = await aConsumer(async (_message, work) =>
       work.write({ Put: { TableName: TABLES.inbox, Item: { id: 'bazaar#evt_1' } } }),
     );
@@ -131,7 +134,7 @@ describe('a consumed message', () => {
     expect(queue.deadLetters).toMatchObject([{ attributes: { reason: 'permanent' } }]);
   });
 
-  it('cannot emit one: the type has no emit, and a cast finds a clear refusal', async () => {
+  it('is dead-lettered with a clear error if its handler calls work.emit through a cast', async () => {
     const { put, round, ended, queue, stage } = await aConsumer(async (_message, work) =>
       (work as Work).emit('again', {}),
     );
@@ -155,7 +158,7 @@ describe('a consumed message', () => {
 describe('a batch', () => {
   const five = [1, 2, 3, 4, 5].map((n) => ({ id: `s#e${n}#1`, payload: `{"amount":${10 ** n}}` }));
 
-  it('of five of which the third fails keeps the third', async () => {
+  it('of five keeps only the third message if that one fails', async () => {
     const { put, round, queue, balance, clock } = await aConsumer(failingFor(1000));
     for (const message of five) put(message);
 
@@ -169,7 +172,7 @@ describe('a batch', () => {
     expect(queue.receive().Records).toEqual([]);
   });
 
-  it('holds a FIFO group in its order after a failure, and no other group', async () => {
+  it('blocks the rest of a FIFO group after a failure, but not other groups', async () => {
     const applied: number[] = [];
     let failures = 2;
     const { put, round, queue, clock, balance } = await aConsumer(
@@ -200,7 +203,7 @@ describe('a batch', () => {
     expect(await balance()).toBe(111_117);
   });
 
-  it('leaves what there is no time for, without claiming it', async () => {
+  it('keeps a message without claiming it if too little time is left', async () => {
     const { put, round, rows, queue, kinds } = await aConsumer(addAmount);
     put();
 
@@ -212,11 +215,11 @@ describe('a batch', () => {
   });
 });
 
-describe('a message that may be older than the window', () => {
+describe('a message that may be older than the deduplication window', () => {
   it.each([
     [14 * DAY - HOUR - 1, 'processed'],
     [14 * DAY - HOUR, 'expired'],
-  ])('%d ms after its commit is %s', async (age, outcome) => {
+  ])('is, %d ms after its commit, %s', async (age, outcome) => {
     const { put, clock, round, kinds, queue, balance } = await aConsumer(addAmount);
     put();
     clock.advance(age);
@@ -231,7 +234,7 @@ describe('a message that may be older than the window', () => {
     expect(queue.waiting).toEqual([]);
   });
 
-  it('is not taken for a new one when its copy is sent, or redriven, after the row is gone', async () => {
+  it('expires by its createdAt, even if it was sent or redriven just now', async () => {
     const { put, clock, round, kinds } = await aConsumer(addAmount);
     clock.advance(15 * DAY);
     put({ attributes: { id: ID, topic: 't', createdAt: toIso(T0) } });
@@ -241,7 +244,7 @@ describe('a message that may be older than the window', () => {
     expect(kinds()).toEqual(['expired']);
   });
 
-  it('is a duplicate while its row is there', async () => {
+  it('is a duplicate while its inbox row exists', async () => {
     const { put, clock, round, kinds, balance, queue } = await aConsumer(addAmount);
     put();
     clock.advance(13 * DAY);
@@ -256,7 +259,7 @@ describe('a message that may be older than the window', () => {
     expect(queue.deadLetters).toEqual([]);
   });
 
-  it('is applied when somebody has decided so, which holds for this one time', async () => {
+  it('is applied if it is forced, and its dead letter does not keep the force flag', async () => {
     let isBroken = true;
     const { put, clock, round, queue, balance } = await aConsumer(async (message, work) => {
       if (isBroken) throw new Permanent('no');
@@ -277,7 +280,7 @@ describe('a message that may be older than the window', () => {
     expect(await balance()).toBe(5);
   });
 
-  it('is told by the sending where the commit is not known', async () => {
+  it('expires by its SQS send time if createdAt is missing or invalid', async () => {
     const { put, clock, round, kinds } = await aConsumer(addAmount);
     put({ attributes: { id: ID, topic: 't' } });
     put({ attributes: { id: 's#other#1', topic: 't', createdAt: 'yesterday' } });

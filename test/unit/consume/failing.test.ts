@@ -16,7 +16,7 @@ const throwing =
   };
 
 describe('a message that fails', () => {
-  it('five times is in the DLQ with its reason, by the consumer and not by SQS, and its row is parked', async () => {
+  it('five times is dead-lettered by the consumer with its reason, and its row is parked', async () => {
     const { put, round, clock, queue, rows } = await aConsumer(throwing(new Error('boom')));
     put({ group: 'acct-1' });
 
@@ -43,7 +43,7 @@ describe('a message that fails', () => {
     expect(await rows()).toMatchObject([{ status: 'parked', attempts: 5, failures: 5 }]);
   });
 
-  it('gets five attempts although one receive made none, and a redrive applies it', async () => {
+  it('still gets five attempts if one receive made none, and a redrive applies it', async () => {
     let isBroken = true;
     const { put, round, clock, queue, rows, balance } = await aConsumer(async (message, work) => {
       if (isBroken) throw new Error('boom');
@@ -65,7 +65,7 @@ describe('a message that fails', () => {
     expect(await balance()).toBe(5);
   });
 
-  it('by ending its process at every receive is applied by a redrive, which begins the attempts anew', async () => {
+  it('by crashing on every receive is applied by a redrive, which restarts the attempt count', async () => {
     let isBroken = true;
     let begin = (): void => {};
     const { put, round, clock, queue, rows, consume } = await aConsumer(async (message, work) => {
@@ -93,7 +93,7 @@ describe('a message that fails', () => {
     expect(await rows()).toMatchObject([{ status: 'processed', attempts: 1 }]);
   });
 
-  it('for good is in the DLQ first, then parked, then done', async () => {
+  it('permanently is sent to the DLQ, then marked as parked, then deleted', async () => {
     const order: string[] = [];
     const { put, round, queue, stage } = await aConsumer(throwing(new Permanent('no such account')));
     put();
@@ -113,7 +113,7 @@ describe('a message that fails', () => {
   it.each([
     ['the DLQ', 'SendMessageCommand'],
     ['the parking', 'UpdateItemCommand'],
-  ])('for good is not lost when the process dies before %s', async (_before, dying) => {
+  ])('permanently is not lost if the process crashes before %s', async (_before, dying) => {
     let isBroken = true;
     const { put, queue, stage, clock, round, rows, balance, consume } = await aConsumer(async (message, work) => {
       if (isBroken) throw new Permanent('no such account');
@@ -151,7 +151,7 @@ describe('a message that fails', () => {
     expect(await balance()).toBe(5);
   });
 
-  it('for good stays when the DLQ does not take it, and is parked later', async () => {
+  it('permanently is kept while the DLQ is unavailable, and parked later', async () => {
     const { put, round, queue, rows, clock } = await aConsumer(throwing(new Permanent('no')));
     put();
     queue.before = (command) => (command === 'SendMessageCommand' ? sdkError('ServiceUnavailable') : undefined);
@@ -167,7 +167,7 @@ describe('a message that fails', () => {
     expect(await rows()).toMatchObject([{ status: 'parked' }]);
   });
 
-  it('for good again after a redrive is in a FIFO DLQ again, within the five minutes of SQS', async () => {
+  it('permanently again after a redrive gets a new deduplication ID, so a FIFO DLQ does not drop it', async () => {
     const { put, round, queue } = await aConsumer(throwing(new Permanent('no')), { isFifo: true });
     put({ group: 'one' });
     await round();
@@ -180,8 +180,8 @@ describe('a message that fails', () => {
   });
 });
 
-describe('a message whose handler asks for later', () => {
-  it('waits so long, and that is no attempt', async () => {
+describe('a message whose handler throws RetryLater', () => {
+  it('waits the requested time without counting as an attempt', async () => {
     const { put, round, queue, rows } = await aConsumer(throwing(new RetryLater(90, 'not yet')));
     put();
 
@@ -191,7 +191,7 @@ describe('a message whose handler asks for later', () => {
     expect(await rows()).toMatchObject([{ status: 'failed', attempts: 0, failures: 0 }]);
   });
 
-  it('waits as long as SQS hides it, and a day in all', async () => {
+  it('waits at most the SQS visibility limit at a time, and is dead-lettered after a day', async () => {
     const { put, round, queue, clock } = await aConsumer(throwing(new RetryLater(86_400, 'tomorrow')));
     put();
 
@@ -207,8 +207,8 @@ describe('a message whose handler asks for later', () => {
   });
 });
 
-describe('while DynamoDB does not answer', () => {
-  it('a message waits past its own lease and then longer with every receive, for more than an hour in all', async () => {
+describe('while DynamoDB is unavailable', () => {
+  it('a message first waits out its lease, then longer after every receive, for over an hour in total', async () => {
     const { put, round, queue, clock, stage, kinds, balance } = await aConsumer(addAmount);
     put();
     stage.intercept(() => ({ before: lostAnswer() }));
@@ -225,7 +225,7 @@ describe('while DynamoDB does not answer', () => {
     expect(await balance()).toBe(5);
   });
 
-  it('a claim whose answer was lost is waited for', async () => {
+  it('a message whose claim response was lost is applied after the lease expires', async () => {
     const { put, round, queue, clock, stage, balance } = await aConsumer(addAmount);
     put();
     stage.intercept(({ name }) => (name === 'PutItemCommand' ? { after: lostAnswer() } : undefined));

@@ -35,7 +35,7 @@ async function receive(queue: string): Promise<readonly Message[]> {
 }
 
 describe('a FIFO group on an SQS server', () => {
-  it('stays in its order after a failure, and what was given up is in the DLQ as it was sent', async () => {
+  it('stays in order after a failure, and a permanently failed message reaches the DLQ unchanged', async () => {
     const applied: string[] = [];
     let refusals = 1;
     const handle: MessageHandler<never> = async ({ id }) => {

@@ -23,8 +23,8 @@ const plain = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 })).value;
 
-describe('a value in DynamoDB’s form', () => {
-  it('is what the SDK makes of it', () => {
+describe('the DynamoDB attribute value codec', () => {
+  it("encodes an item as the SDK's marshaller does", () => {
     fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), plain), (item) => {
         expect(encodeItem(item)).toEqual(marshall(item));
@@ -32,7 +32,7 @@ describe('a value in DynamoDB’s form', () => {
     );
   });
 
-  it('comes back as it was', () => {
+  it('decodes an encoded item to the original', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), plain), (item) => {
         expect(decodeItem(encodeItem(item))).toEqual(item);
@@ -41,7 +41,7 @@ describe('a value in DynamoDB’s form', () => {
     );
   });
 
-  it('counts the bytes that DynamoDB counts, or a little more', () => {
+  it("does not underestimate an item's size by more than 3 bytes per attribute", () => {
     fc.assert(
       fc.property(fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), plain), (item) => {
         const encoded = encodeItem(item);
@@ -61,7 +61,7 @@ describe('a value in DynamoDB’s form', () => {
     [new Set([new Uint8Array([1])]), { BS: [new Uint8Array([1])] }],
     [Object.create(null), { M: {} }],
     [JSON.parse('{"constructor":{"name":"Set"}}'), { M: { constructor: { M: { name: { S: 'Set' } } } } }],
-  ])('of %s is exact', (value, expected) => {
+  ])('encodes %s exactly', (value, expected) => {
     expect(encodeValue(value, 'v')).toEqual(expected);
   });
 
@@ -84,11 +84,11 @@ describe('a value in DynamoDB’s form', () => {
     [new Set([1, 'a']), 'v is a Set that is empty or not all strings'],
     [JSON.parse('{"__proto__":1}'), 'v.__proto__ is not a name'],
     [nested(32), `${'v'}${'.a'.repeat(31)} is nested deeper than 31 levels`],
-  ])('of %s does not exist, and the path is named', (value, message) => {
+  ])('throws for %s, and names the path', (value, message) => {
     expect(() => encodeValue(value, 'v')).toThrow(message);
   });
 
-  it('may be nested in 31 levels', () => {
+  it('accepts 31 levels of nesting', () => {
     expect(decodeValue(encodeValue(nested(31), 'v'))).toEqual(nested(31));
   });
 });

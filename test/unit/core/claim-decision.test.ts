@@ -26,7 +26,7 @@ const row = (changes: Partial<InboxRow>): InboxRow => ({
   ...changes,
 });
 
-describe('a row that is there', () => {
+describe('a claim on an existing inbox row', () => {
   it.each<[string, Partial<InboxRow>, object]>([
     ['claimed with my token', { claimToken: 'mine', leaseUntil: plus(T0, 1) }, { kind: 'mine' }],
     ['claimed, lease ends in a millisecond', { leaseUntil: plus(T0, 1) }, { kind: 'in-progress', leaseUntil: T0 + 1 }],
@@ -45,14 +45,14 @@ describe('a row that is there', () => {
     ['superseded', { status: 'superseded' }, { kind: 'duplicate' }],
     ['superseded, expired', { status: 'superseded', expiresAt: 1 as EpochSeconds }, { kind: 'forgotten' }],
     ['processed with my token', { status: 'processed', claimToken: 'mine' }, { kind: 'duplicate' }],
-  ])('%s', (_case, changes, expected) => {
+  ])('gets the expected verdict if the row is %s', (_case, changes, expected) => {
     expect(decideClaim(row(changes), 'mine', T0)).toEqual(expected);
   });
 
   it.each([
     ['ten seconds', 10_000, 'take-over'],
     ['more than ten seconds', 10_001, 'already-parked'],
-  ])('parked %s after the copy was sent, whose clock may differ, is %j', (_case, after, kind) => {
+  ])('that was parked %s after the message was sent, allowing for clock skew, is %j', (_case, after, kind) => {
     const parked = row({ status: 'parked', failedAt: plus(T0, after) });
 
     const copy = { sentAt: T0, isRedrive: false };
@@ -65,7 +65,7 @@ describe('a row that is there', () => {
     ['at the moment of', 'its last attempt once more', 0, { attempts: 3, failures: 2 }],
     ['ten seconds after', 'its last attempt once more', 10_000, { attempts: 3, failures: 2 }],
     ['more than ten seconds after', 'all of them anew', 10_001, { attempts: 1, failures: 0 }],
-  ])('parked, for a copy that was queued %s that, has %s', (_when, _has, later, counts) => {
+  ])('by a message that was queued %s the parking gets %s', (_when, _has, later, counts) => {
     const parked = row({ status: 'parked', failures: 3, failedAt: T0 });
 
     const decision = decideClaim(parked, 'mine', T0, { sentAt: plus(T0, later), isRedrive: false });
@@ -73,7 +73,7 @@ describe('a row that is there', () => {
     expect(decision).toEqual({ kind: 'take-over', ...counts });
   });
 
-  describe('for a redrive', () => {
+  describe('by a redrive', () => {
     const redrive = { sentAt: T0, isRedrive: true };
     const anew = { kind: 'take-over', attempts: 1, failures: 0 };
 
@@ -82,14 +82,14 @@ describe('a row that is there', () => {
       ['still claimed, because its parking could not be noted', { status: 'claimed', leaseUntil: T0 }],
       ['given back, because it could not be parked', { status: 'failed' }],
       ['of an earlier redrive', { status: 'failed', redrivenAt: plus(T0, -1) }],
-    ])('begins the attempts anew when it is %s', (_case, changes) => {
+    ])('restarts the attempt count if the row is %s', (_case, changes) => {
       expect(decideClaim(row({ attempts: 5, failures: 5, ...changes }), 'mine', T0, redrive)).toEqual(anew);
     });
 
     it.each([
       ['the same', 0],
       ['a later', 1],
-    ])('counts on when an attempt was made for %s one', (_case, later) => {
+    ])('continues the attempt count if the row records %s redrive', (_case, later) => {
       expect(decideClaim(row({ status: 'failed', redrivenAt: plus(T0, later) }), 'mine', T0, redrive)).toEqual({
         kind: 'take-over',
         attempts: 4,
@@ -98,7 +98,7 @@ describe('a row that is there', () => {
     });
   });
 
-  it('with a lease in milliseconds ends when it should, whatever the second', () => {
+  it('respects the lease to the millisecond', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 4e12 }), fc.integer({ min: -900_000, max: 900_000 }), (now, left) => {
         const { kind } = decideClaim(row({ leaseUntil: epochMs(now + left) }), 'mine', epochMs(now));
@@ -107,7 +107,7 @@ describe('a row that is there', () => {
     );
   });
 
-  it('is never taken over while it is finished and remembered', () => {
+  it('never takes over a finished row that has not expired', () => {
     const statuses: readonly InboxStatus[] = ['processed', 'superseded'];
     fc.assert(
       fc.property(fc.constantFrom(...statuses), fc.integer({ min: T0 / 1000 + 1, max: 4e9 }), (status, expiresAt) => {

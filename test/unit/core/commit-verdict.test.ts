@@ -28,7 +28,7 @@ const reasons = (...codes: string[]): readonly CancellationReason[] =>
   codes.map((code) => ({ code, message: undefined }));
 const CHECK = 'ConditionalCheckFailed';
 
-describe('the inbox row of a refused commit', () => {
+describe('the inbox row after a failed commit', () => {
   it.each([
     ['processed', 'mine', 'committed'],
     ['superseded', 'mine', 'superseded'],
@@ -39,11 +39,11 @@ describe('the inbox row of a refused commit', () => {
     ['failed', 'mine', 'claim-lost'],
     ['parked', 'mine', 'claim-lost'],
     ['cleared', 'mine', 'claim-lost'],
-  ] as const)('that is %s with the token %s means %s', (status, token, expected) => {
+  ] as const)('with status %s and the token %s means %s', (status, token, expected) => {
     expect(readInboxRow(row(status, token), 'mine').kind).toBe(expected);
   });
 
-  it('that is gone means a lost claim', () => {
+  it('means a lost claim if it no longer exists', () => {
     expect(readInboxRow(undefined, 'mine').kind).toBe('claim-lost');
   });
 });
@@ -76,7 +76,7 @@ describe('a cancelled commit', () => {
     [reasons('None', 'None'), false, { kind: 'unknown' }],
     [reasons('SomethingNew'), false, { kind: 'unknown' }],
     [[], false, { kind: 'unknown' }],
-  ])('with %j and an order: %s', (codes, hasOrder, expected) => {
+  ])('gets the expected verdict for the reasons %j (with an order: %s)', (codes, hasOrder, expected) => {
     expect(read(codes, hasOrder)).toMatchObject(expected);
   });
 
@@ -88,11 +88,14 @@ describe('a cancelled commit', () => {
     [reasons('None', 'None', 'None', 'None', CHECK), true, { kind: 'condition-failed', index: 0 }],
     [reasons('None', 'None', CHECK), false, { kind: 'condition-failed', index: 0 }],
     [reasons('None', 'TransactionConflict', 'None'), false, { kind: 'busy', reason: 'conflict' }],
-  ])('of a change with a name, with %j and an order: %s', (codes, hasOrder, expected) => {
-    expect(read(codes, hasOrder, row('processed', 'other', 'bazaar#twin'))).toEqual(expected);
-  });
+  ])(
+    'with work.alsoOnce gets the expected verdict for the reasons %j (with an order: %s)',
+    (codes, hasOrder, expected) => {
+      expect(read(codes, hasOrder, row('processed', 'other', 'bazaar#twin'))).toEqual(expected);
+    },
+  );
 
-  it('for a name that is free by now may pass in a moment', () => {
+  it('is treated as a transient conflict if its work.alsoOnce name has become free', () => {
     const places = placesOf({ order: undefined, alsoOnce: 'a' });
 
     expect(

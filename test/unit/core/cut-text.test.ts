@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { cutText } from '../../../lambda/core/encoding/cut-text.ts';
 
-describe('a text that is cut', () => {
+describe('cutText with a limit of 3', () => {
   it.each([
     ['', ''],
     ['abc', 'abc'],
@@ -10,7 +10,7 @@ describe('a text that is cut', () => {
     ['a🚢', 'a🚢'],
     ['a🚢b', 'a🚢'],
     ['🚢🚢', '🚢'],
-  ])('%j at 3 is %j, never with half a character at its end', (text, cut) => {
+  ])('truncates %j to %j, without splitting a surrogate pair', (text, cut) => {
     expect(cutText(text, 3)).toBe(cut);
   });
 });

@@ -49,12 +49,12 @@ const LIST = {
   body: { kind: 'stored', bucket: 'bodies', key: 'sendgrid/abc' },
 } as unknown as Envelope;
 
-describe('a message of version 1', () => {
+describe('a version 1 envelope', () => {
   it.each([
     ['event-v1.json', FULL],
     ['event-v1-stored.json', LEAST],
     ['event-v1-list.json', LIST],
-  ])('is written as %s, and read again for ever', (name, envelope) => {
+  ])('encodes to the golden file %s, and decodes from it', (name, envelope) => {
     expect(encodeEnvelope(envelope)).toBe(golden(name));
     expect(decodeEnvelope(golden(name))).toEqual(envelope);
   });
@@ -68,14 +68,14 @@ describe('a message of version 1', () => {
     );
   });
 
-  it('keeps a reason that this code does not know: people read it', () => {
+  it('keeps an unknown parking reason, which is only shown to operators', () => {
     expect(decodeEnvelope(golden('event-v1.json').replace('max-attempts', 'of-tomorrow')).parked?.reason).toBe(
       'of-tomorrow',
     );
   });
 });
 
-describe('a message that cannot be read', () => {
+describe('an unreadable envelope', () => {
   const without = (name: string): string => {
     const { [name]: _gone, ...rest } = JSON.parse(golden('event-v1.json')) as Record<string, unknown>;
     return JSON.stringify(rest);
@@ -99,7 +99,7 @@ describe('a message that cannot be read', () => {
     ['a place that is no number', having('itemIndex', 'canary')],
     ['a header that is no text', having('headers', { a: 1 })],
     ['types that are no list', having('baseTypes', 'canary')],
-  ])('for %s is refused without telling what was in it', (_case, text) => {
+  ])('with %s throws an error that does not quote its content', (_case, text) => {
     let message = '';
     try {
       decodeEnvelope(text);

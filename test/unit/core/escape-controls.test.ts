@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { escapeControls } from '../../../lambda/core/encoding/escape-controls.ts';
 
-describe('text that others wrote', () => {
+describe('escapeControls', () => {
   it.each([
     ['the title of a terminal', '\u001b]0;x\u0007', '\\u001b]0;x\\u0007'],
     ['a control sequence in one byte', '\u009b31m', '\\u009b31m'],
@@ -9,17 +9,17 @@ describe('text that others wrote', () => {
     ['ends of lines', 'a\r\n\u0085\u2028\u2029b', 'a\\u000d\\u000a\\u0085\\u2028\\u2029b'],
     ['a change of direction', 'evt\u202e1', 'evt\\u202e1'],
     ['one beyond 16 bits', '\u{e0001}', '\\udb40\\udc01'],
-  ])('does not get %s onto a terminal', (_what, text, shown) => {
+  ])('escapes %s', (_what, text, shown) => {
     expect(escapeControls(text)).toBe(shown);
   });
 
-  it('is otherwise as it was, tabs too', () => {
+  it('leaves tabs and printable text unchanged', () => {
     const text = 'evt_1\tKäse 東京 🧀 "\\';
 
     expect(escapeControls(text)).toBe(text);
   });
 
-  it('means the same where it is JSON', () => {
+  it('keeps JSON valid and its value unchanged', () => {
     const value = { id: '\u001b[31m \u009b \u2028 \u{e0001} \u007f 🧀' };
 
     expect(JSON.parse(escapeControls(JSON.stringify(value)))).toEqual(value);

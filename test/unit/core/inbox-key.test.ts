@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bodyEventId, inboxEventId, inboxKey, outboxId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 
-describe('the name of an event', () => {
+describe('the inbox event ID', () => {
   it.each([
     ['e'.repeat(256), true],
     ['e'.repeat(257), false],
@@ -12,12 +12,12 @@ describe('the name of an event', () => {
     ['sha256_x', false],
     ['Body_x', true],
     ['evt_body_x', true],
-  ])('%.20j… is kept as it is: %s', (id, kept) => {
+  ])("for the provider's ID %.20j… is unchanged rather than hashed: %s", (id, kept) => {
     expect(inboxEventId(id) === id).toBe(kept);
     if (!kept) expect(inboxEventId(id)).toMatch(/^sha256_[0-9a-f]{64}$/);
   });
 
-  it('is never shared by two ids', () => {
+  it('differs for any two different provider IDs', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (one, other) => {
         fc.pre(one !== other);
@@ -26,14 +26,14 @@ describe('the name of an event', () => {
     );
   });
 
-  it('is not shared by ids that have no UTF-8 form', () => {
+  it('differs for IDs with different lone surrogates', () => {
     expect(inboxEventId('\ud800')).not.toBe(inboxEventId('\ud801'));
   });
 
   it.each([
     ['short', '\ud800'],
     ['of more than 256 bytes', `\ud800${'x'.repeat(300)}`],
-  ])('of an id without a UTF-8 form, %s, is not that of its escaped form', (_length, id) => {
+  ])('for an ID with a lone surrogate (%s) differs from that for its escaped form', (_length, id) => {
     const escaped = JSON.stringify(id);
 
     expect(inboxEventId(id)).toMatch(/^sha256_[0-9a-f]{64}$/);
@@ -42,15 +42,15 @@ describe('the name of an event', () => {
     expect(inboxEventId(id)).not.toBe(inboxEventId(`\u00ff${escaped}`));
   });
 
-  it('cannot be made to look like that of an event without an id', () => {
+  it('cannot collide with the body-hash ID of an event that has no ID', () => {
     const hash = 'a'.repeat(64);
 
     expect(inboxEventId(bodyEventId(hash))).not.toBe(bodyEventId(hash));
   });
 });
 
-describe('keys', () => {
-  it('of the outbox have one reading', () => {
+describe('outbox IDs', () => {
+  it('stay distinct when an event ID contains the separator', () => {
     const ids = new Set([
       outboxId(inboxKey('s', 'a'), 1),
       outboxId(inboxKey('s', 'a#1'), 1),

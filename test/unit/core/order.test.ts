@@ -42,7 +42,7 @@ describe('the sequence of an event', () => {
     ['1969-12-31T23:59:59.9995Z', '-0.5'],
     ['2016-12-31T23:59:60Z', String(Date.UTC(2017, 0))],
     [`9999-12-31T23:59:59.${'9'.repeat(26)}Z`, `253402300799999.${'9'.repeat(23)}`],
-  ])('%s is the number %s', (sequence, digits) => {
+  ])('%s is normalized to %s', (sequence, digits) => {
     expect(read('r', sequence).sequence).toBe(digits);
   });
 
@@ -66,14 +66,14 @@ describe('the sequence of an event', () => {
     [-(10n ** 38n), /39 digits; at most 38/],
     [10n ** 90n, /at most 38 digits/],
     ['0'.repeat(100).concat('7'), /at most 38 digits/],
-  ])('is never %s', (sequence, message) => {
+  ])('cannot be %s', (sequence, message) => {
     expect(refusal('r', sequence)).toMatch(message);
   });
 
   it.each<[string, unknown]>([
     ['a text of zeros with a letter at its end', '0'.repeat(1_000_000).concat('x')],
     ['a number of ten million bits', 1n << 10_000_000n],
-  ])('that is %s costs next to nothing to refuse', (_case, sequence) => {
+  ])('that is %s is rejected in little CPU time', (_case, sequence) => {
     // Measures CPU time, because elapsed time is unreliable on a busy machine.
     const before = process.cpuUsage();
 
@@ -83,7 +83,7 @@ describe('the sequence of an event', () => {
 });
 
 describe('the resource of an order', () => {
-  it.each(['r', 'r'.repeat(1024), 'é'.repeat(512), '🚢'])('may be %.10s', (resource) => {
+  it.each(['r', 'r'.repeat(1024), 'é'.repeat(512), '🚢'])('can be %.10s', (resource) => {
     expect(read(resource, 1).resource).toBe(resource);
   });
 
@@ -95,7 +95,7 @@ describe('the resource of an order', () => {
     [`${'é'.repeat(512)}r`, /1 to 1024 bytes/],
     ['acct-\ud800', /well-formed Unicode/],
     ['\udc00acct', /well-formed Unicode/],
-  ])('is never %.10j', (resource, message) => {
+  ])('cannot be %.10j', (resource, message) => {
     expect(refusal(resource, 1)).toMatch(message);
   });
 });

@@ -3,11 +3,11 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { expectTypeOf, it } from 'vitest';
 import type { StandardSchema, TransactWriteItem } from '../../../lambda/oncehook.ts';
 
-it("a write of the SDK's document client is one that a handler may ask for", () => {
+it("work.write accepts the transaction items of the SDK's document client", () => {
   expectTypeOf<NonNullable<TransactWriteCommandInput['TransactItems']>[number]>().toExtend<TransactWriteItem>();
 });
 
-it('every Standard Schema is one that a rule takes', () => {
+it('a rule accepts any Standard Schema', () => {
   expectTypeOf<StandardSchemaV1<unknown, { readonly id: string }>>().toExtend<
     StandardSchema<unknown, { readonly id: string }>
   >();

@@ -42,17 +42,20 @@ async function compete(events: number) {
   };
 }
 
-describe('concurrent events for one item that cannot be queued', () => {
+describe('concurrent events that write one item and cannot be queued', () => {
   it.each([
     [2, 1.5, 40],
     [10, 3, 800],
     [100, 5, 4000],
     [500, 8.5, 8000],
-  ])('are all applied when they are %d, with at most %d commits each and within %d ms', async (events, most, ms) => {
-    const { committed, sentEach, tookMs } = await compete(events);
+  ])(
+    'are all applied if there are %d, with at most %d commit requests each and within %d ms',
+    async (events, most, ms) => {
+      const { committed, sentEach, tookMs } = await compete(events);
 
-    expect(committed).toBe(events);
-    expect(sentEach).toBeLessThanOrEqual(most);
-    expect(tookMs).toBeLessThanOrEqual(ms);
-  });
+      expect(committed).toBe(events);
+      expect(sentEach).toBeLessThanOrEqual(most);
+      expect(tookMs).toBeLessThanOrEqual(ms);
+    },
+  );
 });

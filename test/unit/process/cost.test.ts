@@ -14,7 +14,7 @@ async function largest(stage: DynamoStage, table: 'inbox' | 'outbox' | 'accounts
   return Math.max(0, ...(await stage.rawItems(table)).map((item) => itemSize(item)));
 }
 
-describe('what an event costs', () => {
+describe('the DynamoDB cost of an event', () => {
   it('is seven write units before dispatch for one write and one message', async () => {
     const { stage, process } = createProtocol(await createMemoryStage());
     let claimBytes = 0;

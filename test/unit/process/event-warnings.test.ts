@@ -6,7 +6,7 @@ import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
 
-it('warns on an event that is applied after waiting for the default scope', async () => {
+it("stores an order-unverified warning for an event that is applied after waiting on another source's sequence", async () => {
   const stage = await createMemoryStage();
   const protocol = createProtocol(stage);
   const send = (source: string, version: number) => {

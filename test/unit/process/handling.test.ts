@@ -9,7 +9,7 @@ import { createProtocol, credit, sdkError } from '../../support/protocol.ts';
 
 const make = async () => createProtocol(await createMemoryStage());
 
-describe('how an attempt ends', () => {
+describe('an attempt', () => {
   it.each([
     [
       'an ordinary error',
@@ -17,7 +17,7 @@ describe('how an attempt ends', () => {
       { kind: 'failed', error: { name: 'TypeError', message: 'x is undefined' } },
     ],
     ['something that is not an Error', 'text', { kind: 'failed', error: { name: 'string' } }],
-  ])('after %s the claim is given back and the failure counted', async (_case, thrown, expected) => {
+  ])('releases the claim and counts a failure if the handler throws %s', async (_case, thrown, expected) => {
     const { stage, process } = await make();
 
     const outcome = await process(anEvent(), async () => {
@@ -28,7 +28,7 @@ describe('how an attempt ends', () => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'failed', attempts: 1, failures: 1 });
   });
 
-  it('cuts an error message at 300 characters, in the row and in the outcome', async () => {
+  it('truncates an error message to 300 characters, in the row and in the outcome', async () => {
     const { stage, process } = await make();
 
     const outcome = await process(anEvent(), async () => {
@@ -39,15 +39,15 @@ describe('how an attempt ends', () => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ lastError: { message: 'm'.repeat(300) } });
   });
 
-  it.each([0, 86_401, 1.5])('RetryLater refuses %d seconds', (seconds) => {
+  it.each([0, 86_401, 1.5])('cannot construct a RetryLater of %d seconds', (seconds) => {
     expect(() => new RetryLater(seconds, 'x')).toThrow(RangeError);
   });
 
-  it.each([1, 86_400])('RetryLater takes %d seconds', (seconds) => {
+  it.each([1, 86_400])('can construct a RetryLater of %d seconds', (seconds) => {
     expect(new RetryLater(seconds, 'x').seconds).toBe(seconds);
   });
 
-  it('tells the handler about the event', async () => {
+  it("passes the event's fields and the attempt number to the handler", async () => {
     const { process } = await make();
     const seen: unknown[] = [];
     const event = anEvent({
@@ -76,7 +76,7 @@ describe('how an attempt ends', () => {
     ]);
   });
 
-  it('hands the signal of the invocation on', async () => {
+  it("passes the invocation's abort signal to the handler", async () => {
     const { process } = await make();
     const controller = new AbortController();
     controller.abort();
@@ -92,7 +92,7 @@ describe('how an attempt ends', () => {
 describe('a schema', () => {
   const schema = v.object({ data: v.object({ account: v.string(), amount: v.pipe(v.number(), v.integer()) }) });
 
-  it('hands the validated body on', async () => {
+  it('lets a valid body reach the handler', async () => {
     const { process } = await make();
 
     const outcome = await process(anEvent(), { handle: credit(), schema: schema as never });
@@ -114,8 +114,8 @@ describe('a schema', () => {
   });
 });
 
-describe('what an attempt took', () => {
-  it('is told for its handler and its commit, conflicts and all', async () => {
+describe('the measurements of an attempt', () => {
+  it('include the handler time, the commit time and the number of conflicts', async () => {
     const { clock, measures, process, stage } = await make();
     let conflicts = 2;
     stage.intercept((call) => {
@@ -135,7 +135,7 @@ describe('what an attempt took', () => {
     expect(measures[0]?.commit).toBeGreaterThan(0);
   });
 
-  it('is told of its handler alone where it failed, and of nothing where nobody was called', async () => {
+  it('have no commit time if the handler failed, and are not reported for a duplicate', async () => {
     const { measures, process } = await make();
 
     await process(anEvent(), async () => {
@@ -147,7 +147,7 @@ describe('what an attempt took', () => {
     expect(measures.map(({ commit }) => commit !== undefined)).toEqual([false, true]);
   });
 
-  it('says when the event was taken from a worker that died, and not when that one gave it back', async () => {
+  it('report a takeover after a crashed attempt, but not after a released one', async () => {
     const { clock, measures, process } = await make();
     const begun = Promise.withResolvers<void>();
     void process(anEvent(), () => {

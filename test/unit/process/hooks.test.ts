@@ -46,7 +46,7 @@ describe('around', () => {
     ['never calls next', () => {}, 'parked', 0],
     ['calls next twice', (_event, next) => next().then(next), 'processed', 1],
     ['throws after next', (_event, next) => next().then(() => Promise.reject(BOOM)), 'failed', 0],
-  ])('that %s loses and repeats nothing', async (_case, around, kind, messages) => {
+  ])('that %s never commits twice or reports a false success', async (_case, around, kind, messages) => {
     const { outcome, stage } = await run({ around, handle: credit() });
 
     expect([outcome.kind, (await stage.items('outbox')).length]).toEqual([kind, messages]);
@@ -80,7 +80,7 @@ describe('onOutcome', () => {
   it.each([
     ['failed', () => Promise.reject(BOOM)],
     ['timed out', () => new Promise(() => {})],
-  ])('is only logged when it %s', async (what, hook) => {
+  ])('causes only a warning when it %s', async (what, hook) => {
     expect((await run({ handle: credit() }, hook)).warnings).toEqual([`the onOutcome hook ${what}`]);
   });
 });

@@ -9,10 +9,10 @@ import { createProtocol, credit } from '../../support/protocol.ts';
 const make = async () => createProtocol(await createMemoryStage());
 const down = new OncehookError('QUEUE_UNAVAILABLE', 'send: TimeoutError', { retryable: true });
 
-describe('an event that may be older than the window', () => {
+describe('an event that may be older than the deduplication window', () => {
   const old = anEvent({ receivedAt: plus(T0, -hours(24 * 14)) });
 
-  it('is kept for an operator and leaves no row', async () => {
+  it('is dead-lettered for an operator, and no inbox row is written', async () => {
     const protocol = await make();
 
     expect(await protocol.process(old, credit())).toEqual({ kind: 'expired' });
@@ -20,7 +20,7 @@ describe('an event that may be older than the window', () => {
     expect(await protocol.stage.items('inbox')).toEqual([]);
   });
 
-  it('is no success when it could not be kept', async () => {
+  it('ends as store-down if it cannot be dead-lettered', async () => {
     const protocol = await make();
 
     const outcome = await protocol.process(old, credit(), { park: () => Promise.reject(down) });
@@ -28,14 +28,14 @@ describe('an event that may be older than the window', () => {
     expect(outcome).toEqual({ kind: 'store-down', reason: 'QUEUE_UNAVAILABLE' });
   });
 
-  it('is dropped where its source says so', async () => {
+  it("is dropped under olderThanWindow: 'drop'", async () => {
     const protocol = await make();
 
     expect(await protocol.process(old, credit(), { olderThanWindow: 'drop' })).toEqual({ kind: 'expired' });
     expect(protocol.parked).toEqual([]);
   });
 
-  it('is applied once where somebody decided that its age does not matter', async () => {
+  it("is applied once under olderThanWindow: 'process'", async () => {
     const protocol = await make();
 
     const first = await protocol.process(old, credit(), { olderThanWindow: 'process' });
@@ -44,7 +44,7 @@ describe('an event that may be older than the window', () => {
     expect([first.kind, second.kind]).toEqual(['processed', 'duplicate']);
   });
 
-  it('has a row that is not expired from its birth: it would lose its steps', async () => {
+  it('gets a claim row that expires a full window from now, so its steps are not lost', async () => {
     const protocol = await make();
     let expiresAt: unknown;
 

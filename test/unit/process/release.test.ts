@@ -46,7 +46,7 @@ async function crash(protocol: Made, options: ProcessOptions = {}): Promise<void
 }
 
 describe('after a failed attempt', () => {
-  it('the event is queued while the claim is still held, and given back after that', async () => {
+  it('the event is queued first, and the claim is released afterwards', async () => {
     const protocol = await make();
     const { asked, queue } = aQueue(protocol);
 
@@ -63,7 +63,7 @@ describe('after a failed attempt', () => {
     expect(await rowOf(protocol)).toMatchObject({ status: 'failed', attempts: 1, failures: 1 });
   });
 
-  it('the wait doubles with every attempt and is an hour at most', async () => {
+  it('the delay doubles with every attempt, up to an hour before jitter', async () => {
     const protocol = createProtocol(await createMemoryStage(), { maxAttempts: 12 });
     const { asked, queue } = aQueue(protocol);
 
@@ -72,7 +72,7 @@ describe('after a failed attempt', () => {
     expect(asked.map(({ delay }) => delay / 1000)).toEqual([15, 30, 60, 120, 240, 480, 960, 1800, 1800, 1800, 1800]);
   });
 
-  it('a queue that does not take it is no success: the claim is given back and the sender asked', async () => {
+  it('the claim is released and the outcome is failed if the event cannot be queued', async () => {
     const protocol = await make();
 
     const outcome = await protocol.process(anEvent(), throwing(new Error('boom')), {
@@ -83,7 +83,7 @@ describe('after a failed attempt', () => {
     expect(await rowOf(protocol)).toMatchObject({ status: 'failed', failures: 1 });
   });
 
-  it('a queued event is safe although its claim could not be given back', async () => {
+  it('the outcome is still queued if the claim cannot be released', async () => {
     const protocol = await make();
     const { queue } = aQueue(protocol);
     protocol.stage.intercept(({ name }) =>
@@ -98,7 +98,7 @@ describe('after a failed attempt', () => {
     );
   });
 
-  it('the last attempt parks it: kept for an operator first, its row marked after that', async () => {
+  it('the event is dead-lettered if that was the last attempt, and only then is its row marked as parked', async () => {
     const protocol = await make();
     const seen: unknown[] = [];
     const park: EventContext['park'] = async (reason, error) => {
@@ -118,7 +118,7 @@ describe('after a failed attempt', () => {
     expect(row).not.toHaveProperty('expiresAt');
   });
 
-  it('Permanent parks it at the first attempt', async () => {
+  it('a Permanent error parks the event at the first attempt', async () => {
     const protocol = await make();
 
     const outcome = await protocol.process(anEvent(), throwing(new Permanent('no customer')));
@@ -128,7 +128,7 @@ describe('after a failed attempt', () => {
     expect(await rowOf(protocol)).toMatchObject({ status: 'parked', failures: 1 });
   });
 
-  it('what cannot be kept for an operator is given back and parked by the next attempt', async () => {
+  it('an event that cannot be dead-lettered is released, and parked by the next attempt', async () => {
     const protocol = await make();
 
     const first = await protocol.process(anEvent(), throwing(new Permanent('never')), { park: refuse });
@@ -139,7 +139,7 @@ describe('after a failed attempt', () => {
     expect(second).toMatchObject({ kind: 'parked' });
   });
 
-  it('a parked event that comes again is a new attempt, the first one', async () => {
+  it('a parked event that is redelivered starts again at attempt 1', async () => {
     const protocol = await make();
     await protocol.process(anEvent(), throwing(new Permanent('a bug')));
 
@@ -152,7 +152,7 @@ describe('after a failed attempt', () => {
 });
 
 describe('RetryLater', () => {
-  it('is no attempt, and names the moment before which nobody begins', async () => {
+  it('does not count as an attempt, and queues the event with a notBefore time', async () => {
     const protocol = await make();
     const { asked, queue } = aQueue(protocol);
 
@@ -165,7 +165,7 @@ describe('RetryLater', () => {
     expect(await rowOf(protocol)).toMatchObject({ status: 'failed', attempts: 0, failures: 0 });
   });
 
-  it('never comes to the limit of attempts', async () => {
+  it('never reaches maxAttempts', async () => {
     const protocol = await make();
     const { queue } = aQueue(protocol);
 
@@ -179,7 +179,7 @@ describe('RetryLater', () => {
   it.each([
     [0, 'queued'],
     [1000, 'parked'],
-  ])('reaches to a day after the first one and not %d ms beyond', async (beyond, kind) => {
+  ])('to a time %d ms past the 24-hour limit leaves the event %s', async (beyond, kind) => {
     const protocol = await make();
     const { queue } = aQueue(protocol);
     const postponedSince = plus(T0, -(hours(24) - 60_000) - beyond);
@@ -194,8 +194,8 @@ describe('RetryLater', () => {
   });
 });
 
-describe('an attempt that ends its process', () => {
-  it('is counted when it is begun, and parked at the same limit without being begun once more', async () => {
+describe('an attempt that crashes', () => {
+  it('counts toward maxAttempts, after which the event is parked without running the handler again', async () => {
     const protocol = await make();
     let begun = 0;
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) await crash(protocol);
@@ -210,7 +210,7 @@ describe('an attempt that ends its process', () => {
     expect(await rowOf(protocol)).toMatchObject({ status: 'parked', failures: 0 });
   });
 
-  it('cannot be told from a claim that was never answered, and the dead letter says so', async () => {
+  it('is indistinguishable from a claim whose response was lost, and the dead letter says so', async () => {
     const protocol = await make();
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) {
       let isFirst = true;
@@ -233,7 +233,7 @@ describe('an attempt that ends its process', () => {
     ]);
   });
 
-  it('is not blamed where all attempts threw and the last one could not be parked', async () => {
+  it('is not given as the reason if every attempt threw and the last one could not be parked', async () => {
     const protocol = await make();
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) {
       await protocol.process(anEvent(), throwing(new Error('boom')), { park: refuse });
@@ -245,7 +245,7 @@ describe('an attempt that ends its process', () => {
     expect(await rowOf(protocol)).toMatchObject({ failures: MAX_ATTEMPTS });
   });
 
-  it('counts towards the limit together with those that threw', async () => {
+  it('counts toward maxAttempts together with attempts that threw', async () => {
     const protocol = await make();
     await protocol.process(anEvent(), throwing(new Error('boom')));
     await crash(protocol);
@@ -256,7 +256,7 @@ describe('an attempt that ends its process', () => {
     expect(await rowOf(protocol)).toMatchObject({ attempts: 3, failures: 2 });
   });
 
-  it('has its event queued before the next one begins, for as long as that one can live', async () => {
+  it('makes the next attempt queue the event before it starts, delayed by the length of its lease', async () => {
     const protocol = await make();
     const { asked, queue } = aQueue(protocol);
     await crash(protocol);
@@ -280,7 +280,7 @@ describe('an attempt that ends its process', () => {
     expect(asked).toMatchObject([{ delay: 11_000, status: 'claimed' }]);
   });
 
-  it('has its event queued no more when no attempt is left: the copy would begin them all anew', async () => {
+  it('does not queue the event once no attempt is left, because that message would restart the attempts', async () => {
     const protocol = await make();
     const { asked, queue } = aQueue(protocol);
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) await crash(protocol);
@@ -295,7 +295,7 @@ describe('an attempt that ends its process', () => {
     ['crashes', 0],
     ['max-attempts', 1],
   ])(
-    'and was parked as %j has one more attempt for a copy of that moment, and not all of them',
+    'and ends parked as %j allows only one more attempt for a message that was queued at that moment',
     async (reason, throws) => {
       const protocol = await make();
       for (let n = 0; n < MAX_ATTEMPTS - throws; n += 1) await crash(protocol);
@@ -322,7 +322,7 @@ describe('an attempt that ends its process', () => {
     },
   );
 
-  it('is not followed by another where the queue does not take the event', async () => {
+  it('is not taken over if the event cannot be queued first', async () => {
     const protocol = await make();
     await crash(protocol);
     const before = await rowOf(protocol);
@@ -333,7 +333,7 @@ describe('an attempt that ends its process', () => {
     expect(await rowOf(protocol)).toEqual(before);
   });
 
-  it('differs from one that threw: that event was queued when it was given back', async () => {
+  it('is the only reason to queue before a takeover, so a takeover after a thrown error queues nothing', async () => {
     const protocol = await make();
     const { asked, queue } = aQueue(protocol);
     await protocol.process(anEvent(), throwing(new Error('boom')));
@@ -344,9 +344,9 @@ describe('an attempt that ends its process', () => {
   });
 });
 
-describe('a deployment that is wrong', () => {
+describe('a misconfigured deployment', () => {
   it.each(['AccessDeniedException', 'ResourceNotFoundException'])(
-    'with %s at the commit uses up no attempt, so it never parks an event',
+    'that causes %s at the commit uses up no attempts and never parks the event',
     async (name) => {
       const protocol = await make();
       protocol.stage.intercept((call) =>

@@ -73,7 +73,7 @@ describe.each(['handler', 'consumer', 'SQL handler', 'SQL consumer'])('a %s that
     expect(await drain()).toEqual({ parked: ['retry-period-ended'], hours: expect.closeTo(4) });
   });
 
-  it('keeps its period through uncounted waits', async () => {
+  it('keeps its retry period across RetryLater waits', async () => {
     const { receiver, api, drain } = await sendDuringOutage(hours(3));
 
     for (const next of [new RetryLater(600, 'busy'), new Error('down again')]) {
@@ -84,7 +84,7 @@ describe.each(['handler', 'consumer', 'SQL handler', 'SQL consumer'])('a %s that
     expect(await drain()).toEqual({ parked: ['retry-period-ended'], hours: expect.closeTo(3) });
   });
 
-  it('gets its whole period although uncounted waits began a day earlier', async () => {
+  it('gets its full retry period even if RetryLater waits began a day earlier', async () => {
     const later = new RetryLater(3600, 'busy');
     const { receiver, api, drain } = await sendDuringOutage(hours(20), later);
 

@@ -72,7 +72,7 @@ describe('a busy item', () => {
     expect(await rows()).toMatchObject([{ attempts: 0, failures: 0 }]);
   });
 
-  it('is waited for under ask-provider, which has no queue', async () => {
+  it("is retried in the same invocation under onFailure: 'ask-provider', which has no queue", async () => {
     const { stage, send, elapsed, outcomes } = await aShop();
     stage.intercept(({ name }) =>
       name === COMMIT && elapsed() < 5000 ? { before: cancelled('TransactionConflict') } : undefined,

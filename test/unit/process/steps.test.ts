@@ -9,7 +9,7 @@ import { createProtocol, freezeInHandler, lostAnswer } from '../../support/proto
 const make = async () => createProtocol(await createMemoryStage());
 
 describe('a step', () => {
-  it('runs once although the attempt after it failed', async () => {
+  it('is not repeated when the handler fails after it and is retried', async () => {
     const { process, warnings } = await make();
     const keys: string[] = [];
     let attempts = 0;
@@ -31,7 +31,7 @@ describe('a step', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('has happened although the commit was refused, and a message has not', async () => {
+  it('has run even if the commit fails, unlike an emitted message', async () => {
     const { stage, process } = await make();
     const mails: string[] = [];
 
@@ -51,7 +51,7 @@ describe('a step', () => {
     expect([mails.length, await stage.items('outbox')]).toEqual([1, []]);
   });
 
-  it('leaves no trace on the finished row', async () => {
+  it('is not stored on the row once the event is processed', async () => {
     const { stage, process } = await make();
 
     await process(anEvent(), async (_event, work) => {
@@ -83,7 +83,7 @@ describe('a step', () => {
     ]);
   });
 
-  it('is not run when the remote side says that it was done', async () => {
+  it('is not run if alreadyDone finds its result', async () => {
     const { process, warnings } = await make();
     const asked: string[] = [];
     const handle: Handler<never> = async (_event, work) => {
@@ -102,7 +102,7 @@ describe('a step', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('has one key for both events of a change that was given a name, and so has an object', async () => {
+  it('after work.alsoOnce has the same idempotency key for both twins, as does work.objectKey', async () => {
     const { process } = await make();
     const seen: Record<string, unknown>[] = [];
     const handle: Handler<never> = async (_event, work) => {
@@ -122,7 +122,7 @@ describe('a step', () => {
     expect(other?.['before']).not.toBe(one?.['before']);
   });
 
-  it('that returns nothing is remembered too', async () => {
+  it('that returns undefined is not repeated either', async () => {
     const { process } = await make();
     let runs = 0;
     const handle: Handler<never> = async (_event, work) => {
@@ -142,7 +142,7 @@ describe('a step', () => {
     ['a blank name', ''],
     ['a name with a space', 'a b'],
     ['a name of 101 characters', 'n'.repeat(101)],
-  ])('refuses %s', async (_case, name) => {
+  ])('with %s parks the event', async (_case, name) => {
     const { process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -152,7 +152,7 @@ describe('a step', () => {
     expect(outcome).toMatchObject({ kind: 'parked', reason: 'permanent' });
   });
 
-  it('takes a name of 100 characters', async () => {
+  it('can have a name of 100 characters', async () => {
     const { process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -162,7 +162,7 @@ describe('a step', () => {
     expect(outcome.kind).toBe('processed');
   });
 
-  it('refuses a name that is used twice', async () => {
+  it('parks the event if its name is used twice', async () => {
     const { process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -178,7 +178,7 @@ describe('a step', () => {
   });
 
   it.each(['constructor', 'toString', 'hasOwnProperty', 'valueOf'])(
-    'runs although every object has a %s',
+    'runs if it is named %s, like a property of Object.prototype',
     async (name) => {
       const { process } = await make();
       let runs = 0;
@@ -193,7 +193,7 @@ describe('a step', () => {
     },
   );
 
-  it('that found null has been done', async () => {
+  it('is not run if alreadyDone returns null', async () => {
     const { process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -218,7 +218,7 @@ describe('a step', () => {
     { a: { b: [true] } },
     new Set(['x']),
     new Uint8Array([1]),
-  ])('gives %s back in the same form on the first and on the next attempt', async (value) => {
+  ])('returns %s in the same form on the first attempt and on a retry', async (value) => {
     const { process } = await make();
     const seen: unknown[] = [];
     const handle: Handler<never> = async (_event, work) => {
@@ -233,7 +233,7 @@ describe('a step', () => {
     expect(seen[0]).toEqual(value === 5n ? 5 : value instanceof Uint8Array ? Buffer.from(value) : value);
   });
 
-  it('that still runs when another one fails is waited for, and not run again', async () => {
+  it('that is still running when another step fails is awaited, and not repeated on the retry', async () => {
     const { process } = await make();
     const { promise: slow, resolve: finish } = Promise.withResolvers<void>();
     let runs = 0;
@@ -257,7 +257,7 @@ describe('a step', () => {
     expect([first.kind, second.kind, runs]).toEqual(['failed', 'processed', 1]);
   });
 
-  it('that nobody awaited is no commit: its record would come after it', async () => {
+  it('that is not awaited parks the event, because its record would be written after the commit', async () => {
     const { stage, process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -273,7 +273,7 @@ describe('a step', () => {
     expect(await stage.items('outbox')).toEqual([]);
   });
 
-  it('ends the attempt without a release when the claim was taken over meanwhile', async () => {
+  it('ends the attempt as claim-lost, without a release, if the claim was taken over', async () => {
     const protocol = await make();
     const { stage, process, clock } = protocol;
     // A handler that swallows the error still commits nothing.
@@ -289,7 +289,7 @@ describe('a step', () => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'processed', failures: 0 });
   });
 
-  it('is recorded although the first answer to the record was lost', async () => {
+  it('is recorded even if the response to the first write is lost', async () => {
     const { stage, process } = await make();
     let lost = false;
     stage.intercept(({ name }) => {

@@ -7,12 +7,12 @@ import { outcomeOf, putAccount } from './an-attempt.ts';
 
 const make = async () => createProtocol(await createMemoryStage());
 
-describe('what comes after the handler has returned', () => {
+describe('a call after the handler has returned', () => {
   it.each<[string, (work: Work) => unknown]>([
     ['work.write', (work) => work.write(putAccount('late'))],
     ['work.emit', (work) => work.emit('late', {})],
     ['work.step', (work) => work.step('late', async () => 1)],
-  ])('is refused: %s', async (name, use) => {
+  ])('to %s throws, and does not affect the commit', async (name, use) => {
     const { stage, process } = await make();
     let kept: Work | undefined;
 
@@ -28,7 +28,7 @@ describe('what comes after the handler has returned', () => {
 });
 
 describe('work.emit', () => {
-  it('numbers the messages of an event and keeps every digit and every empty value', async () => {
+  it("numbers an event's messages, and preserves large integers and empty values", async () => {
     const { stage, process } = await make();
 
     await process(anEvent(), async (_event, work) => {
@@ -53,20 +53,20 @@ describe('work.emit', () => {
     ['a blank topic', (work) => work.emit(' ', {}), /the topic must be a string/],
     ['a topic of 257 characters', (work) => work.emit('t'.repeat(257), {}), /the topic must be a string of 1 to 256/],
     ['a blank group', (work) => work.emit('t', {}, { group: '' }), /the group must be a string/],
-  ])('refuses %s with the path', async (_case, use, message) => {
+  ])('parks the event for %s, with an error that names the argument', async (_case, use, message) => {
     const result = await outcomeOf(use);
 
     expect(result.outcome.kind).toBe('parked');
     expect(result.message).toMatch(message);
   });
 
-  it('takes a topic of 256 characters', async () => {
+  it('accepts a topic of 256 characters', async () => {
     expect((await outcomeOf((work) => work.emit('t'.repeat(256), {}))).outcome.kind).toBe('processed');
   });
 });
 
 describe('the result of a handler', () => {
-  it('is kept on the row', async () => {
+  it('is stored on the inbox row', async () => {
     const { stage, process } = await make();
 
     await process(anEvent(), async () => ({ mailId: 'm-1', amount: 9_007_199_254_740_993n }));
@@ -77,7 +77,7 @@ describe('the result of a handler', () => {
   });
 
   it.each([['4,097 bytes', { a: 'x'.repeat(4096 - 4) }, /4097 bytes; at most 4096/]])(
-    'is refused when it is or has %s',
+    'parks the event if it has %s',
     async (_case, result, message) => {
       const { process } = await make();
 
@@ -91,7 +91,7 @@ describe('the result of a handler', () => {
     },
   );
 
-  it('may have 4,096 bytes', async () => {
+  it('can have 4,096 bytes', async () => {
     const { process } = await make();
 
     expect((await process(anEvent(), async () => ({ a: 'x'.repeat(4096 - 5) }))).kind).toBe('processed');

@@ -90,7 +90,7 @@ describe('work.write', () => {
       (work) => work.write({ Put: { TableName: 'accounts', Item: { accountId: 'a', n: 2 ** 53 } } }),
       /Item\.n is an integer beyond 2\^53/,
     ],
-  ])('refuses %s and sends nothing', async (_case, use, message) => {
+  ])('parks the event for %s, without sending a commit', async (_case, use, message) => {
     const result = await outcomeOf(use);
 
     expect(result.outcome).toMatchObject({ kind: 'parked', reason: 'permanent', error: { name: 'OncehookError' } });
@@ -98,7 +98,7 @@ describe('work.write', () => {
     expect(result.stage.calls.map((call) => call.name)).toEqual(['PutItemCommand', 'UpdateItemCommand']);
   });
 
-  it('tells items of two tables and of composite keys apart', async () => {
+  it('distinguishes items by their table and their full composite key', async () => {
     const { outcome } = await outcomeOf((work) => {
       work.write(remove('a'));
       work.write({ Delete: { TableName: TABLES.pairs, Key: { one: 'a', two: '1' } } });
@@ -111,7 +111,7 @@ describe('work.write', () => {
   it.each([
     [99, 'processed'],
     [100, 'parked'],
-  ])('with %d writes and messages the event is %s', async (count, expected) => {
+  ])('with %d writes and messages in total leaves the event %s', async (count, expected) => {
     const { outcome, message } = await outcomeOf((work) => {
       for (let n = 1; n < count; n += 1) work.write(putAccount(`a${n}`));
       work.emit('topic', {});
@@ -124,7 +124,7 @@ describe('work.write', () => {
   it.each([
     [98, 'processed'],
     [99, 'parked'],
-  ])('with %d writes and a name of its own the change is %s', async (count, expected) => {
+  ])('with %d writes and a work.alsoOnce name leaves the event %s', async (count, expected) => {
     const { outcome, message } = await outcomeOf((work) => {
       for (let n = 0; n < count; n += 1) work.write(putAccount(`a${n}`));
       work.alsoOnce('invoice 7');
@@ -138,7 +138,7 @@ describe('work.write', () => {
     ['a blank name', [' '], /the name must be a non-blank string/],
     ['a name that is not there', [undefined], /the name must be a non-blank string/],
     ['two names for one change', ['a', 'b'], /a different name/],
-  ])('refuses %s', async (_case, names, expected) => {
+  ])('parks the event if work.alsoOnce is given %s', async (_case, names, expected) => {
     const { outcome, message } = await outcomeOf((work) => {
       for (const name of names) work.alsoOnce(name as string);
     });
@@ -147,7 +147,7 @@ describe('work.write', () => {
     expect(message).toMatch(expected);
   });
 
-  it('takes the same name twice, and one that is longer than a key may be', async () => {
+  it('lets work.alsoOnce repeat a name, and hashes a name that is too long for a key', async () => {
     const { outcome, stage } = await outcomeOf((work) => {
       work.alsoOnce('x'.repeat(5000));
       work.alsoOnce('x'.repeat(5000));
@@ -159,7 +159,7 @@ describe('work.write', () => {
     );
   });
 
-  it('leaves one place less to an event with an order', async () => {
+  it('allows one write fewer if the rule has an order', async () => {
     const { process } = await make();
     const handle: Handler<never> = async (_event, work) => {
       for (let n = 0; n < 99; n += 1) work.write(putAccount(`a${n}`));
@@ -176,7 +176,7 @@ describe('work.write', () => {
 });
 
 describe('a write', () => {
-  it('is taken as it was when it was asked for', async () => {
+  it('uses the item as it was when work.write was called', async () => {
     const { stage, process } = await make();
     const item: Record<string, unknown> = { accountId: 'a', balance: 1 };
 
@@ -188,7 +188,7 @@ describe('a write', () => {
     expect(await stage.items('accounts')).toEqual([{ accountId: 'a', balance: 1 }]);
   });
 
-  it('stores what a body may bring, whatever its keys are named', async () => {
+  it('stores objects with keys such as constructor and toString', async () => {
     const { stage, process } = await make();
     const body = JSON.parse('{"constructor":{"name":"String"},"toString":"x","prototype":1}');
 

@@ -25,7 +25,7 @@ describe("the next attempt's time on the inbox row", () => {
     expect(await nextAttemptOf(receiver, 'queued#e1')).toBe(dueAt(receiver));
   });
 
-  it('is when the queued copy is due after an inline failure', async () => {
+  it('is when the queued message is due after an inline failure', async () => {
     const receiver = await make(boom);
 
     await receiver.sendSigned('inline', { body: event('e1') });
@@ -62,7 +62,7 @@ describe('the delay after Retry-After', () => {
     expect(new Set(delays(0))).toEqual(new Set([0]));
   });
 
-  it('ends with the retry period', () => {
+  it('never extends past the retry period', () => {
     expect(new Set(delays(600, { retryUntil: plus(now, 5000) }))).toEqual(new Set([5000]));
   });
 });

@@ -30,8 +30,8 @@ function make(stored: Readonly<Record<string, Uint8Array>>) {
 }
 const list = (...events: object[]) => Buffer.from(JSON.stringify(events.map((event) => ({ type: 'note', ...event }))));
 
-describe('a delivery that many queued events share', () => {
-  it('is fetched once for all of them, also when those of three deliveries mix', async () => {
+describe('a stored body that many queued events share', () => {
+  it('is fetched once, even if the events of three deliveries are interleaved', async () => {
     const { fetched, bodyOf } = make({ a: list({ n: 1 }, { n: 2 }), b: list({ n: 3 }, { n: 4 }), c: list({}, {}) });
 
     const bodies = [];
@@ -41,7 +41,7 @@ describe('a delivery that many queued events share', () => {
     expect(fetched).toEqual(['a', 'b', 'c']);
   });
 
-  it('is forgotten when three others were used since', async () => {
+  it('is evicted from the cache after three other bodies have been used', async () => {
     const { fetched, bodyOf } = make({ a: list({}), b: list({}), c: list({}), d: list({}) });
 
     for (const key of ['a', 'b', 'a', 'c', 'd', 'a', 'b']) await bodyOf(key, 0);
@@ -49,7 +49,7 @@ describe('a delivery that many queued events share', () => {
     expect(fetched).toEqual(['a', 'b', 'c', 'd', 'b']);
   });
 
-  it('shows nothing of what a handler changed in its body at an earlier attempt', async () => {
+  it('does not show changes that a handler made to it in an earlier attempt', async () => {
     const { bodyOf } = make({ a: list({ amounts: [1, 2], id: 9_007_199_254_740_991 }) });
 
     const first = (await bodyOf('a', 0)) as { amounts: number[] };
@@ -58,21 +58,21 @@ describe('a delivery that many queued events share', () => {
     expect(await bodyOf('a', 0)).toEqual({ type: 'note', id: 9_007_199_254_740_991, amounts: [1, 2] });
   });
 
-  it('may be nested more deeply than can be copied', async () => {
+  it('can be nested too deeply to be cloned', async () => {
     const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
     const { bodyOf } = make({ a: Buffer.from(`[{"type":"note","deep":${deep}}]`) });
 
     expect(await bodyOf('a', 0)).toMatchObject({ type: 'note' });
   });
 
-  it('is read as it was sent: the same bytes may have come with another encoding', async () => {
+  it('is cached per content encoding, because the same bytes can arrive with different encodings', async () => {
     const { bodyOf } = make({ a: gzipSync(list({ n: 1 })) });
 
     expect(await bodyOf('a', 0)).toBe('malformed');
     expect(await bodyOf('a', 0, { contentEncoding: 'gzip' })).toMatchObject({ n: 1 });
   });
 
-  it('that is gone is looked for again by the next event', async () => {
+  it('that is missing is fetched again for the next event', async () => {
     const { fetched, bodyOf } = make({});
 
     expect([await bodyOf('a', 0), await bodyOf('a', 1)]).toEqual(['body-gone', 'body-gone']);

@@ -23,7 +23,7 @@ describe('a redrive', () => {
   });
 
   it.each(['console', 'command line'] as const)(
-    'by the %s of an event that is still being parked applies it, however late its row is marked',
+    'from the %s applies an event that is still being parked, however late its row is marked',
     async (by) => {
       const receiver = await make(() => new Permanent('a bug'));
       await send(receiver);
@@ -44,7 +44,7 @@ describe('a redrive', () => {
     },
   );
 
-  it('begins the attempts anew, once, and ends with them: also when the event’s row was never marked', async () => {
+  it("gets one fresh set of attempts, even if the event's row was never marked as parked", async () => {
     const receiver = await make(boom);
     putEnvelope(receiver);
     receiver.stage.intercept(({ input }) =>
@@ -69,7 +69,7 @@ describe('a redrive', () => {
     expect(receiver.parked()).toHaveLength(1);
   });
 
-  it('begins no more attempts anew when a second letter of its event is redriven with it', async () => {
+  it('of two dead letters for one event does not restart the attempts endlessly', async () => {
     const receiver = await make(boom);
     const parked = { reason: 'max-attempts', lastError: undefined } as const;
     putEnvelope(receiver, { parked });
@@ -86,7 +86,7 @@ describe('a redrive', () => {
     expect(seen.length).toBeLessThanOrEqual(3 * MAX_ATTEMPTS);
   });
 
-  it('that asks for later is not redriven once more by that', async () => {
+  it('no longer counts as a redrive once RetryLater has requeued it', async () => {
     const receiver = await make((attempt) => (attempt === 1 ? new RetryLater(60, 'not yet') : undefined));
     putEnvelope(receiver, { parked: { reason: 'permanent', lastError: undefined } });
 
@@ -95,7 +95,7 @@ describe('a redrive', () => {
     expect(receiver.queued()).toMatchObject([{ parked: undefined }]);
   });
 
-  it('is what a copy is not that was sent before the parking: it ends without an attempt', async () => {
+  it('is needed to retry a parked event: messages that were queued before the parking make no attempt', async () => {
     const receiver = await make(() => new Permanent('a bug'));
     await send(receiver);
     await send(receiver);
@@ -113,7 +113,7 @@ describe('a redrive', () => {
     expect(lastOutcome(receiver)).toEqual({ kind: 'processed', attempt: 1 });
   });
 
-  it('weeks later meets the age rule, by the receipt that the message carries', async () => {
+  it('after 14 days expires the event, based on the original time of receipt in its message', async () => {
     const receiver = await make();
     await send(receiver);
     const sent = receiver.queues.messages(EVENTS)[0]?.body ?? '';
@@ -128,7 +128,7 @@ describe('a redrive', () => {
     expect(seen).toEqual([]);
   });
 
-  it('of what its source drops at the door is kept: it was acknowledged, and grew old here', async () => {
+  it("is still possible for an event that expires in the queue, even under olderThanWindow: 'drop'", async () => {
     const receiver = await make();
     await receiver.sendSigned('dropping', { body: event('e1') });
     receiver.clock.advance(days(14));
@@ -139,7 +139,7 @@ describe('a redrive', () => {
     expect(receiver.parked()).toMatchObject([{ parked: { reason: 'expired' } }]);
   });
 
-  it('that somebody forces is applied whatever its age, once', async () => {
+  it('with force applies the event once, regardless of its age', async () => {
     const receiver = await make();
     putEnvelope(receiver, { force: true, receivedAt: 1 as never });
     putEnvelope(receiver, { force: true, receivedAt: 1 as never });

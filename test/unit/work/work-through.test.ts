@@ -13,7 +13,7 @@ const recordsOf = (queueName: string) => ({
 it.each([
   ['of a FIFO queue waits behind one of its group that is kept', 'outbox.fifo', ['1']],
   ['of a standard queue does not, whosever it is', 'events', ['1', '2']],
-])('a message %s', async (_what, queueName, settled) => {
+])('workThrough: a message %s', async (_what, queueName, settled) => {
   const seen: string[] = [];
 
   const { batchItemFailures } = await workThrough(readMessages(recordsOf(queueName)), async ({ messageId }) => {

@@ -6,7 +6,7 @@ import { DEAD_LETTERS, EVENTS, MAX_ATTEMPTS } from '../../support/receiver.ts';
 import { boom, event, handler, inline, lastOutcome, make, putEnvelope, seen, send, waitOf } from './a-worker.ts';
 
 describe('a queued event', () => {
-  it('comes to its handler with its raw bytes, its body and the headers it may see', async () => {
+  it('reaches its handler with its raw bytes, its parsed body and the allowed headers', async () => {
     const receiver = await make();
     const body = '{"id":"e1",  "type":"note","n":9123456789654321,"s":"\\u00e9é"}';
 
@@ -22,7 +22,7 @@ describe('a queued event', () => {
     ]);
   });
 
-  it('that was compressed is inflated again, and its raw bytes stay what they were', async () => {
+  it('that was compressed is inflated for the handler, and keeps its compressed raw bytes', async () => {
     const receiver = await make();
     const zipped = gzipSync(event('e1'));
 
@@ -32,7 +32,7 @@ describe('a queued event', () => {
     expect(seen).toMatchObject([{ body: { id: 'e1' }, raw: zipped.toString('base64') }]);
   });
 
-  it('of a batch is the item that it was', async () => {
+  it('from a batch has its own entry as its body', async () => {
     const receiver = await make();
 
     await receiver.sendSigned('batch', { body: `[${event('e1')},${event('e2', { n: 2 })}]` });
@@ -46,8 +46,8 @@ describe('a queued event', () => {
   });
 });
 
-describe('the message of an event', () => {
-  it('goes when it is processed, and when it is a duplicate', async () => {
+describe("an event's queue message", () => {
+  it('is deleted when the event is processed or is a duplicate', async () => {
     const receiver = await make();
     await send(receiver);
     await send(receiver);
@@ -56,7 +56,7 @@ describe('the message of an event', () => {
     expect(receiver.queues.messages(EVENTS)).toEqual([]);
   });
 
-  it('is kept after a failure, for a wait that doubles, and the row counts', async () => {
+  it('is kept after a failure with a doubling delay, and the row counts the failures', async () => {
     const receiver = await make(boom);
     await send(receiver);
     const waits: number[] = [];
@@ -71,7 +71,7 @@ describe('the message of an event', () => {
     expect(await receiver.stage.items('inbox')).toMatchObject([{ status: 'failed', attempts: 2, failures: 2 }]);
   });
 
-  it('goes when the event is parked: in the dead-letter queue with its bytes and the reason', async () => {
+  it('is deleted when the event is parked, and the dead letter has its body and the reason', async () => {
     const receiver = await make(boom);
     await send(receiver);
 
@@ -91,7 +91,7 @@ describe('the message of an event', () => {
     expect(await receiver.stage.items('inbox')).toMatchObject([{ status: 'parked' }]);
   });
 
-  it('is kept when the dead-letter queue does not take it', async () => {
+  it('is kept if the dead-letter queue is unavailable', async () => {
     const receiver = await make(() => new Permanent('never'));
     await send(receiver);
     receiver.queues.before = (url) => {
@@ -105,7 +105,7 @@ describe('the message of an event', () => {
     expect(receiver.parked()).toHaveLength(1);
   });
 
-  it('is kept while another holds the event, until its lease ends, and that is no attempt', async () => {
+  it("is kept until another worker's lease ends, without counting as an attempt", async () => {
     const receiver = await make();
     await send(receiver);
     await send(receiver);
@@ -125,7 +125,7 @@ describe('the message of an event', () => {
     expect(await holder).toBe('done');
   });
 
-  it('is kept while DynamoDB does not answer, and never comes again at once', async () => {
+  it('is kept for at least 5 s while DynamoDB is unavailable', async () => {
     const receiver = await make();
     await send(receiver);
     receiver.stage.intercept(() => ({ before: sdkError('TimeoutError') }));
@@ -135,7 +135,7 @@ describe('the message of an event', () => {
     expect(waitOf(receiver)).toBeGreaterThanOrEqual(5);
   });
 
-  it('that nobody can read is kept for a version that can, and said so', async () => {
+  it('of an unknown version is kept for an hour, so that newer code can read it', async () => {
     const receiver = await make();
     receiver.queues.put(EVENTS, '{"v":99}');
 
@@ -158,7 +158,7 @@ describe('the message of an event', () => {
       'malformed',
     ],
     ['a body that is no JSON', { body: { kind: 'inline', bytes: Buffer.from('{') } }, 'malformed'],
-  ] as const)('of %s is parked', async (_case, changes, reason) => {
+  ] as const)('with %s is parked', async (_case, changes, reason) => {
     const receiver = await make();
     putEnvelope(receiver, changes);
 
@@ -169,8 +169,8 @@ describe('the message of an event', () => {
   });
 });
 
-describe('RetryLater of a queued event', () => {
-  it('sends it anew for the moment that was asked for, and deletes the old message', async () => {
+describe("RetryLater in a queued event's handler", () => {
+  it('queues a new message for the requested time, and deletes the old one', async () => {
     let ready = false;
     const receiver = await make(() => (ready ? undefined : new RetryLater(3600, 'no order yet')));
     const begun = receiver.clock.now();
@@ -191,7 +191,7 @@ describe('RetryLater of a queued event', () => {
     expect(lastOutcome(receiver)).toEqual({ kind: 'processed', attempt: 1 });
   });
 
-  it('waits longer when it is asked for again and again', async () => {
+  it('waits longer each time it is repeated, up to a minute', async () => {
     const receiver = await make(() => new RetryLater(1, 'no order yet'));
     await send(receiver);
     const waits: number[] = [];
@@ -205,7 +205,7 @@ describe('RetryLater of a queued event', () => {
     expect(waits).toEqual([1, 1, 2, 4, 8, 16, 32, 60, 60, 60]);
   });
 
-  it('ends after a day in the dead-letter queue, from where it may begin again', async () => {
+  it('parks the event after a day, and a redrive starts afresh', async () => {
     let ready = false;
     const receiver = await make(() => (ready ? undefined : new RetryLater(43_000, 'no order yet')));
     await send(receiver);
