@@ -1,29 +1,29 @@
 /**
- * The end of a proof run. Does every account hold what it must? Is every event committed, or in the dead-letter queue?
- * Was every message that was committed with one consumed, and once?
+ * The final checks of a proof run: each account has the expected balance, each event is committed or in the DLQ, and
+ * each committed message was consumed exactly once.
  */
 import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId, sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { ALWAYS, type PlannedEvent } from './plan.ts';
 import type { Row, Totals } from './totals.ts';
 
 export interface Audit {
-  /** Credits beyond one an event. */
+  /** Credits in excess of one per event. */
   readonly doubleCredits: number;
-  /** Events that were never credited, but for those that are parked. */
+  /** Events that were never credited, excluding parked events. */
   readonly lostCredits: number;
   /** Events in the dead-letter queue that were not committed. */
   readonly parked: number;
   /** Events that are neither committed nor in the dead-letter queue. */
   readonly lostEvents: number;
-  /** Messages that were committed, one with each event. */
+  /** Messages that were committed. Each committed event emits one. */
   readonly emitted: number;
-  /** Of those, the ones that were consumed. */
+  /** Emitted messages that were consumed. */
   readonly consumed: number;
-  /** Receipts beyond one a message. */
+  /** Receipts in excess of one per message. */
   readonly doubleConsumed: number;
-  /** Messages that were emitted and neither consumed nor given up by the consumer: they never came to the queue. */
+  /** Emitted messages that were neither consumed nor moved to the outbox DLQ. */
   readonly lostMessages: number;
-  /** What is wrong, one line each; empty when all is well. */
+  /** One line for each violation. Empty if the audit passes. */
   readonly violations: readonly string[];
 }
 
@@ -113,7 +113,7 @@ function byAccount(events: readonly PlannedEvent[], rows: readonly Row[]): reado
   }));
 }
 
-/** One message an event that was committed, by name and content, and no other. */
+/** Checks that each committed event produced exactly one message, with the expected ID and body. */
 function auditMessages(
   committed: readonly PlannedEvent[],
   { accounts, inbox, outbox, sent, unconsumed }: Totals,
@@ -127,7 +127,7 @@ function auditMessages(
   const lost = ids.filter((id) => !isConsumed(id) && !unconsumed.has(id));
   const violations = [
     ...lost.map((id) => `message ${id}: never came to the queue, or is still in it`),
-    // A copy of one that was consumed may be given up: when it came too often while its consumer was killed.
+    // Ignore dead-lettered duplicates of a consumed message: killing the consumer can exhaust their receive count.
     ...[...unconsumed].filter((id) => !isConsumed(id)).map((id) => `message ${id}: was given up by its consumer`),
     ...outbox.map(({ id, state }) => `message ${String(id)}: is still owed, ${String(state)}`),
     ...ids.filter((id) => isConsumed(id) && !sent.has(id)).map((id) => `message ${id}: consumed, and never sent`),
@@ -150,7 +150,7 @@ function auditMessages(
   return { consumed: consumed.length, doubleConsumed, lostMessages: lost.length, violations };
 }
 
-/** Each event used one key, and a step whose record was kept was not called again. */
+/** Checks that each event used one idempotency key, and that a recorded step was not called again. */
 function auditSteps(
   due: readonly PlannedEvent[],
   events: readonly PlannedEvent[],

@@ -1,23 +1,26 @@
 import type { FaultSource } from '../../packages/local/faults/fault.ts';
 import { momentOf } from './moment.ts';
 
-/** Times in which DynamoDB answers nobody who works on events. */
+/** Periods in which DynamoDB does not respond to the receive and work functions. */
 export interface Blackouts {
   readonly source: FaultSource;
   readonly begun: () => number;
 }
 
-/** Longer than an old copy and a redrive can be told apart by time, and shorter than the tries of one write. */
+/**
+ * Longer than the window in which timestamps cannot distinguish an old duplicate from a redrive, but shorter than the
+ * retries of one write.
+ */
 const LASTS_MS = 10_500;
 
-/** SQS answers late as well. Less than the functions wait for it. */
+/** SQS also responds late, but within the functions' request timeout. */
 const ANSWER_MS = 2500;
 
 /**
- * Each begins when an event has come into the dead-letter queue, and its row cannot say so yet.
+ * Starts each blackout after an event is sent to the DLQ and before its inbox row is marked as parked.
  *
- * @param count How many there are to be.
- * @param onParked Called in that moment.
+ * @param count The number of blackouts.
+ * @param onParked Called when a blackout starts.
  */
 export function createBlackouts(count: number, onParked: () => void, now: () => number = Date.now): Blackouts {
   let begun = 0;

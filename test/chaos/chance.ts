@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 
 /**
- * Chance that depends on the seed and on what it is asked about, and not on when: two runs with one
- * seed plan the same faults for the same event, however the machine interleaves them.
+ * Random values that depend only on the seed and the arguments, not on call order. Two runs with the same seed
+ * therefore plan the same faults for each event, however their work is interleaved.
  */
 export interface Chance {
-  /** From 0 to below 1. */
+  /** Returns a number in the range [0, 1). */
   of(...about: readonly (string | number)[]): number;
-  /** From `least` to `most`, whole. */
+  /** Returns an integer from `least` to `most`, inclusive. */
   between(least: number, most: number, ...about: readonly (string | number)[]): number;
-  /** The same elements in another order. */
+  /** Returns a shuffled copy of `items`. */
   shuffle<Item>(items: readonly Item[], about: string): readonly Item[];
 }
 

@@ -3,7 +3,7 @@ import { SQSClient } from '@aws-sdk/client-sqs';
 import { DynamoDBDocumentClient } from '@aws-sdk/lib-dynamodb';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 
-/** Clients past the gateway, for whoever looks into tables and queues. */
+/** Clients for inspecting tables and queues. They bypass the fault-injecting gateway. */
 export interface Clients {
   readonly dynamodb: DynamoDBDocumentClient;
   readonly sqs: SQSClient;

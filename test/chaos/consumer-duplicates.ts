@@ -1,7 +1,7 @@
 import { LOG_FIELDS } from '../../lambda/contract.ts';
 import type { LogFeed } from '../../packages/local/functions/log-feed.ts';
 
-/** Counts from now on what the consumer says it has consumed before. */
+/** Starts counting the duplicates that the consumer logs, and returns a function that reads the count. */
 export function countConsumerDuplicates(logs: LogFeed): () => number {
   let count = 0;
   logs.subscribe(({ functionKey, fields }) => {

@@ -1,6 +1,6 @@
 /**
- * Where a process is killed: the lines of the crash table. Each has a call of the function to an AWS service, or
- * its answer, by which the moment is recognised.
+ * The crash points, one for each row of the crash table. Each is recognized by an AWS call that the function makes, or
+ * by the function's response.
  */
 export const CRASH_ROWS = [
   'before the claim',
@@ -17,17 +17,20 @@ export const CRASH_ROWS = [
 
 export type CrashRow = (typeof CRASH_ROWS)[number];
 
-/** Rows that need a handler with a step. In the third it tells the failed attempt from a copy that is queued as well. */
+/**
+ * Crash points that need a handler with a step. For the third, the step distinguishes the failed attempt from a
+ * concurrent duplicate, which is also queued.
+ */
 export const NEEDS_STEP: readonly CrashRow[] = [
   'in the handler, step not recorded',
   'in the handler, step recorded',
   'after a failure, before queueing',
 ];
 
-/** Rows that need an event that is worked on before the answer: of a queued one the message is the queue's. */
+/** Crash points that apply only to events processed inline, before the HTTP response. */
 export const NEEDS_INLINE: readonly CrashRow[] = ['before the response', 'after a failure, before queueing'];
 
-/** Rows that need a handler whose first attempt fails. */
+/** Crash points that need a handler whose first attempt fails. */
 export const NEEDS_FAILURE: readonly CrashRow[] = [
   'after a failure, before queueing',
   'queued, before the release',

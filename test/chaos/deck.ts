@@ -1,8 +1,8 @@
 import type { Chance } from './chance.ts';
 
 /**
- * Deals the cards in an order of the seed's, and then again in another: each comes as often as it is in the deck,
- * and none long after it is due.
+ * Returns a function that deals `cards` in a seeded order and reshuffles when they run out. Unlike independent random
+ * draws, this guarantees each card's frequency and avoids long gaps.
  */
 export function createDeck<Card>(chance: Chance, name: string, cards: readonly Card[]): () => Card | undefined {
   let rounds = 0;

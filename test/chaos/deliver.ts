@@ -1,5 +1,5 @@
 /**
- * The provider's side: sends every copy, up to 16 at once, and sends again what was not acknowledged.
+ * The counters of the simulated provider, which sends deliveries concurrently and retries any that is not acknowledged.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { epochMs } from '../../lambda/core/time.ts';
@@ -12,12 +12,12 @@ export interface Tally {
   deliveries: number;
   /** Requests that were a redelivery. */
   retries: number;
-  /** Copies that ended with a 2xx. */
+  /** Deliveries that eventually got a 2xx response. */
   acknowledged: number;
   readonly acknowledgedEvents: Set<PlannedEvent>;
-  /** Copies given up: never a 2xx for as long as the provider's patience. */
+  /** Deliveries that got no 2xx response within `patienceMs`. */
   givenUp: number;
-  /** Answers by outcome; `no answer` where the connection broke. */
+  /** Response counts by outcome. A failed connection counts as `no response`. */
   readonly outcomes: Map<string, number>;
 }
 
@@ -26,7 +26,7 @@ export interface DeliverOptions {
   readonly secrets: Readonly<Record<string, readonly string[]>>;
   readonly outside: string;
   readonly atOnce: number;
-  /** How long one copy is sent again, in milliseconds. */
+  /** How long each delivery is retried, in milliseconds. */
   readonly patienceMs: number;
   readonly chance: Chance;
   readonly signal: AbortSignal;
@@ -36,7 +36,7 @@ interface Sending extends DeliverOptions {
   readonly takePlace: () => Promise<() => void>;
 }
 
-/** Longest wait between two sendings: a provider's hours, scaled down to the run. */
+/** The longest wait between retries. A real provider's backoff of hours is scaled down for the run. */
 const LONGEST_PAUSE_MS = 1500;
 const ANSWER_TIMEOUT_MS = 15_000;
 
@@ -49,12 +49,12 @@ export const createTally = (): Tally => ({
   outcomes: new Map(),
 });
 
-/** Sends all copies in order; resolves when each was acknowledged or given up. */
+/** Sends all deliveries in order. Resolves when each one is acknowledged or abandoned. */
 export async function deliver(copies: readonly PlannedEvent[], tally: Tally, wishes: DeliverOptions): Promise<void> {
   // Redeliveries share the limit with first deliveries.
   const options: Sending = { ...wishes, takePlace: createPlaces(wishes.atOnce) };
   const waiting = copies.entries();
-  // A copy that waits for its next sending leaves its place to others, as a provider's queue does.
+  // A delivery that is waiting for its retry does not block the others.
   const resting = new Set<Promise<void>>();
   const sender = async (): Promise<void> => {
     for (const [n, event] of waiting) {
@@ -68,7 +68,7 @@ export async function deliver(copies: readonly PlannedEvent[], tally: Tally, wis
   while (resting.size > 0) await Promise.all(resting);
 }
 
-/** Lets so many through at a time; each takes a place and calls the result when it leaves. */
+/** Creates a semaphore with `atOnce` permits. Acquiring a permit resolves with the function that releases it. */
 function createPlaces(atOnce: number): () => Promise<() => void> {
   let taken = 0;
   const waiting: (() => void)[] = [];
@@ -94,7 +94,7 @@ async function sendAgain(event: PlannedEvent, n: number, tally: Tally, options: 
   tally.givenUp += 1;
 }
 
-/** Whether it was acknowledged. */
+/** Sends one request and returns whether it was acknowledged. */
 async function sendOnce(event: PlannedEvent, tally: Tally, options: Sending): Promise<boolean> {
   const leave = await options.takePlace();
   tally.deliveries += 1;

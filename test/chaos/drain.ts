@@ -4,15 +4,15 @@ import { ScanCommand } from '@aws-sdk/lib-dynamodb';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import type { Clients } from './clients.ts';
 
-/** What is still on its way. */
+/** The work that is still pending. */
 export interface Backlog {
-  /** Messages of the events queue, hidden and delayed ones too. */
+  /** Messages in the events queue, including in-flight and delayed messages. */
   readonly events: number;
-  /** Rows of the outbox. */
+  /** Rows in the outbox table. */
   readonly owed: number;
-  /** Messages of the outbox queue, hidden ones too. */
+  /** Messages in the outbox queue, including in-flight messages. */
   readonly outbox: number;
-  /** Messages of the history queue. */
+  /** Messages in the history queue. */
   readonly history: number;
 }
 
@@ -24,7 +24,7 @@ const COUNTS = [
   'ApproximateNumberOfMessagesDelayed',
 ] as const;
 
-/** @returns whether nothing is on its way any more; `false` when `limitMs` was not enough. */
+/** Waits until the queues and the outbox are empty. Returns `false` if that takes longer than `limitMs`. */
 export async function drain(
   aws: LocalAws,
   clients: Clients,
@@ -35,7 +35,7 @@ export async function drain(
     const backlog = await lookAt(aws, clients);
     onLook?.(backlog);
     if (isEmpty(backlog)) {
-      // Commits that were held back still arrive, and may leave something.
+      // Delayed commits can still arrive and add outbox rows, so wait for them and check again.
       await aws.gateway.settled();
       if (isEmpty(await lookAt(aws, clients))) return true;
     }
@@ -46,7 +46,7 @@ export async function drain(
 
 const isEmpty = ({ events, owed, outbox, history }: Backlog): boolean => events + owed + outbox + history === 0;
 
-/** In the direction in which everything goes, so that nothing slips past. */
+/** Counts the stages in pipeline order, so that work that moves between two reads is not missed. */
 async function lookAt({ queues, tables }: LocalAws, { dynamodb, sqs }: Clients): Promise<Backlog> {
   const count = async (queue: string | undefined): Promise<number> => {
     const { Attributes: attributes = {} } = await sqs.send(

@@ -1,5 +1,6 @@
 /**
- * The soak: rounds of events and blows on one local AWS whose tables are on disk, and then the books.
+ * The soak test: runs rounds of deliveries and disruptions on one emulator with persistent tables, and audits the
+ * result.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -19,19 +20,19 @@ import { startDemoAws } from './start.ts';
 import { planBlows, strike } from './storm.ts';
 import { readTotals, type Totals } from './totals.ts';
 
-/** One storm. */
+/** One round of deliveries and disruptions. */
 export interface Round {
-  /** Replays this round alone. */
+  /** The seed that replays only this round. */
   readonly seed: string;
   readonly seconds: number;
   /** Requests that were sent again because they were not acknowledged. */
   readonly retries: number;
 }
 
-/** What all events and messages so far have come to. */
+/** The audit result for all events and messages so far. */
 export interface Reckoning {
   readonly audit: Audit;
-  /** What is wrong; empty when nothing is. */
+  /** One line for each problem. Empty if the audit passes. */
   readonly problems: readonly string[];
 }
 
@@ -39,26 +40,26 @@ export interface EnduranceOptions {
   readonly rounds: number;
   readonly seed: string;
   readonly signal: AbortSignal;
-  /** Waits after each round until everything is worked off, and looks at the books; else after the last one. */
+  /** Whether to drain and audit after every round, instead of only after the last. */
   readonly reckonEachRound: boolean;
   readonly onRound?: (round: Round, reckoning: Reckoning | undefined) => void;
 }
 
 const SIZE: Size = { events: 12, crashesARow: 0, zombies: 0, hopeless: 1, refused: 0, failingConsumers: 0 };
 
-/** What a killed process had in hand comes back when its lease is over. */
+/** Short visibility timeouts, so that a killed process's messages reappear soon after their leases expire. */
 const SCALE = { consumerSeconds: 6, outboxHiddenSeconds: 7, eventsHiddenSeconds: 4 };
 const MAX_ATTEMPTS = 4;
-/** In each part of a round; the parts overlap. */
+/** Concurrent requests in each part of a round. The parts overlap. */
 const AT_ONCE = 1;
-/** Of each function: after every kill, so many start again. */
+/** The maximum instances per function, which limits the cold starts after each kill. */
 const MAX_INSTANCES = 5;
 
-/** DynamoDB is away for a few seconds, and on a slow machine for more. */
+/** How long deliveries are retried. DynamoDB is down for a few seconds, and longer on a slow machine. */
 const PATIENCE_MS = 60_000;
 const DRAIN_MS = 90_000;
 
-/** @returns `undefined` when it was stopped, else the first reckoning with a problem, or the last one. */
+/** @returns The first audit that found a problem, or else the last audit. `undefined` if the run was aborted. */
 export async function endure(options: EnduranceOptions): Promise<Reckoning | undefined> {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'oncehook-soak-'));
   const outside = await startOutside();
@@ -94,7 +95,7 @@ async function runRounds(
     reckoning = reckonEachRound || n === rounds ? await reckon() : undefined;
     if (signal.aborted) return undefined;
     onRound(round, reckoning);
-    // What is lost stays lost: the later rounds would say no more.
+    // Stop at the first problem, because later rounds would only report it again.
     if (reckoning !== undefined && reckoning.problems.length > 0) break;
   }
   return reckoning;
@@ -102,7 +103,7 @@ async function runRounds(
 
 interface Soak {
   storm(seed: string): Promise<Round>;
-  /** When everything is worked off. */
+  /** Waits until all work is finished, and audits the result. */
   reckon(): Promise<Reckoning>;
 }
 
@@ -111,7 +112,7 @@ function createSoak(aws: LocalAws, clients: Clients, outside: Outside, signal: A
   aws.gateway.faults.use(sent.source);
   const events: PlannedEvent[] = [];
   const tallies: Tally[] = [];
-  /** Messages of the dead-letter queue are read once. */
+  /** Accumulated across rounds, because each DLQ message can be read only once. */
   const parked = new Map<string, number>();
 
   return {

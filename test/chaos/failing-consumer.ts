@@ -1,4 +1,4 @@
-/** Ends the id of an event whose message its consumer fails at once, at the first attempt. */
+/** The event ID suffix that makes the consumer fail its first attempt at the event's message. */
 const MARK = '-consumer-fails';
 
 export const withFailingConsumer = (eventId: string): string => `${eventId}${MARK}`;

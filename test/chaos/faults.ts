@@ -1,6 +1,6 @@
 /**
- * What befalls the calls of those who work on events, receive and work, in a proof run: the planned crashes, zombies
- * and refusals, and at random everything else that a network and a busy service do.
+ * Faults injected into the AWS calls of the receive and work functions during a proof run: planned crashes, zombie
+ * workers and rejected sends, plus random network and service errors.
  */
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Call, Fault, FaultSource } from '../../packages/local/faults/fault.ts';
@@ -15,7 +15,7 @@ interface Crash {
   readonly fault: Fault;
 }
 
-/** `before the response` is no call: {@link createChaosFaults} leaves it to the runtime. */
+/** `before the response` matches no AWS call, so the emulator triggers it through `killsBeforeResponse`. */
 const CRASHES: Readonly<Record<Exclude<CrashRow, 'before the response'>, Crash>> = {
   'before the claim': { at: 'claim', fault: { kind: 'kill-before' } },
   'claimed, the answer lost': { at: 'claim', fault: { kind: 'kill-after' } },
@@ -30,12 +30,15 @@ const CRASHES: Readonly<Record<Exclude<CrashRow, 'before the response'>, Crash>>
 
 export interface ChaosFaults {
   readonly source: FaultSource;
-  /** Kills by crash row; the runtime adds those before the response. */
+  /** The number of kills at each crash point. */
   readonly crashes: Map<CrashRow, number>;
   readonly zombies: () => number;
-  /** Sendings of an event that the events queue has refused as planned. */
+  /** The number of planned rejections by the events queue so far. */
   readonly refusals: () => number;
-  /** Whether the instance that answers `processed` for this event is killed first, as planned or in place of a queued one. */
+  /**
+   * Whether to kill the instance before it responds with `processed` for this event. The kill is either planned for
+   * this event, or transferred from a planned event that was queued instead.
+   */
   killsBeforeResponse(eventId: string): boolean;
 }
 
@@ -55,7 +58,7 @@ export function createChaosFaults(
   const seen = new Map<string, number>();
   /** The client token of each zombie's first commit. */
   const held = new Map<string, string>();
-  /** Invocations in which a step was recorded: whoever queues there holds the claim. */
+  /** Invocations that recorded a step. If one of them queues a message, it holds the claim and is not a duplicate. */
   const withStep = new Set<string>();
   /** Events planned to crash before their response that were queued instead, as during an inbox outage. */
   const missed = new Set<string>();
@@ -86,7 +89,7 @@ export function createChaosFaults(
   function zombieFault(key: string, { input }: Call): Fault | undefined {
     const token = String(input['ClientRequestToken']);
     if (!held.has(key)) zombies += 1;
-    // Every sending of the first commit is held: one that arrived would end the event for all of them.
+    // Delay every retry of the first commit, because any one that arrived would finish the event.
     const first = held.get(key) ?? token;
     held.set(key, first);
     return first === token ? { kind: 'delay-before', wait: heldMs } : undefined;

@@ -1,6 +1,6 @@
 /**
- * The guards that the proof run can do without, to show that it would notice. Each is one place in
- * the code, taken out while the bundle is built.
+ * The guards that a proof run can remove, to show that it detects the resulting failures. Each is one piece of code
+ * that is replaced while bundling.
  */
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -26,55 +26,55 @@ interface Place {
 }
 
 export const PLACES: Readonly<Record<Guard, Place>> = {
-  // Every write after the claim would also be a stranger's.
+  // Without it, a worker that has lost its claim can still write.
   fence: {
     file: 'lambda/adapters/dynamodb/build-inbox-writes.ts',
     code: "const STILL_MINE = 'claimToken = :mine AND #status = :claimed';",
     instead: "const STILL_MINE = 'attribute_exists(id) AND #status <> :mine AND :claimed <> :mine';",
   },
-  // Every copy would claim, also of an event that is finished.
+  // Without it, every duplicate claims the event, even a finished one.
   condition: {
     file: 'lambda/adapters/dynamodb/build-inbox-writes.ts',
     code: "ConditionExpression: 'attribute_not_exists(id)',",
     instead: "ConditionExpression: 'attribute_not_exists(nothing)',",
   },
-  // A dead worker's claim would never end.
+  // Without it, a crashed worker's claim never expires.
   lease: {
     file: 'lambda/core/inbox/claim-decision.ts',
     code: 'row.leaseUntil !== undefined && row.leaseUntil > now',
     instead: 'row.leaseUntil !== undefined',
   },
-  // The provider would be told not to come back before anything is committed or queued.
+  // Without it, the provider gets a success response although nothing was committed or queued.
   ack: {
     file: 'lambda/receive/respond.ts',
     code: 'statusCode: reply.status,',
     instead: 'statusCode: reply.status >= 500 ? 200 : reply.status,',
   },
-  // A row would go although the queue did not take its message.
+  // Without it, an outbox row is deleted although the queue rejected its message.
   dispatch: {
     file: 'lambda/outbox/send-pending.ts',
     code: 'results[ready.indexOf(message)] ?? UNMENTIONED',
     instead: "{ ...(results[ready.indexOf(message)] ?? UNMENTIONED), kind: 'sent' }",
   },
-  // What the stream did not bring to the queue would never come there.
+  // Without it, a message that the stream failed to dispatch is never sent.
   sweep: {
     file: 'lambda/outbox/sweep.ts',
     code: 'of sendPending(deps, messages, until)',
     instead: 'of []',
   },
-  // An event that is given up would be in no queue.
+  // Without it, a parked event never reaches the DLQ.
   park: {
     file: 'lambda/process/release.ts',
     code: 'await context.park(reason, { name: error.name, message: error.message });',
     instead: 'void context;',
   },
-  // An event that is redriven while it is being parked would be taken for an old copy.
+  // Without it, an event that is redriven while it is being parked is mistaken for an old duplicate.
   redrive: {
     file: 'lambda/work/work.ts',
     code: 'const isRedrive = parked !== undefined;',
     instead: 'const isRedrive = false;',
   },
-  // A history write that failed would never be retried.
+  // Without it, a failed history write is never retried.
   history: {
     file: 'lambda/history/durable-writes.ts',
     code: 'queue(changes).catch(() => queue(changes))',
@@ -84,9 +84,9 @@ export const PLACES: Readonly<Record<Guard, Place>> = {
 
 const root = resolve(import.meta.dirname, '../..');
 
-/** @throws when a guard's code is not there any more: a proof that breaks nothing proves nothing. */
+/** @throws If a guard's code is not found, because the run would otherwise pass without removing anything. */
 export const withoutGuards = (guards: readonly Guard[]): readonly Plugin[] =>
-  // The plugin that loads a file is the first one that wants to, so two guards of one file are one plugin's.
+  // esbuild uses only the first plugin that loads a file, so one plugin handles all guards in that file.
   [...Map.groupBy(guards, (guard) => resolve(root, PLACES[guard].file))].map(([path, those]) => ({
     name: `without-${those.join('-')}`,
     setup: ({ onLoad }) =>

@@ -1,6 +1,4 @@
-/**
- * `npm run demo`: the proof run for people.
- */
+/** `npm run demo`: the command-line entry point of the proof run. */
 import { randomBytes } from 'node:crypto';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
@@ -10,39 +8,39 @@ import { startProgress } from './progress.ts';
 import { prove } from './prove.ts';
 import { printRun, summarise } from './report.ts';
 
-/** As many as a provider may send at a time; each needs an instance. */
+/** Concurrent requests from the provider. Each needs its own function instance. */
 const AT_ONCE = 16;
 
-/** Longer than the four seconds of a lease, whoever else gets to the event first. */
+/** Longer than the four-second lease, so that another worker takes over the event first. */
 const HELD_MS = 7500;
 
-/** Long enough for several leases one after another. */
+/** Long enough for several consecutive leases. */
 const PATIENCE_MS = 45_000;
 
-/** Without a guard much is never acknowledged, and every copy of it would be waited for. */
+/** Shorter, because with a guard removed many deliveries are never acknowledged and the run would wait for each. */
 const PATIENCE_WITHOUT_GUARD_MS = 6000;
 
 const LEAST_CRASHES = 10;
 
-/** The sweep leaves a message to the stream for five seconds; what was sent within the first three is swept. */
+/** The sweep ignores messages younger than five seconds, so it sends those from the outage's first three seconds. */
 const OUTAGE = { afterMs: 6000, forMs: 8000 };
 
-/** Ten seconds each, and as long until the event that was redriven is parked again. */
+/** Each blackout lasts ten seconds, and the redriven event takes as long again to be parked. */
 const BLACKOUTS = 2;
 
-/** As long as a write is tried for that DynamoDB does not answer, and a little more. */
+/** Slightly longer than the retries of a write that DynamoDB does not respond to. */
 const WORK_SECONDS = 15;
 
-/** Leaves room for a batch of ten, some of which meet a fault, on a slow machine. */
+/** Long enough for a slow machine to consume a batch of ten messages, some of which hit a fault. */
 const SCALE = { consumerSeconds: 12, outboxHiddenSeconds: 15, eventsHiddenSeconds: 18 };
 
-/** One more than any event needs that is not hopeless, if nothing else befalls it. */
+/** One more attempt than a recoverable event needs if it hits no other fault. */
 const MAX_ATTEMPTS = 5;
 
-/** A killed process of work hides its event for 18 s, and some are hit more than once. */
+/** Killing the work function hides its message for 18 seconds, and that can happen to a message several times. */
 const DRAIN_MS = 90_000;
 
-/** Without a guard much is never worked off. */
+/** Shorter, because with a guard removed the queues may never drain. */
 const DRAIN_WITHOUT_GUARD_MS = 45_000;
 
 interface Options {

@@ -1,7 +1,7 @@
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Call } from '../../packages/local/faults/fault.ts';
 
-/** Where in an attempt at an event a call stands. */
+/** The stage of an attempt that an AWS call belongs to. */
 export type Moment = 'claim' | 'take-over' | 'step' | 'commit' | 'queue' | 'park' | 'release' | 'read' | 'other';
 
 export function momentOf({ action, input }: Call): Moment {
@@ -26,8 +26,8 @@ export function momentOf({ action, input }: Call): Moment {
 }
 
 /**
- * The inbox key of the event or message that a call is about: the row it writes or reads, the first item of its
- * transaction, or the event in its first message.
+ * Returns the inbox key of the event or message that a call concerns. The key comes from the row that it reads or
+ * writes, the first item of its transaction, or its first SQS message.
  */
 export function keyOf({ service, input }: Call): string | undefined {
   if (service === 'sqs') {
@@ -50,7 +50,7 @@ export const entriesOf = (input: Call['input']): readonly unknown[] => {
 export const valueAt = (object: unknown, name: string): unknown =>
   typeof object === 'object' && object !== null ? Reflect.get(object, name) : undefined;
 
-/** The fields of the first message, as far as it is an event's. */
+/** Parses the envelope in a call's first SQS message. Returns an empty object if the body is not a JSON object. */
 function envelopeOf(input: Call['input']): Readonly<Record<string, unknown>> {
   const body = valueAt(entriesOf(input)[0] ?? input, 'MessageBody');
   if (typeof body !== 'string' || !body.startsWith('{')) return {};

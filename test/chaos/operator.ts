@@ -5,7 +5,7 @@ import { epochMs, seconds } from '../../lambda/core/time.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import type { Clients } from './clients.ts';
 
-/** What `oncehook dlq redrive --all` does. @returns how many events it put back to work. */
+/** Does the same as `oncehook dlq redrive --all`, and returns the number of redriven events. */
 export async function redriveAll({ queues }: LocalAws, { sqs }: Clients, signal: AbortSignal): Promise<number> {
   const queueOf = (name: string) => createOperatorQueue({ client: sqs, url: queues[name] ?? '', isLocal: true });
   const queue = queueOf('events');
@@ -14,7 +14,7 @@ export async function redriveAll({ queues }: LocalAws, { sqs }: Clients, signal:
     redriveDeadLetters(
       {
         queue,
-        // Nothing in a run is as old as the window.
+        // No event in a run is older than the deduplication window.
         window: undefined,
         inbox: { read: async () => undefined },
         clock: { now: () => epochMs(Date.now()) },

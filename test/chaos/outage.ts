@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 
-/** When the stream tells nobody anything. In milliseconds, from the first delivery on. */
+/** A period in which the outbox stream is paused. Times are in milliseconds after the first delivery. */
 export interface Outage {
   readonly afterMs: number;
-  /** Longer than the sweep leaves a message to the stream. */
+  /** Must exceed `sweepAfterSeconds`, so that the sweep sends some messages. */
   readonly forMs: number;
 }
 
-/** A minute of the schedule, scaled down to the run. */
+/** The sweep's one-minute schedule, scaled down for the run. */
 const SWEEP_EVERY_MS = 1500;
 
-/** Runs the sweep again and again until the result is called, which resolves when the last run has ended. */
+/** Runs the sweep repeatedly. Returns a function that stops it and resolves when the last run has ended. */
 export function startSweeping(aws: LocalAws): () => Promise<void> {
   const ending = new AbortController();
   const sweeping = (async () => {
@@ -26,10 +26,10 @@ export function startSweeping(aws: LocalAws): () => Promise<void> {
   };
 }
 
-/** Longest that a stream stays out beyond its time, in runs of the sweep. */
+/** The maximum number of sweep intervals by which an outage is extended. */
 const MOST_SWEEPS = 20;
 
-/** Resolves when the stream is back: after its time, and not before the sweep had something to do. */
+/** Pauses the stream for the outage, extended until the sweep has sent a message, and then resumes it. */
 export async function stopStream(
   aws: LocalAws,
   { afterMs, forMs }: Outage,

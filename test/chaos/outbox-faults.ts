@@ -1,7 +1,6 @@
 /**
- * What befalls an outbox message in a proof run on its way from its row to its consumer. Which messages share a batch
- * differs from run to run, so dispatch and sweep meet their faults by the number of the call, and only the consumer by
- * the message.
+ * Faults injected between an outbox row and its consumer during a proof run. Batches differ between runs, so dispatch
+ * and sweep faults are chosen by call number. Only consumer faults are chosen by message.
  */
 import { inboxKey, OUTBOX_SOURCE, outboxId } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Call, Fault, FaultSource } from '../../packages/local/faults/fault.ts';
@@ -14,7 +13,7 @@ import { randomFault } from './random-fault.ts';
 
 export interface OutboxFaults {
   readonly source: FaultSource;
-  /** Whether a moment of a mapping goes wrong. */
+  /** Whether to inject a fault into an operation of an event source mapping. */
   readonly troubles: (moment: MappingMoment) => boolean;
 }
 
@@ -38,13 +37,16 @@ const REMOVES: readonly RemoveCard[] = [
   ...Array.from({ length: 57 }, () => 'none' as const),
 ];
 
-/** One event in so many has a consumer that is killed, before or after its commit. */
+/** The consumer is killed, before or after its commit, for one in this many events. */
 const CONSUMER_KILLED_EVERY = 25;
 
 const REPEATED_BATCHES = 0.1;
 const FAILED_READS = 0.02;
 const FAILED_DELETES = 0.1;
-/** What is not deleted comes again when its time is over; late in the run everything else would wait for it. */
+/**
+ * Only early deletes fail. An undeleted message reappears after its visibility timeout, which would delay the end of
+ * the run.
+ */
 const DELETES_THAT_MAY_FAIL = 100;
 
 export function createOutboxFaults(events: readonly PlannedEvent[], chance: Chance): OutboxFaults {
@@ -81,7 +83,7 @@ export function createOutboxFaults(events: readonly PlannedEvent[], chance: Chan
     return card === 'none' ? undefined : { kind: card };
   }
 
-  /** At most one fault a message, because every receive counts and the queue gives it five. */
+  /** Injects at most one fault per message, because the queue dead-letters a message after five receives. */
   function consumeFault(call: Call): Fault | undefined {
     const key = keyOf(call);
     const moment = momentOf(call);

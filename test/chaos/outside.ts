@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 
-/** The outside that handlers call in a step; it counts calls by idempotency key. */
+/** A fake external API that handlers call in a step. It counts calls by idempotency key. */
 export interface Outside {
   readonly url: string;
   /** How often each key was used. */

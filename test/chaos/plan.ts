@@ -4,21 +4,21 @@ import { withFailingConsumer } from './failing-consumer.ts';
 
 export type DemoSource = 'stripe' | 'github' | 'bazaar';
 
-/** One event that a provider will send, and what is to befall it. */
+/** An event that a provider will send, and the faults planned for it. */
 export interface PlannedEvent {
   readonly source: DemoSource;
-  /** Unique in the run, whatever the source. */
+  /** Unique across all sources in the run. */
   readonly id: string;
   readonly account: string;
   /** Minor units; for GitHub the number of commits. */
   readonly amount: number;
-  /** How often the provider sends it of its own accord; 0 for one that it drops. */
+  /** How many times the provider sends the event unprompted. It is 0 for an event that the provider drops. */
   readonly copies: number;
-  /** Attempts of the handler that throw; {@link ALWAYS} for one that never works. */
+  /** The number of attempts in which the handler throws, or {@link ALWAYS}. */
   readonly failures: number;
-  /** How often the events queue refuses it before it takes it. */
+  /** How many times the events queue rejects the event before accepting it. */
   readonly refusals: number;
-  /** Where the process that works on it is killed, once. */
+  /** The point at which the process that handles the event is killed, once. */
   readonly crash: CrashRow | undefined;
   /** Whether its first commit is held back until the claim has ended and another worker has taken over. */
   readonly zombie: boolean;
@@ -26,11 +26,11 @@ export interface PlannedEvent {
 
 export interface Plan {
   readonly events: readonly PlannedEvent[];
-  /** Every copy of every event that is not dropped, shuffled. */
+  /** All deliveries, including duplicates, in shuffled order. */
   readonly deliveries: readonly PlannedEvent[];
 }
 
-/** How large a run is. */
+/** The number of events in a run, in total and for each kind of fault. */
 export interface Size {
   readonly events: number;
   /** Events that crash at each row of the crash table. */
@@ -39,21 +39,25 @@ export interface Size {
   readonly zombies: number;
   /** Events whose handler fails at every attempt. */
   readonly hopeless: number;
-  /** Events that the events queue refuses, more often than their provider sends them of its own accord. */
+  /** Events that the events queue rejects more often than their provider sends them unprompted. */
   readonly refused: number;
   /** Events whose message the consumer fails at the first attempt. */
   readonly failingConsumers: number;
-  /** Events that Stripe drops, and sends only when it is asked to. @default 0 */
+  /**
+   * Events that Stripe drops, and sends only when asked to resend them.
+   *
+   * @default 0
+   */
   readonly dropped?: number;
 }
 
-/** More than any event is tried, over all copies. */
+/** More attempts than any event gets across all its deliveries. */
 export const ALWAYS = 1_000_000;
 
-/** Fewer events could not hold the crashes. */
+/** The minimum number of events that has room for all planned faults. */
 export const LEAST_EVENTS = 300;
 
-/** A few more crashes a row than the ten that are promised, for those another fault gets to first. */
+/** Plans 13 crashes per crash point although ten are required, because other faults can preempt some. */
 export const fullSize = (events: number): Size => ({
   events,
   crashesARow: 13,
@@ -65,7 +69,7 @@ export const fullSize = (events: number): Size => ({
 });
 
 const MOST_COPIES = 6;
-/** What takes long takes it once for each copy. */
+/** Slow events get fewer duplicates, because each duplicate repeats the delay. */
 const MOST_COPIES_OF_SLOW = 2;
 const ACCOUNTS_A_SOURCE = 15;
 const MOST_FAILURES = 3;
@@ -73,9 +77,9 @@ const ID_PREFIXES: Readonly<Record<DemoSource, string>> = { stripe: 'evt', githu
 const SOURCES: readonly DemoSource[] = ['stripe', 'github', 'bazaar'];
 
 /**
- * The same plan for the same seed and size.
+ * Plans a run. The same seed and size always produce the same plan.
  *
- * @param mark What tells its events' ids from those of other plans.
+ * @param mark Text in the event IDs that distinguishes them from those of other plans.
  */
 export function planRun(chance: Chance, size: Size, mark = ''): Plan {
   const fates = fatesOf(size);
@@ -88,7 +92,7 @@ export function planRun(chance: Chance, size: Size, mark = ''): Plan {
   );
   const deliveries = planned
     .flatMap(({ event, isSlow }) => Array.from({ length: event.copies }, () => ({ event, isSlow })))
-    // What takes long begins early, or the whole run would wait for it.
+    // Schedule slow events early, so that they do not delay the end of the run.
     .map(({ event, isSlow }, n) => ({ event, place: chance.of('deliveries', n) * (isSlow ? 0.4 : 1) }))
     .toSorted((one, other) => one.place - other.place)
     .map(({ event }) => event);
@@ -131,12 +135,12 @@ function planEvent(
     amount: source === 'github' ? chance.between(1, 20, 'amount', n) : chance.between(1, 100_000, 'amount', n),
     copies: dropped ? 0 : copies,
     failures: failuresOf(chance, n, fate),
-    // Each delivery sends it twice at most: once, and once more when the answer was an error.
+    // Each delivery tries to queue the event at most twice, because it retries once after an error.
     refusals: refused ? 2 * copies + 1 : 0,
     crash,
     zombie,
   };
-  // A queued event whose process was killed is hidden for six time-outs.
+  // A queued event whose worker was killed stays hidden for six times the function timeout.
   return { event, isSlow: hopeless || consumerFails || (source === 'github' && crash !== undefined) };
 }
 

@@ -1,8 +1,8 @@
 const WIDTH = 30;
 
 /**
- * Says how far a long run has come, until the result is called: on a terminal one line that changes,
- * elsewhere a line every five seconds.
+ * Reports progress until the returned function is called. It updates one line on a terminal, and otherwise prints a
+ * line every five seconds.
  */
 export function startProgress(
   look: () => { readonly done: number; readonly of: number; readonly note: string },

@@ -1,6 +1,6 @@
 /**
- * One proof run: local AWS on free ports, every copy of every event over HTTP, everything that can go
- * wrong, and then the books.
+ * The options of a proof run, which starts an emulator, sends every delivery over HTTP while injecting faults, and
+ * audits the result.
  */
 import { OUTCOME_HEADER } from '../../lambda/contract.ts';
 import { audit, stepKey } from './audit.ts';
@@ -29,38 +29,58 @@ import { readTotals } from './totals.ts';
 export interface ProofOptions {
   readonly seed: string;
   readonly size: Size;
-  /** Taken out of the code, to see the run notice. */
+  /** Guards to remove from the code, to show that the run detects their absence. */
   readonly without?: readonly Guard[];
-  /** How long a zombie's commit is held back: past its claim and the commit of the next worker. */
+  /** How long a zombie's commit is delayed. It must outlast the zombie's lease and the next worker's commit. */
   readonly heldMs: number;
-  /** Requests at a time. */
+  /** The number of concurrent requests. */
   readonly atOnce: number;
-  /** How long a copy is sent again; what is not acknowledged by then is lost. In milliseconds. */
+  /** How long each delivery is retried before it is abandoned, in milliseconds. */
   readonly patienceMs: number;
-  /** When the stream is out. @default never */
+  /**
+   * When the outbox stream is paused.
+   *
+   * @default never
+   */
   readonly outage?: Outage;
-  /** How often DynamoDB is away while an event is being parked, and an operator redrives it. @default never */
+  /**
+   * The number of DynamoDB outages in which an operator redrives an event that is being parked.
+   *
+   * @default 0
+   */
   readonly blackouts?: number;
-  /** How long one event of the queue may take: longer than a blackout, if there is one. @default 3 */
+  /**
+   * The work function's timeout. It must be longer than a blackout, if there are any.
+   *
+   * @default 3
+   */
   readonly workSeconds?: number;
   readonly scale: Scale;
   /** Attempts before an event is parked. */
   readonly maxAttempts: number;
-  /** How long the queues may take to become empty. In milliseconds, from the last acknowledgement on. */
+  /** How long the queues may take to drain after the last acknowledgement, in milliseconds. */
   readonly drainMs: number;
-  /** Whether an operator reconciles what was dropped, once all else is worked off. @default true */
+  /**
+   * Whether to recover dropped events with `oncehook reconcile` after the queues have drained.
+   *
+   * @default true
+   */
   readonly reconciles?: boolean;
-  /** Kills that each row of the crash table must have had, or the run proves too little. */
+  /** The minimum number of kills at each crash point. With fewer, the run fails as inconclusive. */
   readonly leastCrashes: number;
-  /** Another DynamoDB, such as a DynamoDB Local that runs already. @default the embedded one */
+  /**
+   * The endpoint of another DynamoDB, such as a running DynamoDB Local.
+   *
+   * @default the embedded DynamoDB
+   */
   readonly dynamodbEndpoint?: string;
   readonly signal: AbortSignal;
   readonly onStage?: (text: string) => void;
-  /** Called when the deliveries begin; what it returns is called when the run has ended, in whatever way. */
+  /** Called when the deliveries begin. The function that it returns is called when the run ends, even on failure. */
   readonly onDeliveries?: (look: () => State) => () => void;
 }
 
-/** How far the run has come. */
+/** The progress of the run. */
 export interface State {
   readonly plan: Plan;
   readonly tally: Tally;
@@ -69,7 +89,7 @@ export interface State {
   readonly backlog: Backlog | undefined;
 }
 
-/** @returns `undefined` when it was stopped. */
+/** @returns `undefined` if the run was aborted. */
 export async function prove(options: ProofOptions): Promise<Run | undefined> {
   const { seed, size, without = [], signal, onStage = () => {} } = options;
   const begun = Date.now();
@@ -181,13 +201,13 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
   }
 }
 
-/** The event of an answer that says `processed`. */
+/** Returns the event ID from a response whose outcome is `processed`. */
 function appliedEvent(payload: string): string | undefined {
   const { headers, body }: { headers?: Record<string, string>; body?: string } = JSON.parse(payload);
   return headers?.[OUTCOME_HEADER] === 'processed' ? JSON.parse(body ?? '{}').eventId : undefined;
 }
 
-/** Those that a call was the moment of, and those before the response of receive. */
+/** Counts kills per function, both those triggered by an AWS call and those before the receive function's response. */
 function killsByFunction(
   killed: readonly { readonly call: { readonly functionKey: string } }[],
   { crashes }: ChaosFaults,
@@ -198,7 +218,7 @@ function killsByFunction(
   return counts;
 }
 
-/** What would make the run prove less than it says. */
+/** Lists the reasons why the run is inconclusive, such as planned faults that did not occur. */
 function shortcomingsOf(
   { without = [], leastCrashes, drainMs, outage, blackouts = 0 }: ProofOptions,
   { crashes }: ChaosFaults,

@@ -2,9 +2,9 @@ import type { Fault } from '../../packages/local/faults/fault.ts';
 import type { Chance } from './chance.ts';
 
 interface Share {
-  /** Of the calls, from 0 to 1. */
+  /** The fraction of calls that get this fault, from 0 to 1. */
   readonly share: number;
-  /** @param place From 0 to below 1. */
+  /** @param place A random number in the range [0, 1). */
   readonly fault: (place: number) => Fault;
 }
 
@@ -27,7 +27,7 @@ const IN_SQS: readonly Share[] = [
   { share: 0.04, fault: (place) => ({ kind: 'delay-after', wait: delay(place) }) },
 ];
 
-/** A fault as a network and a busy service have them, or mostly none. */
+/** Picks a typical network or service fault for a call. Most calls get none. */
 export function randomFault(
   service: 'dynamodb' | 'sqs',
   chance: Chance,

@@ -1,6 +1,6 @@
 /**
- * What an operator does in the morning after: asks Stripe what it sent, has it send again what never arrived, and asks once
- * more, by the command line. Stripe is played from its documents.
+ * Recovers dropped events as an operator would: runs `oncehook reconcile --resend` against a fake Stripe API, and then
+ * reconciles again to confirm.
  */
 import { openDeployment } from '../../cli/aws/deployment.ts';
 import { decodeLocalState } from '../../cli/local-state.ts';
@@ -16,9 +16,9 @@ import type { PlannedEvent } from './plan.ts';
 import { sources } from './webhooks.ts';
 
 /**
- * @param send Has the provider send one event.
- * @param untilDrained Waits until what came is worked off.
- * @returns the line to sign, before anything was sent again and after it.
+ * @param send Makes the provider deliver one event.
+ * @param untilDrained Waits until all delivered events are processed.
+ * @returns The command's summary line before and after resending.
  */
 export async function reconcileStripe(
   aws: LocalAws,

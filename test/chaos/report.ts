@@ -5,7 +5,7 @@ import { CRASH_ROWS, type CrashRow } from './crash-rows.ts';
 import type { Tally } from './deliver.ts';
 import type { HistoryAudit } from './history.ts';
 
-/** The last line of a run, for machines. */
+/** The machine-readable summary that a run prints as its last line. */
 export interface Summary {
   readonly deliveries: number;
   readonly events: number;
@@ -34,33 +34,33 @@ export interface Run {
   readonly events: number;
   readonly seconds: number;
   readonly tally: Tally;
-  /** Kills that were planned, by where. */
+  /** Planned kills, by crash point. */
   readonly crashes: ReadonlyMap<CrashRow, number>;
   /** All kills, by function. */
   readonly killed: ReadonlyMap<string, number>;
   readonly zombies: number;
   readonly refusals: number;
-  /** Times in which DynamoDB was away while an event was being parked. */
+  /** DynamoDB outages that began while an event was being parked. */
   readonly blackouts: number;
-  /** Events that an operator put back to work in these times. */
+  /** Events that were redriven during those outages. */
   readonly redriven: number;
   readonly injected: FaultCounts;
   readonly mappingFaults: MappingFaultCounts;
-  /** Messages to the outbox queue by the function that sent them, repeated and refused ones too. */
+  /** Messages sent to the outbox queue, by function, including repeated and rejected sends. */
   readonly sentBy: ReadonlyMap<string, number>;
-  /** Messages that came to the consumer when they were consumed already. */
+  /** Messages that reached the consumer after they had already been consumed. */
   readonly consumerDuplicates: number;
-  /** What `oncehook reconcile` said before it had anything sent again, and after. */
+  /** The summary line of `oncehook reconcile` before and after resending. */
   readonly reconciled: readonly string[];
   readonly audit: Audit;
   readonly history: HistoryAudit;
   /** Requests that failed during the outages of the history table. */
   readonly historyFaults: number;
-  /** What the run itself promised and did not do. */
+  /** The reasons why the run is inconclusive, such as planned faults that did not occur. */
   readonly shortcomings: readonly string[];
 }
 
-/** Violations shown in full; a broken guard has hundreds. */
+/** Limits the violations that are printed, because a removed guard causes hundreds. */
 const SHOWN_VIOLATIONS = 12;
 
 export function summarise({
@@ -98,7 +98,7 @@ export function summarise({
   };
 }
 
-/** The table for people, and then the summary as the last line. */
+/** Prints the human-readable tables, followed by the JSON summary as the last line. */
 export function printRun(run: Run, say: (line: string) => void): void {
   const { tally, audit } = run;
   const table = (title: string, rows: readonly (readonly [string, number])[]): void => {

@@ -1,21 +1,25 @@
 /**
- * The project's stack with what a run of a minute on two cores needs and no setting has: a killed consumer's messages
- * come back within seconds and not minutes, and few batches are consumed at once.
+ * Template overrides that let a run finish in a minute on two cores, and that no setting offers. A killed consumer's
+ * messages reappear within seconds instead of minutes, and few batches are consumed concurrently.
  */
 import { basename } from 'node:path';
 import type { StackSource } from '../../packages/local/synth/stack-source.ts';
 import { type Resource, recordOf, type Template } from '../../packages/local/template/template.ts';
 
 export interface Scale {
-  /** Of the consume function; its leases are a second longer. */
+  /** The consume function's timeout. Its leases are one second longer. */
   readonly consumerSeconds: number;
-  /** How long a received message of the outbox queue is hidden; no less than the time-out. */
+  /** The outbox queue's visibility timeout. It must be at least the consume function's timeout. */
   readonly outboxHiddenSeconds: number;
-  /** How long one of the events queue is hidden. @default what the stack says, six time-outs of work */
+  /**
+   * The events queue's visibility timeout.
+   *
+   * @default six times the work function's timeout
+   */
   readonly eventsHiddenSeconds?: number;
 }
 
-/** Invocations of the consumer at once; the least that Lambda takes. */
+/** The consumer's maximum concurrency. Two is the lowest value that Lambda accepts. */
 const CONSUMER_CONCURRENCY = 2;
 
 export const scaledDown = (stack: StackSource, scale: Scale): StackSource => ({
@@ -26,7 +30,7 @@ export const scaledDown = (stack: StackSource, scale: Scale): StackSource => ({
   },
 });
 
-/** @throws Error when one of them is not there: the run would wait for minutes. */
+/** @throws Error if a resource is not found, because the run would otherwise wait for minutes. */
 function scaleDown(template: Template, scale: Scale): Template {
   const { consumerSeconds, outboxHiddenSeconds, eventsHiddenSeconds } = scale;
   const resources = new Map(template.resources);

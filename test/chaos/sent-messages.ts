@@ -1,13 +1,13 @@
 import type { FaultSource } from '../../packages/local/faults/fault.ts';
 import { entriesOf, valueAt } from './moment.ts';
 
-/** What is sent to the outbox queue, whether or not it takes it. */
+/** A record of all messages sent to the outbox queue, whether or not it accepted them. */
 export interface SentMessages {
-  /** Looks on and does no harm; to be used before any source that does. */
+  /** Records calls without injecting faults. Register it before any source that injects them. */
   readonly source: FaultSource;
   /** Bodies by outbox id. */
   readonly bodies: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Messages by the function that sent them, repeated and refused ones too. */
+  /** Message counts by sending function, including repeated and rejected sends. */
   readonly by: ReadonlyMap<string, number>;
 }
 

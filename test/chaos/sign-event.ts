@@ -4,7 +4,7 @@ import { github, standardWebhooks, stripe } from '../../lambda/oncehook.ts';
 import { signDelivery } from '../../lambda/providers/engine/sign.ts';
 import type { DemoSource, PlannedEvent } from './plan.ts';
 
-/** What goes over the wire for one delivery. */
+/** The body and headers of a signed delivery. */
 export interface Signed {
   readonly body: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -12,7 +12,7 @@ export interface Signed {
 
 const PROVIDERS = { stripe: stripe(), github: github(), bazaar: standardWebhooks() } as const;
 
-/** Signs afresh, as a provider does at every attempt. */
+/** Signs an event with the current time, as a provider does for each attempt. */
 export function signEvent(event: PlannedEvent, secret: string, outside: string, now: EpochMs): Signed {
   const body = JSON.stringify({
     ...bodyOf(event, toEpochSeconds(now)),

@@ -1,6 +1,4 @@
-/**
- * `npm run soak`: kills functions, pollers and DynamoDB again and again, and looks whether anything is lost.
- */
+/** `npm run soak`: repeatedly kills functions, pollers and DynamoDB, and checks that nothing is lost. */
 import { randomBytes } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';

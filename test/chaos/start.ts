@@ -4,10 +4,12 @@ import { type LocalAwsOptions, startLocalAws } from '../../packages/local/start-
 import { createVariantStack } from '../support/variant/variant-stack.ts';
 import { type Scale, scaledDown } from './scaled-down.ts';
 
-/** The shortest that the stack allows: a lease is a second longer, and the run waits for many of them. */
+/**
+ * The shortest timeout that the stack allows. A lease lasts one second longer, and the run waits for many to expire.
+ */
 const SHORTEST_TIMEOUT_SECONDS = 3;
 
-/** Invocations at once: two cores carry no more beside those of receive. */
+/** The work function's concurrency. Two cores cannot run more alongside the receive function. */
 const WORK_CONCURRENCY = 4;
 
 export type DemoAwsOptions = Pick<
@@ -17,16 +19,24 @@ export type DemoAwsOptions = Pick<
   readonly scale: Scale;
   /** Attempts before an event is parked. */
   readonly maxAttempts: number;
-  /** How long one delivery may take. @default 3 */
+  /**
+   * The receive function's timeout.
+   *
+   * @default 3
+   */
   readonly receiveSeconds?: number;
-  /** How long one event of the queue may take. @default 3 */
+  /**
+   * The work function's timeout.
+   *
+   * @default 3
+   */
   readonly workSeconds?: number;
   readonly plugins?: readonly Plugin[];
   /** @default false */
   readonly history?: boolean;
 };
 
-/** Local AWS on free ports with the sources and the consumer of the proof run; the sweep runs when it is told to. */
+/** Starts an emulator with the proof run's sources and consumer. Schedules are off, so the caller runs the sweep. */
 export const startDemoAws = ({
   scale,
   maxAttempts,

@@ -1,6 +1,6 @@
 /**
- * What strikes local AWS in a round of the soak: functions are killed, pollers stop with their batches in hand, and
- * DynamoDB ends and comes back. The queues stay up, as SQS does.
+ * A disruption in a soak round: a function is killed, a poller stops in the middle of a batch, or DynamoDB restarts.
+ * The queues always stay available.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { assertNever } from '../../lambda/core/assert-never.ts';
@@ -12,7 +12,7 @@ export type Blow =
   | { readonly kind: 'poller'; readonly functionKey: string }
   | { readonly kind: 'dynamodb' };
 
-/** Each once a round, in an order of the seed's. */
+/** Each disruption happens once per round, in a seeded order. */
 const BLOWS: readonly Blow[] = [
   { kind: 'kill', functionKey: 'receive' },
   { kind: 'kill', functionKey: 'work' },
@@ -24,14 +24,14 @@ const BLOWS: readonly Blow[] = [
   { kind: 'dynamodb' },
 ];
 
-/** Milliseconds of the beginning of a blow after the one before, and of a poller's absence. */
+/** The longest gap between two disruptions, and the longest pause of a poller. */
 const LONGEST_LULL_MS = 250;
 const LONGEST_ABSENCE_MS = 600;
 
 export interface PlannedBlow {
   readonly blow: Blow;
   readonly afterMs: number;
-  /** How long a poller stands still. */
+  /** How long a poller stays paused. */
   readonly forMs: number;
 }
 
@@ -42,7 +42,7 @@ export const planBlows = (chance: Chance): readonly PlannedBlow[] =>
     forMs: chance.between(0, LONGEST_ABSENCE_MS, 'absence', n),
   }));
 
-/** Resolves when what was ended is there again. */
+/** Applies a disruption, and resolves when the affected component is available again. */
 export async function strike(aws: LocalAws, { blow, afterMs, forMs }: PlannedBlow): Promise<void> {
   await sleep(afterMs);
   switch (blow.kind) {
@@ -58,8 +58,8 @@ export async function strike(aws: LocalAws, { blow, afterMs, forMs }: PlannedBlo
       return;
     }
     case 'dynamodb': {
-      // What is received during an outage is put off for seconds or minutes, so it is only what is in hand and, for
-      // work, what comes at once.
+      // A message received during the outage is postponed by seconds or minutes. Pause the pollers, so that this
+      // affects only the messages in flight and those that work receives during `forMs`.
       const restarted = aws.restartDynamoDb();
       const consumePaused = aws.mappings.pause('consume');
       await sleep(forMs);

@@ -7,28 +7,31 @@ import type { Clients } from './clients.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 
-/** Everything that a run has left behind. */
+/** The final state of a run's tables and queues, and the calls that were observed. */
 export interface Totals {
   readonly accounts: readonly Row[];
   readonly outbox: readonly Row[];
   /** Rows of events, and of messages that were consumed. */
   readonly inbox: readonly Row[];
-  /** Inbox keys of the events in the dead-letter queue, with how often each is there. */
+  /** The number of DLQ messages for each event, by inbox key. */
   readonly parked: ReadonlyMap<string, number>;
-  /** Outbox ids of the messages that the consumer has given up. */
+  /** The outbox IDs of the messages in the outbox DLQ. */
   readonly unconsumed: ReadonlySet<string>;
-  /** What was sent to the outbox queue, at least tried: bodies by outbox id. */
+  /** The bodies of all attempted sends to the outbox queue, by outbox ID. */
   readonly sent: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Calls to the outside by idempotency key. */
+  /** The number of external calls, by idempotency key. */
   readonly outsideCalls: ReadonlyMap<string, number>;
-  /** As many as there were when the step's record was kept, where that is known. An outage before it may have cost more than one. */
+  /**
+   * The number of external calls made by the time each step was recorded, if known. An earlier outage can make it more
+   * than one.
+   */
   readonly callsWhenRecorded?: ReadonlyMap<string, number>;
 }
 
-/** Longer than any run goes on. */
+/** A visibility timeout that is longer than any run. */
 const HIDDEN_SECONDS = 3600;
 
-/** Reads everything once; messages that were read are hidden from then on. */
+/** Reads all tables and DLQs. The messages stay hidden afterwards, so a second call does not see them. */
 export async function readTotals(
   { tables, queues }: Pick<LocalAws, 'tables' | 'queues'>,
   { dynamodb, sqs }: Clients,

@@ -1,7 +1,7 @@
 /**
- * The sources of the proof run: the example's own handlers, made to fail at as many attempts as the event asks for,
- * and one with a call to the outside in a step. Its consumer is the example's too, made to fail at the first attempt
- * where the message's id asks for it, after it has asked for its writes.
+ * The proof run's sources and consumer. They wrap the example's handlers, so that each fails as many attempts as the
+ * event specifies, and one also calls an external API in a step. The consumer fails its first attempt, after requesting
+ * its writes, if the message ID is marked.
  */
 
 import { countCommits } from '../../lambda/handlers/count-commits.ts';
@@ -11,17 +11,17 @@ import { creditSlip, type SlipCredited } from '../../lambda/handlers/credit-slip
 import { defineSources, github, type Handler, onceConsumer, standardWebhooks, stripe } from '../../lambda/oncehook.ts';
 import { hasFailingConsumer } from './failing-consumer.ts';
 
-/** What the proof run adds to every body. */
+/** The fields that the proof run adds to every body. */
 export interface DemoWishes {
   readonly demo: {
-    /** Attempts that fail. */
+    /** The number of attempts that fail. */
     readonly failures: number;
-    /** Where the step's call goes. */
+    /** The URL that the step calls. */
     readonly outside: string;
   };
 }
 
-/** After its work: nothing of an attempt that failed may be applied. */
+/** Throws after the handler has run, to prove that none of a failed attempt's writes are applied. */
 const failing =
   <Body>(handler: Handler<Body>): Handler<Body & DemoWishes> =>
   async (event, work) => {
@@ -30,7 +30,7 @@ const failing =
     return result;
   };
 
-/** Tells the outside once, then credits. */
+/** Calls the external API in a step, and then credits the account. */
 const creditAndTell: Handler<SlipCredited & DemoWishes> = async (event, work) => {
   await work.step('tell', async (key) => {
     const answer = await fetch(event.body.demo.outside, { method: 'POST', body: key, signal: work.signal });

@@ -53,7 +53,7 @@ export const request = (token: string, { writes = [], result, ...changes }: Comm
   ...changes,
 });
 
-/** Each by itself: what DynamoDB makes of two writes to one item is its own to say here. */
+/** Encodes one write in isolation, so that DynamoDB, not Oncehook's validation, rejects two writes to one item. */
 export function encoded(write: TransactWriteItem): EncodedWrite {
   const { add, items } = createWrites([], () => undefined);
   add(write);
@@ -83,7 +83,7 @@ export const aMessage = {
 export const error = { name: 'Error', message: 'boom' };
 export const FAILED_ONCE = { attempts: 1, failures: 1 };
 
-/** A stage of a test, and a store over it. */
+/** Creates a DynamoDB stage and an inbox store that uses it. */
 export async function makeInbox(
   makeStage: () => Promise<DynamoStage>,
 ): Promise<{ readonly stage: DynamoStage; readonly store: InboxStore }> {

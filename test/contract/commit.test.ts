@@ -101,7 +101,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       await store.putClaim(wanted('token-1'));
       await store.prepareCommit(request('token-1', { writes: [creditWrite] }))();
 
-      // A second transaction of the same claim with another content cannot be taken for the first by its token.
+      // Simulate an expired client token: DynamoDB evaluates the repeated transaction again and cancels it.
       const [row] = await stage.rawItems('inbox');
       const cancelled = sdkError('TransactionCanceledException', {
         CancellationReasons: [{ Code: 'ConditionalCheckFailed', Item: row }, { Code: 'None' }],

@@ -17,15 +17,16 @@ import { updateCases } from '../support/memory-dynamodb/parity/update-cases.ts';
 import { writeCases } from '../support/memory-dynamodb/parity/write-cases.ts';
 
 /*
- * Where DynamoDB Local is known to differ from the service, the store follows the service and the unit tests pin it:
- * - an update that fails on the current item cancels a transaction with the reason ValidationError
- *   (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html); Local refuses the
- *   whole request without reasons, except for the item's size;
- * - an update of a key inside a transaction has one reason per item; Local lists only its own;
- * - an update can not give an index key another type; Local stores it;
- * - numbers come back without zeros at the end, in sets and sums too;
- * - UPDATED_OLD and UPDATED_NEW of a nested path return that path only; Local returns the whole attribute;
- * - an Update in a transaction needs an expression; Local does without.
+ * Where DynamoDB Local is known to differ from the service, the embedded DynamoDB follows the service, and unit tests
+ * cover the difference:
+ * - An update that is invalid for the current item cancels a transaction with the reason ValidationError
+ *   (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html). Local rejects the
+ *   whole request without reasons, unless the problem is the item's size.
+ * - A transaction that updates a key attribute gets one reason per item. Local lists only the reason for that update.
+ * - An update cannot change the type of an index key. Local allows it.
+ * - Numbers are returned without trailing zeros, including in sets and sums.
+ * - UPDATED_OLD and UPDATED_NEW return only the nested path that was updated. Local returns the whole attribute.
+ * - An Update in a transaction requires an expression. Local does not require one.
  */
 
 const endpoint = inject('dynamodbEndpoint') ?? '';
@@ -50,7 +51,7 @@ const KEYS: Readonly<Record<string, readonly string[]>> = { [EVENTS]: ['id'], [L
 
 interface Ending {
   readonly outcomes: readonly unknown[];
-  /** What each table holds. */
+  /** The final items of each table. */
   readonly items: Readonly<Record<string, readonly Attributes[]>>;
 }
 
@@ -82,7 +83,7 @@ async function remove(client: Client, table: string, items: readonly Attributes[
 }
 
 describe.skipIf(endpoint === '')('the embedded DynamoDB answers as DynamoDB Local', () => {
-  // On DynamoDB Local the access key id names a database of its own.
+  // DynamoDB Local keeps a separate database for each access key ID.
   const local = new DynamoDBClient({
     endpoint,
     region: 'eu-central-1',

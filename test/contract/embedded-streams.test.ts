@@ -16,7 +16,7 @@ import { createStreamSource } from '../../packages/local/mappings/stream-source.
 const endpoint = inject('dynamodbEndpoint') ?? '';
 const accessKeyId = randomUUID().replaceAll('-', '');
 
-/** The records of a few writes, but for numbers and times that only one server gives. */
+/** Makes a few writes and returns their stream records, without the server-specific sequence numbers and timestamps. */
 async function recordsOn(url: string, StreamViewType: StreamViewType): Promise<readonly unknown[]> {
   const access = { endpoint: url, region: 'us-east-1', credentials: { accessKeyId, secretAccessKey: 'x' } };
   const [dynamodb, streams] = [new DynamoDBClient(access), new DynamoDBStreamsClient(access)];

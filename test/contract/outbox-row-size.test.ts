@@ -19,14 +19,14 @@ const ID = 'bazaar#evt_1#1';
 const TOPIC = 'receipt.requested';
 const GROUP = 'acct-1';
 
-/** The payload, one text, whose row has so many bytes at its longest; not all of its characters are ASCII. */
+/** Builds a string payload, including non-ASCII characters, whose outbox row can grow to exactly `rowBytes`. */
 function payloadFor(rowBytes: number): string {
   const start = 'é😀';
   const empty = largestRowBytes({ id: ID, topic: TOPIC, payload: JSON.stringify(start), group: GROUP });
   return start + 'x'.repeat(rowBytes - empty);
 }
 
-/** A time of which DynamoDB has to keep every digit. */
+/** A timestamp without trailing zeros, so that DynamoDB stores it at its full size. */
 const NOW = epochMs(1_796_083_211_111);
 
 const emitting = (stage: DynamoStage) => {
@@ -48,7 +48,7 @@ const pending = (payload: string, attempts: number): PendingMessage =>
     attempts,
   });
 
-/** How the message is put off for the last time but one, when its row is longest. */
+/** The last postponement before the message becomes stuck, at which its row is largest. */
 const LAST = { state: 'retry', attempts: MAX_SEND_ATTEMPTS - 1, dueAt: plus(NOW, 3_600_000) } as const;
 
 describe.each(dynamoStages)('an outbox message on %s', (_name, makeStage) => {

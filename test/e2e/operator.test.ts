@@ -59,7 +59,7 @@ describe('50 copies of two events', () => {
         EVENTS.map((id) => cli(operator, ['send', 'counted', 'paid', '--id', id, ...options], secretOf('counted'))),
       )),
     );
-    // A copy that was queued beside its running event is told apart by the worker.
+    // A duplicate that was queued while its event was running is counted later, by the worker.
     await vi.waitFor(() => expect(sumOf(METRICS.duplicates, 'counted')).toBe(COPIES - EVENTS.length), PATIENCE);
   });
 
@@ -112,7 +112,7 @@ describe('a parked event', () => {
   const PLACES: Readonly<Record<string, string>> = { SOURCE: 'shop', EVENT_ID: ID };
   let delivery: SignedDelivery;
 
-  /** A command as the runbook has it under an alarm, for this event and this stack. */
+  /** Runs a command as written in a section of the runbook, with this event and stack substituted. */
   async function asInRunbook(section: string, command: string, ...options: readonly string[]): Promise<CliRun> {
     const runbook = await readFile(join(import.meta.dirname, '../../docs/operations/runbook.md'), 'utf8');
     const text = runbook.split(/^## /m).find((each) => each.startsWith(`${section}\n`)) ?? '';
@@ -146,7 +146,7 @@ describe('a parked event', () => {
       asInRunbook('Parked', 'inbox list'),
       asInRunbook('Parked', 'inbox show', '--json'),
     ]);
-    // One after the other: who looks at a message hides it from others.
+    // Run these sequentially, because reading a message hides it from other readers.
     const inDlq = await asInRunbook('EventsDlq', 'dlq list');
     const message = await asInRunbook('EventsDlq', 'dlq show', '--json');
     const body = await asInRunbook('EventsDlq', 'dlq show EVENT_ID --body');
@@ -187,7 +187,7 @@ describe('a parked event', () => {
 
 const says = (input: Readonly<Record<string, unknown>>, word: string) => JSON.stringify(input).includes(word);
 
-/** Has the functions of the stack emit every metric that the scenarios before have not. */
+/** Makes the stack's functions emit every metric that the earlier scenarios did not. */
 async function emitTheRest(): Promise<void> {
   const copy = ofShop('msg_copy', 'paid', { amount: 1 });
   await deliver('shop', copy);
@@ -217,7 +217,7 @@ async function emitTheRest(): Promise<void> {
   await deliver('shop', ofShop('msg_conflict', 'paid'));
   faults.use(faultRule({ ...ofCommit('msg_killed'), fault: { kind: 'kill-before' } }));
   await deliver('shop', ofShop('msg_killed', 'paid'));
-  // Its lease need not be waited for.
+  // Expire the lease instead of waiting for it.
   await tables.send(
     new UpdateCommand({
       TableName: aws.tables['inbox'],
@@ -284,7 +284,7 @@ describe('the metrics', () => {
     expect(names().filter((name) => !onDashboard.has(name))).toEqual([]);
     for (const { namespace, sets } of emitted()) {
       expect(namespace).toBe(aws.metricNamespace);
-      // Once as the total, and once by its source where it has one.
+      // Each metric is emitted as a total and, if it has a source, also by source.
       expect(sets.at(-1)).toEqual({});
       expect(sets.length).toBeLessThanOrEqual(2);
       for (const set of sets) expect(shownSets).toContain(JSON.stringify(set));
@@ -344,7 +344,7 @@ describe('the verbs', () => {
   });
 
   it('say what is missing without any one of its grants, and leave everything as it was', async () => {
-    // A write that is done before something is missing, and messages that stay hidden, come last.
+    // Test two permissions last: without them, a command fails only after its write, or leaves messages hidden.
     const isLast = ({ action }: Grant) => Number(/DescribeSecret|Visibility/.test(action));
     const inTurn = [...neededBy].toSorted(([one], [other]) => isLast(one) - isLast(other));
     await quiet();
@@ -361,7 +361,7 @@ describe('the verbs', () => {
       // Without the template's metadata, commands fall back to the application's definitions.
       if (grant.action !== 'cloudformation:GetTemplateSummary')
         expect(said, withheld).toContain(`Access denied: ${grant.action} on `);
-      // What could only be looked at is named, and the rest is done; everything else is refused.
+      // A permission for an optional step only causes a warning. Any other missing permission fails the command.
       const isWaitingCount = args[0] === 'stats' && grant.action === 'sqs:GetQueueAttributes';
       expect(code, withheld).toBe(IS_NAMED_ONLY.has(grant.action) || isWaitingCount ? 0 : 1);
       expect(
@@ -390,7 +390,10 @@ describe('the verbs', () => {
   });
 });
 
-/** Of what the doctor looks at, a warning; a write that was done, and is not looked at again; messages left hidden. */
+/**
+ * Permissions whose absence does not fail the command. It skips a check, skips verifying a completed write, or leaves
+ * messages hidden.
+ */
 const IS_NAMED_ONLY = new Set([
   'cloudformation:GetTemplateSummary',
   'lambda:GetAccountSettings',
@@ -403,14 +406,18 @@ const IS_NAMED_ONLY = new Set([
 describe('an operator is refused', () => {
   beforeAll(async () => {
     await quiet();
-    // Its own retries would change what is to stay as it was.
+    // Pause the worker, whose retries would change the state that the tests compare.
     await aws.mappings.pause('work');
   });
   afterAll(() => {
     aws.mappings.resume('work');
   });
 
-  /** Makes sure that it ends with 1 and changes nothing. @returns what was said */
+  /**
+   * Asserts that a command exits with 1 and changes nothing.
+   *
+   * @returns The command's output.
+   */
   async function refused(attempt: () => Promise<{ readonly code: number | null; readonly said: string }>) {
     await quiet(false);
     const before = await everything();
@@ -443,7 +450,7 @@ describe('an operator is refused', () => {
     await deliver('shop', ofShop('msg_changed', 'booked'));
     ledger.status = 200;
     expect(await rowOf('msg_changed')).toMatchObject({ status: 'failed' });
-    // Its redelivery comes between the look and the change.
+    // Redeliver the event between the command's read and its write.
     const use = operator.faults.use(
       faultRule({
         action: 'UpdateItem',

@@ -16,7 +16,7 @@ import {
 const DAY_MS = 86_400_000;
 const isTransaction = ({ name }: { readonly name: string }): boolean => name === 'TransactWriteItemsCommand';
 
-/** Credits an account for a change that comes as more than one event. */
+/** A handler that names its change with `alsoOnce`, because several events report the same change. */
 const creditOnce =
   (name = 'invoice 7', then: Handler<never> = credit()): Handler<never> =>
   async (event, work) => {
@@ -33,7 +33,7 @@ const DUPLICATE = { kind: 'duplicate', bodyMismatch: false };
 describe.each(dynamoStages)('a change that comes as two events, over %s', (_name, makeStage) => {
   const make = async (options?: ProtocolOptions): Promise<Protocol> => createProtocol(await makeStage(), options);
   const rowOf = async ({ stage }: Protocol, id: string) => (await stage.items('inbox')).find((row) => row['id'] === id);
-  /** As an operator's command does. */
+  /** Marks a row as cleared, as `oncehook inbox clear` does. */
   const clear = async (protocol: Protocol, id: string): Promise<void> => {
     const { expiresAt: _, ...row } = (await rowOf(protocol, id)) ?? {};
     await protocol.stage.put('inbox', { ...row, status: 'cleared' });
