@@ -7,11 +7,11 @@ import { T0 } from '../support/manual-clock.ts';
 import { lostAnswer, sdkError } from '../support/protocol.ts';
 import { aMessage, creditWrite, EXPIRES, error, FAILED_ONCE, heldBy, makeInbox, request, wanted } from './an-inbox.ts';
 
-describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStage) => {
+describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
   const make = () => makeInbox(makeStage);
 
   describe('commit', () => {
-    it('writes the domain, the outbox and the mark together', async () => {
+    it("writes the handler's items, the outbox rows and the processed status together", async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 
@@ -81,7 +81,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
     it.each([
       ['alone', []],
       ['with writes', [creditWrite]],
-    ])('knows its own work when the answer was lost: %s', async (_case, writes) => {
+    ])('recognizes its own commit on a retry after a lost response: %s', async (_case, writes) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const send = store.prepareCommit(request('token-1', { writes }));
@@ -96,7 +96,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       expect(await stage.items('accounts')).toEqual(writes.length === 0 ? [] : [{ accountId: 'acct-1', balance: 500 }]);
     });
 
-    it('knows its own work when DynamoDB has forgotten the client token', async () => {
+    it('recognizes its own commit after DynamoDB has forgotten the client token', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       await store.prepareCommit(request('token-1', { writes: [creditWrite] }))();
@@ -114,7 +114,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
     it.each([
       ['the transaction', [creditWrite]],
       ['the plain update', []],
-    ])('reads the row when the refusal of %s comes without it', async (_case, writes) => {
+    ])('reads the row when the condition failure of %s does not return it', async (_case, writes) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const send = store.prepareCommit(request('token-1', { writes }));
@@ -130,7 +130,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       expect(await send()).toEqual({ kind: 'committed' });
     });
 
-    it('sends the same bytes at every repetition', async () => {
+    it('sends an identical request on every retry', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const send = store.prepareCommit(request('token-1', { writes: [creditWrite], messages: [aMessage] }));
@@ -232,7 +232,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
         }),
         { kind: 'invalid', message: 'too big' },
       ],
-    ])('reads %s', async (_case, thrown, expected) => {
+    ])('classifies the error for %s', async (_case, thrown, expected) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       stage.intercept(() => ({ before: thrown }));
@@ -240,7 +240,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       expect(await store.prepareCommit(request('token-1', { writes: [creditWrite] }))()).toMatchObject(expected);
     });
 
-    it('is refused by DynamoDB for two operations on one item, and nothing is written', async () => {
+    it('is rejected by DynamoDB, writing nothing, when it has two operations on one item', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 
@@ -250,17 +250,20 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       expect(await stage.items('accounts')).toEqual([]);
     });
 
-    it.each(['AccessDeniedException', 'ResourceNotFoundException'])('blames the deployment for %s', async (name) => {
-      const { stage, store } = await make();
-      await store.putClaim(wanted('token-1'));
-      stage.intercept(() => ({ before: sdkError(name) }));
+    it.each(['AccessDeniedException', 'ResourceNotFoundException'])(
+      'throws STORE_MISCONFIGURED for %s',
+      async (name) => {
+        const { stage, store } = await make();
+        await store.putClaim(wanted('token-1'));
+        stage.intercept(() => ({ before: sdkError(name) }));
 
-      await expect(store.prepareCommit(request('token-1', { writes: [creditWrite] }))()).rejects.toMatchObject({
-        code: 'STORE_MISCONFIGURED',
-      });
-    });
+        await expect(store.prepareCommit(request('token-1', { writes: [creditWrite] }))()).rejects.toMatchObject({
+          code: 'STORE_MISCONFIGURED',
+        });
+      },
+    );
 
-    it('takes 98 writes and one message beside the inbox row, and DynamoDB refuses one more', async () => {
+    it('accepts 98 writes and one message alongside the inbox row, but not 99 writes', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const writes = (count: number) =>
@@ -311,14 +314,14 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
     it.each([
       ['drop', 'superseded'],
       ['apply', 'committed'],
-    ] as const)('answers an equal sequence of another event by the tie rule: %s', async (tie, expected) => {
+    ] as const)('applies the tie rule to another event with an equal sequence: %s', async (tie, expected) => {
       const { store } = await make();
       await commitInOrder(store, 'e1', '7', tie);
 
       expect((await commitInOrder(store, 'e2', '7', tie)).kind).toBe(expected);
     });
 
-    it('never supersedes an event by itself', async () => {
+    it('does not supersede a replayed event with its own sequence', async () => {
       const { stage, store } = await make();
       await commitInOrder(store, 'e1', '7');
       const [row] = await stage.items('inbox');
@@ -343,7 +346,7 @@ describe.each(dynamoStages)('committing by the InboxStore: %s', (_name, makeStag
       expect((await commitInOrder(store, 'e3', `${large}9`)).kind).toBe('committed');
     });
 
-    it('marks a superseded event for the holder of the claim alone', async () => {
+    it("lets only the claim's holder mark an event as superseded", async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 

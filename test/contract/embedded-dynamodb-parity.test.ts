@@ -82,7 +82,7 @@ async function remove(client: Client, table: string, items: readonly Attributes[
   }
 }
 
-describe.skipIf(endpoint === '')('the embedded DynamoDB answers as DynamoDB Local', () => {
+describe.skipIf(endpoint === '')('the embedded DynamoDB responds like DynamoDB Local to', () => {
   // DynamoDB Local keeps a separate database for each access key ID.
   const local = new DynamoDBClient({
     endpoint,

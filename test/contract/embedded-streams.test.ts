@@ -66,7 +66,7 @@ async function recordsOn(url: string, StreamViewType: StreamViewType): Promise<r
 
 describe.skipIf(endpoint === '')('a stream of the embedded DynamoDB', () => {
   it.each(['KEYS_ONLY', 'NEW_IMAGE', 'OLD_IMAGE', 'NEW_AND_OLD_IMAGES'] as const)(
-    'has the records of DynamoDB Local: %s',
+    'has the same records as DynamoDB Local for %s',
     async (viewType) => {
       const embedded = await startEmbeddedDynamoDb({ accessKeyId, dataDirectory: undefined });
 

@@ -22,7 +22,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
   const make = () => makeInbox(makeStage);
 
   describe('claim', () => {
-    it('lets exactly one of twenty concurrent claims win, and shows the others its row', async () => {
+    it('lets exactly one of twenty concurrent claims win, and returns its row to the others', async () => {
       const { store } = await make();
 
       const answers = await Promise.all(Array.from({ length: 20 }, (_, n) => store.putClaim(wanted(`token-${n}`))));
@@ -67,14 +67,14 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect((await stage.items('inbox'))[0]).not.toHaveProperty('expiresAt');
     });
 
-    it('says that somebody is committing when a transaction holds the row', async () => {
+    it('returns committing when a transaction holds the row', async () => {
       const { stage, store } = await make();
       stage.intercept(() => ({ before: sdkError('TransactionConflictException') }));
 
       expect(await store.putClaim(wanted('token-1'))).toEqual({ kind: 'committing' });
     });
 
-    it('reads the row when a refusal comes without it', async () => {
+    it('reads the row when the condition failure does not return it', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       stage.intercept(({ name }) =>
@@ -88,7 +88,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
   });
 
   describe('take over', () => {
-    it('lets exactly one of many take a lapsed claim', async () => {
+    it('lets exactly one of ten concurrent workers take over an expired claim', async () => {
       const { store } = await make();
       const seen = await rowOf(await store.putClaim(wanted('dead')));
 
@@ -110,7 +110,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect(answer).toMatchObject({ kind: 'exists', row: { status: 'processed', claimToken: 'holder' } });
     });
 
-    it('is refused when the row was released and claimed anew under the same status', async () => {
+    it('is refused when another worker has claimed the row since it was read', async () => {
       const { store } = await make();
       const seen = await rowOf(await store.putClaim(wanted('first')));
       await store.takeOver(wanted('second'), seen, { attempts: 2, failures: 0 });
@@ -120,7 +120,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect(answer).toMatchObject({ kind: 'exists', row: { claimToken: 'second' } });
     });
 
-    it('keeps the first receipt and the finished steps', async () => {
+    it('keeps the original receive time and the finished steps', async () => {
       const { store } = await make();
       const seen = await rowOf(await store.putClaim(wanted('first')));
       await store.recordStep(heldBy('first'), 'mail', stepOf({ id: 7 }, '2026-12-01T00:00:01.000Z'));
@@ -143,7 +143,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
   });
 
   describe('replacing a finished row whose window has passed', () => {
-    it('succeeds once for one finished row', async () => {
+    it('succeeds for only the first of two workers that read the same row', async () => {
       const { store } = await make();
       await store.putClaim(wanted('old'));
       await store.prepareCommit(request('old'))();
@@ -158,7 +158,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect(second).toMatchObject({ kind: 'exists', row: { claimToken: 'new-1' } });
     });
 
-    it('is refused when the memory was renewed since it was seen', async () => {
+    it("is refused when the row's expiry was extended after it was read", async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('old'));
       await store.prepareCommit(request('old'))();
@@ -191,7 +191,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect(row).not.toHaveProperty('leaseUntilMs');
     });
 
-    it('does nothing to a claim that somebody else holds', async () => {
+    it('does not change a claim that another worker holds', async () => {
       const { stage, store } = await make();
       const seen = await rowOf(await store.putClaim(wanted('zombie')));
       await store.takeOver(wanted('thief'), seen, { attempts: 2, failures: 0 });
@@ -200,7 +200,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'claimed', claimToken: 'thief', failures: 0 });
     });
 
-    it('finds out that the commit had gone through after all', async () => {
+    it("reports committed when the attempt's commit had succeeded", async () => {
       const { store } = await make();
       await store.putClaim(wanted('token-1'));
       await store.prepareCommit(request('token-1', { writes: [creditWrite] }))();
@@ -208,7 +208,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect(await store.release(heldBy('token-1'), T0, error, FAILED_ONCE)).toBe('committed');
     });
 
-    it('fences a commit that arrives after it', async () => {
+    it('makes a commit that arrives afterwards fail', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const send = store.prepareCommit(request('token-1', { writes: [creditWrite] }));
@@ -218,7 +218,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect(await stage.items('accounts')).toEqual([]);
     });
 
-    it('knows its own release when the answer was lost, and counts the failure once', async () => {
+    it('recognizes its own release after a lost response, and counts the failure once', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       stage.intercept(() => ({ after: lostAnswer() }));
@@ -252,7 +252,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect(row).not.toHaveProperty('leaseUntilMs');
     });
 
-    it('does nothing to a claim that somebody else holds, and sees its own commit', async () => {
+    it("does not park another worker's claim or an event that has committed", async () => {
       const { store } = await make();
       const seen = await rowOf(await store.putClaim(wanted('zombie')));
       await store.takeOver(wanted('thief'), seen, { attempts: 2, failures: 0 });
@@ -265,7 +265,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       ]);
     });
 
-    it('knows its own parking when the answer was lost', async () => {
+    it('recognizes its own write on a retry after a lost response', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       stage.intercept(() => ({ after: lostAnswer() }));
@@ -279,7 +279,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
   });
 
   describe('steps', () => {
-    it('records a step for the holder of the claim alone', async () => {
+    it("records a step only for the claim's holder", async () => {
       const { store } = await make();
       await store.putClaim(wanted('token-1'));
 
@@ -290,7 +290,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect((await store.read('bazaar#evt_1'))?.steps).toEqual({ mail: { value: 2, finishedAt: 'now' } });
     });
 
-    it('records nothing once the claim was given back', async () => {
+    it('records nothing after the claim is released', async () => {
       const { store } = await make();
       await store.putClaim(wanted('token-1'));
       await store.release(heldBy('token-1'), T0, error, FAILED_ONCE);
@@ -300,7 +300,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
   });
 
   describe('rows', () => {
-    it('refuses to guess about an unknown schema version', async () => {
+    it('throws ROW_UNREADABLE for an unknown schema version', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const [row] = await stage.items('inbox');

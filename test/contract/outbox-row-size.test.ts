@@ -52,7 +52,7 @@ const pending = (payload: string, attempts: number): PendingMessage =>
 const LAST = { state: 'retry', attempts: MAX_SEND_ATTEMPTS - 1, dueAt: plus(NOW, 3_600_000) } as const;
 
 describe.each(dynamoStages)('an outbox message on %s', (_name, makeStage) => {
-  it('is committed when its row takes 400 KB at its longest, and can be put off', async () => {
+  it('is committed and can be postponed when its row can grow to exactly 400 KB', async () => {
     const stage = await makeStage();
     const payload = payloadFor(MAX_ROW_BYTES);
 
@@ -63,7 +63,7 @@ describe.each(dynamoStages)('an outbox message on %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toEqual([{ ...rowOf({ ...message, ...LAST }), v: 1 }]);
   });
 
-  it('with one byte more is given up before anything is sent, with its topic and size', async () => {
+  it('that is one byte too large parks the event before the commit, with the topic and size in the error', async () => {
     const stage = await makeStage();
 
     const outcome = await emitting(stage)(payloadFor(MAX_ROW_BYTES + 1));
@@ -77,7 +77,7 @@ describe.each(dynamoStages)('an outbox message on %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toEqual([]);
   });
 
-  it('with one byte more would be refused by DynamoDB', async () => {
+  it('that is one byte too large would be rejected by DynamoDB when postponed', async () => {
     const stage = await makeStage();
     const message = pending(payloadFor(MAX_ROW_BYTES + 1), 0);
     await stage.put('outbox', { ...rowOf(message), v: 1 });

@@ -30,7 +30,7 @@ describe.each(dynamoStages)('OutboxStore contract: %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toEqual([]);
   });
 
-  it('does not remove or put off a row that was written anew', async () => {
+  it('does not remove or postpone a row that has been rewritten since it was read', async () => {
     const { stage, store } = await make();
     const anew = rowOf(aMessage({ createdAt: plus(T0, 1) }));
     await stage.put('outbox', anew);
@@ -41,7 +41,7 @@ describe.each(dynamoStages)('OutboxStore contract: %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toEqual([anew]);
   });
 
-  it('makes no row of one that is gone', async () => {
+  it('does not recreate a deleted row', async () => {
     const { stage, store } = await make();
 
     await store.remove(aMessage());
@@ -51,7 +51,7 @@ describe.each(dynamoStages)('OutboxStore contract: %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toEqual([]);
   });
 
-  it('notes a failed sending and keeps the message as it is', async () => {
+  it('records a failed send without changing the message', async () => {
     const { stage, store } = await make();
     await stage.put('outbox', rowOf(aMessage({ group: 'g' })));
 
@@ -60,7 +60,7 @@ describe.each(dynamoStages)('OutboxStore contract: %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toEqual([rowOf(aMessage({ group: 'g', ...next }))]);
   });
 
-  it('reads page after page until nothing is left', async () => {
+  it('reads all pages of the table', async () => {
     const { stage, store } = await make();
     // Six rows of 300 KB are more than the megabyte that one page holds.
     for (let n = 0; n < 6; n += 1)
@@ -69,7 +69,7 @@ describe.each(dynamoStages)('OutboxStore contract: %s', (_name, makeStage) => {
     expect((await idsOf(store)).toSorted()).toEqual(Array.from({ length: 6 }, (_, n) => `s#e${n}#1`));
   });
 
-  it('says so when DynamoDB does not answer', async () => {
+  it('throws STORE_UNAVAILABLE when DynamoDB does not respond', async () => {
     const { stage, store } = await make();
     stage.intercept(() => ({ before: lostAnswer() }));
 

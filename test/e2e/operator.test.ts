@@ -46,7 +46,7 @@ import { aSecret, type Grant, grants, isCovered, policyWithout, prepare, verbs }
 beforeAll(startScene);
 afterAll(stopScene);
 
-describe('50 copies of two events', () => {
+describe('50 deliveries of two events', () => {
   const COPIES = 50;
   const EVENTS = ['msg_one', 'msg_two'];
   const runs: CliRun[] = [];
@@ -63,7 +63,7 @@ describe('50 copies of two events', () => {
     await vi.waitFor(() => expect(sumOf(METRICS.duplicates, 'counted')).toBe(COPIES - EVENTS.length), PATIENCE);
   });
 
-  it('are duplicates but for two: by their answers, the metric lines and oncehook stats', async () => {
+  it('count as 48 duplicates in the responses, the metrics and oncehook stats', async () => {
     const outcomes = runs.flatMap(jsonLines).flatMap(({ kind, outcome }) => (kind === 'answer' ? [outcome] : []));
     const count = (wanted: string) => outcomes.filter((outcome) => outcome === wanted).length;
     const stats = await Promise.all([
@@ -85,7 +85,7 @@ describe('50 copies of two events', () => {
     }
   });
 
-  it('are two processed events of the inbox, each applied once', async () => {
+  it('leave two processed events in the inbox, each applied once', async () => {
     const listed = await cli(operator, onStack('inbox', 'list', '--all', '--source', 'counted', '--yes', '--json'));
 
     expect(listed.code).toBe(0);
@@ -97,7 +97,7 @@ describe('50 copies of two events', () => {
     expect(await Promise.all(EVENTS.map(entriesOf))).toEqual([1, 1]);
   });
 
-  it('ring no alarm that our own lines could ring', () => {
+  it("trigger none of the alarms on Oncehook's own metrics", () => {
     const own = shown.alarms.filter(
       ({ metric, ringsWhenSilent }) => metric.namespace === aws.metricNamespace && !ringsWhenSilent,
     );
@@ -135,13 +135,13 @@ describe('a parked event', () => {
     await aws.logs.waitFor(({ fields }) => fields?.['outcome'] === 'parked' && fields['eventId'] === ID);
   });
 
-  it('rings Parked and Failed by the lines of its attempts, and EventsDlq by the queue', async () => {
+  it('triggers the Parked, Failed and EventsDlq alarms', async () => {
     expect(isRinging(alarm('Parked'), valuesOf(alarm('Parked')))).toBe(true);
     expect(isRinging(alarm('Failed'), valuesOf(alarm('Failed')))).toBe(true);
     expect(isRinging(alarm('EventsDlq'), await measured(alarm('EventsDlq')))).toBe(true);
   });
 
-  it('is found and understood with what the runbook says', async () => {
+  it("can be listed and inspected with the runbook's commands", async () => {
     const [listed, row] = await Promise.all([
       asInRunbook('Parked', 'inbox list'),
       asInRunbook('Parked', 'inbox show', '--json'),
@@ -165,7 +165,7 @@ describe('a parked event', () => {
     expect(operator.denied).toEqual([]);
   });
 
-  it('is applied once, when its cause is gone and it was redriven', async () => {
+  it('is applied once when it is redriven after its cause is fixed', async () => {
     ledger.status = 200;
 
     const redriven = await asInRunbook('EventsDlq', 'dlq redrive');
@@ -267,7 +267,7 @@ describe('the metrics', () => {
     await vi.waitFor(() => expect(names()).toEqual(expected.toSorted()), PATIENCE);
   });
 
-  it('of the dashboard and the alarms are carried by some line, in the very dimensions that are shown', () => {
+  it('on the dashboard and in the alarms are all emitted with matching dimensions', () => {
     const own = [...shown.onDashboard, ...shown.alarms.map(({ metric }) => metric)].filter(
       ({ namespace, name }) => namespace === aws.metricNamespace && name !== METRICS.eventWarnings,
     );
@@ -276,7 +276,7 @@ describe('the metrics', () => {
     expect(own.filter((metric) => valuesIn(linesFrom(), metric).length === 0)).toEqual([]);
   });
 
-  it('of the lines are on the dashboard, and in no other dimensions', () => {
+  it('that are emitted all appear on the dashboard with matching dimensions', () => {
     const own = shown.onDashboard.filter(({ namespace }) => namespace === aws.metricNamespace);
     const onDashboard = new Set(own.map(({ name }) => name));
     const shownSets = new Set(own.map(({ dimensions }) => JSON.stringify(dimensions)));
@@ -291,7 +291,7 @@ describe('the metrics', () => {
     }
   });
 
-  it('ring the alarms of the outbox: by lines of the sweep, and by what is in the queues', async () => {
+  it('from the sweep and the queues trigger the outbox alarms', async () => {
     const { QueueName: name } = { QueueName: '', ...alarm('StreamFailures').metric.dimensions };
     const base = String(aws.queues['events']).replace(/[^/]+$/, '');
     await put(`${base}${name}`, '{}');
@@ -306,7 +306,7 @@ describe('the metrics', () => {
   });
 });
 
-describe('the verbs', () => {
+describe('the operator commands', () => {
   const neededBy = new Map<Grant, number>();
 
   beforeAll(async () => {
@@ -314,7 +314,7 @@ describe('the verbs', () => {
     await prepare(2);
   });
 
-  it('do what they say with the operator policy, and need all of it', async () => {
+  it("succeed with the operator policy and use all of it except the console's permission", async () => {
     for (const [n, { args, stdin, code = 0 }] of verbs(1).entries()) {
       const who = await aws.asPrincipal({ policy: operatorPolicy() });
 
@@ -343,7 +343,7 @@ describe('the verbs', () => {
     expect(unneeded.map(({ action }) => action)).toEqual(['cloudwatch:DescribeAlarms']);
   });
 
-  it('say what is missing without any one of its grants, and leave everything as it was', async () => {
+  it('name the missing permission and change nothing when any one permission is withheld', async () => {
     // Test two permissions last: without them, a command fails only after its write, or leaves messages hidden.
     const isLast = ({ action }: Grant) => Number(/DescribeSecret|Visibility/.test(action));
     const inTurn = [...neededBy].toSorted(([one], [other]) => isLast(one) - isLast(other));
@@ -375,7 +375,7 @@ describe('the verbs', () => {
     }
   });
 
-  it('put an event back to work all the same when it cannot be deleted, and say that it is in both', async () => {
+  it('redrive a message even if it cannot be deleted from the DLQ, and report that it is still there', async () => {
     const mayNot = await aws.asPrincipal({ policy: policyWithout(({ action }) => action === 'sqs:DeleteMessage') });
     await put(aws.queues['outboxDlq'], '{"account":"ada"}', owedAttributes('shop#msg_both#1'));
 
@@ -403,7 +403,7 @@ const IS_NAMED_ONLY = new Set([
   'sqs:ChangeMessageVisibility',
 ]);
 
-describe('an operator is refused', () => {
+describe('the CLI refuses', () => {
   beforeAll(async () => {
     await quiet();
     // Pause the worker, whose retries would change the state that the tests compare.
@@ -432,7 +432,7 @@ describe('an operator is refused', () => {
     return { code, said: stdout + stderr };
   };
 
-  it('to clear an event whose attempt may still run', async () => {
+  it('to clear an event whose attempt may still be running', async () => {
     ledger.hold();
     const running = deliver('shop', ofShop('msg_running', 'booked'));
     await ledger.arrival();
@@ -469,7 +469,7 @@ describe('an operator is refused', () => {
     expect(await entriesOf('msg_changed')).toBe(1);
   });
 
-  it('to make a stuck message due again that somebody else has settled meanwhile', async () => {
+  it('to redrive a stuck outbox message that was deleted concurrently', async () => {
     const id = 'shop#msg_settled#1';
     await owe(id, { state: 'stuck', attempts: 20 });
     const settle = () => tables.send(new DeleteCommand({ TableName: aws.tables['outbox'], Key: { id } }));
@@ -492,13 +492,13 @@ describe('an operator is refused', () => {
     [['inbox', 'list', '--source', 'shopp']],
     [['stats', '--source', 'shopp']],
     [['secret', 'set', 'shopp']],
-  ])('a source that nobody declared: %j', async (args) => {
+  ])('an undeclared source: %j', async (args) => {
     const said = await refused(() => operate(operator, onStack(...args), aSecret(3)));
 
     expect(said).toMatch(/Available sources: counted, shop\.$/m);
   });
 
-  it('a stack that is not there, and one that the policy is not for', async () => {
+  it('a stack that does not exist, and a stack that the policy does not cover', async () => {
     const elsewhere = ['outbox', 'pending', '--stack', 'Oncehook-prod'];
 
     const asAnybody = await refused(() => asProcess(aws, elsewhere));
@@ -515,7 +515,7 @@ describe('an operator is refused', () => {
     [['dlq', 'redrive', '--all', '--process-expired']],
     [['inbox', 'clear', 'counted', 'msg_one', '--reason', 'a test']],
     [['inbox', 'list', '--all']],
-  ])('%j when nobody is there to say yes', async (args) => {
+  ])('%j without --yes when it cannot prompt', async (args) => {
     await put(aws.queues['outboxDlq'], '{"account":"ada"}', owedAttributes('shop#msg_asked#1'));
 
     const said = await refused(() => operate(operator, onStack(...args)));
@@ -529,7 +529,7 @@ describe('an operator is refused', () => {
     [['dlq', 'redrive', '--id', 'msg_nobody'], /Message not found in the DLQ: msg_nobody/],
     [['outbox', 'redrive', '--id', 'shop#msg_nobody#1'], /Message not found/],
     [['dlq', 'list', '--queue', 'deliveries'], /has no deliveries queue/],
-  ])('what is not there: %j', async (args, message) => {
+  ])('an event, message or queue that does not exist: %j', async (args, message) => {
     const said = await refused(() => operate(operator, onStack(...args)));
 
     expect(said).toMatch(message);
@@ -537,7 +537,7 @@ describe('an operator is refused', () => {
 });
 
 describe('oncehook doctor', () => {
-  it('finds nothing that fails, and sends its probes', async () => {
+  it('sends its probes and reports no failures', async () => {
     const { code, stdout } = await cli(operator, onStack('doctor', '--json'));
     const findings = jsonLines({ stdout });
 

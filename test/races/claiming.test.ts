@@ -14,10 +14,10 @@ import {
   sdkError,
 } from '../support/protocol.ts';
 
-describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
+describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
   const make = async (options?: ProtocolOptions): Promise<Protocol> => createProtocol(await makeStage(), options);
 
-  it('applies a new event in two round trips and a copy of it in one', async () => {
+  it('applies a new event in two round trips and detects a duplicate in one', async () => {
     const { stage, process } = await make();
 
     expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
@@ -46,7 +46,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(stage.calls).toEqual([]);
   });
 
-  it('applies one of twenty concurrent copies, and the others wait for it', async () => {
+  it('applies only one of twenty concurrent deliveries of an event', async () => {
     const { stage, process } = await make();
 
     const outcomes = await Promise.all(Array.from({ length: 20 }, () => process(anEvent(), credit())));
@@ -57,7 +57,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toHaveLength(1);
   });
 
-  it('keeps two sources with one event id apart', async () => {
+  it('treats the same event ID from two sources as two events', async () => {
     const { stage, process } = await make();
 
     await process(anEvent({ source: 'one' }), credit());
@@ -67,7 +67,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(await stage.items('inbox')).toHaveLength(2);
   });
 
-  it('knows its own claim when the answer to the put was lost and the SDK sent it again', async () => {
+  it('recognizes its own claim when the SDK retries the put after a lost response', async () => {
     const { stage, process } = await make();
     const [row] = await (async () => {
       const probe = await make();
@@ -87,7 +87,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     ['throttled', () => ({ before: sdkError('ThrottlingException') })],
     ['not answered', () => ({ before: lostAnswer() })],
     ['applied and not answered', () => ({ after: lostAnswer() })],
-  ])('begins the first attempt although the claim was %s at first', async (_case, interference) => {
+  ])('runs the first attempt after retrying a claim that was %s', async (_case, interference) => {
     const { stage, process } = await make();
     let met = false;
     stage.intercept(() => {
@@ -99,7 +99,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
   });
 
-  it('uses up no attempt for a take-over that was applied and not answered', async () => {
+  it('counts no extra attempt when the response to a takeover is lost', async () => {
     const protocol = await make();
     const { stage, process, clock } = protocol;
     await dieInHandler(protocol);
@@ -113,7 +113,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     ['five times', {}, 100, 5],
     ['for a third of what the provider waits', { deadline: seconds(3) }, 100, 4],
     ['while there would be time to begin', { remainingMs: 5000 }, 1000, 3],
-  ])('tries a claim that nobody answers %s, and no longer', async (_howLong, options, eachTakes, tries) => {
+  ])('retries an unanswered claim %s, then reports the store as down', async (_howLong, options, eachTakes, tries) => {
     const { stage, process, clock } = await make();
     stage.intercept(() => {
       clock.advance(eachTakes);
@@ -126,7 +126,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(stage.calls).toHaveLength(tries);
   });
 
-  it('gives a claim back whose answer took so long that no time is left, and counts no attempt', async () => {
+  it('releases the claim without counting an attempt when a slow response leaves no time to run', async () => {
     const { stage, process, clock } = await make();
     let begun = false;
     stage.intercept(({ name }) => {
@@ -142,7 +142,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(await stage.items('inbox')).toMatchObject([{ status: 'failed', attempts: 0, failures: 0 }]);
   });
 
-  it('refuses a dead worker’s event before its lease ends and takes it over at the end', async () => {
+  it('takes over a crashed worker’s event only when its lease expires', async () => {
     const protocol = await make({ joinMs: 0 });
     const { stage, process, clock } = protocol;
     await dieInHandler(protocol);
@@ -155,7 +155,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 500, entries: 1 }]);
   });
 
-  it('gives a lease as long as the invocation can still live, and one second', async () => {
+  it("sets the lease to the invocation's remaining time plus one second", async () => {
     const protocol = await make();
 
     await protocol.process(
@@ -175,14 +175,14 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     [1999, 'too-little-time'],
     [2000, 'processed'],
     [0, 'too-little-time'],
-  ])('with %d ms left answers %s', async (remainingMs, expected) => {
+  ])('with %d ms left returns %s', async (remainingMs, expected) => {
     const { stage, process } = await make();
 
     expect((await process(anEvent(), credit(), { remainingMs })).kind).toBe(expected);
     expect((await stage.items('inbox')).length).toBe(expected === 'processed' ? 1 : 0);
   });
 
-  it.each(['parked', 'cleared'])('begins the attempts anew for a %s row', async (status) => {
+  it.each(['parked', 'cleared'])('resets the attempt count for a %s row', async (status) => {
     const { stage, process } = await make();
     await process(anEvent(), async () => {
       throw new Error('boom');
@@ -194,7 +194,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ attempts: 1, failures: 0 });
   });
 
-  it('flags a duplicate with another body and applies nothing of it', async () => {
+  it('flags a duplicate with a different body and does not apply it', async () => {
     const { stage, process, warnings } = await make();
     await process(anEvent(), credit(10));
 
@@ -207,7 +207,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 10, entries: 1 }]);
   });
 
-  it('applies one of two bodies that come at once under one id, and flags the other', async () => {
+  it('applies one of two concurrent deliveries with the same ID and different bodies, and flags the other', async () => {
     const { stage, process } = await make();
 
     const outcomes = await Promise.all(
@@ -222,17 +222,17 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: first, entries: 1 }]);
   });
 
-  describe('age', () => {
+  describe('the deduplication window', () => {
     const window = days(14);
     const old = (age: number) => anEvent({ occurredAt: plus(T0, -age) });
 
-    it('applies an event one millisecond younger than the window less an hour', async () => {
+    it('applies an event that is 1 ms younger than the window minus one hour', async () => {
       const { process } = await make();
 
       expect((await process(old(window - hours(1) - 1), credit())).kind).toBe('processed');
     });
 
-    it('does not apply an event of that age that it has no memory of', async () => {
+    it('expires an event that has no inbox row and is as old as the window minus one hour', async () => {
       const { stage, process } = await make();
 
       expect(await process(old(window - hours(1)), credit())).toEqual({ kind: 'expired' });
@@ -240,7 +240,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
       expect(stage.calls.map((call) => call.name)).toEqual(['GetItemCommand']);
     });
 
-    it('still knows an old event as a duplicate while its row is there', async () => {
+    it('recognizes an old event as a duplicate while its row exists', async () => {
       const { process, clock } = await make();
       await process(old(window - hours(2)), credit());
       clock.advance(hours(2));
@@ -248,7 +248,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
       expect((await process(old(window - hours(2)), credit())).kind).toBe('duplicate');
     });
 
-    it('takes over the failed row of an old event: its presence proves that nothing was applied', async () => {
+    it('retries an old event whose row is failed, because the row proves that it was never applied', async () => {
       const { process, clock } = await make();
       await process(anEvent(), async () => {
         throw new Error('boom');
@@ -258,7 +258,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
       expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 2 });
     });
 
-    it('renews the memory of a lapsed claim for whoever takes it over: DynamoDB could delete the row under it', async () => {
+    it("extends the row's expiry on a takeover, so that TTL cannot delete it during the attempt", async () => {
       const protocol = await make();
       await dieInHandler(protocol);
       protocol.clock.advance(window - 1000);
@@ -282,7 +282,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
       expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 1000, entries: 2 }]);
     });
 
-    it('does not apply an old event whose memory has passed its window', async () => {
+    it('does not apply an old event again after its row has expired', async () => {
       const { process, clock } = await make();
       await process(anEvent({ occurredAt: T0 }), credit());
       clock.advance(window + 1000);
@@ -292,7 +292,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
       });
     });
 
-    it('remembers for ever when the window is forever', async () => {
+    it('never expires a row when the window is forever', async () => {
       const { stage, process, clock } = await make({ dedupWindowDays: 'forever' });
       await process(anEvent({ occurredAt: epochMs(0) }), credit());
       clock.advance(days(3650));
@@ -303,7 +303,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
       expect((await stage.items('inbox'))[0]).not.toHaveProperty('expiresAt');
     });
 
-    it('renews the memory at the commit', async () => {
+    it("restarts the row's expiry at the commit", async () => {
       const { stage, process, clock } = await make();
 
       await process(anEvent(), async () => {
@@ -319,7 +319,7 @@ describe.each(dynamoStages)('claiming over %s', (_name, makeStage) => {
     ['throttled', 'ThrottlingException', 'STORE_THROTTLED'],
     ['silent', 'TimeoutError', 'STORE_UNAVAILABLE'],
     ['closed to the function', 'AccessDeniedException', 'STORE_MISCONFIGURED'],
-  ])('writes nothing when the store is %s, and applies the redelivery', async (_case, name, reason) => {
+  ])('writes nothing when DynamoDB is %s, and applies the redelivery', async (_case, name, reason) => {
     const { stage, process } = await make();
     stage.intercept(() => ({ before: sdkError(name) }));
     expect(await process(anEvent(), credit())).toEqual({ kind: 'store-down', reason });

@@ -32,7 +32,7 @@ const setPlan =
       },
     });
 
-describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
+describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
   const make = async (options?: ProtocolOptions): Promise<Protocol> => createProtocol(await makeStage(), options);
 
   it('stops a worker that wakes up after its event was taken over and committed', async () => {
@@ -49,7 +49,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await stage.items('outbox')).toHaveLength(1);
   });
 
-  it('stops a worker that wakes up while the next one is still at work', async () => {
+  it('stops a worker that wakes up while its successor is still running', async () => {
     const protocol = await make();
     const { stage, process, clock } = protocol;
     const { outcome: zombie, thaw } = await freezeInHandler(protocol, credit());
@@ -65,7 +65,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 500, entries: 1 }]);
   });
 
-  it('does not give back what a woken worker no longer holds', async () => {
+  it('does not let a worker release a claim that was taken over', async () => {
     const protocol = await make();
     const { stage, process, clock } = protocol;
     const { outcome: zombie, thaw } = await freezeInHandler(protocol, async () => {
@@ -80,7 +80,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'processed', failures: 0 });
   });
 
-  it('repeats a commit that met a conflict, unchanged and after a wait', async () => {
+  it('retries an identical commit with backoff after a transaction conflict', async () => {
     const { stage, process, clock } = await make();
     let conflicts = 0;
     stage.intercept((call) => {
@@ -97,7 +97,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(clock.waits).toEqual([20, 80]);
   });
 
-  it('releases the claim uncounted when the conflicts last as long as the invocation', async () => {
+  it('releases the claim without counting an attempt when conflicts persist for the whole invocation', async () => {
     const { stage, process, clock } = await make();
     const end = clock.now() + 10_000;
     stage.intercept((call) => (isTransaction(call) ? { before: conflict() } : undefined));
@@ -109,7 +109,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'failed', attempts: 0, failures: 0 });
   });
 
-  it('leaves no mark when the commit was throttled, and applies the redelivery', async () => {
+  it('leaves the event unprocessed when the commit is throttled, and applies the redelivery', async () => {
     const { stage, process } = await make();
     stage.intercept((call) => (isTransaction(call) ? { before: sdkError('ThrottlingException') } : undefined));
     expect((await process(anEvent(), credit())).kind).toBe('retry-later');
@@ -120,7 +120,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 500, entries: 1 }]);
   });
 
-  it('finds out that a commit went through whose answer was lost', async () => {
+  it('detects that a commit succeeded although its response was lost', async () => {
     const { stage, process } = await make();
     let lost = false;
     stage.intercept((call) => {
@@ -133,7 +133,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 500, entries: 1 }]);
   });
 
-  it('finds it out by the release when every answer is lost', async () => {
+  it('detects a successful commit during the release when every commit response is lost', async () => {
     const { stage, process } = await make();
     stage.intercept((call) => (isTransaction(call) ? { after: lostAnswer() } : undefined));
 
@@ -144,20 +144,23 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
   it.each([
     ['unanswered', lostAnswer],
     ['busy at last', conflict],
-  ])('never parks an event whose commit was applied, when the last attempt found it %s', async (_how, next) => {
-    const { stage, process, parked } = await make({ maxAttempts: 1 });
-    let sent = 0;
-    stage.intercept((call) => {
-      if (!isTransaction(call)) return undefined;
-      sent += 1;
-      return sent === 1 ? { after: lostAnswer() } : { before: next() };
-    });
+  ])(
+    "does not park an event whose last attempt committed, even if the commit's retries were %s",
+    async (_how, next) => {
+      const { stage, process, parked } = await make({ maxAttempts: 1 });
+      let sent = 0;
+      stage.intercept((call) => {
+        if (!isTransaction(call)) return undefined;
+        sent += 1;
+        return sent === 1 ? { after: lostAnswer() } : { before: next() };
+      });
 
-    expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
-    expect(parked).toEqual([]);
-  });
+      expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
+      expect(parked).toEqual([]);
+    },
+  );
 
-  it('parks an event whose last commit never arrived at the next try, with why, and does not run it', async () => {
+  it("parks an event on its next delivery, without running it, when its last attempt's commit never arrived", async () => {
     const { stage, process, parked } = await make({ maxAttempts: 1 });
     stage.intercept((call) => (isTransaction(call) ? { before: lostAnswer() } : undefined));
     expect(await process(anEvent(), credit())).toMatchObject({ kind: 'failed', attempt: 1 });
@@ -168,7 +171,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([]);
   });
 
-  it('fails when no commit arrived: the release proves it, and a late one is fenced', async () => {
+  it('fails the attempt when no commit arrives, and rejects a commit that arrives after the release', async () => {
     const { stage, process } = await make();
     stage.intercept((call) => (isTransaction(call) ? { before: lostAnswer() } : undefined));
 
@@ -184,7 +187,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([]);
   });
 
-  it('leaves the claim to its lease when the release is lost too, and keeps the reason', async () => {
+  it("logs the handler's error and lets the lease expire when the release gets no response", async () => {
     const { stage, process, clock, warnings } = await make();
     stage.intercept(({ name }) => (name === 'UpdateItemCommand' ? { before: lostAnswer() } : undefined));
 
@@ -199,7 +202,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 2 });
   });
 
-  it('makes a condition of the handler that failed the handler’s own failure', async () => {
+  it("fails the attempt when a condition on one of the handler's writes fails", async () => {
     const { stage, process } = await make();
     await stage.put('accounts', { accountId: 'acct-1', balance: 7 });
     const write: TransactWriteItem = {
@@ -222,7 +225,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'failed', lastError: { name: 'ConditionFailed' } });
   });
 
-  it('never tries again what DynamoDB calls invalid', async () => {
+  it('parks the event without retrying when DynamoDB rejects the commit as invalid', async () => {
     const { stage, process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -234,7 +237,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toEqual([]);
   });
 
-  it('ends what nobody foresaw as a failure, and applies the event the next time', async () => {
+  it('fails on an unexpected internal error, and applies the next delivery', async () => {
     const { process } = await make();
     const odd = anEvent();
     Object.defineProperty(odd, 'types', { value: undefined });
@@ -243,7 +246,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect(await process(anEvent(), credit())).toMatchObject({ kind: 'processed' });
   });
 
-  it('never blames the event for a table that is missing', async () => {
+  it('does not count a missing table as a failed attempt', async () => {
     const { stage, process } = await make();
 
     const outcome = await process(anEvent(), async (_event, work) => {
@@ -254,7 +257,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'failed', attempts: 0, failures: 0 });
   });
 
-  it('applies ten events of one account that arrive at once', async () => {
+  it('applies ten concurrent events for one account despite transaction conflicts', async () => {
     const { stage, process } = await make({ random: Math.random });
     let conflicts = 0;
     stage.intercept((call) => {
@@ -277,7 +280,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
       order: { resource: () => 'acct-1', sequence: () => sequence as number },
     });
 
-    it('drops an event older than the last one applied, and remembers that it did', async () => {
+    it('supersedes an event older than the last one applied, and treats its redelivery as a duplicate', async () => {
       const { stage, process } = await make();
       await process(anEvent({ eventId: 'new' }), update(2));
 
@@ -301,7 +304,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
       ]);
     });
 
-    it('ends with the state of the newest of many concurrent events, and each ends as applied or superseded', async () => {
+    it('keeps the state of the newest concurrent event, and processes or supersedes each of the others', async () => {
       const { stage, process } = await make();
       const state = (plan: string, sequence: string) => ({
         ...update(sequence),
@@ -321,7 +324,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
       );
     });
 
-    it('leaves gaps open: what comes after one is applied, and what belonged into it is dropped', async () => {
+    it('applies an event after a sequence gap, and supersedes the missing event when it arrives', async () => {
       const { stage, process } = await make();
       const kinds: string[] = [];
 
@@ -338,18 +341,21 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     it.each([
       ['drop', 1],
       ['apply', 5],
-    ] as const)('of five concurrent events with one sequence, tie %s applies %d', async (tie, applied) => {
-      const { stage, process } = await make();
-      const { handle, order } = update(7);
+    ] as const)(
+      'with tie %s, applies %d of five concurrent events that have the same sequence',
+      async (tie, applied) => {
+        const { stage, process } = await make();
+        const { handle, order } = update(7);
 
-      await Promise.all(
-        [1, 2, 3, 4, 5].map((n) => process(anEvent({ eventId: `e${n}` }), { handle, order: { ...order, tie } })),
-      );
+        await Promise.all(
+          [1, 2, 3, 4, 5].map((n) => process(anEvent({ eventId: `e${n}` }), { handle, order: { ...order, tie } })),
+        );
 
-      expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: applied, entries: applied }]);
-    });
+        expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: applied, entries: applied }]);
+      },
+    );
 
-    it('applies a cleared event again: it is never superseded by itself', async () => {
+    it('applies a cleared event again instead of treating its own sequence as a tie', async () => {
       const { stage, process } = await make();
       await process(anEvent(), update(7));
       const [row] = await stage.items('inbox');
@@ -370,7 +376,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
       expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 2, entries: 2 }]);
     });
 
-    it('keeps the resources of two sources apart', async () => {
+    it('orders the same resource independently in two sources', async () => {
       const { process } = await make();
       await process(anEvent({ eventId: 'e1' }), update(9));
 
@@ -378,7 +384,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
     });
 
     it.each([[1.5], [2 ** 53], ['12x'], [''], [undefined], ['1'.repeat(39)]])(
-      'never tries again an event whose sequence is %s',
+      'parks an event with the invalid sequence %s',
       async (sequence) => {
         const { stage, process } = await make();
 
@@ -387,7 +393,7 @@ describe.each(dynamoStages)('committing over %s', (_name, makeStage) => {
       },
     );
 
-    it.each([['0012'], [12n], [12], ['1'.repeat(38)]])('takes %s as a sequence', async (sequence) => {
+    it.each([['0012'], [12n], [12], ['1'.repeat(38)]])('accepts %s as a sequence', async (sequence) => {
       const { process } = await make();
 
       expect((await process(anEvent(), update(sequence))).kind).toBe('processed');

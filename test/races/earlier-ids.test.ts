@@ -141,7 +141,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     [0, 2],
     [98, 2],
     [99, 1],
-  ])('with %d messages, has room for %d inbox rows', async (messages, rows) => {
+  ])('commits %d messages together with %d inbox rows', async (messages, rows) => {
     const { process, stage } = await make();
 
     const outcome = await process(current(), async (_event, work) => {

@@ -10,11 +10,11 @@ import {
   sdkError,
 } from '../support/protocol.ts';
 
-describe.each(dynamoStages)('joining over %s', (_name, makeStage) => {
+describe.each(dynamoStages)('joining a running attempt on %s', (_name, makeStage) => {
   const make = async (options?: ProtocolOptions): Promise<Protocol> => createProtocol(await makeStage(), options);
 
-  describe('a copy of a running event', () => {
-    it('is a duplicate when the running one finishes meanwhile', async () => {
+  describe('a duplicate of a running event', () => {
+    it('is reported as a duplicate when the running attempt commits during the wait', async () => {
       const { stage, process, clock } = await make();
       const { promise: mayFinish, resolve: finish } = Promise.withResolvers<void>();
       const { promise: started, resolve: start } = Promise.withResolvers<void>();
@@ -34,7 +34,7 @@ describe.each(dynamoStages)('joining over %s', (_name, makeStage) => {
       expect(await stage.items('outbox')).toHaveLength(1);
     });
 
-    it('claims again, once, when the running one fails meanwhile', async () => {
+    it('claims the event when the running attempt fails during the wait', async () => {
       const { process, clock } = await make();
       const { promise: started, resolve: start } = Promise.withResolvers<void>();
       const { promise: mayFail, resolve: fail } = Promise.withResolvers<void>();
@@ -52,7 +52,7 @@ describe.each(dynamoStages)('joining over %s', (_name, makeStage) => {
       expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 2 });
     });
 
-    it('waits its budget and no longer, then names the lease that is left', async () => {
+    it('waits for joinMs, then returns in-progress with the remaining lease', async () => {
       const protocol = await make({ joinMs: 1500 });
       await dieInHandler(protocol);
 
@@ -62,7 +62,7 @@ describe.each(dynamoStages)('joining over %s', (_name, makeStage) => {
       expect(protocol.clock.waits.reduce((sum, wait) => sum + wait, 0)).toBe(1500);
     });
 
-    it('never waits longer than a third of what the provider waits', async () => {
+    it("waits for at most a third of the provider's deadline", async () => {
       const protocol = await make({ joinMs: 1500 });
       await dieInHandler(protocol);
 
@@ -71,7 +71,7 @@ describe.each(dynamoStages)('joining over %s', (_name, makeStage) => {
       expect(protocol.clock.waits.reduce((sum, wait) => sum + wait, 0)).toBe(1000);
     });
 
-    it('joins when a transaction holds the row', async () => {
+    it('waits and checks again when a transaction holds the row', async () => {
       const { stage, process } = await make();
       await process(anEvent(), credit());
       let refused = false;
@@ -85,7 +85,7 @@ describe.each(dynamoStages)('joining over %s', (_name, makeStage) => {
     });
   });
 
-  it('asks the sender to come back when the row changes hands at every look', async () => {
+  it('returns claim-lost after losing the takeover to another worker three times', async () => {
     const { stage, process } = await make({ joinMs: 0 });
     await process(anEvent(), async () => {
       throw new Error('boom');

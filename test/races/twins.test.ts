@@ -30,7 +30,7 @@ const ONCE = [{ accountId: 'acct-1', balance: 500, entries: 1 }];
 const TWICE = [{ accountId: 'acct-1', balance: 1000, entries: 2 }];
 const DUPLICATE = { kind: 'duplicate', bodyMismatch: false };
 
-describe.each(dynamoStages)('a change that comes as two events, over %s', (_name, makeStage) => {
+describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name, makeStage) => {
   const make = async (options?: ProtocolOptions): Promise<Protocol> => createProtocol(await makeStage(), options);
   const rowOf = async ({ stage }: Protocol, id: string) => (await stage.items('inbox')).find((row) => row['id'] === id);
   /** Marks a row as cleared, as `oncehook inbox clear` does. */
@@ -42,7 +42,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
   it.each([
     ['snapshot first', snapshot, thin],
     ['thin first', thin, snapshot],
-  ])('is applied once, %s, and the other one names it', async (_order, first, second) => {
+  ])("is applied once (%s), and the twin's row references the applied event", async (_order, first, second) => {
     const protocol = await make();
     const { stage, process } = protocol;
     await process(first, creditOnce());
@@ -82,7 +82,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(await stage.items('accounts')).toEqual(ONCE);
   });
 
-  it('is applied once when the answer to its commit is lost', async () => {
+  it('is applied once when the response to its commit is lost', async () => {
     const { stage, process } = await make();
     let lost = false;
     stage.intercept((call) => {
@@ -96,7 +96,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(await stage.items('accounts')).toEqual(ONCE);
   });
 
-  it('is applied again by the same event when an operator cleared it: it is no twin of itself', async () => {
+  it('is applied again by the same event after an operator clears that event', async () => {
     const protocol = await make();
     await protocol.process(snapshot, creditOnce());
     await clear(protocol, snapshot.key);
@@ -105,7 +105,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(await protocol.stage.items('accounts')).toEqual(TWICE);
   });
 
-  it('is applied as the twin when an operator cleared that one and the name', async () => {
+  it('is applied by the twin only after an operator clears both the twin and the alsoOnce name', async () => {
     const protocol = await make();
     await protocol.process(snapshot, creditOnce());
     await protocol.process(thin, creditOnce());
@@ -124,7 +124,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
   it.each([
     [14 * DAY_MS - 1, 'duplicate'],
     [14 * DAY_MS, 'processed'],
-  ])('is remembered for the window, deleted or not: %d ms later its twin is %s', async (later, expected) => {
+  ])('is remembered for exactly the deduplication window: after %d ms its twin is %s', async (later, expected) => {
     const { process, clock } = await make();
     await process(snapshot, creditOnce());
     clock.advance(later);
@@ -134,7 +134,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(outcome.kind).toBe(expected);
   });
 
-  it('is not applied by a twin that was parked until the name may be forgotten, unless somebody decides so', async () => {
+  it('is not applied by a parked twin after its name expires, unless olderThanWindow is process', async () => {
     const protocol = await make();
     const { stage, process, clock, parked } = protocol;
     const told: string[] = [];
@@ -158,7 +158,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect((await process(thin, telling, { olderThanWindow: 'process' })).kind).toBe('processed');
   });
 
-  it('is remembered for good when the window is forever', async () => {
+  it('is remembered indefinitely when the window is forever', async () => {
     const { process, clock } = await make({ dedupWindowDays: 'forever' });
     await process(snapshot, creditOnce());
     clock.advance(4000 * DAY_MS);
@@ -166,7 +166,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(await process({ ...thin, receivedAt: clock.now() }, creditOnce())).toEqual(DUPLICATE);
   });
 
-  it('is a duplicate before its order or a condition of the handler says anything', async () => {
+  it('makes the twin a duplicate even if its sequence or a write condition would also reject it', async () => {
     const protocol = await make();
     const rule = {
       handle: creditOnce('invoice 7', async (_event, work) =>
@@ -188,7 +188,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(await rowOf(protocol, twin.key)).toMatchObject({ appliedAs: snapshot.key });
   });
 
-  it('that an older event of its resource is, leaves its name free', async () => {
+  it('does not record its name when its event is superseded by a newer one', async () => {
     const { process, stage } = await make();
     const ordered = (sequence: number) => ({
       handle: creditOnce(`change ${sequence}`),
@@ -200,7 +200,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect((await stage.items('inbox')).map(({ id }) => id)).not.toContain('also:#change 7');
   });
 
-  it('is told to the outside once when the twin comes later, whoever remembers the key by then', async () => {
+  it('does not repeat its steps for a later twin, but does after the first event is cleared', async () => {
     const protocol = await make();
     const told: string[] = [];
     const telling = creditOnce('invoice 7', async (event, work) => {
@@ -218,7 +218,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(told).toEqual(['snapshot', 'snapshot']);
   });
 
-  it('is found out when a refusal comes without the row', async () => {
+  it('is detected as applied even if the cancelled transaction does not return the row', async () => {
     const protocol = await make();
     await protocol.process(snapshot, creditOnce());
     protocol.stage.intercept((call) =>
@@ -235,7 +235,7 @@ describe.each(dynamoStages)('a change that comes as two events, over %s', (_name
     expect(await rowOf(protocol, thin.key)).toMatchObject({ appliedAs: snapshot.key });
   });
 
-  it('is no twin of a change with another name, nor of an event that is called the same', async () => {
+  it('is not confused with a change of another name, or with an event whose ID equals its name', async () => {
     const { process, stage } = await make();
 
     await process(anEvent({ eventId: 'invoice 7' }), credit());
