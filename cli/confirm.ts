@@ -22,11 +22,11 @@ export interface WhoAndWhy {
   readonly reason: string;
 }
 
-/** Longest reason and name that are kept, in characters. */
+/** The maximum lengths of a recorded reason and operator name, in characters. */
 const MAX_REASON_CHARACTERS = 300;
 const MAX_NAME_CHARACTERS = 100;
 
-/** @throws UserError for a reason or a name that is blank, or too long to be kept. */
+/** @throws UserError if the reason or the operator name is blank or too long. */
 export function requireWhoAndWhy({ by, reason }: WhoAndWhy): void {
   requireText('--reason', reason, MAX_REASON_CHARACTERS);
   requireText('--by', by, MAX_NAME_CHARACTERS);

@@ -5,7 +5,7 @@ import { explainError, explaining } from './explain-error.ts';
 import { alarmPrefix, ownAlarms } from './monitoring.ts';
 import { clientConfig, type Place } from './place.ts';
 
-/** A stack's alarms and who hears of them. Both methods throw a UserError on failure. */
+/** Reads a stack's alarms and counts the subscribers of their topics. Both methods throw a UserError on failure. */
 export interface AlarmInspection {
   /** `actions` has the ARNs of the enabled actions. */
   alarms(): Promise<

@@ -5,8 +5,9 @@ import type { InboxRow, OperatorPark } from '../../lambda/core/inbox/inbox-row.t
 import { toIso } from '../../lambda/core/time.ts';
 
 /**
- * Parks a failed row for an operator. The status stops it from overwriting a replay. The token stops it from parking an
- * event that was attempted meanwhile: the park would name an old token, so earlier messages would lift it.
+ * Builds the update that parks a failed row for an operator. The status condition stops it from overwriting a replay.
+ * The token condition stops it from parking an event that was attempted in the meantime: the park would record an
+ * outdated token, so messages already in the queue would undo it.
  */
 export const buildPark = (
   table: string,

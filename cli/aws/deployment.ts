@@ -14,7 +14,7 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  * Opens a stack or the local emulator. Clients are created on demand, because the SDK is slow to load and a command
  * needs few of them.
  *
- * @throws UserError when there is no such stack, or it is none of Oncehook's.
+ * @throws UserError if the stack does not exist or is not an Oncehook stack.
  */
 export async function openDeployment(place: Place) {
   const isLocal = place.kind === 'local';
@@ -45,7 +45,7 @@ export async function openDeployment(place: Place) {
     ...(updatedAt !== undefined && { updatedAt }),
     /** The deployed sources, without their functions. `undefined` for a deployment of an earlier release. */
     sources: once(readSources),
-    /** Whether messages are posted to targets, from a queue of their own. */
+    /** Whether the deployment has a deliveries queue, from which outbox messages are posted to targets. */
     hasDeliveries: resources.deliveriesUrl !== undefined,
     inbox: once(async () => {
       const { createOperatorInbox } = await import('./operator-inbox.ts');
@@ -61,7 +61,7 @@ export async function openDeployment(place: Place) {
       const client = createDocumentClient(await dynamodb());
       return createOperatorOutbox({ client, table: resources.outboxTable, isLocal });
     }),
-    /** @throws UserError for a queue that it does not have. */
+    /** @throws UserError if the deployment does not have that queue. */
     async queue(name: QueueName) {
       const { createOperatorQueue } = await import('./operator-queue.ts');
       return createOperatorQueue({ client: await sqs(), url: urlOf(resources, name), isLocal });
@@ -108,7 +108,7 @@ export async function openDeployment(place: Place) {
     }),
     /** The signing secrets. */
     secrets: once(() => openSecrets(place, resources.signingSecretId)),
-    /** With which providers are asked what they sent. @throws UserError where none is. */
+    /** The provider API keys that reconciliation uses. @throws UserError if the deployment stores none. */
     apiKeys: once(async () => {
       if (resources.apiKeysId !== undefined) return openSecrets(place, resources.apiKeysId);
       throw new UserError('This deployment stores no API keys. Set reconcileEvery on a source and deploy first.');

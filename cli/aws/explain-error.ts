@@ -10,7 +10,7 @@ import { type ServiceName, titleOf } from './place.ts';
 /** The request that failed. */
 export interface Asked {
   readonly service: ServiceName;
-  /** As IAM calls it, without the service. */
+  /** The IAM action name, without the service prefix. */
   readonly action: string;
   /** The resource, as named in the message. */
   readonly resource: string;
@@ -21,7 +21,7 @@ export function explainError(asked: Asked, error: unknown): UserError {
   return error instanceof UserError ? error : new UserError(explain(asked, error));
 }
 
-/** Runs a call and explains what it throws. Errors of our own pass. */
+/** Runs an AWS call and converts its errors to UserErrors. Oncehook's own errors are rethrown unchanged. */
 export async function explaining<T>(asked: Asked, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
@@ -41,7 +41,7 @@ function explain({ service, action, resource, isLocal }: Asked, error: unknown):
     return 'AWS rejected the MFA code. Wait for the next code and try again.';
   }
   if (/^(UnauthorizedOperation|AccessDenied.*)$/.test(name)) {
-    // Who may not list a bucket is denied an object that is not there.
+    // The denied action can differ from the request: without s3:ListBucket, reading a missing object is denied.
     const denied = /not authorized to perform: ([a-z0-9-]+:[A-Za-z]+)/.exec(oneLine(error))?.[1];
     return `Access denied: ${denied ?? `${service}:${action}`} on ${resource}. Attach the policy in the stack output OperatorPolicyArn.`;
   }

@@ -17,7 +17,7 @@ import { explaining } from './explain-error.ts';
 import { nameOfQueue } from './operator-queue.ts';
 import type { Resources } from './resources.ts';
 
-/** The tables of Oncehook's own. */
+/** The tables that Oncehook creates in every deployment. */
 export type OwnTable = 'inbox' | 'outbox' | 'sequences';
 
 /** The event source of a mapping. */
@@ -35,7 +35,7 @@ export interface InspectionDeps {
   readonly isLocal: boolean;
 }
 
-/** What DynamoDB and Lambda say of the deployed parts. Every method throws a UserError when they cannot be asked. */
+/** Reads the configuration of the deployed tables and functions. Every method throws a UserError on failure. */
 export function createInspection({ dynamodb, lambda, resources, isLocal }: InspectionDeps) {
   const nameOf = (table: OwnTable): string => resources[`${table}Table`];
   const askTable = <T>(action: string, table: OwnTable, call: () => Promise<T>): Promise<T> =>
@@ -58,7 +58,7 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
   }
 
   return {
-    /** Regions of a table's replicas, its own left out. */
+    /** The Regions of a table's replicas, excluding the table's own Region. */
     replicaRegions: (table: OwnTable): Promise<readonly string[]> =>
       askTable('DescribeTable', table, async () => {
         const { Table: described } = await dynamodb.send(new DescribeTableCommand({ TableName: nameOf(table) }));
@@ -67,7 +67,7 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
           region === undefined || region === own ? [] : [region],
         );
       }),
-    /** Of the inbox. `attribute` is absent while it is off. */
+    /** The inbox table's TTL setting. `attribute` is absent while TTL is disabled. */
     timeToLive: (): Promise<{ readonly status: string; readonly attribute: string | undefined }> =>
       askTable('DescribeTimeToLive', 'inbox', async () => {
         const { TimeToLiveDescription: described } = await dynamodb.send(
@@ -82,7 +82,7 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
         );
         return described?.PointInTimeRecoveryDescription?.PointInTimeRecoveryStatus === 'ENABLED';
       }),
-    /** By what there is to read: not every deployment has a deliveries queue. */
+    /** The event source mappings, by event source. Sources that the deployment does not have are omitted. */
     async mappings(): Promise<Readonly<Partial<Record<MappingOrigin, Mappings>>>> {
       const { eventsUrl, outboxTable, outboxUrl, deliveriesUrl } = resources;
       const events = await ofQueue(eventsUrl);
@@ -104,10 +104,10 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
         const { AccountLimit: limit } = await client.send(new GetAccountSettingsCommand({}));
         return limit?.UnreservedConcurrentExecutions;
       }),
-    /** The environment of the function that works on queued events; `undefined` when no function does. */
+    /** The worker function's environment variables, or `undefined` if no function reads the events queue. */
     workEnvironment: async (): Promise<Readonly<Record<string, string>> | undefined> =>
       (await describeWorker())?.Environment?.Variables,
-    /** When that function's code or configuration last changed. */
+    /** When the worker function's code or configuration last changed. */
     async workerModifiedAt(): Promise<EpochMs | undefined> {
       const modified = (await describeWorker())?.LastModified;
       return modified === undefined ? undefined : epochMs(Date.parse(modified));

@@ -15,7 +15,7 @@ export interface MetricQuery {
 export interface MetricPeriod {
   readonly from: EpochMs;
   readonly to: EpochMs;
-  /** Whole seconds of one data point. */
+  /** The period of one data point, in whole seconds. */
   readonly stepSeconds: number;
 }
 
@@ -86,7 +86,7 @@ const buildQuery = (
   StartTime: new Date(from),
   EndTime: new Date(to),
   MetricDataQueries: queries.map(({ name, statistic }, n) => ({
-    // Ids begin with a lower-case letter.
+    // CloudWatch requires query IDs to start with a lowercase letter.
     Id: `m${n}`,
     MetricStat: {
       Metric: {

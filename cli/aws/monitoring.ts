@@ -40,7 +40,10 @@ export async function alarmPrefix(place: Extract<Place, { kind: 'stack' }>): Pro
   return receiver === '' ? `${stack}-` : `${stack}-${receiver}-`;
 }
 
-/** The prefix `Shop-` also matches the stack `Shop-staging`, so the name in the description must follow it directly. */
+/**
+ * Keeps only this receiver's alarms. The prefix `Shop-` also matches alarms of the stack `Shop-staging`, so the alarm
+ * name from the description must follow the prefix directly.
+ */
 export const ownAlarms = (alarms: readonly MetricAlarm[], prefix: string): readonly Alarm[] =>
   alarms.flatMap(({ AlarmName: name = '', AlarmDescription: text = '', StateUpdatedTimestamp: since }) => {
     const [, kind, severity = '', description = ''] = /^(\w+)\. Severity: (\w+)\. (.*)$/s.exec(text) ?? [];

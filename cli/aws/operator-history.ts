@@ -40,7 +40,7 @@ export function createOperatorHistory(place: DynamoTable, objects: ObjectStore):
     }
   }
 
-  /** The events of a batch are adjacent in time order, so this fetches their body once. */
+  /** Caches the last batch body. A batch's events are adjacent in time order, so its body is fetched only once. */
   let last: { readonly id: string; readonly bytes: Promise<Uint8Array | undefined> } | undefined;
   function sharedBody(id: string): Promise<Uint8Array | undefined> {
     if (last?.id === id) return last.bytes;

@@ -15,18 +15,18 @@ import { epochMs } from '../../lambda/core/time.ts';
 import { buildPark } from './build-park.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
-/** Rows read at once for a page of the index, which has their keys alone. */
+/** How many rows to read concurrently for a page of the attention index, which contains only their keys. */
 const READS_AT_ONCE = 10;
 
-/** Keys of one page: a second's reading, so that something is soon to be seen. */
+/** Keys per page. Reading their rows takes about a second, so output appears quickly. */
 const PAGE_KEYS = 100;
 
-/** Statuses of the attention index. */
+/** The statuses that the attention index covers. */
 export type AttentionStatus = 'failed' | 'parked';
 
 export type OperatorInbox = ReturnType<typeof createOperatorInbox>;
 
-/** The inbox, as an operator reaches it. Every method throws a UserError when it cannot be reached. */
+/** Inbox operations for operator commands. Every method throws a UserError if DynamoDB fails. */
 export function createOperatorInbox(place: DynamoTable) {
   const { client, table } = place;
   const { ask, get, scan, size } = createOperatorTable(place);
@@ -60,10 +60,10 @@ export function createOperatorInbox(place: DynamoTable) {
   }
 
   /**
-   * By the attention index, a page at a time and in no order. Of rows with another status by now only claimed ones are
-   * listed.
+   * Lists the rows that have a status, using the attention index, a page at a time and unordered. A row whose status
+   * has changed since it was indexed is listed only if it is now claimed.
    *
-   * @param prefix What the keys begin with. Rows with other keys are not read.
+   * @param prefix Only rows whose keys start with it are read.
    */
   async function* attention(status: AttentionStatus, prefix: string): AsyncIterable<readonly ListedRow[]> {
     for (let shard = 0; shard < ATTENTION_SHARDS; shard += 1) {
@@ -73,8 +73,8 @@ export function createOperatorInbox(place: DynamoTable) {
         const wanted = keys.flatMap(({ id }) => (id?.S?.startsWith(prefix) === true ? [id] : []));
         for (let n = 0; n < wanted.length; n += READS_AT_ONCE) {
           const items = await Promise.all(wanted.slice(n, n + READS_AT_ONCE).map((id) => get({ id }, false)));
-          // The index is a moment behind: somebody may have finished the event since. A claimed one is being tried again,
-          // or its worker died.
+          // The index lags behind the table, so the event may have finished since. A claimed row is kept, because it is
+          // being retried or its worker crashed.
           yield items
             .flatMap((item) => (item === undefined ? [] : [decodeListed(item)]))
             .filter((row) => row.kind === 'unreadable' || [status, 'claimed'].includes(row.record.row.status));
@@ -155,7 +155,7 @@ export function createOperatorInbox(place: DynamoTable) {
           return item !== undefined && decodeRecord(item).row.operatorPark?.isCurrent === true;
         }
       }),
-    /** Creates a cleared row for an event that has none, so that it is applied whatever its age. */
+    /** Creates a cleared row for an event that has no row, so that the event is applied regardless of its age. */
     createCleared: (event: InboundEvent, entry: HistoryEntry): Promise<'cleared' | 'changed'> =>
       ask('UpdateItem', async () => {
         try {
@@ -167,8 +167,8 @@ export function createOperatorInbox(place: DynamoTable) {
         }
       }),
     /**
-     * Makes an event claimable again, unless its row changed since it was seen. The row stays without an expiry:
-     * its presence says that somebody wants the event applied.
+     * Makes an event claimable again, unless its row has changed since it was read. The cleared row does not expire,
+     * because it records that an operator wants the event applied.
      */
     clear: (seen: InboxRecord, entry: HistoryEntry): Promise<'cleared' | 'changed'> =>
       ask('UpdateItem', async () => {
@@ -177,7 +177,7 @@ export function createOperatorInbox(place: DynamoTable) {
           return 'cleared';
         } catch (error) {
           if (!isConditionFailed(error)) throw error;
-          // The SDK sends again what was not answered, and finds its own write.
+          // The SDK resends a request whose response was lost, and the resent request fails on the first one's write.
           const item = itemOf(error);
           return item !== undefined && isMine(decodeRecord(item), seen, entry) ? 'cleared' : 'changed';
         }
@@ -185,7 +185,7 @@ export function createOperatorInbox(place: DynamoTable) {
   };
 }
 
-/** The claim token stays: the next claim's condition names it. */
+/** Builds the update that clears a row. It keeps the claim token, because the next claim's condition checks it. */
 export const buildClear = (table: string, { row }: InboxRecord, entry: HistoryEntry): UpdateItemCommandInput => ({
   TableName: table,
   Key: encodeItem({ id: row.key }),

@@ -7,7 +7,7 @@ import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 export type OperatorOutbox = ReturnType<typeof createOperatorOutbox>;
 
-/** The outbox, as an operator reaches it. Every method throws a UserError when it cannot be reached. */
+/** Outbox operations for operator commands. Every method throws a UserError if DynamoDB fails. */
 export function createOperatorOutbox(place: DynamoTable) {
   const { client, table, isLocal } = place;
   const { ask, size } = createOperatorTable(place);
@@ -24,7 +24,7 @@ export function createOperatorOutbox(place: DynamoTable) {
         return Item === undefined ? undefined : decodeOutboxDocument(Item);
       }),
     size,
-    /** Makes a stuck message due again since its commit, with no failed sending, unless its row is another one by now. */
+    /** Makes a stuck message due immediately and resets its count of failed sends, unless its row has changed. */
     makeDue: (message: PendingMessage): Promise<'due' | 'changed'> =>
       ask('UpdateItem', async () => {
         try {

@@ -14,11 +14,11 @@ import { type DurationMs, type EpochMs, epochMs } from '../../lambda/core/time.t
 import { oneLine } from '../../lambda/core/user-error.ts';
 import { explaining } from './explain-error.ts';
 
-/** A message as it is sent. */
+/** A message to send to a queue. */
 export interface OutgoingMessage {
   readonly body: string;
   readonly attributes: Readonly<Record<string, string>>;
-  /** Of a FIFO queue. */
+  /** Set only for a FIFO queue. */
   readonly fifo: { readonly groupId: string; readonly deduplicationId: string } | undefined;
   /** The message group in a standard queue. With fair queues, one group's backlog does not delay the others. */
   readonly tenant?: string;
@@ -27,7 +27,8 @@ export interface OutgoingMessage {
 export type OperatorQueue = ReturnType<typeof createOperatorQueue>;
 
 /**
- * With a wait, SQS asks all of its servers: an empty answer then means that nothing is visible.
+ * With long polling, SQS queries all of its servers, so an empty response means that no message is visible.
+ *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-short-and-long-polling.html
  */
 const WAIT_SECONDS = 1;
@@ -38,15 +39,15 @@ export interface SqsQueue {
   readonly isLocal: boolean;
 }
 
-/** A queue, as an operator reaches it. Every method but `release` throws a UserError when it cannot be reached. */
+/** Queue operations for operator commands. Every method except `release` throws a UserError if SQS fails. */
 export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
   const ask = <T>(action: string, call: () => Promise<T>): Promise<T> =>
     explaining({ service: 'sqs', action, resource: `queue ${nameOfQueue(url)}`, isLocal }, call);
 
   return {
-    /** About how many messages it has, those that somebody has received included. */
+    /** The approximate number of messages, including those in flight. */
     depth: () => ask('GetQueueAttributes', () => readDepth(client, url)),
-    /** At most ten messages, hidden from everybody else for so long. None: there is nothing that is visible. */
+    /** Receives up to ten messages and hides them for `hide`. An empty result means that no message is visible. */
     receive: (hide: DurationMs): Promise<readonly QueueMessage[]> =>
       ask('ReceiveMessage', async () => {
         const { Messages: messages = [] } = await client.send(
@@ -62,9 +63,10 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
         return messages.map((message) => readReceived(message, url.endsWith('.fifo')));
       }),
     /**
-     * Makes received messages visible again at once. Nothing is thrown, because what fails comes back by itself.
+     * Makes received messages visible again immediately. It never throws, because the messages also reappear when their
+     * visibility timeout ends.
      *
-     * @returns why some stay hidden until then; `undefined` when none does.
+     * @returns why some messages stay hidden until then, or `undefined` if all were released.
      */
     async release(messages: readonly QueueMessage[]): Promise<string | undefined> {
       let problem: string | undefined;
@@ -90,7 +92,7 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
       }
       return problem;
     },
-    /** Resolves when the queue has it durably. */
+    /** Resolves once SQS has stored the message. */
     send: ({ body, attributes, fifo, tenant }: OutgoingMessage): Promise<void> =>
       ask('SendMessage', async () => {
         await client.send(
@@ -132,6 +134,6 @@ function readReceived(message: Message, isFifo: boolean): QueueMessage {
   };
 }
 
-/** SQS writes milliseconds as text. */
+/** Parses an SQS timestamp, which is epoch milliseconds as a string. */
 const instant = (text: string | undefined): EpochMs | undefined =>
   text !== undefined && /^\d{1,15}$/.test(text) ? epochMs(Number(text)) : undefined;

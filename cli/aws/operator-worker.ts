@@ -34,10 +34,10 @@ export interface OperatorWorker {
   saveNote(note: PauseNote | undefined): Promise<void>;
 }
 
-/** No source name has a colon, so no sequence has this key. */
+/** The pause note's key in the sequences table. Source names cannot contain a colon, so no sequence has this key. */
 const NOTE_KEY = { [SEQUENCES.partitionKey]: { S: 'pause:#worker' } };
 
-/** @param sequences Holds the note, because a tag could not hold arbitrary text. */
+/** @param sequences The table that stores the pause note. A resource tag could not hold arbitrary text. */
 export function createOperatorWorker(
   lambda: Pick<LambdaClient, 'send'>,
   eventsUrl: string,

@@ -18,7 +18,7 @@ export interface Session {
 
 interface Remote {
   readonly region: string | undefined;
-  /** Without one, clients use the SDK's defaults. */
+  /** Without a session, clients use the SDK's defaults. */
   readonly session?: Session | undefined;
 }
 
@@ -28,11 +28,11 @@ export type Place =
   | (Remote & {
       readonly kind: 'stack';
       readonly stack: string;
-      /** Which one of a stack that has several. */
+      /** Selects one receiver in a stack that has several. */
       readonly receiver?: string | undefined;
     });
 
-/** Where AWS requests go: a place, or a Region without a stack. */
+/** Where AWS requests go: a deployment, or a Region without a stack. */
 export type Account = Place | (Remote & { readonly kind: 'region' });
 
 /**
@@ -53,7 +53,7 @@ export function choosePlace(
   throw new UserError('The local emulator is not running. Run npx oncehook start, or pass --stack NAME.');
 }
 
-/** What is known of the account, Region and profile, in parentheses after a space. */
+/** Formats the account, Region and profile, where known, in parentheses with a leading space. */
 export function describeRemote({ region, session }: Remote, accountId?: string): string {
   const known = [
     accountId && `account ${accountId}`,
@@ -68,10 +68,10 @@ export const describePlace = (place: Place, accountId?: string): string =>
     ? `Using the local emulator (${place.state.apiUrl})`
     : `Using stack ${[place.stack, place.receiver].filter((part) => part !== undefined).join('/')}${describeRemote(place, accountId)}`;
 
-/** Short, because a person is waiting. */
+/** The timeouts are short because an operator is waiting for the command. */
 export const REQUEST_TIMEOUTS = { connectionTimeout: 10_000, requestTimeout: 10_000, throwOnRequestTimeout: true };
 
-/** Services, as IAM calls them. */
+/** The IAM prefixes of the services that the CLI calls. */
 export type ServiceName =
   | 'cloudformation'
   | 'cloudwatch'
@@ -96,10 +96,10 @@ const TITLES: Readonly<Record<ServiceName, string>> = {
 export const titleOf = (service: ServiceName): string => TITLES[service];
 
 /**
- * How a client reaches its service. In AWS it looks where every AWS tool looks: environment, profile, role, and
- * `AWS_ENDPOINT_URL_…` too.
+ * The configuration of an SDK client. For AWS, the client reads the standard settings: environment variables (including
+ * `AWS_ENDPOINT_URL_…`), the profile and the role.
  *
- * @throws UserError when the emulator has no such service.
+ * @throws UserError if the emulator does not provide the service.
  */
 export function clientConfig(place: Account, service: ServiceName) {
   const timeouts = { maxAttempts: 3, requestHandler: REQUEST_TIMEOUTS };
@@ -110,10 +110,10 @@ export function clientConfig(place: Account, service: ServiceName) {
       ...place.session?.clientConfig(),
     };
   const { endpoints, region, credentials } = place.state;
-  // Among the endpoints CloudWatch has the name of its host.
+  // The state file lists CloudWatch under its endpoint prefix, `monitoring`.
   const endpoint = endpoints[service === 'cloudwatch' ? 'monitoring' : service];
   if (endpoint === undefined)
     throw new UserError(`The running emulator has no ${TITLES[service]} endpoint. Update and restart it.`);
-  // A copy, because the client adds a field to those it is given.
+  // The credentials are copied because the SDK client adds a field to the object.
   return { ...timeouts, endpoint, region, credentials: { ...credentials } };
 }

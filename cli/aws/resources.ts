@@ -9,7 +9,7 @@ export const PARTS = {
   inboxTable: ['InboxTableName', 'tables', 'inbox'],
   outboxTable: ['OutboxTableName', 'tables', 'outbox'],
   sequencesTable: ['SequencesTableName', 'tables', 'sequences'],
-  // Name or ARN of the secret with the signing secrets.
+  // The name or ARN of the Secrets Manager secret that holds the signing secrets.
   signingSecretId: ['SigningSecretName', 'signingSecretId'],
   metricNamespace: ['MetricNamespace', 'metricNamespace'],
   // The base of the webhook URLs, without a trailing slash. A stack has one output per source.
@@ -20,7 +20,7 @@ export const PARTS = {
   outboxDlqUrl: ['OutboxDlqUrl', 'queues', 'outboxDlq'],
   deliveriesUrl: ['DeliveriesQueueUrl', 'queues', 'deliveries'],
   deliveriesDlqUrl: ['DeliveriesDlqUrl', 'queues', 'deliveriesDlq'],
-  // Name or ARN of the secret with the API keys of providers.
+  // The name or ARN of the Secrets Manager secret that holds the providers' API keys.
   apiKeysId: ['ApiKeysName', 'apiKeysId'],
   historyTable: ['HistoryTableName', 'tables', 'event-history'],
   bodiesBucket: ['BodiesBucketName', 'buckets', 'bodies'],

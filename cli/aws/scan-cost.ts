@@ -1,19 +1,20 @@
-/** How large a table is. DynamoDB counts every six hours or so. */
+/** A table's size. DynamoDB updates it about every six hours. */
 export interface TableSize {
   readonly items: number;
   readonly bytes: number;
 }
 
 /**
- * An eventually consistent read unit covers 8 KB of what a scan reads.
+ * One read unit covers 8 KB of an eventually consistent scan.
+ *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/read-write-operations.html
  */
 const BYTES_PER_UNIT = 8 * 1024;
 
-/** On demand in us-east-1. @see https://aws.amazon.com/dynamodb/pricing/on-demand/ */
+/** The on-demand price in us-east-1. @see https://aws.amazon.com/dynamodb/pricing/on-demand/ */
 const DOLLARS_PER_UNIT = 0.125 / 1e6;
 
-/** For people, before the scan begins. */
+/** Describes a scan's size and cost, for the operator to read before it starts. */
 export function describeScan(table: string, size: TableSize): string {
   const readUnits = Math.ceil(size.bytes / BYTES_PER_UNIT);
   const dollars = readUnits * DOLLARS_PER_UNIT;

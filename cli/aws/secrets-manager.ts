@@ -10,7 +10,7 @@ import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { explainError } from './explain-error.ts';
 
-/** The value of a secret that holds something for each source. */
+/** The current value of a Secrets Manager secret that holds an entry per source. */
 export type StoredValue =
   /** The secret exists and was never given a value. */
   | { readonly kind: 'none' }
@@ -52,7 +52,7 @@ export function createSecretsManagerStore(
     return stages ?? {};
   }
 
-  /** @throws UserError when it cannot be read. */
+  /** @throws UserError if the secret cannot be read. */
   async function read(): Promise<StoredValue> {
     try {
       const answer = await client.send(new GetSecretValueCommand({ SecretId: secretId }));
@@ -65,7 +65,7 @@ export function createSecretsManagerStore(
     } catch (error) {
       if (nameOf(error) !== 'ResourceNotFoundException') throw refusal('GetSecretValue', error);
     }
-    // The same error says "no such secret" and "no value yet".
+    // GetSecretValue returns the same error for a missing secret and for a secret without a value.
     try {
       await describeStages();
       return { kind: 'none' };
@@ -81,7 +81,7 @@ export function createSecretsManagerStore(
    * @throws UserError when nothing was stored.
    */
   async function write(text: string, seen: StoredValue): Promise<WriteEnding> {
-    // The token becomes the version's id, so the SDK's own retry writes nothing twice.
+    // The token becomes the version ID, so an SDK retry cannot create a second version.
     const versionId = randomUUID();
     try {
       await client.send(
@@ -93,7 +93,8 @@ export function createSecretsManagerStore(
     try {
       const stages = await describeStages();
       const labelled = (stage: string) => Object.keys(stages).find((id) => stages[id]?.includes(stage));
-      // Each write moves AWSPREVIOUS to the version it replaced: another than the one we read is another's.
+      // A write moves AWSPREVIOUS to the version that it replaced. If that is not the version that we read, someone
+      // else wrote in between.
       const before = seen.kind === 'none' ? undefined : seen.versionId;
       const alone = labelled('AWSCURRENT') === versionId && labelled('AWSPREVIOUS') === before;
       return { kind: alone ? 'stored' : 'raced' };

@@ -26,7 +26,7 @@ export interface SelfTestAccess {
   deleteHistoryBody(id: string): Promise<void>;
 }
 
-/** A cold start and the longest timeout of the receive function. */
+/** Long enough for a cold start plus the longest timeout of the receive function. */
 const INVOKE_TIMEOUT_MS = 40_000;
 
 /** @returns `undefined` for a deployment of an earlier release, whose functions must not be invoked. */

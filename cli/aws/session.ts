@@ -99,7 +99,7 @@ async function readConfiguration({ project, home, terminal }: SessionDeps): Prom
     try {
       return readJson(file);
     } catch (error) {
-      // A broken project must not stop an operator.
+      // An invalid cdk.json must not block an operator command.
       warn(oneLine(error));
       return {};
     }

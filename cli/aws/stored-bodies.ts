@@ -3,7 +3,7 @@ import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
 import { explaining } from './explain-error.ts';
 
-/** Bodies that are too large for a message, in S3. */
+/** Reads bodies that are stored in S3 because they are too large for an SQS message. */
 export const createStoredBodies = (client: Pick<S3Client, 'send'>, isLocal: boolean): Pick<BodyStore, 'get'> => ({
   get: ({ bucket, key }) =>
     explaining({ service: 's3', action: 'GetObject', resource: `bucket ${bucket}`, isLocal }, async () => {

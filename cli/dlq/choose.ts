@@ -1,7 +1,7 @@
 /**
- * Which messages of a DLQ are meant. Event ids are unique within a source alone, so a bare one may mean several events:
- * then it means none of them, and whoever gave it is told what there is. That is known only when the whole DLQ was looked
- * through, so nothing is chosen before that.
+ * Selects messages in a DLQ. Event IDs are unique only within a source, so an ID without its source can match several
+ * events. In that case nothing is selected, and the error lists the matches. Detecting this requires reading the whole
+ * DLQ before selecting by ID.
  */
 
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
@@ -18,29 +18,29 @@ import { printable, shellWord } from '../printable.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { type DeadLetter, type DlqName, readDeadLetter } from './read-dead-letter.ts';
 
-/** Some messages of a DLQ; what is absent leaves none out. */
+/** A filter for DLQ messages. An absent field matches every message. */
 export interface DlqFilter {
   readonly queue: DlqName;
   readonly source?: string;
   /** An event's type, or the topic of an outbox message. */
   readonly type?: string;
-  /** The reason as it is listed. */
+  /** The park reason, as `dlq list` shows it. */
   readonly because?: string;
   /** Exact event keys. */
   readonly keys?: ReadonlySet<string>;
 }
 
-/** More than a queue lets anybody hold at once. */
+/** The SQS limit on in-flight messages, and so the most that one command can hold. */
 export const MAX_MESSAGES = 120_000;
 
-/** The messages that a verb works on. */
+/** The messages that a subcommand acts on. */
 export interface DlqChoice extends DlqFilter {
   readonly id?: string;
   /** @default all */
   readonly max?: number;
 }
 
-/** The options of a verb that changes something. */
+/** The options of a subcommand that changes the DLQ. */
 export interface ChoiceOptions extends DlqChoice, PlaceOptions {
   readonly all?: true;
   readonly yes?: true;
@@ -48,7 +48,7 @@ export interface ChoiceOptions extends DlqChoice, PlaceOptions {
 
 export const isFiltered = ({ source, type, because }: DlqFilter): boolean => (source ?? type ?? because) !== undefined;
 
-/** @throws UserError when all would be meant, and that was not said. */
+/** @throws UserError if the options select nothing explicitly, or combine `--id` with `--all`. */
 export function requireChoice(options: ChoiceOptions): void {
   const { id, all } = options;
   if (id === undefined ? all === undefined && !isFiltered(options) : all !== undefined) {
@@ -63,10 +63,10 @@ const isMeant = ({ identity, types, reason }: DeadLetter, { source, type, becaus
   (because === undefined || reason === because);
 
 /**
- * Yields the matching messages of a DLQ in batches of up to ten. A type loses its pasted quotes only if no message has it
- * exactly as typed.
+ * Yields the matching messages of a DLQ in batches of up to ten. Pasted quotes are removed from the type filter only if
+ * no message has the type exactly as typed.
  *
- * @throws UserError if no message has the type and it looks like several types.
+ * @throws UserError if no message has the type and it looks like a list of types.
  */
 export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): AsyncIterable<readonly DeadLetter[]> {
   const { type = '' } = filter;
@@ -85,9 +85,9 @@ export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): A
 }
 
 /**
- * All messages that `id` means, copies of one event included; none when it was interrupted before all were seen.
+ * Finds all messages that match `id`, including duplicates of one event. Returns none if the search was interrupted.
  *
- * @throws UserError when it matches more than one event.
+ * @throws UserError if `id` matches more than one event.
  */
 export async function findDeadLetters(
   held: HeldMessages,
@@ -111,12 +111,15 @@ export async function findDeadLetters(
   );
 }
 
-/** By `<source>#<event id>`, an outbox id or a message id. */
+/** Whether `id` is the message's `<source>#<event ID>`, outbox ID or SQS message ID. */
 const isNamed = (deadLetter: DeadLetter, id: string): boolean =>
   [deadLetter.message.messageId, deadLetter.identity].includes(id) ||
   (deadLetter.kind === 'outbox' && deadLetter.name.id === id);
 
-/** Matches an event ID or a part of one, which other events may share. A type can be a part, but names no event. */
+/**
+ * Whether `id` is the event ID or one part of it, which other events may share. A part that is the event's type does
+ * not count.
+ */
 const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
   withNextPart(deadLetter.identity).startsWith(withNextPart(id)) ||
   (deadLetter.kind === 'event' &&

@@ -28,16 +28,19 @@ import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
-/** For so long messages wait for a person's answer. */
+/** The visibility timeout for messages while the operator is asked to confirm. */
 export const HIDDEN_WHILE_ASKING: DurationMs = seconds(900);
 
-/** Taken off: what is visible again may be somebody else's by the time that it is deleted. */
+/**
+ * Deleting stops this long before the visibility timeout ends, because another operator can receive a message once it
+ * is visible again.
+ */
 const MARGIN = seconds(60);
 
 export interface DiscardDeps {
   readonly clock: Pick<Clock, 'now'>;
   readonly interruption: AbortSignal;
-  /** Asks, given all that would be deleted. @throws UserError when they are to be kept. */
+  /** Asks the operator to confirm the deletion of these messages. @throws UserError if the operator declines. */
   readonly confirm: (deadLetters: readonly DeadLetter[]) => Promise<void>;
   /** Records the discard before the message is deleted. In the other order, a crash would let history revive it. */
   readonly record?: (deadLetter: DeadLetter) => Promise<void>;
@@ -45,9 +48,9 @@ export interface DiscardDeps {
 }
 
 /**
- * @returns what was to be deleted; all of it was, unless it was interrupted.
- * @throws UserError when an id matches more than one event, the messages are hidden no longer, or one could not be deleted;
- * it says how many were.
+ * @returns the selected messages. All of them were deleted, unless the command was interrupted.
+ * @throws UserError if an ID matches more than one event, the visibility timeout runs out, or a deletion fails. The
+ * error says how many messages were deleted.
  */
 export async function discardDeadLetters(
   { clock, interruption, confirm, record, onDiscarded }: DiscardDeps,
@@ -173,5 +176,5 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   return discarded === chosen.length ? EXIT.done : EXIT.unexpected;
 }
 
-/** As many as fit a screen. */
+/** How many messages to preview: about one screen. */
 const SHOWN_BEFORE_DISCARD = 20;

@@ -1,7 +1,7 @@
 /**
- * Going through a queue. SQS has no list: to look at a message is to receive it, and so to hide it from others for a
- * while. Each message is met once, because those met before stay hidden; at the end, whatever happens, those that were
- * not removed are made visible again. A process that dies leaves them hidden until that time is over, and no longer.
+ * Iterates over the messages of a queue. SQS cannot list messages, so each one is received, which hides it from other
+ * consumers. That also ensures that each message is seen once. Messages that were not removed are made visible again at
+ * the end, even after an error. If the process crashes, they reappear when their visibility timeout ends.
  */
 
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
@@ -9,24 +9,24 @@ import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import type { OperatorQueue } from '../aws/operator-queue.ts';
 import type { Context } from '../context.ts';
 
-/** Long enough to go through thousands of messages, short enough to wait for after a crash. */
+/** The visibility timeout: long enough to read thousands of messages, and short enough to wait out after a crash. */
 export const HIDDEN_WHILE_LOOKING: DurationMs = seconds(300);
 
 export interface HeldMessages {
-  /** The next messages, at most ten; none at the end, or when it was interrupted. */
+  /** Returns up to ten more messages, or none at the end of the queue or after an interruption. */
   next(): Promise<readonly QueueMessage[]>;
-  /** Removes a message that was met. @throws UserError when it may still be there. */
+  /** Deletes a message that `next` returned. @throws UserError if it may still be in the queue. */
   remove(message: QueueMessage): Promise<void>;
 }
 
 export interface HoldOptions {
   readonly hide: DurationMs;
   readonly interruption: AbortSignal;
-  /** Told when messages could not be made visible again at once. */
+  /** Called if messages could not be made visible again at the end. */
   readonly onHidden: (count: number, reason: string) => void;
 }
 
-/** @throws what `work` throws, and UserError when the queue cannot be reached. */
+/** @throws any error of `work`, and UserError if SQS fails. */
 export async function holdMessages<T>(
   queue: OperatorQueue,
   { hide, interruption, onHidden }: HoldOptions,
@@ -39,10 +39,10 @@ export async function holdMessages<T>(
       async next() {
         if (interruption.aborted) return [];
         const received = await queue.receive(hide);
-        // The last receipt counts: an earlier one of the same message may not be good any more.
-        // It is all that is kept of a message: the bodies of a long queue would fill the memory.
+        // Keep the latest receipt handle, because an earlier one for the same message may no longer be valid. Drop the
+        // body, because the bodies of a long queue would exhaust memory.
         for (const message of received) held.set(message.messageId, { ...message, body: '' });
-        // Only such as were met before: the queue has come round, because this took longer than they stay hidden.
+        // Messages reappear if the command outlasts their visibility timeout. A batch of only those ends the iteration.
         const fresh = received.filter(({ messageId }) => !met.has(messageId));
         for (const { messageId } of fresh) met.add(messageId);
         return fresh;
@@ -59,7 +59,7 @@ export async function holdMessages<T>(
   }
 }
 
-/** Holds the messages of a DLQ while `work` looks at them; Ctrl-C ends it where nothing is half done. */
+/** Holds the messages of a DLQ while `work` reads them. Ctrl-C stops it between messages. */
 export const holdDeadLetters = <T>(
   dlq: OperatorQueue,
   hide: DurationMs,

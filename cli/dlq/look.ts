@@ -103,7 +103,10 @@ export async function show(id: string, options: ShowOptions, context: Context): 
   return EXIT.done;
 }
 
-/** Only the inbox row has the source line of a failure. The DLQ must stay readable while the inbox is unavailable. */
+/**
+ * Reads the source location of the last error, which only the inbox row has. Errors are ignored, so that the DLQ stays
+ * readable while the inbox is unavailable.
+ */
 async function locationOf({ inbox }: EventServices, { kind, identity }: DeadLetter): Promise<string | undefined> {
   const record = kind === 'event' ? await inbox.read(identity).catch(() => undefined) : undefined;
   return record?.lastError?.location;
@@ -116,9 +119,9 @@ async function withPayload(services: EventServices, deadLetter: DeadLetter): Pro
 }
 
 /**
- * The bytes that a message brings: of an event those of its delivery, exactly as they were received.
+ * Returns a message's body. For an event, that is the delivery's body exactly as it was received.
  *
- * @throws UserError when they are not where the message says.
+ * @throws UserError if a body that was stored in S3 no longer exists.
  */
 export async function bodyOf(
   deadLetter: DeadLetter,

@@ -21,16 +21,20 @@ import { type DeadLetter, readDeadLetter } from './read-dead-letter.ts';
 
 const MESSAGE_ID_PREFIX = 'history:';
 
-/** SQS does not tell history when it dead-letters a message, and deletes that message this long after it was sent. */
+/**
+ * The DLQ's retention, counted from when a message was first sent. History is not updated when SQS itself dead-letters
+ * a message, so a record that has been queued this long is treated as parked.
+ */
 const QUEUE_RETENTION = days(14);
 
 /** Whether the message stands for a history record. Its envelope then has no body or headers. */
 export const isFromHistory = ({ messageId }: QueueMessage): boolean => messageId.startsWith(MESSAGE_ID_PREFIX);
 
 /**
- * Continues after the DLQ's last message with the parked events that were not among them.
+ * Extends `held`: after the DLQ's last message, it returns the parked events that only history has.
  *
- * @param access With `write`, records that a crash left retained after their event finished get an expiry again.
+ * @param access With `write`, it also restores the expiry of records whose event finished but that a crash left
+ * retained.
  */
 export function withHistory(
   held: HeldMessages,
@@ -73,7 +77,10 @@ async function* allBatches(
   }
 }
 
-/** Skips the queued backlog. A recent legacy record that it does not reach still has its message in SQS. */
+/**
+ * Yields the history pages that can contain dead-lettered events, skipping recently queued ones. A recent legacy record
+ * that this misses still has its message in SQS.
+ */
 async function* candidatePages(services: HistoryServices): AsyncIterable<HistoryPage> {
   const cutoff = epochMs(services.clock.now() - QUEUE_RETENTION);
   yield* searchHistory(services, { timelines: ['queued', LEGACY_TIMELINE], to: cutoff, oldestFirst: true });

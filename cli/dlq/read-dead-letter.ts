@@ -7,17 +7,20 @@ import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 
-/** Which DLQ, by the queue it belongs to. */
+/** Identifies a DLQ by its source queue. */
 export type DlqName = 'events' | 'outbox' | 'deliveries';
 
-/** A message of a DLQ, read. */
+/** A decoded DLQ message. */
 export type DeadLetter = {
   readonly message: QueueMessage;
-  /** What is applied once, however many messages bring it; of an unreadable message, the message. */
+  /**
+   * Identifies the event or outbox message, and is shared by its duplicates. For an unreadable message, it is the SQS
+   * message ID.
+   */
   readonly identity: string;
   /** An event's types, or the topic of an outbox message. */
   readonly types: readonly string[];
-  /** Why automatic attempts ended: `receives` where SQS moved the message here, which then does not say it. */
+  /** Why automatic attempts ended. It is `receives` if SQS dead-lettered the message, which then carries no reason. */
   readonly reason: string;
 } & (
   | { readonly kind: 'event'; readonly envelope: Envelope }
@@ -31,7 +34,7 @@ export type DeadLetter = {
       /** The target of a delivery; absent in the outbox DLQ. */
       readonly target: string | undefined;
     }
-  /** `problem` names no value. */
+  /** `problem` never quotes the message's content. */
   | { readonly kind: 'unreadable'; readonly problem: string }
 );
 

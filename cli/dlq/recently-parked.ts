@@ -1,10 +1,13 @@
 import { type EpochMs, seconds } from '../../lambda/core/time.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 
-/** AWS rejects requests from a machine whose clock is further off. */
+/** The largest possible clock skew: AWS rejects requests from a machine whose clock is further off. */
 const MAX_CLOCK_SKEW = seconds(900);
 
-/** Whether a message was certainly parked before a run that began at `startedAt` received `redriven`, whatever this machine's clock. */
+/**
+ * Whether a message was certainly parked before this run, which began at `startedAt`, received `redriven`. It allows
+ * for clock skew on this machine.
+ */
 export const wasParkedBefore = ({ message }: DeadLetter, redriven: DeadLetter, startedAt: EpochMs): boolean =>
   message.sentAt !== undefined &&
   message.sentAt < Math.max(redriven.message.firstReceivedAt ?? 0, startedAt - MAX_CLOCK_SKEW);
@@ -12,8 +15,8 @@ export const wasParkedBefore = ({ message }: DeadLetter, redriven: DeadLetter, s
 /**
  * Returns a function that says whether a message may have been parked after a redrive began. Call it for every message.
  *
- * A redriven batch can park its entries within milliseconds, and SQS dates them by its own clock. So entries of a batch
- * that the run has met count as recent within the possible skew.
+ * A redriven batch can park its entries within milliseconds, and SQS timestamps them with its own clock. So once the
+ * run has seen a batch, its entries count as recent if they fall within the possible clock skew.
  */
 export function createRecentCheck(startedAt: EpochMs): (deadLetter: DeadLetter) => boolean {
   const batches = new Set<string>();

@@ -27,13 +27,13 @@ import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
 
 export type RedriveEnding =
   | { readonly kind: 'redriven'; readonly forced: boolean }
-  /** It may be older than the dedup window. */
+  /** The message may be older than the dedup window. */
   | { readonly kind: 'expired' }
-  /** It may have been applied under an earlier ID rule. */
+  /** The event may have been applied under an earlier release's event ID. */
   | { readonly kind: 'ambiguous' }
-  /** A route without `db.route` may have applied it. */
+  /** A route without `db.route` may have applied the event. */
   | { readonly kind: 'unconfirmed' }
-  /** It was parked during this run, so the operator's override does not cover it. */
+  /** The event was parked during this run, so the operator's override does not cover it. */
   | { readonly kind: 'recent' }
   /** A leftover message of a discarded event. */
   | { readonly kind: 'discarded' }
@@ -41,7 +41,7 @@ export type RedriveEnding =
   /** Already redriven by this run: a duplicate, or it failed again. */
   | { readonly kind: 'again' };
 
-/** Each accepts the risk that an event is applied a second time. */
+/** With each override, the operator accepts the risk that an event is applied a second time. */
 export interface RedriveOverrides {
   readonly processExpired?: boolean | undefined;
   readonly processAmbiguous?: boolean | undefined;
@@ -54,7 +54,7 @@ export interface RedriveDeps {
   readonly inbox: Pick<OperatorInbox, 'read'>;
   readonly history?: OperatorHistory | undefined;
   readonly clock: Pick<Clock, 'now'>;
-  /** If it is unknown, only messages parked as expired count as expired. */
+  /** If the dedup window is unknown, only messages parked as expired count as expired. */
   readonly window: DedupWindow | undefined;
   readonly queue: Pick<OperatorQueue, 'send'>;
   readonly interruption: AbortSignal;
@@ -153,15 +153,15 @@ async function sendEvent(
 }
 
 /**
- * Beyond the dedup window, only an inbox row (a parked event has one) proves whether the event was applied. A batch's
- * row proves nothing about its entries.
+ * Whether the inbox may no longer know that the event was applied. Beyond the dedup window, only an existing inbox row
+ * (a parked event has one) proves whether it was. A batch's row proves nothing about its entries.
  */
 const isForgotten = async ({ inbox, clock, window }: RedriveDeps, envelope: Envelope, key: string): Promise<boolean> =>
   window !== undefined &&
   mayBeForgotten(envelope, clock.now(), window) &&
   (envelope.itemIndex === 'all' || (await inbox.read(key)) === undefined);
 
-/** At most ten messages at a time, and none after an interruption. */
+/** Yields the selected messages up to ten at a time, and stops after an interruption. */
 async function* wanted(
   held: HeldMessages,
   choice: DlqChoice,
@@ -176,7 +176,7 @@ async function* wanted(
     yield deadLetters.slice(n, n + AT_ONCE);
 }
 
-/** The size of an SQS receive. */
+/** The most messages that one SQS receive returns. */
 const AT_ONCE = 10;
 
 /**

@@ -5,7 +5,7 @@ import { printable, shellWord } from '../printable.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 
-/** A message for scripts, without its body. */
+/** A message's `--json` output, without its body. */
 export function deadLetterAsJson(deadLetter: DeadLetter) {
   const { messageId, sentAt, receives } = deadLetter.message;
   const common = { messageId, sentAt: iso(sentAt), receives };
@@ -53,7 +53,7 @@ export function deadLetterAsJson(deadLetter: DeadLetter) {
 
 export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(12)}  message`;
 
-/** One line for people. */
+/** Formats a message as one line of `dlq list`. */
 export function deadLetterAsLine(deadLetter: DeadLetter): string {
   const { message, reason, types } = deadLetter;
   const since = (iso(message.sentAt) ?? '-').padEnd(24);
@@ -63,13 +63,13 @@ export function deadLetterAsLine(deadLetter: DeadLetter): string {
   return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${shownError}`);
 }
 
-/** Source and event id, outbox id, or message id, as the next command takes them. */
+/** The source and event ID, outbox ID or message ID, quoted so that it can be pasted into another command. */
 export const nameOf = (deadLetter: DeadLetter): string =>
   deadLetter.kind === 'event'
     ? `${deadLetter.envelope.source} ${shellWord(deadLetter.envelope.eventId)}`
     : shellWord(deadLetter.identity);
 
-/** All but the body, a line each. */
+/** Formats every field except the body, one per line. */
 export function deadLetterAsText(deadLetter: DeadLetter, location?: string): readonly string[] {
   const { kind: _kind, ...fields } = deadLetterAsJson(deadLetter);
   return [

@@ -25,7 +25,10 @@ import { obstacleOf } from './select-waiting.ts';
 /** Acts on one event, or says why it did not. */
 export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
 
-/** Events per second. It is half of the default `workConcurrency`, so a route that takes a second leaves room for new events. */
+/**
+ * Events per second. It is half of the default `workConcurrency`, so a route that takes a second still leaves capacity
+ * for new events.
+ */
 export const DEFAULT_RATE = 25;
 
 /** @throws UserError without history, or for a stack that an earlier release deployed. */
@@ -61,7 +64,7 @@ export const createPark =
     const { key } = summaryOf(event);
     const obstacle = obstacleOf(event);
     const stored = obstacle === undefined && event.record !== undefined ? await history.load(event.record) : undefined;
-    // Fresh reads keep spare dead letters rare, and the record's revision current.
+    // Rereading just before the park makes a spare dead letter less likely, and gets the record's current revision.
     const record = stored === undefined ? undefined : await history.read(key);
     if (stored === undefined || record === undefined) return skipped(key, obstacle ?? 'history has no payload');
     const seen = await inbox.read(record.rowKey ?? key);
@@ -82,7 +85,8 @@ export const createPark =
         'an attempt or a replay came first. A spare message is left in the DLQ, and is safe to redrive',
       );
 
-    // If anything has written the record since it was read, that is newer. `changedAt` stays on the functions' clock.
+    // If the record has changed since it was read, the newer version stays. `changedAt` uses only times from the Lambda
+    // functions' clock, not this machine's.
     const changedAt = epochMs(Math.max(record.changedAt ?? 0, failedAt));
     await history.save(withExpiry({ ...record, state: 'parked', parkReason: 'operator', changedAt }, at));
     return { key, ok: true, message: 'parked' };

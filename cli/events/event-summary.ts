@@ -44,7 +44,7 @@ export interface EventDetail extends EventSummary {
   readonly retryUntil?: string | undefined;
   /** When the scheduled retry is due. Present only while the event waits for one. */
   readonly nextAttemptAt?: string | undefined;
-  /** The sequences that superseded it. */
+  /** The sequences that superseded the event. */
   readonly supersededBy: readonly Supersession[];
   /** The inbox key of the twin that was applied instead. */
   readonly appliedAs: string | null;
@@ -89,7 +89,10 @@ export function splitKey(key: string): Pick<EventSummary, 'source' | 'eventId'> 
   return { source: key.slice(0, at), eventId: key.slice(at + 1) };
 }
 
-/** The inbox decides whether an event is finished. History adds where an unfinished one is waiting. */
+/**
+ * Combines both sources of status: the inbox decides whether an event is finished, and history says where an unfinished
+ * one is waiting.
+ */
 export function statusOf({ record, inbox }: KnownEvent): EventStatus {
   if (record === undefined) return inbox.row.status;
   const { state } = record;
@@ -174,7 +177,7 @@ function failuresOf({ record, inbox }: KnownEvent): EventDetail['failures'] {
 export const retryUntilOf = (status: EventStatus, row: InboxRow | undefined): string | undefined =>
   row?.retryUntil !== undefined && (status === 'failed' || status === 'claimed') ? toIso(row.retryUntil) : undefined;
 
-/** The row keeps the time of its last scheduled retry in other statuses too. */
+/** When the next retry is due. Only a failed event has one, although the row keeps the time in other statuses too. */
 export const nextAttemptOf = (status: EventStatus, row: InboxRow | undefined): string | undefined =>
   row?.nextAttemptAt !== undefined && status === 'failed' ? toIso(row.nextAttemptAt) : undefined;
 

@@ -17,10 +17,10 @@ const PAGE_SIZE = 1000;
 /** A provider's ID belongs to a few events at most. A part with more, such as a topic, is not an ID. */
 const MAX_MATCHES = 50;
 
-/** Longer scans are left to `inbox show`, which asks first. */
+/** The most inbox pages to scan. For a longer scan, use `inbox show`, which asks for confirmation. */
 const MAX_INBOX_PAGES = 5;
 
-/** Where to look for the part. */
+/** The scope of a search for an ID part. */
 export interface PartSearch extends Pick<EventFilter, 'source' | 'from' | 'to'> {
   /** Pages of 1,000 keys to read from each index partition, newest first. @default all */
   readonly maxPages?: number;
@@ -28,7 +28,7 @@ export interface PartSearch extends Pick<EventFilter, 'source' | 'from' | 'to'> 
   readonly fallsBackToInbox?: boolean;
 }
 
-/** The events whose IDs have the part. */
+/** The events whose IDs contain the part. */
 export interface PartMatches {
   readonly ids: readonly ReturnType<typeof splitKey>[];
   /** False if the search stopped early, so that there may be more. */

@@ -101,7 +101,10 @@ export async function exportEvent(
   return EXIT.done;
 }
 
-/** An ID is the sender's text. If it had to be changed, a hash keeps the names of different events apart. */
+/**
+ * Builds a safe file name from an ID, which the sender controls. If the ID had to be changed, a hash keeps the names of
+ * different events distinct.
+ */
 function fileNameOf(source: string, eventId: string): string {
   const safe = eventId.replaceAll(/[^\w-]/g, '_').slice(0, 100);
   return `${source}-${safe}${safe === eventId ? '' : `-${sha256Hex(eventId).slice(0, 8)}`}.json`;

@@ -14,7 +14,7 @@ export const asJsonLine = (value: unknown): string => escapeControls(stringifyJs
 
 export const countOf = (count: number): string => `${count} ${count === 1 ? 'event' : 'events'}`;
 
-/** Source and ID, as the next command takes them. */
+/** The source and ID, quoted so that they can be pasted into another command. */
 export const nameOf = ({ source, eventId }: Pick<EventSummary, 'source' | 'eventId'>): string =>
   printable(`${source} ${shellWord(eventId)}`);
 
@@ -70,7 +70,10 @@ export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string
   ];
 }
 
-/** A body is escaped instead of shortened, and stays on one line, so that it cannot pass for other lines. */
+/**
+ * The label of a response body. A body is escaped instead of shortened, and stays on one line, so that it cannot
+ * imitate other output lines.
+ */
 const BODY_LABEL = '  body';
 
 function entryAsLines(

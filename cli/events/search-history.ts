@@ -44,7 +44,7 @@ export interface HistorySearch extends EventFilter {
 }
 
 export interface HistoryPage {
-  /** Each with the cursor that continues after it. */
+  /** Each event has the cursor that continues after it. */
   readonly events: readonly (RecordedEvent & { readonly cursor: string })[];
   /** Absent on the last page. */
   readonly cursor: string | undefined;
@@ -68,7 +68,7 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
   } while (cursor !== undefined);
 }
 
-/** 1,000 records. The scheduled cleanup reindexes the rest. */
+/** At most 1,000 records are read. The scheduled cleanup reindexes the rest. */
 const MAX_LEGACY_PAGES = 10;
 
 /**
@@ -84,7 +84,10 @@ export async function* searchLegacy(services: HistoryServices, filter: EventFilt
   }
 }
 
-/** Also repeats the checks that an index made, because indexes lag behind the table. */
+/**
+ * Whether an event matches the filter. It also repeats the checks that an index made, because indexes lag behind the
+ * table.
+ */
 export function matches(event: KnownEvent, { source, type, status, tag, from, to }: EventFilter): boolean {
   const { record, inbox } = event;
   const { key, receivedAt } = record === undefined ? inbox.row : record;

@@ -22,7 +22,7 @@ export interface EventPayload extends Pick<StoredEvent, 'headers'> {
   readonly itemIndex: StoredEvent['itemIndex'];
 }
 
-/** Above every possible `maxBodyBytes`. */
+/** Larger than any allowed `maxBodyBytes`. */
 const MAX_INFLATED_BYTES = 64 * 1024 * 1024;
 
 /** Looks an event up by the provider's ID or by the ID that Oncehook lists. */

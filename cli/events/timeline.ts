@@ -5,7 +5,10 @@ import { seconds, toIso } from '../../lambda/core/time.ts';
 import type { ResponseFacts, TimelineEntry } from '../console/api.ts';
 import type { EventDetail, KnownEvent } from './event-summary.ts';
 
-/** History dates a response when the attempt has ended, which can be a few write retries after the processed mark. */
+/**
+ * The longest gap between the processed mark and its recorded response. History timestamps a response at the end of the
+ * attempt, which can be a few write retries later.
+ */
 const MARK_TO_RECORD = seconds(30);
 
 /** Oldest first. It starts with the first delivery. */
@@ -30,7 +33,7 @@ export function timelineOf(
       isSuccess(each) && each.at >= markedAt && each.at < markedAt + MARK_TO_RECORD;
     return entry.kind === 'processed' ? { ...take(isOwn), ...entry } : entry;
   });
-  // Their failure was displaced by later ones, or their inbox row has expired.
+  // Responses remain unmatched if later failures displaced theirs, or if the inbox row has expired.
   const responded = [...unmatched].map(
     (each): TimelineEntry => ({
       at: toIso(each.at),
@@ -51,7 +54,7 @@ export function timelineOf(
   return [{ at: first, kind: 'received' }, ...entries.toSorted((a, b) => a.at.localeCompare(b.at))];
 }
 
-/** Each time that the event was finished. A clear removes that from the row, and keeps it in the row's history. */
+/** Lists each time that the event finished. Clearing a row moves the previous finish into the row's history. */
 function finishesOf(inbox: InboxRecord | undefined): readonly TimelineEntry[] {
   if (inbox === undefined) return [];
   const { row, processedAt, history } = inbox;

@@ -4,7 +4,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import { printable } from '../printable.ts';
 
-/** A running attempt writes its record at most three times. */
+/** How often to try the update. A running attempt writes the record at most three times. */
 const MAX_ROUNDS = 5;
 
 /** Changes the current version of a record, or creates it from `initial`. @throws UserError if it keeps changing. */

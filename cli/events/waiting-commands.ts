@@ -99,7 +99,7 @@ interface Plan {
   readonly act: WaitingAction;
 }
 
-/** As many as fit on a screen. */
+/** How many events to preview: about one screen. */
 const PREVIEWED = 20;
 const PROGRESS_EVERY = 100;
 
