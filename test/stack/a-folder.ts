@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, onTestFinished } from 'vitest';
 
-/** An empty folder, removed with all that is in it after the test, or the group of tests, that asks for it. */
+/** Creates an empty temporary folder, which is deleted after the calling test or suite. */
 export function aFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-stack-'));
   const remove = () => rmSync(folder, { recursive: true, force: true });
   try {
     onTestFinished(remove);
   } catch {
-    // Outside of a test there is only the group's end.
+    // `onTestFinished` throws outside a test, so clean up after the suite instead.
     afterAll(remove);
   }
   return folder;

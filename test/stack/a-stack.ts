@@ -15,12 +15,12 @@ import { aFolder } from './a-folder.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 
-/** The flags a deploy runs with: a template without them is another template. */
+/** The feature flags in `cdk.json`. Tests use them because they change the synthesized template. */
 export const deployedContext: Readonly<Record<string, unknown>> = JSON.parse(
   readFileSync(join(root, 'cdk.json'), 'utf8'),
 ).context;
 
-/** A provider that redelivers for three days, unless a test says otherwise. */
+/** A preset for a provider that redelivers for three days, unless overridden. */
 export const aPreset = (overrides: Partial<ProviderPreset> = {}): ProviderPreset => ({
   name: 'patient',
   scheme: {
@@ -43,7 +43,7 @@ export const aPreset = (overrides: Partial<ProviderPreset> = {}): ProviderPreset
   ...overrides,
 });
 
-/** One source a name, each with its preset. */
+/** Defines one source for each name and preset. */
 export const someSources = (presets: Readonly<Record<string, ProviderPreset>>): Sources =>
   defineSources(
     Object.fromEntries(
@@ -54,28 +54,28 @@ export const someSources = (presets: Readonly<Record<string, ProviderPreset>>): 
 export interface StackOptions {
   readonly context?: Readonly<Record<string, unknown>>;
   readonly sources?: Sources;
-  /** Tables of the user's. @default `accounts` */
+  /** The user's tables. @default `accounts` */
   readonly tables?: (stack: Stack) => Readonly<Record<string, ITable>>;
   readonly consumer?: boolean;
   readonly sqlConsumer?: boolean;
-  /** Whether a synth holds the template against AWS's schemas, as `npx cdk` does. It takes seconds. @default false */
+  /** Validates the template against AWS's schemas, as `npx cdk` does. This takes several seconds. @default false */
   readonly validated?: boolean;
 }
 
-/** A stack whose outbox queue has the deliverer in place of a consumer. */
+/** Options for a stack with `deliverTo` instead of a consumer. */
 export const DELIVERING = {
   consumer: false,
   context: { deliverTo: { billing: { url: 'https://billing.example.com/hooks' } } },
 } satisfies StackOptions;
 
-/** A stack that asks the provider of a source what it sent, and whose sources must not be quiet. */
+/** Options for a stack whose source has `reconcileEvery` and `quietAfter`. */
 export const RECONCILING = {
   sources: defineSources({
     shop: { provider: aPreset(), on: { thing: async () => {} }, quietAfter: hours(6), reconcileEvery: hours(6) },
   }),
 } satisfies StackOptions;
 
-/** Every setting that adds something to the stack, but for the targets of {@link DELIVERING}. */
+/** Every setting that adds resources to the stack, except the targets of {@link DELIVERING}. */
 export const EVERYTHING = {
   context: {
     stage: 'prod',
@@ -88,14 +88,14 @@ export const EVERYTHING = {
   },
 } satisfies StackOptions;
 
-/** Templates by what they were made from: many tests look at the same few. */
+/** Caches templates by their options, because many tests use the same few. */
 const templates = new Map<string, Template>();
 
-/** The stack of a table, two sources and a consumer, built without AWS and from stand-in bundles. */
+/** Builds a stack with one table, two sources and a consumer. It uses stub bundles and does not call AWS. */
 export function aStack(options: StackOptions = {}) {
-  // Sources and tables are code, which has no text to be known by.
+  // Sources and tables contain functions, which cannot be serialized into a cache key.
   const key = options.sources === undefined && options.tables === undefined ? JSON.stringify(options) : randomUUID();
-  // Whoever wants more than a template that is there already has the stack made for it.
+  // If the template is cached, the stack is built only when a test asks for the app, stack or construct.
   let made = templates.has(key) ? undefined : makeStack(options);
   const make = () => {
     made ??= makeStack(options);
@@ -124,7 +124,7 @@ function makeStack(options: StackOptions) {
     outdir: aFolder(),
     context: { ...deployedContext, history: false, ...options.context },
     builtinCloudFormationValidation: options.validated ?? false,
-    // Where each construct was made, which takes a quarter of the time.
+    // Capturing a stack trace for each construct would take a quarter of the time.
     stackTraces: false,
     treeMetadata: false,
   });
@@ -147,7 +147,7 @@ function makeStack(options: StackOptions) {
   return { app, stack, hooks };
 }
 
-/** A table of the user's, found by texts. */
+/** Creates a user table with string keys. */
 export const aTable = (stack: Stack, id: string, partitionKey: string, sortKey?: string): TableV2 =>
   new TableV2(stack, id, {
     partitionKey: { name: partitionKey, type: AttributeType.STRING },
@@ -155,7 +155,7 @@ export const aTable = (stack: Stack, id: string, partitionKey: string, sortKey?:
     pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true },
   });
 
-/** Bundles that answer, in the place of the real ones. */
+/** Writes stub bundles that return 200, in place of the real ones. */
 export function standInBundles(): string {
   const folder = aFolder();
   for (const name of FUNCTIONS) {

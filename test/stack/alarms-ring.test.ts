@@ -23,7 +23,7 @@ const alarm = (name: string) => {
 const MINUTE_MS = 60_000;
 const DAY = 86_400;
 
-/** The values that come in one period: of what is well, and of what somebody has to look at. */
+/** For each alarm, one period of data points that must not fire it and one that must. */
 const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; readonly ringing: readonly number[] }>> = {
   NotAcknowledged: { quiet: [0, 0, 0], ringing: [0, 1, 0] },
   ManyRefused: { quiet: [300, 300, 300, 99], ringing: [300, 300, 300, 100] },

@@ -20,7 +20,7 @@ beforeAll(async () => {
 const SOURCES = `import { defineSources, github } from 'oncehook';
 export const sources = defineSources({ repo: { provider: github(), on: { push: async () => {} } } });
 `;
-/** A source with these options. */
+/** Returns the source code of an entry whose source has these options. */
 const reconciling = (options: string) => `import { defineSources, gitlab, github, hours, stripe } from 'oncehook';
 export const sources = defineSources({ shop: { on: { push: async () => {} }, ${options} } });
 `;
@@ -49,7 +49,7 @@ describe('the functions', () => {
 
     expect(readdirSync(bundles).toSorted()).toEqual(['consume', 'deliver', 'dispatch', 'receive', 'sweep', 'work']);
     expect(readdirSync(join(bundles, 'dispatch'))).toEqual(['index.mjs', 'self-test.mjs']);
-    // The client for bodies that are too large for a message is loaded by few, and so not at the start.
+    // Few invocations need the S3 client for large bodies, so it is a separate file that loads on demand.
     expect(readdirSync(join(bundles, 'receive')).toSorted()).toEqual([
       'index.mjs',
       'index.mjs.map',
@@ -149,7 +149,7 @@ it('the runtime says every file that it is made of, by which a synth knows that 
   );
 });
 
-/** What a module of the runtime is made of, and all that it imports when it starts. */
+/** Lists the source files of a runtime module and of the modules that it imports statically. */
 function filesBehind(name: string): readonly string[] {
   const outputs = Object.entries(made.outputs).map(([path, output]) => [basename(path), output] as const);
   const found = new Set([name]);

@@ -38,12 +38,12 @@ it('the checks can run in every synth too, as a plugin', () => {
   expect(() => app.synth()).not.toThrow();
 });
 
-/** A star, but within one bucket. */
+/** A wildcard that is limited to one bucket. */
 const OBJECTS = 'AwsSolutions-IAM5[Resource::<RetriesQueuesBodiesBucket83F77531.Arn>/*]';
 
 const INDEXES = 'AwsSolutions-IAM5[Resource::<AccountsBE8A900E.Arn>/index/*]';
 
-/** A star, but within stacks of one name, of which there is one. */
+/** A wildcard that matches only the stack with this name. */
 const OWN_STACK =
   'AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:cloudformation:<AWS::Region>:<AWS::AccountId>:' +
   'stack/<AWS::StackName>/*]';

@@ -38,7 +38,7 @@ describe('a stack without a consumer', () => {
 
     expect(kept.filter((id) => id.startsWith('Consume'))).toEqual([]);
     expect(queue(without, 'OutboxQueuesQueue').Type).toBe('AWS::SQS::Queue');
-    // To write one later adds to the stack and replaces nothing.
+    // Adding a consumer later only adds resources and replaces none.
     expect(all.filter((id) => !kept.includes(id)).every((id) => id.includes('Consume'))).toBe(true);
     expect(kept.filter((id) => !all.includes(id))).toEqual([]);
   });

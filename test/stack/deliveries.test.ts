@@ -82,7 +82,7 @@ describe('the deliverer', () => {
 
       expect(Timeout).toBe(expected);
       expect(queue(one, 'DeliveriesQueuesQueue').Properties.VisibilityTimeout).toBe(6 * Timeout);
-      // The longest function that Lambda lets read the outbox queue.
+      // Lambda rejects a mapping whose function timeout exceeds the queue's visibility timeout.
       expect(queue(one, 'OutboxQueuesQueue').Properties.VisibilityTimeout).toBeGreaterThanOrEqual(Timeout);
     },
   );

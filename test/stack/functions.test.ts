@@ -7,7 +7,7 @@ import { resourcesOfType } from './template.ts';
 const functionsOf = (options: StackOptions) =>
   Object.values(resourcesOfType(aStack(options).template, 'AWS::Lambda::Function'));
 
-/** No stack has both: they would share the messages of one queue. */
+/** A stack cannot have both a consumer and `deliverTo`, because they would compete for the outbox queue's messages. */
 const consuming = functionsOf({});
 const delivering = functionsOf(DELIVERING);
 const reconciling = functionsOf(RECONCILING);
@@ -88,7 +88,7 @@ describe.each(['dev', 'prod'])('every log group of %s (CDK-05)', (stage) => {
   const groups = resourcesOfType(template, 'AWS::Logs::LogGroup');
 
   it('ends its lines after the days that were set, and has a removal policy', () => {
-    // One a function, and the access log.
+    // One log group per function, plus the access log.
     expect(Object.values(groups)).toHaveLength(consuming.length + 1);
     for (const { Properties, DeletionPolicy } of Object.values(groups)) {
       expect(Properties.RetentionInDays).toBe(7);

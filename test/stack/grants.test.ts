@@ -171,7 +171,7 @@ describe('every role', () => {
   });
 });
 
-/** The bodies, which are named after what is in them, and nobody knows that beforehand. */
+/** Object keys are content hashes, which are not known in advance, so this wildcard is allowed. */
 const OBJECTS = 'RetriesQueuesBodiesBucket83F77531.Arn/*';
 
 const INDEXES = 'AccountsBE8A900E.Arn/index/*';

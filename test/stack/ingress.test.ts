@@ -52,7 +52,7 @@ describe('the HTTP API (CDK-09)', () => {
   it('lets a burst through by default that no Region refuses', () => {
     const { RouteSettings } = onlyResource(aStack().template, 'AWS::ApiGatewayV2::Stage').Properties;
 
-    // The quotas of the smallest ones: https://docs.aws.amazon.com/apigateway/latest/developerguide/limits.html
+    // The quotas of the smallest Regions: https://docs.aws.amazon.com/apigateway/latest/developerguide/limits.html
     expect(RouteSettings['ANY /webhooks/patient'].ThrottlingBurstLimit).toBeLessThanOrEqual(1250);
     expect(RouteSettings['ANY /webhooks/patient'].ThrottlingRateLimit).toBeLessThanOrEqual(2500);
   });

@@ -10,7 +10,7 @@ import { aFolder } from './a-folder.ts';
 import { aPreset, standInBundles } from './a-stack.ts';
 import { queue, resourcesOf } from './template.ts';
 
-/** The most characters that AWS takes, by the property with the name. */
+/** AWS's maximum length for each name property. */
 const LIMITS = {
   // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_CreateQueue.html
   QueueName: 80,
@@ -24,7 +24,7 @@ const LIMITS = {
   LogGroupName: 512,
 };
 
-/** A receiver with everything that has a name, whose source has the longest one. */
+/** Synthesizes a receiver with every named resource and the longest allowed source name. */
 function receiverIn(scope: Construct, id = 'Default', outboxFifo = true): Template {
   new Receiver(scope, id, {
     declarations: {
@@ -46,12 +46,12 @@ function receiverIn(scope: Construct, id = 'Default', outboxFifo = true): Templa
 const aStackOf = (stackName: string) =>
   new Stack(new App({ outdir: aFolder(), builtinCloudFormationValidation: false }), 'Shop', { stackName });
 
-/** What the deploy makes of a name. */
+/** Resolves a name's intrinsic functions as a deployment would. */
 function textOf(value: unknown, stackName: string): string {
   if (typeof value === 'string') return value;
   const { Ref, 'Fn::Join': join } = value as { Ref?: string; 'Fn::Join'?: [string, unknown[]] };
   if (Ref === 'AWS::StackName') return stackName;
-  // What else there is in a name is the id of the stack.
+  // The only other intrinsic function in a name selects the UUID of the stack ID.
   return join === undefined
     ? '6f2c1a3e-58a7-4a51-9f0e-1d4c0e7a9b10'
     : join[1].map((part) => textOf(part, stackName)).join(join[0]);

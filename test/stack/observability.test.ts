@@ -22,7 +22,7 @@ function widgetsOf(template: Template): readonly Widget[] {
   return JSON.parse(body.map((part: unknown) => (typeof part === 'string' ? part : 'TOKEN')).join('')).widgets;
 }
 
-/** As a widget has it, where the stack's name is one of the references. */
+/** The namespace as it appears in a widget, with the stack name replaced by `TOKEN`. */
 const NAMESPACE = 'Oncehook/TOKEN';
 
 const { template } = aStack();

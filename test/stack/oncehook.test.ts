@@ -12,7 +12,7 @@ import { lambda, resourcesOfType } from './template.ts';
 const theirStack = (props: AppProps = {}) =>
   new Stack(new App({ outdir: aFolder(), builtinCloudFormationValidation: false, ...props }), 'Shop');
 
-/** A module of somebody's, with a handler in a file of its own. */
+/** Writes a user's entry module, with a handler in a separate file. */
 function anEntry(text: string): string {
   const folder = aFolder();
   mkdirSync(join(folder, 'handlers'));

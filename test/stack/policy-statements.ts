@@ -6,12 +6,12 @@ export interface Statement {
   readonly Condition?: unknown;
 }
 
-/** A policy of any kind that says what its holder may do. */
+/** An identity policy, inline or managed. */
 export interface Policy {
   readonly PolicyDocument: { readonly Statement: readonly Statement[] };
 }
 
-/** An ARN in a template: text, a reference, or a mixture. */
+/** An ARN in a template: a string, a reference, or a join of both. */
 type Arn =
   | string
   | { readonly Ref: string }
@@ -21,7 +21,7 @@ type Arn =
 export const asList = <T>(value: T | readonly T[]): readonly T[] => (isList(value) ? value : [value]);
 const isList = <T>(value: T | readonly T[]): value is readonly T[] => Array.isArray(value);
 
-/** A resource's logical id; the ARN as text where it is not of this template. */
+/** Formats an ARN as text, replacing each reference with its logical ID. */
 export function nameOf(arn: Arn): string {
   if (typeof arn === 'string') return arn;
   if ('Ref' in arn) return arn.Ref;

@@ -7,7 +7,7 @@ import { deployedContext } from './a-stack.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 
-/** Runs the app of this repository as `cdk` runs it. */
+/** Runs this repository's CDK app as the `cdk` command does. */
 export const runApp = (context: Readonly<Record<string, unknown>>, env: Readonly<Record<string, string>> = {}) =>
   spawnSync(process.execPath, ['bin/app.ts'], {
     cwd: root,
@@ -20,7 +20,7 @@ export const runApp = (context: Readonly<Record<string, unknown>>, env: Readonly
     },
   });
 
-/** What would be deployed of a stage. */
+/** Synthesizes the template that would be deployed for a stage. */
 export function synthesizedApp(stage: string): Template {
   const CDK_OUTDIR = aFolder();
   const { stderr, status } = runApp({ ...deployedContext, stage }, { CDK_OUTDIR, CDK_VALIDATION: 'false' });

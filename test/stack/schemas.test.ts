@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { aStack, DELIVERING, EVERYTHING, RECONCILING } from './a-stack.ts';
 
-// In this one test and in every `npx cdk`. All other synths of ours leave it out.
+// Schema validation runs in this test and in every `npx cdk`. The other tests skip it for speed.
 it("the template is one by AWS's own schemas", () => {
   const context = { ...EVERYTHING.context, ...DELIVERING.context };
   const { directory } = aStack({ ...RECONCILING, consumer: false, context, validated: true }).app.synth();

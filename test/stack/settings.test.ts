@@ -21,7 +21,7 @@ it('settings that were read are read as themselves, so that one may set them in 
   expect(read(settings)).toEqual(settings);
 });
 
-/** Of each setting that is a number, what docs/reference/settings.md says of its least and its most. */
+/** The minimum and maximum of each numeric setting, as docs/reference/settings.md states them. */
 const limits = Object.entries(SETTINGS).flatMap(([name, { rule }]) => {
   const [, least, most] = /^a whole number from (\d+) to (\d+)/.exec(rule.allowed) ?? [];
   return least === undefined ? [] : [[name, Number(least), Number(most)] as const];
@@ -29,7 +29,7 @@ const limits = Object.entries(SETTINGS).flatMap(([name, { rule }]) => {
 
 describe('a setting takes its smallest and its largest value and refuses the next ones', () => {
   it.each(limits)('%s, from %d to %d', (name, least, most) => {
-    // The window must reach as far as the sources' retries, whatever the rule allows.
+    // The dedup window must also cover the sources' retry period.
     const smallest = name === 'dedupWindowDays' ? 3 : least;
 
     expect(read({ [name]: smallest })).toHaveProperty(name, smallest);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { aStack } from './a-stack.ts';
 import { resourcesOf } from './template.ts';
 
-/** Properties that name a resource within an account and Region; two stacks cannot both have one name. */
+/** Properties that hold a physical name, which must be unique within an account and Region. */
 const PHYSICAL_NAMES = [
   'AlarmName',
   'BucketName',
@@ -18,7 +18,7 @@ const PHYSICAL_NAMES = [
   'TopicName',
 ];
 
-/** Where a function's name refers and does not name. */
+/** Resource types in which `FunctionName` refers to an existing function. */
 const REFERS = ['AWS::Lambda::Permission', 'AWS::Lambda::EventSourceMapping', 'AWS::Lambda::EventInvokeConfig'];
 
 describe('two stages in one account', () => {

@@ -11,7 +11,7 @@ import { lambda, type Resource, resourcesOf, resourcesOfType, table } from './te
 
 const STAGES = ['dev', 'prod'] as const;
 const STATEFUL = ['AWS::DynamoDB::GlobalTable', 'AWS::SecretsManager::Secret', 'AWS::SQS::Queue', 'AWS::S3::Bucket'];
-/** Ours: what becomes of the user's is for the user to say. */
+/** Returns the receiver's own tables, excluding the user's. */
 const tablesOf = (template: Template) =>
   Object.entries(resourcesOfType(template, 'AWS::DynamoDB::GlobalTable')).filter(([id]) => id.startsWith('Storage'));
 

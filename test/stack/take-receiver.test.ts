@@ -30,7 +30,7 @@ interface ReceiverProps {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** As little of a receiver as can be told from what is around it. */
+/** A minimal receiver, with just enough to be distinguished from the rest of the app. */
 class AReceiver extends Construct {
   readonly lambda: LambdaFunction;
 
@@ -53,7 +53,7 @@ class AReceiver extends Construct {
   }
 }
 
-/** Somebody's app: a receiver beside a function of their own, and its table in another stack. */
+/** Adds a user's app: a receiver next to an unrelated function, with its table in another stack. */
 function addShop(scope: Construct, { env }: StackProps = {}) {
   const backend = new Stack(scope, 'Backend', { ...(env && { env }) });
   const orders = new TableV2(backend, 'Orders', {
@@ -129,7 +129,7 @@ it('a receiver in a nested stack is taken with what it refers to around that', a
   new CfnParameter(hooks, 'Size');
   const mails = new NestedStack(shop, 'Mails');
   const mailKey = new Secret(mails, 'MailKey');
-  // Called the same as that: each stack has names of its own.
+  // This has the same ID as the secret above, which is valid because logical IDs are scoped to a stack.
   new Secret(hooks, 'MailKey');
   new AReceiver(hooks, 'Webhooks', {
     api: new HttpApi(hooks, 'Api'),

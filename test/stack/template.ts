@@ -1,10 +1,10 @@
 import type { Template } from 'aws-cdk-lib/assertions';
 
-/** A resource of a template, as CloudFormation gets it. */
+/** A resource in a synthesized template. */
 export interface Resource {
   readonly Type: string;
-  // Each of some forty resource types has properties of its own, and assertions name the ones they are about; with
-  // `unknown` every one of them would need a cast or a guard that proves nothing.
+  // About forty resource types each have their own properties. With `unknown`, every assertion would need a cast or a
+  // type guard that proves nothing.
   // biome-ignore lint/suspicious/noExplicitAny: it reaches assertions alone, which fail on what is not there
   readonly Properties: any;
   readonly DependsOn?: readonly string[];
@@ -19,7 +19,7 @@ export const resourcesOf = (template: Template): Readonly<Record<string, Resourc
 export const resourcesOfType = (template: Template, type: string): Readonly<Record<string, Resource>> =>
   Object.fromEntries(Object.entries(resourcesOf(template)).filter(([, resource]) => resource.Type === type));
 
-/** The one resource of a type. */
+/** Returns the only resource of a type, and throws unless there is exactly one. */
 export function onlyResource(template: Template, type: string): Resource {
   const found = Object.values(resourcesOfType(template, type));
   if (found.length !== 1 || found[0] === undefined) throw new Error(`${found.length} resources are of type ${type}`);
@@ -34,7 +34,7 @@ export const lambda = (template: Template, construct: string): Resource =>
 export const queue = (template: Template, construct: string): Resource =>
   byConstruct(template, 'AWS::SQS::Queue', construct);
 
-/** What calls a function with the messages or records of something else. */
+/** Returns the event source mapping that invokes a function. */
 export function mapping(template: Template, construct: string): Resource {
   const found = Object.values(resourcesOfType(template, 'AWS::Lambda::EventSourceMapping')).filter(({ Properties }) =>
     Properties.FunctionName.Ref.startsWith(`${construct}Function`),

@@ -5,7 +5,7 @@ import { Receiver } from '../../lib/receiver.ts';
 import { aFolder } from './a-folder.ts';
 import { aPreset, someSources, standInBundles } from './a-stack.ts';
 
-/** A stack of somebody's, without our feature flags. */
+/** A user's stack, without this repository's feature flags. */
 export const theirStack = () =>
   new Stack(new App({ outdir: aFolder(), builtinCloudFormationValidation: false }), 'Shop', {
     env: { account: '111122223333', region: 'eu-central-1' },

@@ -54,7 +54,7 @@ it('whatever is wrong with the props is told at once, in the words of the props'
 describe.each([
   {
     name: 'WebhooksReceive',
-    // Quotes are measured with the backslash that JSON gives them, and characters in UTF-8.
+    // The size is measured as JSON in UTF-8, so a quote also counts its backslash.
     propsWith: (text: string): Partial<ReceiverProps> => ({ environment: { TERMS: `"é"${text}` } }),
     problem:
       "environment, tables and secrets: a function's environment variables need at least 4097 bytes, but Lambda allows 4096: " +
@@ -74,7 +74,7 @@ describe.each([
     receiver(stack, 'Webhooks', propsWith('x'.repeat(length)));
     return lambda(Template.fromStack(stack), name).Properties.Environment.Variables;
   };
-  // Of a name that CloudFormation gives, no length is known; of one that it joins, that of what is between.
+  // Generated names have no known length, so only the literal parts of a value are counted.
   const known = Object.entries<string | { 'Fn::Join'?: [string, unknown[]] }>(build(0)).map(([variable, value]) => {
     const parts = typeof value === 'string' ? [value] : (value['Fn::Join']?.[1] ?? []);
     return [variable, parts.filter((part) => typeof part === 'string').join('')];
@@ -89,7 +89,7 @@ describe.each([
   });
 });
 
-/** The lines of what is thrown. */
+/** Returns the lines of the `UserError` that `build` throws, if any. */
 function linesOf(build: () => unknown): readonly string[] {
   try {
     build();
