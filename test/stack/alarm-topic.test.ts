@@ -10,8 +10,8 @@ const statementsOf = (type: string) => {
 
 const toCloudWatch = { Effect: 'Allow', Principal: { Service: 'cloudwatch.amazonaws.com' } };
 
-describe('the topic of the alarms', () => {
-  it('mails to the address of the settings', () => {
+describe('the alarm topic', () => {
+  it('has an email subscription for alarmEmail', () => {
     expect(onlyResource(template, 'AWS::SNS::Subscription').Properties).toMatchObject({
       Protocol: 'email',
       Endpoint: 'on-call@example.com',
@@ -19,7 +19,7 @@ describe('the topic of the alarms', () => {
     });
   });
 
-  it('is encrypted with a key that CloudWatch may use: without that no alarm would arrive', () => {
+  it('is encrypted with a key that CloudWatch may use', () => {
     const { KmsMasterKeyId } = onlyResource(template, 'AWS::SNS::Topic').Properties;
 
     expect(Object.keys(resourcesOfType(template, 'AWS::KMS::Key'))).toEqual([KmsMasterKeyId['Fn::GetAtt'][0]]);
@@ -29,7 +29,7 @@ describe('the topic of the alarms', () => {
     );
   });
 
-  it('takes messages from the alarms of this stack, and over TLS alone', () => {
+  it("accepts messages only from this stack's alarms, and only over TLS", () => {
     const [refused, allowed, ...others] = statementsOf('AWS::SNS::TopicPolicy');
 
     expect(others).toEqual([]);
@@ -48,7 +48,7 @@ describe('the topic of the alarms', () => {
     expect(JSON.stringify(from)).toMatch(/:alarm:",\{"Ref":"AWS::StackName"\},"-\*"/);
   });
 
-  it('has the name of every alarm within that', () => {
+  it('has a policy whose name pattern matches every alarm', () => {
     for (const { Properties } of Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm'))) {
       expect(Properties.AlarmName).toEqual({
         'Fn::Join': ['', [{ Ref: 'AWS::StackName' }, expect.stringMatching(/^-/)]],

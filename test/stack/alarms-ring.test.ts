@@ -48,25 +48,25 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
 };
 
 describe('the alarms', () => {
-  it('are those whose periods are told here', () => {
+  it('all have a test case in PERIODS', () => {
     expect(alarms.map(({ name }) => name).toSorted()).toEqual(Object.keys(PERIODS).toSorted());
   });
 
-  it.each(Object.entries(PERIODS))('%s rings when it has to, and not before', (name, { quiet, ringing }) => {
+  it.each(Object.entries(PERIODS))('%s fires at its threshold and not below it', (name, { quiet, ringing }) => {
     expect([isRinging(alarm(name), quiet), isRinging(alarm(name), ringing)]).toEqual([false, true]);
   });
 
-  it('are quiet where nothing happens, but for the one that the sweep keeps quiet', () => {
+  it('do not fire on missing data, except OutboxOldest, which the sweep reports continuously', () => {
     const ringing = alarms.filter((each) => isRinging(each, [])).map(({ name }) => name);
 
     expect(ringing).toEqual(['OutboxOldest']);
   });
 });
 
-describe('what is said of an attempt at a target', () => {
+describe('the metrics of an outbound webhook attempt', () => {
   const written = collectWrittenLines();
 
-  it('is what the widget of the targets shows', () => {
+  it('match the metrics on the targets widget', () => {
     const telemetry = createDeliverTelemetry('Oncehook/Oncehook-dev');
     for (const status of [204, 500]) {
       telemetry.attempted({

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { runApp } from './run-app.ts';
 
-it('a synth that is refused tells all problems at once, a line for each, and then where they were found', () => {
+it('a failed synthesis prints every problem on its own line, followed by the stack trace', () => {
   const { status, stderr } = runApp({ maxAttempts: '1', joinMs: 'x' });
 
   expect(status).toBe(1);

@@ -5,8 +5,8 @@ import { onlyResource } from './template.ts';
 const { template } = aStack();
 const { Properties: bucket } = onlyResource(template, 'AWS::S3::Bucket');
 
-describe('the bucket of the bodies', () => {
-  it('is nothing that the public can reach, by policy or by object', () => {
+describe('the bodies bucket', () => {
+  it('blocks public access through policies and ACLs', () => {
     expect(bucket.PublicAccessBlockConfiguration).toEqual({
       BlockPublicAcls: true,
       BlockPublicPolicy: true,
@@ -22,7 +22,7 @@ describe('the bucket of the bodies', () => {
     });
   });
 
-  it('refuses a request without TLS, and allows nobody anything: the roles say who may', () => {
+  it('denies requests without TLS, and grants nothing in its bucket policy', () => {
     expect(onlyResource(template, 'AWS::S3::BucketPolicy').Properties.PolicyDocument.Statement).toEqual([
       expect.objectContaining({
         Effect: 'Deny',
@@ -33,7 +33,7 @@ describe('the bucket of the bodies', () => {
     ]);
   });
 
-  it('deletes a body after 30 days and an unfinished upload after one, and keeps no older version of either', () => {
+  it('deletes a body after 30 days and an incomplete upload after one, and keeps no versions', () => {
     expect(bucket.LifecycleConfiguration.Rules).toEqual([
       { ExpirationInDays: 30, AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 }, Status: 'Enabled' },
     ]);
@@ -43,13 +43,13 @@ describe('the bucket of the bodies', () => {
   it.each([
     ['prod', 'RetainExceptOnCreate', 'Retain'],
     ['dev', 'Delete', 'Delete'],
-  ])('of %s has the policy %s when the stack is deleted', (stage, ...policies) => {
+  ])('in stage %s has the deletion policy %s', (stage, ...policies) => {
     const found = onlyResource(aStack({ context: { stage } }).template, 'AWS::S3::Bucket');
 
     expect([found.DeletionPolicy, found.UpdateReplacePolicy]).toEqual(policies);
   });
 
-  it('is emptied by nobody but its lifecycle: there is no function that could delete every body', () => {
+  it('has no auto-delete function that could delete every body', () => {
     template.resourceCountIs('Custom::S3AutoDeleteObjects', 0);
   });
 });

@@ -43,8 +43,8 @@ function bundleEntry(entry: string, others: Readonly<Record<string, string>> = {
   return { ...bundled, bundle: (name) => readFileSync(join(bundled.bundles, name, 'index.mjs'), 'utf8') };
 }
 
-describe('the functions', () => {
-  it('are a folder each, with what is deployed and nothing else', () => {
+describe('the bundled functions', () => {
+  it('each have a folder that contains only the files to deploy', () => {
     const { bundles } = bundleEntry(SOURCES + CONSUMER);
 
     expect(readdirSync(bundles).toSorted()).toEqual(['consume', 'deliver', 'dispatch', 'receive', 'sweep', 'work']);
@@ -59,14 +59,14 @@ describe('the functions', () => {
     expect(readFileSync(join(bundles, 'receive/index.mjs'), 'utf8')).not.toMatch(/DocumentMarshall|oncehookProbe/);
   });
 
-  it('are without the one for a consumer where there is none', () => {
+  it('omit consume if the entry exports no consumer', () => {
     const { bundles, declarations } = plain;
 
     expect(declarations.consumer).toBe(false);
     expect(readdirSync(bundles)).not.toContain('consume');
   });
 
-  it('are with the one that reconciles where a source wants it', () => {
+  it('include reconcile if a source has reconcileEvery', () => {
     const { bundles, bundle } = bundleEntry(reconciling('provider: stripe(), reconcileEvery: hours(6)'));
 
     expect(readdirSync(bundles)).toContain('reconcile');
@@ -74,11 +74,11 @@ describe('the functions', () => {
     expect(bundle('receive')).not.toContain('/v1/webhook_endpoints');
   });
 
-  it('are the same bytes in every folder', () => {
+  it('are byte-identical wherever the app is located', () => {
     expect(plain.bundle('receive')).toBe(bundleEntry(SOURCES).bundle('receive'));
   });
 
-  it('have one copy of `oncehook`, whichever the app has, with the presets that are used', () => {
+  it('contain a single copy of `oncehook`, whichever version the app has, and only the presets in use', () => {
     const { bundle } = bundleEntry(SOURCES, { 'node_modules/oncehook/index.js': "throw new Error('a second copy');" });
 
     expect(bundle('receive')).toContain('x-hub-signature-256');
@@ -96,17 +96,17 @@ describe('the functions', () => {
     expect(bundle('receive')).toContain('createRequire(import.meta.url)');
   });
 
-  it('leave every top-level name to the application', () => {
+  it("do not conflict with the application's top-level names", () => {
     const names = 'required, requireHere, require, __dirname, __filename';
 
     expect(bundleEntry(`export let ${names};\n${SOURCES}`).declarations.sources).toHaveLength(1);
   });
 
-  it('import no module of Node, which would evaluate all that it exports', () => {
+  it('have no static import of a Node.js module, which would evaluate all of its exports', () => {
     expect(plain.bundle('receive')).not.toMatch(/[} ]from ?"(?!\.)/);
   });
 
-  it('have the client of Secrets Manager only if they ask for a secret', () => {
+  it('include the Secrets Manager client only if a handler calls secret()', () => {
     const asking = SOURCES.replace('async () => {}', "async () => void (await secret('mail'))").replace(
       '{ d',
       '{ secret, d',
@@ -118,7 +118,7 @@ describe('the functions', () => {
 });
 
 describe('the receive function', () => {
-  it('of three sources has at most 365 KB when fully minified, and only their presets', () => {
+  it('with three sources is at most 365 KB when fully minified, and contains only their presets', () => {
     const entry = resolve(import.meta.dirname, '../support/three-sources.ts');
 
     const { bundles } = bundleFunctions({ entry, runtime, outdir: aFolder(), bundling: { minify: true } });
@@ -129,7 +129,7 @@ describe('the receive function', () => {
     expect(presets.toSorted()).toEqual(['github', 'standard-webhooks', 'stripe']);
   });
 
-  it('is made of nothing that a request does not need: no credential chain, no client of S3, no tool', () => {
+  it('contains no credential chain, S3 client or CLI code', () => {
     const files = filesBehind('receive.mjs');
 
     expect(files).toContain('lambda/adapters/environment-credentials.ts');
@@ -143,7 +143,7 @@ describe('the receive function', () => {
   });
 });
 
-it('the runtime says every file that it is made of, by which a synth knows that it is old', () => {
+it('the runtime build lists its input files, so that synthesis can detect an outdated build', () => {
   expect(Object.keys(made.inputs)).toEqual(
     expect.arrayContaining(['lambda/entry/receive.ts', 'lambda/adapters/s3/s3-client.ts']),
   );
@@ -160,8 +160,8 @@ function filesBehind(name: string): readonly string[] {
   return outputs.flatMap(([each, { inputs }]) => (found.has(each) ? Object.keys(inputs) : []));
 }
 
-describe('what a module declares', () => {
-  it('is read as plain data, whatever the module prints', () => {
+describe('the entry module', () => {
+  it('is described as plain data, even if it writes to stdout', () => {
     const { declarations } = bundleEntry(`console.log('{}');\n${SOURCES}`);
 
     expect(declarations).toEqual(JSON.parse(JSON.stringify(declarations)));
@@ -170,7 +170,7 @@ describe('what a module declares', () => {
     ]);
   });
 
-  it('may be written in TypeScript that Node alone does not take, and wait for something', () => {
+  it('may use top-level await and TypeScript syntax that Node cannot run directly', () => {
     const { declarations } = bundleEntry(
       `import { Colour } from './colour';\nawait Promise.resolve(Colour.Red);\n${SOURCES}`,
       { 'colour.ts': "export enum Colour { Red = 'red' }" },
@@ -206,24 +206,24 @@ describe('what a module declares', () => {
       'export const sources = ;',
       /webhooks\.ts does not build: .*webhooks\.ts:1:24: Unexpected ";"$/,
     ],
-  ])('by a module %s is rejected with the cause', (_which, entry, reason) => {
+  ])('%s is rejected with the cause', (_which, entry, reason) => {
     expect(() => bundleEntry(entry)).toThrow(reason);
   });
 
-  it('is asked of a module that is there', () => {
+  it('is rejected if the file does not exist', () => {
     expect(() => bundleFunctions({ entry: 'nowhere/webhooks.ts', runtime, outdir: aFolder() })).toThrow(
       'nowhere/webhooks.ts does not exist. Set entry to the module that exports `sources`.',
     );
   });
 });
 
-it('an app without esbuild is told how to get it', () => {
+it('findEsbuild prints the install command if the app has no esbuild', () => {
   expect(() => findEsbuild([join(aFolder(), 'webhooks.ts')])).toThrow(
     'esbuild is required to bundle handlers. Run: npm install --save-dev esbuild',
   );
 });
 
-describe('a source that cannot be reconciled is refused by the synth', () => {
+describe('reconciliation options at synthesis', () => {
   it.each([
     ['provider: gitlab(), reconcileEvery: hours(6)', 'does not support gitlab'],
     ['provider: github(), reconcileEvery: hours(6)', 'GitHub needs the ID of the webhook'],
@@ -231,13 +231,13 @@ describe('a source that cannot be reconciled is refused by the synth', () => {
     ["provider: github(), reconcileEndpoint: 'app/hook', id: ({ id }) => id", 'GitHub does not list the payloads'],
     ["provider: github(), reconcileEndpoint: 'app/hook', reconcileEvery: hours(6)", 'requires a short-lived token'],
     ["provider: stripe(), reconcileApiUrl: 'http://stripe.example'", 'must start with https://'],
-  ])('with %s', (options, said) => {
+  ])('are rejected for %s', (options, said) => {
     expect(() => bundleEntry(reconciling(options))).toThrow(
       new RegExp(`source "shop" cannot be reconciled: .*${said}`),
     );
   });
 
-  it('but not a GitHub App, which a person can ask about', () => {
+  it('are accepted for a GitHub App without a schedule, which an operator can reconcile manually', () => {
     const { declarations } = bundleEntry(reconciling("provider: github(), reconcileEndpoint: 'app/hook'"));
 
     expect(declarations.sources).toHaveLength(1);

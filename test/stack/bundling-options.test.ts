@@ -223,7 +223,7 @@ describe('application code', () => {
     ]);
   });
 
-  it('is pointed to forward when Next.js itself does not build', () => {
+  it('gets an error that recommends forward when Next.js itself does not build', () => {
     const files = { ...frameworks, 'node_modules/next/cache.js': "require('@opentelemetry/api');" };
 
     expect(() => bundle("import 'next/cache';", files)).toThrow(/Could not resolve.*forward\(/s);
@@ -235,7 +235,7 @@ describe('application code', () => {
       export const onInvoicePaid = async () => console.log(key);`,
   };
 
-  it('is pointed to the recipe when it validates its environment at import', () => {
+  it('gets an error that links to the guide when it validates its environment at import', () => {
     expect(() => bundle("import './billing.ts';", billing)).toThrow(
       /Invalid environment.*Object.assign\(process.env.*bundling.md#environment-variables-from-a-secret/s,
     );

@@ -31,7 +31,7 @@ describe.each<StackOptions>([
   });
 });
 
-it('the checks can run in every synth too, as a plugin', () => {
+it('the AwsSolutions checks pass when added to synthesis as a plugin', () => {
   const { app } = aStack();
   Validations.of(app).addPlugins(new AwsSolutionsChecks(app));
 
@@ -48,10 +48,10 @@ const OWN_STACK =
   'AwsSolutions-IAM5[Resource::arn:<AWS::Partition>:cloudformation:<AWS::Region>:<AWS::AccountId>:' +
   'stack/<AWS::StackName>/*]';
 
-describe('the exceptions from the checks', () => {
+describe('the cdk-nag suppressions', () => {
   const exceptions = acknowledgedIn(aStack().stack);
 
-  it('are these, each on one resource', () => {
+  it('match the expected list, each on a single resource', () => {
     expect(exceptions.map(({ path, rule }) => [path, rule.replace(/^annotation::/i, '')])).toEqual([
       ['Oncehook-dev/Default/SigningSecret/Secret', 'AwsSolutions-SMG4'],
       ['Oncehook-dev/Default/Retries/Queues/Bodies/Bucket', 'AwsSolutions-S1'],
@@ -70,7 +70,7 @@ describe('the exceptions from the checks', () => {
     ]);
   });
 
-  it('say why', () => {
+  it('each give a reason', () => {
     for (const { reason } of exceptions) expect(reason.length).toBeGreaterThan(40);
   });
 });

@@ -67,7 +67,7 @@ describe('the construct', () => {
     expect(hooks.metric('HandlerMs', { statistic: 'p99' }).statistic).toBe('p99');
   });
 
-  it('rejects a series that is never emitted', () => {
+  it('rejects a metric that is never emitted', () => {
     expect(() => hooks.metricParked({ source: 'shpo' })).toThrow('unknown source "shpo"; the sources are shop');
     expect(() => hooks.metric('HandlerMs', { source: 'shop' })).toThrow('not reported per source');
   });

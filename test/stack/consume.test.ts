@@ -5,24 +5,24 @@ import { lambda, mapping, queue, resourcesOf } from './template.ts';
 const { template } = aStack();
 const { Properties: messages } = mapping(template, 'Consume');
 
-describe('the consumer', () => {
-  it('is called with the messages of the outbox queue, one by one', () => {
+describe('the consume function', () => {
+  it('receives outbox messages one at a time', () => {
     expect(messages.EventSourceArn).toEqual({ 'Fn::GetAtt': [expect.stringMatching(/^OutboxQueuesQueue/), 'Arn'] });
     expect(messages.BatchSize).toBe(1);
     expect(messages.MaximumBatchingWindowInSeconds).toBeUndefined();
   });
 
-  it.each([false, true])('keeps the messages that its answer names, with outboxFifo %j', (outboxFifo) => {
+  it.each([false, true])('reports batch item failures, with outboxFifo %j', (outboxFifo) => {
     const built = aStack({ context: { outboxFifo } }).template;
 
     expect(mapping(built, 'Consume').Properties.FunctionResponseTypes).toEqual(['ReportBatchItemFailures']);
   });
 
-  it('leaves room for receive, however many messages wait', () => {
+  it('is limited to 50 concurrent invocations, so a backlog cannot throttle receive', () => {
     expect(messages.ScalingConfig).toEqual({ MaximumConcurrency: 50 });
   });
 
-  it('ends while its messages are hidden, with room for five more (SQS-01)', () => {
+  it("has a timeout of at most a sixth of the queue's visibility timeout (SQS-01)", () => {
     const { Timeout } = lambda(template, 'Consume').Properties;
 
     expect(Timeout).toBe(30);
@@ -33,7 +33,7 @@ describe('the consumer', () => {
 describe('a stack without a consumer', () => {
   const without = aStack({ consumer: false }).template;
 
-  it('has no function for it, and the queue is there for one of your own', () => {
+  it('has no consume function, but keeps the outbox queue for an external consumer', () => {
     const [kept, all] = [Object.keys(resourcesOf(without)), Object.keys(resourcesOf(template))];
 
     expect(kept.filter((id) => id.startsWith('Consume'))).toEqual([]);
@@ -43,7 +43,7 @@ describe('a stack without a consumer', () => {
     expect(kept.filter((id) => !all.includes(id))).toEqual([]);
   });
 
-  it('has no metrics of it on the dashboard', () => {
+  it('has no consumer metrics on the dashboard', () => {
     expect(JSON.stringify(without.toJSON())).not.toContain('ConsumerDuplicates');
     expect(JSON.stringify(template.toJSON())).toContain('ConsumerDuplicates');
   });

@@ -15,10 +15,10 @@ const without = aStack({ consumer: false }).template;
 
 const DAY_MS = 86_400_000;
 
-describe('a stack with targets', () => {
+describe('a stack with deliverTo', () => {
   const [all, kept] = [Object.keys(resourcesOf(template)), Object.keys(resourcesOf(without))];
 
-  it('adds the deliverer and its alarm to what there is without, and changes nothing', () => {
+  it("only adds the deliver function's resources and alarms", () => {
     const added = all.filter((id) => !kept.includes(id));
 
     expect(kept.filter((id) => !all.includes(id))).toEqual([]);
@@ -26,22 +26,22 @@ describe('a stack with targets', () => {
     expect(added.filter((id) => !/^(Deliveries|ObservabilityDeliveries)/.test(id))).toEqual([]);
   });
 
-  it('is the only one that knows anything of them', () => {
+  it('has delivery resources, variables and metrics that a stack without it lacks', () => {
     expect(JSON.stringify(without.toJSON())).not.toMatch(/DeliveriesD|-deliveries-|DELIVER_TO|DeliveryFailed/);
   });
 
-  it('may be told of them in JSON text too, as on the command line', () => {
+  it('accepts the targets as a JSON string, as on the command line', () => {
     expect(withTargets(JSON.stringify(BILLING)).template.toJSON()).toEqual(template.toJSON());
   });
 
-  it('may have no other consumer of the outbox queue', () => {
+  it('is rejected if the entry also exports a consumer', () => {
     const build = () => aStack({ consumer: true, context: { deliverTo: BILLING } });
 
     expect(build).toThrow(UserError);
     expect(build).toThrow(/deliverTo and `consumer` cannot be combined/);
   });
 
-  it('says where its queues are', () => {
+  it('has outputs for the deliveries queue and its DLQ', () => {
     expect(Object.keys(template.findOutputs('*')).filter((id) => id.startsWith('Deliveries'))).toEqual([
       'DeliveriesQueueUrl',
       'DeliveriesDlqUrl',
@@ -49,20 +49,20 @@ describe('a stack with targets', () => {
   });
 });
 
-describe('the deliverer', () => {
+describe('the deliver function', () => {
   const mappings = Object.values(resourcesOfType(template, 'AWS::Lambda::EventSourceMapping')).filter(
     ({ Properties }) => /^DeliveriesDeliver/.test(Properties.FunctionName.Ref),
   );
   const of = (source: RegExp) =>
     mappings.find(({ Properties }) => source.test(Properties.EventSourceArn['Fn::GetAtt'][0]))?.Properties;
 
-  it('splits messages of the outbox queue ten at a time, and posts one of its own at a time', () => {
+  it('reads the outbox queue in batches of ten, and the deliveries queue one message at a time', () => {
     expect(mappings).toHaveLength(2);
     expect(of(/^OutboxQueuesQueue/)).toMatchObject({ BatchSize: 10, ScalingConfig: { MaximumConcurrency: 10 } });
     expect(of(/^DeliveriesQueuesQueue/)).toMatchObject({ BatchSize: 1, ScalingConfig: { MaximumConcurrency: 50 } });
   });
 
-  it('keeps the messages that its answer names', () => {
+  it('reports batch item failures for both queues', () => {
     expect(mappings.map(({ Properties }) => Properties.FunctionResponseTypes)).toEqual([
       ['ReportBatchItemFailures'],
       ['ReportBatchItemFailures'],
@@ -74,7 +74,7 @@ describe('the deliverer', () => {
     [1, 16],
     [30, 45],
   ])(
-    'has time for the longest request, %j s, and ends while its messages are hidden (SQS-01)',
+    'allows for a request timeout of %j s, and times out within the visibility timeout (SQS-01)',
     (timeoutSeconds, expected) => {
       const quick = { url: 'https://example.com', timeoutSeconds: 1 };
       const one = withTargets({ billing: { ...BILLING.billing, timeoutSeconds }, quick }).template;
@@ -87,7 +87,7 @@ describe('the deliverer', () => {
     },
   );
 
-  it('may read two queues, send to its own, read the secrets and write its log', () => {
+  it('may only read both queues, send to the deliveries queue, read the signing secret and write its log', () => {
     const role = Object.entries(resourcesOfType(template, 'AWS::IAM::Role')).find(([id]) =>
       id.startsWith('DeliveriesDeliver'),
     )?.[1];
@@ -131,7 +131,7 @@ describe('the deliverer', () => {
 
 describe('the deliveries queue', () => {
   it.each([false, true])(
-    'is of the kind of the outbox queue, encrypted and kept 14 days, outboxFifo %j',
+    "is encrypted, keeps messages for 14 days and has the outbox queue's type, with outboxFifo %j",
     (outboxFifo) => {
       const built = withTargets(BILLING, { outboxFifo }).template;
 
@@ -143,7 +143,7 @@ describe('the deliveries queue', () => {
     },
   );
 
-  it('gives to its own DLQ, which takes from nowhere else', () => {
+  it('has its own DLQ, which no other queue may use', () => {
     const { RedrivePolicy, QueueName } = queue(template, 'DeliveriesQueuesQueue').Properties;
     const { RedriveAllowPolicy } = queue(template, 'DeliveriesQueuesDeadLetters').Properties;
 
@@ -155,7 +155,7 @@ describe('the deliveries queue', () => {
     expect(JSON.stringify(QueueName)).toContain('-deliveries-');
   });
 
-  it('gives a message up after about a day, and with half of its 14 days left whatever the target asks for', () => {
+  it('dead-letters a message after about a day, and within 7 days whatever Retry-After the target sends', () => {
     const { RedrivePolicy, MessageRetentionPeriod } = queue(template, 'DeliveriesQueuesQueue').Properties;
     const attempts = Array.from({ length: RedrivePolicy.maxReceiveCount }, (_, n) => n + 1);
     const total = (asked: number | undefined, random: number) =>
@@ -168,7 +168,7 @@ describe('the deliveries queue', () => {
     expect(total(365 * DAY_MS, 1)).toBeLessThan((MessageRetentionPeriod * 1000) / 2);
   });
 
-  it('rings when something is in its DLQ', () => {
+  it('has an alarm that fires when its DLQ is not empty', () => {
     const alarm = Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).find(({ Properties }) =>
       Properties.AlarmDescription.startsWith('DeliveriesDlq. Severity: high.'),
     );
@@ -186,7 +186,7 @@ describe('the deliveries queue', () => {
   });
 });
 
-describe('the setting deliverTo', () => {
+describe('the deliverTo setting', () => {
   const problemsOf = (deliverTo: unknown): readonly string[] => {
     try {
       readSettings({ deliverTo }, []);
@@ -197,7 +197,7 @@ describe('the setting deliverTo', () => {
     }
   };
 
-  it('is refused with every problem of every target', () => {
+  it('is rejected with every problem of every target', () => {
     const deliverTo = {
       billing: { url: 'http://billing.example.com' },
       mail: { url: 'https://10.0.0.1', timeoutSeconds: 31 },
@@ -211,7 +211,7 @@ describe('the setting deliverTo', () => {
   });
 
   it.each(['https://billing.example.com', '{"billing": ', '[]', '"x"', [], 7, true, null])(
-    'is refused, and not repeated, when it is no object: %j',
+    'is rejected without quoting the value if it is not an object: %j',
     (deliverTo) => {
       const [problem = '', ...others] = problemsOf(deliverTo);
 

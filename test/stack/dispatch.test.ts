@@ -8,8 +8,8 @@ const DAY_IN_SECONDS = 86_400;
 const { template } = aStack();
 const mapping = mappingOf(template, 'OutboxDispatch').Properties;
 
-describe('the mapping from the outbox stream', () => {
-  it('reads the outbox from its oldest record, so that a new mapping misses nothing', () => {
+describe("the outbox stream's event source mapping", () => {
+  it('starts at the oldest record, so that a new mapping misses nothing', () => {
     expect(mapping.EventSourceArn).toEqual({ 'Fn::GetAtt': [expect.stringMatching(/^StorageOutbox/), 'StreamArn'] });
     expect(mapping.StartingPosition).toBe('TRIM_HORIZON');
   });
@@ -18,7 +18,7 @@ describe('the mapping from the outbox stream', () => {
     expect(mapping.FunctionName).toEqual({ Ref: expect.stringMatching(/^OutboxDispatchFunction/) });
   });
 
-  it('lets through what a commit wrote, and nothing that dispatch or sweep did to a row (STR-07)', () => {
+  it('passes only rows inserted by a commit, not updates by dispatch or the sweep (STR-07)', () => {
     const patterns = mapping.FilterCriteria.Filters.map(({ Pattern }: { readonly Pattern: string }) =>
       JSON.parse(Pattern),
     );
@@ -28,28 +28,28 @@ describe('the mapping from the outbox stream', () => {
     ]);
   });
 
-  it('takes a failed record by itself, and not its whole batch, for failed (STR-06)', () => {
+  it('reports individual failed records instead of failing the whole batch (STR-06)', () => {
     expect(mapping.FunctionResponseTypes).toEqual(['ReportBatchItemFailures']);
     expect(mapping.BisectBatchOnFunctionError).toBe(true);
   });
 
-  it('gives up in the end, long before the stream does after a day (STR-02)', () => {
+  it('discards a batch after five retries or six hours, well before the stream expires it (STR-02)', () => {
     expect(mapping.MaximumRetryAttempts).toBe(5);
     expect(mapping.MaximumRecordAgeInSeconds).toBe(6 * 3600);
     expect(mapping.MaximumRecordAgeInSeconds).toBeLessThan(DAY_IN_SECONDS / 2);
   });
 
-  it('says what it gave up, in a queue (STR-02)', () => {
+  it('reports discarded batches to the stream failures queue (STR-02)', () => {
     expect(mapping.DestinationConfig).toEqual({
       OnFailure: { Destination: { 'Fn::GetAtt': [expect.stringMatching(/^OutboxQueuesStreamFailures/), 'Arn'] } },
     });
   });
 
-  it('hands over ten batches of SQS at most', () => {
+  it('has a batch size of 100, which is ten SQS batches', () => {
     expect(mapping.BatchSize).toBe(100);
   });
 
-  it('gives up only after the alarm has had hours to ring', () => {
+  it('discards a record only hours after the iterator age alarm fires', () => {
     const alarm = Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).find(
       ({ Properties }) => Properties.MetricName === 'IteratorAge',
     );
@@ -59,7 +59,7 @@ describe('the mapping from the outbox stream', () => {
 });
 
 describe('the dispatch function', () => {
-  it('ends after 30 s', () => {
+  it('has a timeout of 30 seconds', () => {
     expect(lambda(template, 'OutboxDispatch').Properties.Timeout).toBe(30);
   });
 });

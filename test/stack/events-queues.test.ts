@@ -8,11 +8,11 @@ const LONGEST_WAIT_SECONDS = 3600;
 const { template } = aStack();
 
 describe.each(['RetriesQueuesQueue', 'RetriesQueuesDeadLetters'])('the events queue %s', (construct) => {
-  it('keeps a message as long as SQS can', () => {
+  it('keeps messages for the SQS maximum of 14 days', () => {
     expect(queue(template, construct).Properties.MessageRetentionPeriod).toBe(FOURTEEN_DAYS_IN_SECONDS);
   });
 
-  it('takes the largest message that SQS has', () => {
+  it('accepts messages up to the SQS maximum of 1 MiB', () => {
     expect(queue(template, construct).Properties.MaximumMessageSize).toBe(1024 * 1024);
   });
 
@@ -20,7 +20,7 @@ describe.each(['RetriesQueuesQueue', 'RetriesQueuesDeadLetters'])('the events qu
     expect(queue(template, construct).Properties.SqsManagedSseEnabled).toBe(true);
   });
 
-  it('refuses a request without TLS', () => {
+  it('denies requests without TLS', () => {
     const policies = Object.values(resourcesOfType(template, 'AWS::SQS::QueuePolicy')).filter(({ Properties }) =>
       JSON.stringify(Properties.Queues).includes(`"${construct}`),
     );
@@ -40,21 +40,21 @@ describe.each(['RetriesQueuesQueue', 'RetriesQueuesDeadLetters'])('the events qu
   it.each([
     ['prod', 'RetainExceptOnCreate', 'Retain'],
     ['dev', 'Delete', 'Delete'],
-  ])('of %s has the policy %s when the stack is deleted, because its events are nowhere else', (stage, ...policies) => {
+  ])('in stage %s has the deletion policy %s', (stage, ...policies) => {
     const { DeletionPolicy, UpdateReplacePolicy } = queue(aStack({ context: { stage } }).template, construct);
 
     expect([DeletionPolicy, UpdateReplacePolicy]).toEqual(policies);
   });
 
-  it('is a standard queue whatever the outbox queue is', () => {
+  it('is a standard queue even if the outbox queue is FIFO', () => {
     const built = aStack({ context: { outboxFifo: true } }).template;
 
     expect(queue(built, construct).Properties.FifoQueue).toBeUndefined();
   });
 });
 
-describe('SQS itself', () => {
-  it('moves a message to the DLQ only after far more receives than an event has attempts', () => {
+describe("the events queue's redrive policy", () => {
+  it('allows at least five times as many receives as an event can have attempts', () => {
     const built = aStack({ context: { maxAttempts: 20 } }).template;
     const { RedrivePolicy } = queue(built, 'RetriesQueuesQueue').Properties;
 
@@ -65,15 +65,18 @@ describe('SQS itself', () => {
     expect(RedrivePolicy.maxReceiveCount).toBeGreaterThanOrEqual(5 * 20);
   });
 
-  it.each([3, 900])('does so before half of the retention is over, with an attempt of %i s', (workTimeoutSeconds) => {
-    const { Properties } = queue(aStack({ context: { workTimeoutSeconds } }).template, 'RetriesQueuesQueue');
-    const longestWait = Math.max(LONGEST_WAIT_SECONDS, Properties.VisibilityTimeout);
+  it.each([3, 900])(
+    'moves a message to the DLQ within half of its retention, with a worker timeout of %i s',
+    (workTimeoutSeconds) => {
+      const { Properties } = queue(aStack({ context: { workTimeoutSeconds } }).template, 'RetriesQueuesQueue');
+      const longestWait = Math.max(LONGEST_WAIT_SECONDS, Properties.VisibilityTimeout);
 
-    expect(Properties.RedrivePolicy.maxReceiveCount * longestWait).toBeLessThan(FOURTEEN_DAYS_IN_SECONDS / 2);
-  });
+      expect(Properties.RedrivePolicy.maxReceiveCount * longestWait).toBeLessThan(FOURTEEN_DAYS_IN_SECONDS / 2);
+    },
+  );
 });
 
-it('no queue but its own may take the events DLQ for its DLQ', () => {
+it('only the events queue may use the events DLQ', () => {
   const { RedriveAllowPolicy } = queue(template, 'RetriesQueuesDeadLetters').Properties;
   const nameOfSource = queue(template, 'RetriesQueuesQueue').Properties.QueueName['Fn::Join'][1];
   const [partition, region, account] = ['Partition', 'Region', 'AccountId'].map((name) => ({ Ref: `AWS::${name}` }));

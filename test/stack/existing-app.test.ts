@@ -16,7 +16,7 @@ import { asList } from './policy-statements.ts';
 import { lambda, resourcesOf, resourcesOfType } from './template.ts';
 import { receiver, theirStack, warningsOf } from './their-app.ts';
 
-describe('a receiver in an app that exists', () => {
+describe('a receiver in an existing app', () => {
   const stack = theirStack();
   const vpc = new Vpc(stack, 'Vpc', { natGateways: 1 });
   const certificate = Certificate.fromCertificateArn(
@@ -43,7 +43,7 @@ describe('a receiver in an app that exists', () => {
   const template = Template.fromStack(stack);
   const yours = ['Receive', 'RetriesWork', 'Consume'].map((part) => `Webhooks${part}`);
 
-  it.each(yours)('hands table, variable and secret to %s, which runs handlers', (name) => {
+  it.each(yours)('passes the table, variable and secret to %s, which runs handlers', (name) => {
     expect(lambda(template, name).Properties.Environment.Variables).toMatchObject({
       ONCEHOOK_TABLE_orders: { Ref: expect.stringMatching(/^Orders/) },
       ONCEHOOK_KEY_ATTRIBUTES: '{"orders":["customer","placedAt"]}',
@@ -52,7 +52,7 @@ describe('a receiver in an app that exists', () => {
     });
   });
 
-  it('has layers where handlers run, and traces everywhere', () => {
+  it('adds layers only to functions that run handlers, and enables tracing on all', () => {
     for (const [id, { Properties }] of Object.entries(resourcesOfType(template, 'AWS::Lambda::Function'))) {
       if (!id.startsWith('Webhooks')) continue;
       expect(Properties.Layers, id).toEqual(yours.some((name) => id.startsWith(name)) ? [layer] : undefined);
@@ -60,7 +60,7 @@ describe('a receiver in an app that exists', () => {
     }
   });
 
-  it('grants to every role that runs handlers what is granted to the receiver, and to no other', () => {
+  it('applies a grant to every role that runs handlers, and to no other role', () => {
     const readers = Object.values(resourcesOfType(template, 'AWS::IAM::Policy')).filter(({ Properties }) =>
       JSON.stringify(Properties.PolicyDocument).includes('s3:GetObject*'),
     );
@@ -75,7 +75,7 @@ describe('a receiver in an app that exists', () => {
     }
   });
 
-  it('puts every function into the VPC with one security group, and lets its role make network interfaces', () => {
+  it('puts every function in the VPC with one security group, and lets its role create network interfaces', () => {
     for (const [id, { Properties }] of Object.entries(resourcesOfType(template, 'AWS::Lambda::Function'))) {
       if (!id.startsWith('Webhooks')) continue;
       expect(Properties.VpcConfig.SecurityGroupIds).toEqual([
@@ -88,7 +88,7 @@ describe('a receiver in an app that exists', () => {
     expect(warningsOf(stack)).toEqual([]);
   });
 
-  it('adds its routes to the API there is, without an authorizer and without another stage', () => {
+  it('adds its routes to the existing API, without an authorizer or a new stage', () => {
     template.resourceCountIs('AWS::ApiGatewayV2::Api', 1);
     template.resourceCountIs('AWS::ApiGatewayV2::Stage', 1);
     template.hasResourceProperties('AWS::ApiGatewayV2::Route', {
@@ -100,7 +100,7 @@ describe('a receiver in an app that exists', () => {
     });
   });
 
-  it('counts its own answers, and not those of the other routes', () => {
+  it("bases its alarms on its own metrics, because the API's metrics include other routes", () => {
     const alarms = Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).map(
       ({ Properties }) => Properties,
     );
@@ -111,13 +111,13 @@ describe('a receiver in an app that exists', () => {
     expect(JSON.stringify(template.toJSON())).not.toContain('AWS/ApiGateway');
   });
 
-  it('keeps what it remembers when the stack goes', () => {
+  it('retains its tables when the stack is deleted', () => {
     for (const [id, { DeletionPolicy }] of Object.entries(resourcesOfType(template, 'AWS::DynamoDB::GlobalTable'))) {
       if (id.startsWith('Webhooks')) expect(DeletionPolicy).toBe('Retain');
     }
   });
 
-  it('says in outputs of its own what it is made of', () => {
+  it("prefixes its outputs with its construct ID, and uses the API's domain in its URLs", () => {
     expect(Object.keys(template.toJSON()['Outputs'])).toEqual(
       expect.arrayContaining(['WebhooksApiUrl', 'WebhooksWebhookUrlPatient', 'WebhooksInboxTableName']),
     );
@@ -126,7 +126,7 @@ describe('a receiver in an app that exists', () => {
     });
   });
 
-  it('gives the queue and the alarms to go on with', () => {
+  it('exposes the outbox queue and the alarms', () => {
     expect(stack.resolve(hooks.outboxQueue.queueArn)).toEqual({
       'Fn::GetAtt': [expect.stringMatching(/^WebhooksOutboxQueuesQueue/), 'Arn'],
     });
@@ -134,7 +134,7 @@ describe('a receiver in an app that exists', () => {
   });
 });
 
-it('a secret of another stack is read with its own key, and that stack needs nothing of this one', () => {
+it('a secret in another stack can be read with its KMS key, without a circular dependency', () => {
   const stack = theirStack();
   const backend = new Stack(stack.node.root, 'Backend', { env: { account: stack.account, region: stack.region } });
   const mail = new Secret(backend, 'Mail', { encryptionKey: new Key(backend, 'Key') });
@@ -147,7 +147,7 @@ it('a secret of another stack is read with its own key, and that stack needs not
   expect(backend.dependencies).toEqual([]);
 });
 
-it('a key and a certificate may be made in the app, where only a deploy knows their ARNs', () => {
+it('a key and a certificate created in the app are accepted, although their ARNs are tokens', () => {
   const stack = theirStack();
   const domainName = 'hooks.shop.example';
   receiver(stack, 'Webhooks', {
@@ -166,7 +166,7 @@ it('a key and a certificate may be made in the app, where only a deploy knows th
   });
 });
 
-it('a key of the user asks for a stack that says its Region, without which the CDK makes no such table', () => {
+it('a customer managed key is rejected in a stack without an explicit Region', () => {
   const stack = new Stack(new App({ outdir: aFolder() }), 'Shop');
 
   expect(() => receiver(stack, 'Webhooks', { customerKeyArn: new Key(stack, 'TablesKey').keyArn })).toThrow(
@@ -174,7 +174,7 @@ it('a key of the user asks for a stack that says its Region, without which the C
   );
 });
 
-it('a route that the API of the user has already is refused at synth', () => {
+it('synthesis fails if the existing API already has the webhook route', () => {
   const stack = theirStack();
   const api = new HttpApi(stack, 'Api');
   receiver(stack, 'Webhooks', { api });
@@ -183,7 +183,7 @@ it('a route that the API of the user has already is refused at synth', () => {
   expect(() => Template.fromStack(stack)).toThrow('the route "ANY /webhooks/patient" is taken by Shop/Api/');
 });
 
-it('a route that is taken in an API of another stack is refused too', () => {
+it('synthesis fails if an API in another stack already has the webhook route', () => {
   const stack = theirStack();
   const api = new HttpApi(stack, 'Api');
   const backend = new Stack(stack.node.root, 'Backend', { env: { account: stack.account, region: stack.region } });
@@ -193,7 +193,7 @@ it('a route that is taken in an API of another stack is refused too', () => {
   expect(() => Template.fromStack(backend)).toThrow('the route "ANY /webhooks/patient" is taken by Shop/Api/');
 });
 
-it('a receiver without a VPC has no security group to open something to', () => {
+it('connections throws for a receiver without a VPC', () => {
   expect(() => receiver(theirStack(), 'Webhooks').connections).toThrow('Shop/Webhooks has no security group');
 });
 

@@ -14,13 +14,13 @@ const reconciling = functionsOf(RECONCILING);
 const functions = [...consuming, ...delivering, ...reconciling];
 
 describe('the functions', () => {
-  it('are all there, but for the consumer or the deliverer, and for what no source asks for', () => {
+  it('include consume, deliver and reconcile only when they are needed', () => {
     const most = FUNCTIONS.length - 1;
 
     expect([consuming, delivering, reconciling].map(({ length }) => length)).toEqual([most - 1, most - 1, most]);
   });
 
-  it('run Node 24 on arm64, and write their lines as JSON', () => {
+  it('run Node 24 on arm64 and log JSON', () => {
     for (const { Properties } of functions) {
       expect(Properties).toMatchObject({
         Runtime: 'nodejs24.x',
@@ -31,7 +31,7 @@ describe('the functions', () => {
     }
   });
 
-  it('are told the settings, and all of them the same', () => {
+  it('all receive the same value for each setting', () => {
     const context = { dedupWindowDays: 20, maxAttempts: '7', joinMs: 0, outboxFifo: 'true', sweepAfterSeconds: 5 };
     const told = functionsOf({ context }).map(({ Properties }) => readKnown(Properties.Environment.Variables));
 
@@ -54,18 +54,18 @@ describe('the functions', () => {
     ['ONCEHOOK_DELIVERIES_QUEUE_URL', /^DeliveriesQueuesQueue/],
     ['ONCEHOOK_SIGNING_SECRET_ID', /^SigningSecret/],
     ['ONCEHOOK_API_KEYS_ID', /^ReconciliationApiKeys/],
-  ])('mean the same thing by %s', (variable, resource) => {
+  ])('all refer to the same resource in %s', (variable, resource) => {
     const told = functions.flatMap(({ Properties }) => Properties.Environment.Variables[variable] ?? []);
 
     expect(told.length).toBeGreaterThan(0);
     for (const value of told) expect(value).toEqual({ Ref: expect.stringMatching(resource) });
   });
 
-  it('have no reserved concurrency by themselves, which the quota of a new account does not allow', () => {
+  it("have no reserved concurrency by default, because a new account's quota does not allow it", () => {
     for (const { Properties } of functions) expect(Properties.ReservedConcurrentExecutions).toBeUndefined();
   });
 
-  it('keep concurrency for receive alone when it is set', () => {
+  it('reserve concurrency only for receive when receiveReservedConcurrency is set', () => {
     const { template } = aStack({ context: { receiveReservedConcurrency: '20' } });
     const reserved = Object.entries(resourcesOfType(template, 'AWS::Lambda::Function')).flatMap(
       ([id, { Properties }]) =>
@@ -75,7 +75,7 @@ describe('the functions', () => {
     expect(reserved).toEqual([[expect.stringMatching(/^ReceiveFunction/), 20]]);
   });
 
-  it('are traced when it is set, and by Lambda alone: no bundle is another one', () => {
+  it('have active tracing only when tracing is set', () => {
     for (const { Properties } of functions) expect(Properties.TracingConfig).toBeUndefined();
     for (const { Properties } of functionsOf({ context: { tracing: true } })) {
       expect(Properties.TracingConfig).toEqual({ Mode: 'Active' });
@@ -87,7 +87,7 @@ describe.each(['dev', 'prod'])('every log group of %s (CDK-05)', (stage) => {
   const { template } = aStack({ context: { stage, logRetentionDays: 7 } });
   const groups = resourcesOfType(template, 'AWS::Logs::LogGroup');
 
-  it('ends its lines after the days that were set, and has a removal policy', () => {
+  it("has the configured retention and the stage's removal policy", () => {
     // One log group per function, plus the access log.
     expect(Object.values(groups)).toHaveLength(consuming.length + 1);
     for (const { Properties, DeletionPolicy } of Object.values(groups)) {
@@ -96,13 +96,13 @@ describe.each(['dev', 'prod'])('every log group of %s (CDK-05)', (stage) => {
     }
   });
 
-  it("pays for no line of Lambda's own about an invocation that went well", () => {
+  it("omits Lambda's system log lines for successful invocations", () => {
     for (const { Properties } of Object.values(resourcesOfType(template, 'AWS::Lambda::Function'))) {
       expect(Properties.LoggingConfig).toMatchObject({ LogFormat: 'JSON', SystemLogLevel: 'WARN' });
     }
   });
 
-  it('is a resource of the stack: every function names its own, and no custom resource makes one', () => {
+  it('is declared in the stack and named by its function, without a custom resource', () => {
     for (const { Properties } of Object.values(resourcesOfType(template, 'AWS::Lambda::Function'))) {
       expect(Object.keys(groups)).toContain(Properties.LoggingConfig.LogGroup.Ref);
     }

@@ -18,8 +18,8 @@ const statementsOf = (template: Template, role = /^/): readonly Statement[] =>
 const grantsTo = (role: RegExp, options: StackOptions = {}): readonly string[] =>
   grantsOf(statementsOf(aStack({ tables: () => ({}), ...options }).template, role)).toSorted();
 
-describe('what receive may do', () => {
-  it('is this, and nothing else', () => {
+describe("the receive function's permissions", () => {
+  it('are exactly the expected list', () => {
     expect(grantsTo(/^ReceiveRole/)).toEqual([
       'dynamodb:GetItem StorageInbox618003E1.Arn',
       'dynamodb:GetItem StorageSequences3C9FFA4E.Arn',
@@ -37,25 +37,28 @@ describe('what receive may do', () => {
     ]);
   });
 
-  it.each(['Receive', 'RetriesWork', 'Consume'])('with a table of the user are writes and looks in %s', (construct) => {
-    const granted = grantsTo(new RegExp(`^${construct}Role`), {
-      tables: (stack) => ({ orders: TableV2.fromTableName(stack, 'Orders', 'orders') }),
-    });
+  it.each(['Receive', 'RetriesWork', 'Consume'])(
+    "include reads and writes on a user's table, for the role of %s",
+    (construct) => {
+      const granted = grantsTo(new RegExp(`^${construct}Role`), {
+        tables: (stack) => ({ orders: TableV2.fromTableName(stack, 'Orders', 'orders') }),
+      });
 
-    expect(granted.filter((grant) => grant.endsWith('table/orders')).map((grant) => grant.split(' ')[0])).toEqual([
-      'dynamodb:ConditionCheckItem',
-      'dynamodb:DeleteItem',
-      'dynamodb:GetItem',
-      'dynamodb:PutItem',
-      'dynamodb:Query',
-      'dynamodb:UpdateItem',
-    ]);
-    expect(granted.filter((grant) => grant.endsWith('table/orders/index/*'))).toEqual([
-      expect.stringMatching(/^dynamodb:Query /),
-    ]);
-  });
+      expect(granted.filter((grant) => grant.endsWith('table/orders')).map((grant) => grant.split(' ')[0])).toEqual([
+        'dynamodb:ConditionCheckItem',
+        'dynamodb:DeleteItem',
+        'dynamodb:GetItem',
+        'dynamodb:PutItem',
+        'dynamodb:Query',
+        'dynamodb:UpdateItem',
+      ]);
+      expect(granted.filter((grant) => grant.endsWith('table/orders/index/*'))).toEqual([
+        expect.stringMatching(/^dynamodb:Query /),
+      ]);
+    },
+  );
 
-  it('with a customer key is only what DynamoDB asks for in its name', () => {
+  it('allow the use of a customer managed key only through DynamoDB', () => {
     const customerKeyArn = 'arn:aws:kms:eu-central-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e';
     const { template } = aStack({ context: { customerKeyArn } });
     const [statement, ...others] = statementsOf(template, /^ReceiveRole/).filter(
@@ -70,8 +73,8 @@ describe('what receive may do', () => {
   });
 });
 
-describe('what work may do', () => {
-  it('is this, and nothing else: not even the signing secrets', () => {
+describe("the work function's permissions", () => {
+  it('are exactly the expected list, without the signing secrets', () => {
     expect(grantsTo(/^RetriesWorkRole/)).toEqual([
       'dynamodb:GetItem StorageInbox618003E1.Arn',
       'dynamodb:GetItem StorageSequences3C9FFA4E.Arn',
@@ -93,8 +96,8 @@ describe('what work may do', () => {
   });
 });
 
-describe('what consume may do', () => {
-  it('is this, and nothing else: it neither emits nor orders', () => {
+describe("the consume function's permissions", () => {
+  it('are exactly the expected list, without the outbox and sequences tables', () => {
     expect(grantsTo(/^ConsumeRole/)).toEqual([
       'dynamodb:GetItem StorageInbox618003E1.Arn',
       'dynamodb:PutItem StorageInbox618003E1.Arn',
@@ -110,8 +113,8 @@ describe('what consume may do', () => {
   });
 });
 
-describe('what dispatch may do', () => {
-  it('is this, and nothing else: neither the inbox nor a table of yours', () => {
+describe("the dispatch function's permissions", () => {
+  it("are exactly the expected list, without the inbox or the user's tables", () => {
     expect(grantsTo(/^OutboxDispatchRole/)).toEqual([
       'dynamodb:DeleteItem StorageOutbox68CB6060.Arn',
       'dynamodb:DescribeStream StorageOutbox68CB6060.StreamArn',
@@ -127,8 +130,8 @@ describe('what dispatch may do', () => {
   });
 });
 
-describe('what sweep may do', () => {
-  it('is this, and nothing else: neither the inbox nor a table of yours', () => {
+describe("the sweep function's permissions", () => {
+  it("are exactly the expected list, without the inbox or the user's tables", () => {
     expect(grantsTo(/^OutboxSweepRole/)).toEqual([
       'dynamodb:DeleteItem StorageOutbox68CB6060.Arn',
       'dynamodb:Scan StorageOutbox68CB6060.Arn',
@@ -140,8 +143,8 @@ describe('what sweep may do', () => {
   });
 });
 
-describe('a function that is traced', () => {
-  it('may send traces beside, and nothing else', () => {
+describe('a function with tracing enabled', () => {
+  it('gains only the two X-Ray permissions', () => {
     const traced = grantsTo(/^OutboxSweepRole/, { context: { tracing: true } });
 
     expect(traced.filter((grant) => !grantsTo(/^OutboxSweepRole/).includes(grant))).toEqual([
@@ -152,7 +155,7 @@ describe('a function that is traced', () => {
 });
 
 describe('every role', () => {
-  it('may use the key of a customer through DynamoDB alone: each function reads or writes a table', () => {
+  it('may use a customer managed key, but only through DynamoDB', () => {
     const customerKeyArn = 'arn:aws:kms:eu-central-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e';
     const { template } = aStack({ context: { customerKeyArn } });
 
@@ -176,11 +179,11 @@ const OBJECTS = 'RetriesQueuesBodiesBucket83F77531.Arn/*';
 
 const INDEXES = 'AccountsBE8A900E.Arn/index/*';
 
-describe('no role (CDK-08)', () => {
+describe('the roles (CDK-08)', () => {
   const customerKeyArn = 'arn:aws:kms:eu-central-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e';
 
   it.each([{}, { stage: 'prod' }, { customerKeyArn }])(
-    'has a star in an action or a resource, except bucket objects and table indexes, with %j',
+    'have no wildcard in an action or resource, except bucket objects and table indexes, with %j',
     (context) => {
       const statements = statementsOf(aStack({ context }).template);
       const granted = statements.flatMap(({ Action, Resource }) => [
@@ -193,13 +196,13 @@ describe('no role (CDK-08)', () => {
     },
   );
 
-  it('has a managed policy, which grants what its author, not we, thought of', () => {
+  it('have no managed policy, which could grant more than a function needs', () => {
     for (const { Properties } of Object.values(resourcesOfType(aStack().template, 'AWS::IAM::Role'))) {
       expect(Properties.ManagedPolicyArns).toBeUndefined();
     }
   });
 
-  it('is shared by two functions', () => {
+  it('are not shared between functions', () => {
     const roles = Object.values(resourcesOfType(aStack().template, 'AWS::Lambda::Function')).map(({ Properties }) =>
       nameOf(Properties.Role),
     );

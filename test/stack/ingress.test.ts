@@ -14,18 +14,18 @@ describe('the HTTP API (CDK-09)', () => {
     ]);
   });
 
-  it('hands over events in payload format 2.0', () => {
+  it('invokes the function with payload format 2.0', () => {
     expect(onlyResource(template, 'AWS::ApiGatewayV2::Integration').Properties).toMatchObject({
       IntegrationType: 'AWS_PROXY',
       PayloadFormatVersion: '2.0',
     });
   });
 
-  it('waits for the function as long as it may: its default is its longest, 30 s', () => {
+  it('keeps the default integration timeout, which is the 30-second maximum', () => {
     expect(onlyResource(template, 'AWS::ApiGatewayV2::Integration').Properties.TimeoutInMillis).toBeUndefined();
   });
 
-  it('lets through to each source what the settings say, so that a flood on one holds back no other', () => {
+  it('throttles each source separately with the configured limits', () => {
     const limits = { ThrottlingRateLimit: 300, ThrottlingBurstLimit: 900 };
 
     expect(onlyResource(template, 'AWS::ApiGatewayV2::Stage').Properties).toMatchObject({
@@ -35,13 +35,13 @@ describe('the HTTP API (CDK-09)', () => {
     });
   });
 
-  it('has its routes before the stage that names them, which API Gateway would refuse', () => {
+  it('creates the routes before the stage that has settings for them', () => {
     const { DependsOn } = onlyResource(template, 'AWS::ApiGatewayV2::Stage');
 
     expect(DependsOn).toEqual(expect.arrayContaining(routes.map(([id]) => id)));
   });
 
-  it('has no route before it may call the function: a delivery in between would be answered 500', () => {
+  it('creates the invoke permission before the routes, so that no delivery gets a 500', () => {
     const [permission] = Object.entries(resourcesOfType(template, 'AWS::Lambda::Permission')).find(
       ([, { Properties }]) => Properties.Principal === 'apigateway.amazonaws.com',
     ) ?? ['missing'];
@@ -49,7 +49,7 @@ describe('the HTTP API (CDK-09)', () => {
     for (const [, { DependsOn }] of routes) expect(DependsOn).toEqual([permission]);
   });
 
-  it('lets a burst through by default that no Region refuses', () => {
+  it("has default limits within every Region's quota", () => {
     const { RouteSettings } = onlyResource(aStack().template, 'AWS::ApiGatewayV2::Stage').Properties;
 
     // The quotas of the smallest Regions: https://docs.aws.amazon.com/apigateway/latest/developerguide/limits.html
@@ -57,7 +57,7 @@ describe('the HTTP API (CDK-09)', () => {
     expect(RouteSettings['ANY /webhooks/patient'].ThrottlingRateLimit).toBeLessThanOrEqual(2500);
   });
 
-  it('may call the function for webhooks alone, by one permission for all of them', () => {
+  it('has a single invoke permission, limited to the webhook paths', () => {
     const permissions = Object.values(resourcesOfType(template, 'AWS::Lambda::Permission')).filter(
       ({ Properties }) => Properties.Principal === 'apigateway.amazonaws.com',
     );
@@ -73,30 +73,30 @@ describe('the HTTP API (CDK-09)', () => {
   });
 });
 
-describe('without a domain', () => {
-  it("answers under API Gateway's own name, and no resource of a domain is there", () => {
+describe('an API without a custom domain', () => {
+  it('keeps the default endpoint and has no domain resources', () => {
     expect(onlyResource(template, 'AWS::ApiGatewayV2::Api').Properties.DisableExecuteApiEndpoint).toBe(false);
     template.resourceCountIs('AWS::ApiGatewayV2::DomainName', 0);
     template.resourceCountIs('AWS::ApiGatewayV2::ApiMapping', 0);
   });
 });
 
-describe('with a domain', () => {
+describe('an API with a custom domain', () => {
   const { template: domain } = aStack(EVERYTHING);
   const outputs = domain.toJSON()['Outputs'];
 
-  it("switches API Gateway's own name off", () => {
+  it('disables the default endpoint', () => {
     expect(onlyResource(domain, 'AWS::ApiGatewayV2::Api').Properties.DisableExecuteApiEndpoint).toBe(true);
   });
 
-  it('may keep that name while providers are moved', () => {
+  it('keeps the default endpoint with keepDefaultEndpoint', () => {
     const { template: moving } = aStack({ context: { ...EVERYTHING.context, keepDefaultEndpoint: true } });
 
     expect(onlyResource(moving, 'AWS::ApiGatewayV2::Api').Properties.DisableExecuteApiEndpoint).toBe(false);
     expect(moving.toJSON()['Outputs'].ApiUrl).toEqual(outputs.ApiUrl);
   });
 
-  it('serves it in one Region, with its certificate, by TLS 1.2 at least', () => {
+  it('uses a regional endpoint with the certificate and at least TLS 1.2', () => {
     expect(onlyResource(domain, 'AWS::ApiGatewayV2::DomainName').Properties).toEqual({
       DomainName: 'hooks.example.com',
       DomainNameConfigurations: [
@@ -109,7 +109,7 @@ describe('with a domain', () => {
     });
   });
 
-  it('leads it to the one stage without a path of its own, so that webhook paths stay as they are', () => {
+  it('maps the domain to the default stage without a base path, so that webhook paths are unchanged', () => {
     const { Properties, DependsOn } = onlyResource(domain, 'AWS::ApiGatewayV2::ApiMapping');
 
     expect(Properties).toMatchObject({
@@ -121,13 +121,13 @@ describe('with a domain', () => {
     expect(Properties.ApiMappingKey).toBeUndefined();
   });
 
-  it('says in the access log which name was called, so that one sees when the old one is not used any more', () => {
+  it("logs each request's domain name, to show when the default endpoint is no longer used", () => {
     const { Format } = onlyResource(domain, 'AWS::ApiGatewayV2::Stage').Properties.AccessLogSettings;
 
     expect(JSON.parse(Format)).toMatchObject({ domainName: '$context.domainName' });
   });
 
-  it('names it in the URLs of the outputs, and the name to which DNS has to lead', () => {
+  it('uses the domain in the URL outputs, and outputs the DNS target', () => {
     const name = { Ref: expect.stringMatching(/^IngressDomain/) };
 
     expect(outputs.ApiUrl.Value).toEqual({ 'Fn::Join': ['', ['https://', name]] });
@@ -141,7 +141,7 @@ describe('the access log', () => {
     onlyResource(template, 'AWS::ApiGatewayV2::Stage').Properties.AccessLogSettings.Format,
   );
 
-  it('has a name that API Gateway may write to in every account, and that no earlier stack has left behind', () => {
+  it("is named under /aws/vendedlogs/ with the stack's ID, so it cannot conflict with a retained log group", () => {
     const names = Object.values(resourcesOfType(template, 'AWS::Logs::LogGroup')).map(
       ({ Properties }) => Properties.LogGroupName,
     );
@@ -161,15 +161,15 @@ describe('the access log', () => {
     ]);
   });
 
-  it("can be matched with the function's own lines", () => {
+  it("records the invocation ID that the function's log lines have", () => {
     expect(format['invocationId']).toBe('$context.awsEndpointRequestId');
   });
 
-  it('says who sent a request, and to which source', () => {
+  it('records the source IP address and the route', () => {
     expect(format).toMatchObject({ sourceIp: '$context.identity.sourceIp', routeKey: '$context.routeKey' });
   });
 
-  it('has nothing of headers, query or body, and no path, which is as long as a stranger likes', () => {
+  it('records no headers, query, body or path', () => {
     const known =
       /^\$context\.(requestId|awsEndpointRequestId|identity\.sourceIp|httpMethod|routeKey|status|responseLatency|integration(Status|ErrorMessage))$/;
 

@@ -66,14 +66,14 @@ const tooLong = (template: Template, stackName: string) =>
     }),
   );
 
-describe('the names in a stack', () => {
-  it('fit, however long its own is', () => {
+describe('resource names', () => {
+  it("stay within AWS's limits with the longest stack name", () => {
     const stackName = 's'.repeat(128);
 
     expect(tooLong(receiverIn(aStackOf(stackName)), stackName)).toEqual([]);
   });
 
-  it('fit, however deep the receiver is in it', () => {
+  it("stay within AWS's limits with a deeply nested receiver", () => {
     const stackName = 's'.repeat(128);
     const stack = aStackOf(stackName);
     const deep = new Construct(new Construct(stack, 'a'.repeat(60)), 'b'.repeat(60));
@@ -81,7 +81,7 @@ describe('the names in a stack', () => {
     expect(tooLong(receiverIn(deep, 'Webhooks'), stackName)).toEqual([]);
   });
 
-  it('fit in a nested stack, whose own is made at the deploy', () => {
+  it("stay within AWS's limits in a nested stack, whose name is generated at deployment", () => {
     const nested = new NestedStack(aStackOf('Shop'), 'Hooks');
 
     expect(tooLong(receiverIn(nested), 's'.repeat(128))).toEqual([]);
@@ -90,7 +90,7 @@ describe('the names in a stack', () => {
   it.each([
     [true, 27],
     [false, 32],
-  ])('begin with it as long as a queue of SQS has room, FIFO %s: %d characters', (outboxFifo, most) => {
+  ])('of queues start with the whole stack name if it fits (FIFO %s: up to %d characters)', (outboxFifo, most) => {
     const nameIn = (stackName: string) =>
       textOf(
         queue(receiverIn(aStackOf(stackName), 'Default', outboxFifo), 'DeliveriesQueuesQueue').Properties.QueueName,

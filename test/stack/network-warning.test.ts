@@ -3,7 +3,7 @@ import { InterfaceVpcEndpointAwsService, Subnet, SubnetType, Vpc } from 'aws-cdk
 import { describe, expect, it } from 'vitest';
 import { receiver, theirStack, warningsOf } from './their-app.ts';
 
-describe('a VPC without a way out', () => {
+describe('a VPC with only isolated subnets', () => {
   const warningsWith = (...services: readonly string[]) => {
     const stack = theirStack();
     const vpc = new Vpc(stack, 'Vpc', {
@@ -15,19 +15,19 @@ describe('a VPC without a way out', () => {
     return warningsOf(stack);
   };
 
-  it('is warned of, with the services that the app makes no endpoint for', () => {
+  it('gets a warning that lists the services without an endpoint', () => {
     expect(warningsWith()).toEqual([
       expect.stringMatching(/no NAT gateway, .* for DynamoDB, S3, SQS, Secrets Manager: /),
     ]);
     expect(warningsWith('dynamodb', 's3', 'secretsmanager')).toEqual([expect.stringMatching(/ for SQS: /)]);
   });
 
-  it('is well with an endpoint for each, made before the receiver or after', () => {
+  it('gets no warning if every service has an endpoint, even one added after the receiver', () => {
     expect(warningsWith('dynamodb', 's3', 'secretsmanager', 'sqs')).toEqual([]);
   });
 });
 
-it('of subnets that are named one by one nothing is known, and nothing is warned of', () => {
+it('imported subnets get no warning, because their routes are unknown', () => {
   const stack = theirStack();
   const theirs = { subnetId: 'subnet-1', availabilityZone: 'eu-central-1a', routeTableId: 'rtb-1' };
   const subnets = [Subnet.fromSubnetAttributes(stack, 'In', theirs)];

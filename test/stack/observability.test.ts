@@ -34,7 +34,7 @@ const measured = entries
 const ours = measured.filter(([namespace]) => namespace === NAMESPACE);
 
 describe('the dashboard', () => {
-  it('opens on dedup hits: count, rate, and both by source', () => {
+  it('starts with dedup hits: the count, the rate, and both by source', () => {
     const opening = widgets.slice(0, 4);
 
     expect(opening.every(({ properties }) => properties.title.startsWith('Dedup hits'))).toBe(true);
@@ -45,14 +45,14 @@ describe('the dashboard', () => {
     ]);
   });
 
-  it('names metrics that are emitted: once a source and once without a dimension', () => {
+  it('uses only emitted metrics, either per source or without a dimension', () => {
     const dimensionSets = new Set(ours.map(([, , ...dimensions]) => dimensions.join('=')));
 
     expect(dimensionSets).toEqual(new Set(['', `${SOURCE_DIMENSION}=patient`, `${SOURCE_DIMENSION}=second-shop`]));
     for (const [, name] of ours) expect(Object.values(METRICS)).toContain(name);
   });
 
-  it('shows every metric of the functions', () => {
+  it('shows every metric that the functions emit', () => {
     const deliverer = [METRICS.delivered, METRICS.deliveryFailed];
     const shown = [
       ...new Set(ours.map(([, name]) => name)),
@@ -71,7 +71,7 @@ describe('the dashboard', () => {
     expect(JSON.stringify(widgetsOf(aStack(RECONCILING).template))).toContain(`"${METRICS.missing}"`);
   });
 
-  it('takes ages and lags of the outbox from the totals, the only ones there are', () => {
+  it('shows outbox age and lag without a source dimension, as they are emitted', () => {
     const ages = ours.filter(([, name]) => name === METRICS.outboxOldestMs || name === METRICS.outboxLagMs);
 
     expect(ages.map((entry) => entry.length)).toEqual([2, 2, 2]);
@@ -99,7 +99,7 @@ describe('the dashboard', () => {
   it.each([
     ['Handler duration', METRICS.handlerMs],
     ['Commit duration', METRICS.commitMs],
-  ])('shows of each attempt what half of them and 99 % do not exceed: %s', (title, metric) => {
+  ])('shows p50 and p99 for %s', (title, metric) => {
     const shown = widgets.find(({ properties }) => properties.title === title)?.properties.metrics;
 
     expect(shown).toMatchObject([
@@ -131,13 +131,13 @@ describe('the dashboard', () => {
     }
   });
 
-  it('shows what the API answered: 4xx beside what we rejected, and 5xx', () => {
+  it("shows the API's 4xx and 5xx responses", () => {
     const api = measured.filter(([namespace]) => namespace === 'AWS/ApiGateway').map(([, name]) => name);
 
     expect(api).toEqual(['4xx', '5xx']);
   });
 
-  it('has one row for what was not applied at once', () => {
+  it('shows queued, failed and parked events in one row with the events queue', () => {
     const row = widgets.filter(({ properties }) => properties.title.startsWith('Events q'));
     const [queued] = row;
 
@@ -149,7 +149,7 @@ describe('the dashboard', () => {
     ]);
   });
 
-  it('ends on the latest duplicates by name, read from the logs of receive and work', () => {
+  it('ends with the latest duplicates, queried from the logs of receive and work', () => {
     expect(widgets.at(-1)).toMatchObject({
       type: 'log',
       properties: {
@@ -177,13 +177,13 @@ const alarms = new Map<string, Alarm>(
     .map(({ Properties }) => [Properties.AlarmDescription.split('.')[0], Properties]),
 );
 
-describe('the alarms on our own metrics', () => {
+describe('the alarms on custom metrics', () => {
   it.each([
     ['Parked', METRICS.parked, 'Sum', 1],
     ['Failed', METRICS.failed, 'Sum', 1],
     ['OutboxStuck', METRICS.outboxStuck, 'Maximum', 1],
     ['OutboxOldest', METRICS.outboxOldestMs, 'Maximum', 600_000],
-  ])('%s fires over all sources', (name, MetricName, Statistic, Threshold) => {
+  ])('%s uses the total of all sources', (name, MetricName, Statistic, Threshold) => {
     expect(alarms.get(name)).toMatchObject({
       Namespace: { 'Fn::Join': ['', ['Oncehook/', { Ref: 'AWS::StackName' }]] },
       MetricName,
@@ -195,7 +195,7 @@ describe('the alarms on our own metrics', () => {
 });
 
 describe('a delivery that was neither applied nor queued', () => {
-  it('fires, whether a function lived to say so or not', () => {
+  it("fires an alarm on the API's 5xx metric, which also counts crashes", () => {
     expect(alarms.get('NotAcknowledged')).toMatchObject({
       Namespace: 'AWS/ApiGateway',
       MetricName: '5xx',
@@ -206,8 +206,8 @@ describe('a delivery that was neither applied nor queued', () => {
   });
 });
 
-describe('a flood, and a throttle that turns deliveries away', () => {
-  it('fires, though no function is asked about what is throttled', () => {
+describe('a flood or a throttled delivery', () => {
+  it("fires an alarm on the API's 4xx metric, which also counts requests that reach no function", () => {
     expect(alarms.get('ManyRefused')).toMatchObject({
       Namespace: 'AWS/ApiGateway',
       MetricName: '4xx',
@@ -218,7 +218,7 @@ describe('a flood, and a throttle that turns deliveries away', () => {
 });
 
 describe('an event in the events DLQ', () => {
-  it('fires again while there is as much time left as it has waited', () => {
+  it("fires a second alarm after half of the DLQ's retention", () => {
     const retention = queue(template, 'RetriesQueuesDeadLetters').Properties.MessageRetentionPeriod;
 
     expect(alarms.get('EventsDlqAge')?.Threshold).toBe(7 * 86_400);
@@ -226,7 +226,7 @@ describe('an event in the events DLQ', () => {
   });
 });
 
-describe('the alarms on the metrics of AWS', () => {
+describe('the alarms on AWS metrics', () => {
   it.each([
     ['EventsDlq', 'AWS/SQS', 'ApproximateNumberOfMessagesVisible', 1, 'QueueName', /^RetriesQueuesDeadLetters/],
     ['EventsDlqAge', 'AWS/SQS', 'ApproximateAgeOfOldestMessage', 604_800, 'QueueName', /^RetriesQueuesDeadLetters/],
@@ -237,7 +237,7 @@ describe('the alarms on the metrics of AWS', () => {
     ['ConsumerInFlight', 'AWS/SQS', 'ApproximateNumberOfMessagesNotVisible', 80_000, 'QueueName', /^OutboxQueuesQueue/],
     ['OutboxDlq', 'AWS/SQS', 'ApproximateNumberOfMessagesVisible', 1, 'QueueName', /^OutboxQueuesDeadLetters/],
     ['StreamFailures', 'AWS/SQS', 'ApproximateNumberOfMessagesVisible', 1, 'QueueName', /^OutboxQueuesStreamFailures/],
-  ])('%s fires at the worst of a period', (name, Namespace, MetricName, Threshold, Name, of) => {
+  ])('%s uses the maximum of each period', (name, Namespace, MetricName, Threshold, Name, of) => {
     const Value =
       of instanceof RegExp
         ? { 'Fn::GetAtt': [expect.stringMatching(of), 'QueueName'] }
@@ -255,7 +255,7 @@ describe('the alarms on the functions that apply events', () => {
     ['ConsumerErrors', 'Errors', /^ConsumeFunction/],
     ['WorkErrors', 'Errors', /^RetriesWorkFunction/],
     ['WorkThrottles', 'Throttles', /^RetriesWorkFunction/],
-  ])('%s fires at the first of a period', (name, MetricName, of) => {
+  ])('%s fires on the first occurrence in a period', (name, MetricName, of) => {
     expect(alarms.get(name)).toMatchObject({
       Namespace: 'AWS/Lambda',
       MetricName,
@@ -267,7 +267,7 @@ describe('the alarms on the functions that apply events', () => {
 });
 
 describe('an alarm that fires', () => {
-  it('tells nobody by itself', () => {
+  it('notifies nobody by default', () => {
     for (const { Properties } of Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm'))) {
       expect(Properties.AlarmActions).toBeUndefined();
     }
@@ -275,7 +275,7 @@ describe('an alarm that fires', () => {
     template.resourceCountIs('AWS::KMS::Key', 0);
   });
 
-  it('tells the topic, whichever it is, when there is an address', () => {
+  it('notifies the SNS topic when alarmEmail is set', () => {
     const told = Object.values(resourcesOfType(aStack(EVERYTHING).template, 'AWS::CloudWatch::Alarm'));
 
     expect(told.length).toBeGreaterThan(alarms.size);
@@ -286,7 +286,7 @@ describe('an alarm that fires', () => {
 });
 
 describe('every alarm', () => {
-  it('is one of these', () => {
+  it('is in the expected list', () => {
     expect([...alarms.keys()]).toEqual([
       'NotAcknowledged',
       'ManyRefused',
@@ -312,7 +312,7 @@ describe('every alarm', () => {
     ]);
   });
 
-  it('says in its description what it takes to ring, in units, and what no data means', () => {
+  it('states its threshold, unit and treatment of missing data in its description', () => {
     const described = new Map(
       Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).map(({ Properties }) => [
         Properties.AlarmDescription.split('.')[0],
@@ -338,7 +338,7 @@ describe('every alarm', () => {
     });
   });
 
-  it('is silent when nothing comes, but for the one on what each run of the sweep tells', () => {
+  it('ignores missing data, except OutboxOldest, which the sweep reports continuously', () => {
     const ringing = [...alarms].filter(([, { TreatMissingData }]) => TreatMissingData !== 'notBreaching');
 
     expect(ringing.map(([name, { TreatMissingData }]) => [name, TreatMissingData])).toEqual([
@@ -362,7 +362,7 @@ describe('the runbook', () => {
     ...resourcesOfType(full, 'AWS::CloudWatch::Alarm'),
   });
 
-  it.each(all)('has a section for an alarm, under its name and with its severity', ({ Properties }) => {
+  it.each(all)("has a section with the alarm's name and severity", ({ Properties }) => {
     const [, name, severity, anchor] =
       /^(\w+)\. Severity: (\w+)\. .*docs\/operations\/runbook\.md#(\w+)$/.exec(Properties.AlarmDescription) ?? [];
     const section = runbook.split(/^## /m).find((text) => text.startsWith(`${name}\n`));

@@ -34,8 +34,8 @@ import { takeOrder } from './handlers/take-order';
 export const sources = defineSources({ repo: { provider: github(), on: { push: takeOrder } } });
 `;
 
-describe('a receiver of an entry', () => {
-  it('has the functions and the routes that the module asks for', () => {
+describe('the Oncehook construct', () => {
+  it('creates the functions and routes that the entry declares', () => {
     const stack = theirStack();
     new Oncehook(stack, 'Webhooks', {
       entry: anEntry(SOURCES),
@@ -52,7 +52,7 @@ describe('a receiver of an entry', () => {
     ]);
   });
 
-  it('is the same code in every folder', () => {
+  it('produces the same code asset wherever the app is located', () => {
     const cwd = process.cwd();
     onTestFinished(() => process.chdir(cwd));
     const codeIn = () => {
@@ -65,7 +65,7 @@ describe('a receiver of an entry', () => {
     expect(codeIn()).toEqual(codeIn());
   });
 
-  it('is refused with all that is wrong with its props, and first with its entry', () => {
+  it('reports every invalid prop, starting with entry', () => {
     const build = () => new Oncehook(theirStack(), 'Webhooks', { entry: undefined as never, path: 'in/', joinMs: -1 });
 
     expect(build).toThrow(
@@ -76,12 +76,12 @@ describe('a receiver of an entry', () => {
   it.each([
     ['nowhere/webhooks.ts', 'nowhere/webhooks.ts does not exist. Set entry to the module that exports `sources`.'],
     [anEntry('export const source = 1;\n'), 'must export `sources`, made by defineSources(...)'],
-  ])('is refused in a line for %s', (entry, message) => {
+  ])('rejects the invalid entry %s with the cause', (entry, message) => {
     expect(() => new Oncehook(theirStack(), 'Webhooks', { entry })).toThrow(message);
   });
 });
 
-it('a version of the CDK that is older than the tests have seen is refused with what to do', () => {
+it('an unsupported CDK version is rejected with the upgrade command', () => {
   expect(cdkProblems('2.179.1')).toEqual(['aws-cdk-lib 2.179.1 is too old: npm install aws-cdk-lib@^2.180.0']);
   for (const version of [OLDEST_CDK, '2.1000.0', cdkVersion()]) expect(cdkProblems(version)).toEqual([]);
 });

@@ -9,8 +9,8 @@ const policyOf = (options: StackOptions = {}): Policy =>
 const operatorGrants = (options: StackOptions = {}): readonly string[] =>
   grantsOf(policyOf(options).PolicyDocument.Statement).toSorted();
 
-describe('what an operator may do', () => {
-  it('is this, and nothing else: neither a table of yours nor what would delete anything but a dead letter', () => {
+describe('the operator policy', () => {
+  it("grants exactly the expected list: no access to the user's tables, and no deletes except dead letters", () => {
     expect(operatorGrants()).toEqual([
       'cloudformation:DescribeStacks arn:AWS::Partition:cloudformation:AWS::Region:AWS::AccountId:stack/AWS::StackName/*',
       'cloudformation:GetTemplateSummary arn:AWS::Partition:cloudformation:AWS::Region:AWS::AccountId:stack/AWS::StackName/*',
@@ -56,7 +56,7 @@ describe('what an operator may do', () => {
     ]);
   });
 
-  it('is with targets their queue and its DLQ too', () => {
+  it('also covers the deliveries queue and its DLQ with deliverTo', () => {
     const without = new Set(operatorGrants({ consumer: false }));
     const more = operatorGrants(DELIVERING).filter((grant) => !without.has(grant));
 
@@ -70,20 +70,20 @@ describe('what an operator may do', () => {
     expect(more.every((grant) => / Deliveries/.test(grant))).toBe(true);
   });
 
-  it('is every action that the contract has', () => {
+  it('grants every action in OPERATOR_ACTIONS', () => {
     const granted = new Set(operatorGrants().map((grant) => grant.split(' ')[0]));
 
     expect(granted).toEqual(new Set(Object.values(OPERATOR_ACTIONS).flat()));
   });
 
-  it("is with a customer key its use too, without which the tables' rows cannot be read", () => {
+  it('allows the use of a customer managed key, which reading the tables requires', () => {
     const onKey = operatorGrants(EVERYTHING).filter((grant) => grant.endsWith(EVERYTHING.context.customerKeyArn));
 
     expect(onKey).toContain(`kms:Decrypt ${EVERYTHING.context.customerKeyArn}`);
     expect(onKey.every((grant) => grant.startsWith('kms:'))).toBe(true);
   });
 
-  it('is given to nobody by the stack', () => {
+  it('is not attached to any role, user or group', () => {
     expect(JSON.stringify(resourcesOfType(aStack().template, 'AWS::IAM::ManagedPolicy'))).not.toMatch(
       /"(Roles|Users|Groups)"/,
     );

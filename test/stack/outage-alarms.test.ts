@@ -183,7 +183,7 @@ it.each([
   ['a busy lock', 'Failed', aBusyLock],
   ['a busy item', 'Failed', aBusyItem(aHandler)],
   ['a busy item', 'ConsumerFailed', aBusyItem(aMessageHandler)],
-])('waits silently for %s for nine minutes, and fires %s within 25', async (_cause, alarmName, create) => {
+])('%s fires no alarm for nine minutes, and fires %s within 25', async (_cause, alarmName, create) => {
   const app = await create();
 
   await app.send('e1');

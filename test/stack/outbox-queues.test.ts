@@ -8,11 +8,11 @@ const FOURTEEN_DAYS_IN_SECONDS = 1_209_600;
 const { template } = aStack();
 
 describe.each(QUEUES)('the outbox queue %s', (construct) => {
-  it('keeps a message as long as SQS can', () => {
+  it('keeps messages for the SQS maximum of 14 days', () => {
     expect(queue(template, construct).Properties.MessageRetentionPeriod).toBe(FOURTEEN_DAYS_IN_SECONDS);
   });
 
-  it('takes the largest message that SQS has', () => {
+  it('accepts messages up to the SQS maximum of 1 MiB', () => {
     expect(queue(template, construct).Properties.MaximumMessageSize).toBe(1024 * 1024);
   });
 
@@ -20,7 +20,7 @@ describe.each(QUEUES)('the outbox queue %s', (construct) => {
     expect(queue(template, construct).Properties.SqsManagedSseEnabled).toBe(true);
   });
 
-  it('refuses a request without TLS', () => {
+  it('denies requests without TLS', () => {
     const policies = Object.values(resourcesOfType(template, 'AWS::SQS::QueuePolicy')).filter(({ Properties }) =>
       JSON.stringify(Properties.Queues).includes(`"${construct}`),
     );
@@ -37,7 +37,7 @@ describe.each(QUEUES)('the outbox queue %s', (construct) => {
     ]);
   });
 
-  it('outlives the stack in prod, because its messages are nowhere else, and not in dev', () => {
+  it('is retained in prod and deleted in dev', () => {
     const policies = ['prod', 'dev'].map((stage) => {
       const { DeletionPolicy, UpdateReplacePolicy } = queue(aStack({ context: { stage } }).template, construct);
       return [DeletionPolicy, UpdateReplacePolicy];
@@ -61,7 +61,7 @@ describe('a message that no consumer could handle', () => {
     });
   });
 
-  it('stays hidden while a consumer of 30 s runs, with room for five more (SQS-01)', () => {
+  it("has a visibility timeout of six times the consumer's 30-second timeout (SQS-01)", () => {
     expect(queue(template, 'OutboxQueuesQueue').Properties.VisibilityTimeout).toBe(6 * 30);
   });
 });
@@ -69,7 +69,7 @@ describe('a message that no consumer could handle', () => {
 describe.each([false, true])('the DLQ, with outboxFifo %j', (outboxFifo) => {
   const built = aStack({ context: { outboxFifo } }).template;
 
-  it('takes messages of its own source alone, and is redriven to no other', () => {
+  it('may be used only by the outbox queue', () => {
     const { RedriveAllowPolicy } = queue(built, 'OutboxQueuesDeadLetters').Properties;
     const nameOfSource = queue(built, 'OutboxQueuesQueue').Properties.QueueName['Fn::Join'][1];
     const [partition, region, account] = ['Partition', 'Region', 'AccountId'].map((name) => ({ Ref: `AWS::${name}` }));
@@ -80,7 +80,7 @@ describe.each([false, true])('the DLQ, with outboxFifo %j', (outboxFifo) => {
     });
   });
 
-  it('is of the kind of its source, as SQS demands', () => {
+  it('has the same queue type as its source, as SQS requires', () => {
     const kinds = ['OutboxQueuesQueue', 'OutboxQueuesDeadLetters'].map(
       (construct) => queue(built, construct).Properties.FifoQueue,
     );
@@ -92,20 +92,20 @@ describe.each([false, true])('the DLQ, with outboxFifo %j', (outboxFifo) => {
 describe('a FIFO outbox queue', () => {
   const built = aStack({ context: { outboxFifo: 'true' } }).template;
 
-  it('has a name that ends as SQS demands', () => {
+  it('has a name that ends in .fifo', () => {
     expect(queue(built, 'OutboxQueuesQueue').Properties.QueueName['Fn::Join'][1].at(-1)).toBe('.fifo');
   });
 
-  it('takes the deduplication ids that are sent, and makes none of the content', () => {
+  it('uses explicit deduplication IDs instead of content-based deduplication', () => {
     expect(queue(built, 'OutboxQueuesQueue').Properties.ContentBasedDeduplication).toBe(false);
   });
 
-  it('leaves what the stream gave up in a standard queue: Lambda sends to no other', () => {
+  it('keeps a standard queue for stream failures, because Lambda cannot send them to a FIFO queue', () => {
     expect(queue(built, 'OutboxQueuesStreamFailures').Properties.FifoQueue).toBeUndefined();
   });
 });
 
-it('no queue may take the one of the stream failures for its DLQ', () => {
+it('no queue may use the stream failures queue as its DLQ', () => {
   expect(queue(template, 'OutboxQueuesStreamFailures').Properties.RedriveAllowPolicy).toEqual({
     redrivePermission: 'denyAll',
   });

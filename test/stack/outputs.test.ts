@@ -4,8 +4,8 @@ import { aPreset, aStack, EVERYTHING, someSources } from './a-stack.ts';
 const outputsOf = (built: ReturnType<typeof aStack>): Readonly<Record<string, { readonly Value: unknown }>> =>
   built.template.toJSON()['Outputs'];
 
-describe('the outputs', () => {
-  it('are these, by name', () => {
+describe('the stack outputs', () => {
+  it('have the expected names', () => {
     expect(Object.keys(outputsOf(aStack()))).toEqual([
       'ApiUrl',
       'WebhookUrlPatient',
@@ -28,13 +28,13 @@ describe('the outputs', () => {
     ]);
   });
 
-  it('say with a domain where DNS has to lead it, and with an e-mail address where alarms are told', () => {
+  it('include the DNS target with a domain, and the alarm topic with alarmEmail', () => {
     const more = Object.keys(outputsOf(aStack(EVERYTHING))).filter((id) => !(id in outputsOf(aStack())));
 
     expect(more).toEqual(['DomainTarget', 'AlarmTopicArn']);
   });
 
-  it('have the URL to paste, with the source as it is written', () => {
+  it("include each webhook URL, with the source's name unchanged", () => {
     expect(outputsOf(aStack())['WebhookUrlSecondShop']?.Value).toEqual({
       'Fn::Join': [
         '',
@@ -43,7 +43,7 @@ describe('the outputs', () => {
     });
   });
 
-  it('refuse two sources whose names would be one output', () => {
+  it('are rejected if two source names map to the same output ID', () => {
     const sources = someSources({ 'a-1': aPreset(), a1: aPreset() });
 
     expect(() => aStack({ sources })).toThrow(

@@ -12,7 +12,7 @@ describe('every policy of the stack', () => {
     ['with every setting', EVERYTHING],
     ['with a deliverer', DELIVERING],
     ['with what reconciles', RECONCILING],
-  ])('is one that IAM would take, %s', async (_what, options) => {
+  ])('is accepted by the IAM policy validator, %s', async (_what, options) => {
     const template = parseTemplate(aStack(options).template.toJSON(), { stackName: 'Oncehook', directory: '' });
     const resolver = createResolver(template, place);
     const documents = [...template.resources.values()].flatMap(({ logicalId, properties }) =>

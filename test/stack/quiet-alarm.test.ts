@@ -14,8 +14,8 @@ const quietAlarms = (quietAfter: number) =>
     .map(({ Properties }) => Properties)
     .filter(({ AlarmDescription }) => AlarmDescription.startsWith('Quiet.'));
 
-describe('a source that must not be quiet', () => {
-  it('has an alarm that rings after so many hours without an event, one after another', () => {
+describe('a source with quietAfter', () => {
+  it('has an alarm that fires after that many consecutive hours without an event', () => {
     const [alarm, ...others] = quietAlarms(hours(6));
 
     expect(others).toEqual([]);
@@ -33,7 +33,7 @@ describe('a source that must not be quiet', () => {
     expect(alarm?.AlarmDescription).toContain('Source patient received no event for 6 h');
   });
 
-  it('may be quiet for a week, and for no hour more', () => {
+  it('accepts only whole hours from 1 to 168', () => {
     expect(quietAlarms(hours(168))[0]?.EvaluationPeriods).toBe(168);
     for (const wrong of [0, hours(169), hours(0.5), 6.5, -hours(1)]) {
       expect(() => sourcesWith(wrong)).toThrow('quietAfter to be a time from hours(1) to hours(168), in whole hours');

@@ -11,7 +11,7 @@ describe('the receive function', () => {
   });
 
   it.each([{}, { receiveTimeoutSeconds: '3' }, { receiveTimeoutSeconds: 29 }])(
-    'ends before HTTP API does, with %j',
+    'times out before the HTTP API does, with %j',
     (context) => {
       const { Timeout } = functionOf(context);
 

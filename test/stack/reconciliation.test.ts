@@ -18,7 +18,7 @@ const without = aStack({ sources: defineSources({ stripe: { provider: stripe(), 
 const alarms = Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm')).map(({ Properties }) => Properties);
 const alarmsOf = (kind: string) => alarms.filter(({ AlarmDescription }) => AlarmDescription.startsWith(`${kind}.`));
 
-it('a receiver that asks no provider what it sent has nothing of it', () => {
+it('a receiver without reconcileEvery has no reconciliation resources', () => {
   const [all, kept] = [Object.keys(resourcesOf(template)), Object.keys(resourcesOf(without))];
   const added = all.filter((id) => !kept.includes(id) && !/^Ingress/.test(id));
 
@@ -26,19 +26,19 @@ it('a receiver that asks no provider what it sent has nothing of it', () => {
   expect(JSON.stringify(without.toJSON())).not.toMatch(/[Rr]econcil|"Missing"|API_KEYS|ApiKeys/);
 });
 
-describe('each source', () => {
+describe('each source with reconcileEvery', () => {
   const rules = Object.values(resourcesOfType(template, 'AWS::Events::Rule'))
     .map(({ Properties }) => Properties)
     .filter(({ Description }) => Description.includes('reconciles'));
 
-  it('has a schedule of its own, which names it', () => {
+  it("has its own schedule, which passes the source's name", () => {
     expect(rules.map(({ ScheduleExpression, Targets }) => [ScheduleExpression, Targets[0].Input])).toEqual([
       ['rate(6 hours)', '"stripe"'],
       ['rate(1 hour)', '"stripe-test"'],
     ]);
   });
 
-  it('has an alarm that rings from a run that missed something to one that misses nothing', () => {
+  it('has an alarm that fires when a run finds a missing event, and clears when a run finds none', () => {
     expect(alarmsOf('Missing').map(({ Dimensions: [dimension] }) => dimension.Value)).toEqual([
       'stripe',
       'stripe-test',
@@ -53,7 +53,7 @@ describe('each source', () => {
     });
   });
 
-  it('is asked about every hour at most, every day at least, and in whole hours', () => {
+  it('accepts only whole hours from 1 to 24', () => {
     const wrongs = [0, hours(25), hours(0.5), 6.5, -hours(1)];
 
     expect(() => sourcesWith(hours(24))).not.toThrow();
@@ -65,8 +65,8 @@ describe('each source', () => {
   });
 });
 
-describe('the function', () => {
-  it('has all the time there is, and is run again for no failure', () => {
+describe('the reconcile function', () => {
+  it('has the maximum timeout and is not retried after a failure', () => {
     const config = Object.values(resourcesOfType(template, 'AWS::Lambda::EventInvokeConfig')).find(({ Properties }) =>
       JSON.stringify(Properties.FunctionName).includes('Reconcile'),
     );
@@ -75,13 +75,13 @@ describe('the function', () => {
     expect(config?.Properties).toMatchObject({ MaximumRetryAttempts: 0, MaximumEventAgeInSeconds: 3600 });
   });
 
-  it('tells by an alarm when it could not ask', () => {
+  it('has an alarm on its errors', () => {
     expect(alarmsOf('ReconcileErrors')).toMatchObject([
       { MetricName: 'Errors', Dimensions: [{ Value: { Ref: expect.stringMatching(/^ReconciliationReconcile/) } }] },
     ]);
   });
 
-  it('may read rows, its own secret and the length of the DLQ, and write its log', () => {
+  it("may only read inbox rows, its own secret and the DLQ's length, and write its log", () => {
     const role = Object.entries(resourcesOfType(template, 'AWS::IAM::Role')).find(([id]) =>
       id.startsWith('ReconciliationReconcile'),
     )?.[1];
@@ -103,7 +103,7 @@ describe('the function', () => {
     ]);
   });
 
-  it('is the only one that may read the API keys; who operates may replace them', () => {
+  it('is the only function that may read the API keys, which operators may also manage', () => {
     const named = Object.entries({
       ...resourcesOfType(template, 'AWS::IAM::Role'),
       ...resourcesOfType(template, 'AWS::IAM::Policy'),
@@ -116,7 +116,7 @@ describe('the function', () => {
     ]);
   });
 
-  it('has its keys in a secret that no deploy writes, and that the stack names', () => {
+  it('reads its keys from a secret that deployments never write and that has an output', () => {
     const [id, secret] = Object.entries(resourcesOfType(template, 'AWS::SecretsManager::Secret')).find(([each]) =>
       each.startsWith('Reconciliation'),
     ) ?? ['', undefined];

@@ -12,7 +12,7 @@ it('docs/reference/settings.md is what `node scripts/generate-settings-doc.ts` w
   expect(page).toBe(renderSettings());
 });
 
-it('every setting has its section, in the order of the settings, with the default that it really has', () => {
+it('the settings page has a section for every setting, in order and with its actual default', () => {
   const sections = [...renderSettings().matchAll(/^## (.*)\n\n.+\n\n- Default: (.+)$/gm)];
   const table: Readonly<Record<string, Setting<unknown>>> = { ...APP_SETTINGS, ...SETTINGS };
   const sources = describeSources(someSources({ shop: aPreset() }));

@@ -9,12 +9,12 @@ const describedSources = (presets: Parameters<typeof someSources>[0]) => describ
 const sources = describedSources({ shop: aPreset() });
 const read = (context: Readonly<Record<string, unknown>>) => readSettings(context, sources);
 
-it('a first deploy needs no setting', () => {
+it('a first deployment needs no settings', () => {
   expect(readContext({})).toEqual({ stage: 'dev', removalPolicy: 'destroy' });
   expect(read({}).maxAttempts).toBe(5);
 });
 
-it('settings that were read are read as themselves, so that one may set them in code too', () => {
+it('parsed settings are valid input, so they can also be set in code', () => {
   const settings = read({ maxAttempts: '7', tracing: 'true', deliverTo: '{"billing":{"url":"https://example.com"}}' });
 
   expect(settings.deliverTo).toEqual({ billing: { url: 'https://example.com' } });
@@ -27,8 +27,8 @@ const limits = Object.entries(SETTINGS).flatMap(([name, { rule }]) => {
   return least === undefined ? [] : [[name, Number(least), Number(most)] as const];
 });
 
-describe('a setting takes its smallest and its largest value and refuses the next ones', () => {
-  it.each(limits)('%s, from %d to %d', (name, least, most) => {
+describe('numeric settings', () => {
+  it.each(limits)('%s accepts %d and %d, and rejects the values just outside that range', (name, least, most) => {
     // The dedup window must also cover the sources' retry period.
     const smallest = name === 'dedupWindowDays' ? 3 : least;
 
@@ -38,80 +38,83 @@ describe('a setting takes its smallest and its largest value and refuses the nex
     expect(() => read({ [name]: most + 1 })).toThrow(`${name} must be`);
   });
 
-  it('keeps logs for the days CloudWatch knows, and for no others', () => {
+  it('logRetentionDays accepts only the values that CloudWatch supports', () => {
     expect(read({ logRetentionDays: 90 }).logRetentionDays).toBe(90);
     expect(() => read({ logRetentionDays: 91 })).toThrow('must be one of 1, 3, 5,');
   });
 });
 
 describe('a value from the command line', () => {
-  it('is a string and means its number', () => {
+  it('is parsed from a string to a number', () => {
     expect(read({ receiveTimeoutSeconds: '3' }).receiveTimeoutSeconds).toBe(3);
   });
 
-  it.each(['', ' 5', '5 ', '05', '5.0', '5e0', '0x5', '+5', '-5', '5s', 'NaN', '５'])('%j is no number', (given) => {
-    expect(() => read({ receiveTimeoutSeconds: given })).toThrow(
-      `receiveTimeoutSeconds must be a whole number from 3 to 29; it is ${JSON.stringify(given)}`,
-    );
-  });
+  it.each(['', ' 5', '5 ', '05', '5.0', '5e0', '0x5', '+5', '-5', '5s', 'NaN', '５'])(
+    '%j is rejected as a number',
+    (given) => {
+      expect(() => read({ receiveTimeoutSeconds: given })).toThrow(
+        `receiveTimeoutSeconds must be a whole number from 3 to 29; it is ${JSON.stringify(given)}`,
+      );
+    },
+  );
 });
 
 describe('a value in cdk.json', () => {
-  it.each([null, true, [5], { seconds: 5 }, 5.5])('%j is no number', (given) => {
+  it.each([null, true, [5], { seconds: 5 }, 5.5])('%j is rejected as a number', (given) => {
     expect(() => read({ receiveTimeoutSeconds: given })).toThrow(`it is ${JSON.stringify(given)}`);
   });
 });
 
 describe('the stage', () => {
-  it('is dev or prod, spelled exactly so', () => {
+  it('must be exactly dev or prod', () => {
     expect(readContext({ stage: 'prod' }).stage).toBe('prod');
     expect(() => readContext({ stage: 'Prod' })).toThrow('stage must be `dev` or `prod`; it is "Prod"');
   });
 });
 
-describe('a yes or a no', () => {
+describe('a boolean setting', () => {
   it.each([
     [true, true],
     ['true', true],
     [false, false],
     ['false', false],
-  ])('may be %j', (given, meant) => {
+  ])('accepts %j', (given, meant) => {
     expect(read({ outboxFifo: given }).outboxFifo).toBe(meant);
   });
 
-  it.each(['', 'True', 'yes', 'no', 1, 0, '1', null])('is not %j', (given) => {
+  it.each(['', 'True', 'yes', 'no', 1, 0, '1', null])('rejects %j', (given) => {
     expect(() => read({ outboxFifo: given })).toThrow(
       `outboxFifo must be \`true\` or \`false\`; it is ${JSON.stringify(given)}`,
     );
   });
 });
 
-describe('the customer key', () => {
-  it('is the ARN of a key', () => {
+describe('customerKeyArn', () => {
+  it('accepts the ARN of a key', () => {
     const arn = 'arn:aws:kms:eu-central-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e';
 
     expect(read({ customerKeyArn: arn }).customerKeyArn).toBe(arn);
   });
 
-  it.each(['arn:aws:kms:eu-central-1:111122223333:alias/webhooks', 'alias/webhooks', ''])('is not %j', (given) => {
+  it.each(['arn:aws:kms:eu-central-1:111122223333:alias/webhooks', 'alias/webhooks', ''])('rejects %j', (given) => {
     expect(() => read({ customerKeyArn: given })).toThrow('customerKeyArn must be the ARN of a KMS key');
   });
 });
 
-describe('the domain', () => {
+describe('the domain settings', () => {
   const certificate = 'arn:aws:acm:eu-central-1:111122223333:certificate/6f2c1a3e-58a7-4a51-9f0e-1d4c0e7a9b10';
   const withDomain = (context: Readonly<Record<string, unknown>>) =>
     read({ domainName: 'hooks.example.com', domainCertificateArn: certificate, ...context });
 
-  it('is a host name and the certificate for it', () => {
+  it('accept a host name with a certificate', () => {
     expect(withDomain({})).toMatchObject({ domainName: 'hooks.example.com', domainCertificateArn: certificate });
   });
 
-  it.each(['domainName', 'domainCertificateArn'])('is refused without %s', (missing) => {
+  it.each(['domainName', 'domainCertificateArn'])('are rejected without %s', (missing) => {
     expect(() => withDomain({ [missing]: undefined })).toThrow('set both a name and a certificate, or neither');
   });
 
-  it('may have a part of 63 characters and be of 253, and no more', () => {
+  it('accept labels of up to 63 characters and names of up to 253', () => {
     const part = 'a'.repeat(63);
     const longest = [part, part, part, 'a'.repeat(57), 'com'].join('.');
 
@@ -133,18 +136,18 @@ describe('the domain', () => {
     '192.0.2.1',
     '',
     7,
-  ])('is not %j', (domainName) => {
+  ])('reject the name %j', (domainName) => {
     expect(() => withDomain({ domainName })).toThrow('domainName must be a host name in lower case');
   });
 
   it.each(['arn:aws:iam::111122223333:server-certificate/hooks', '6f2c1a3e-58a7-4a51-9f0e-1d4c0e7a9b10', ''])(
-    'has no certificate %j',
+    'reject the certificate ARN %j',
     (domainCertificateArn) => {
       expect(() => withDomain({ domainCertificateArn })).toThrow('domainCertificateArn must be the ARN of an ACM cert');
     },
   );
 
-  it('is in the Region of the customer key, because both are in that of the stack', () => {
+  it('reject a certificate in a different Region from the customer managed key', () => {
     const keyIn = (region: string) => `arn:aws:kms:${region}:111122223333:key/0d990263-018e-4e65-a703-eff731de951e`;
 
     expect(() => withDomain({ customerKeyArn: keyIn('eu-central-1') })).not.toThrow();
@@ -154,19 +157,19 @@ describe('the domain', () => {
   });
 });
 
-describe('the address that alarms are mailed to', () => {
-  it('is one address', () => {
+describe('alarmEmail', () => {
+  it('accepts a single address', () => {
     expect(read({ alarmEmail: 'on-call+hooks@example.com' }).alarmEmail).toBe('on-call+hooks@example.com');
   });
 
   it.each(['on-call', 'on-call@localhost', 'a@example.com,b@example.com', 'A <a@example.com>', ' a@example.com', ''])(
-    'is not %j',
+    'rejects %j',
     (given) => {
       expect(() => read({ alarmEmail: given })).toThrow('alarmEmail must be one e-mail address');
     },
   );
 
-  it('is of 254 characters at most', () => {
+  it('accepts at most 254 characters', () => {
     const address = (length: number) => `${'a'.repeat(length - '@example.com'.length)}@example.com`;
 
     expect(read({ alarmEmail: address(254) }).alarmEmail).toHaveLength(254);
@@ -175,13 +178,13 @@ describe('the address that alarms are mailed to', () => {
 });
 
 describe('a misspelt setting', () => {
-  it('is refused with the names there are', () => {
+  it('is rejected with the list of valid names', () => {
     expect(() => read({ recieveTimeoutSeconds: 5 })).toThrow(
       /unknown setting recieveTimeoutSeconds; the settings are dedupWindowDays, /,
     );
   });
 
-  it('is not confused with the context keys of CDK and of others', () => {
+  it('is distinguished from the context keys of the CDK and other tools', () => {
     const context = {
       '@aws-cdk/core:x': true,
       'aws:cdk:y': 1,
@@ -193,8 +196,8 @@ describe('a misspelt setting', () => {
   });
 });
 
-describe('several mistakes', () => {
-  it('are reported together, a line each', () => {
+describe('several invalid settings', () => {
+  it('are reported together, one per line', () => {
     expect(() => read({ maxAttempts: 0, joinMs: 'x', timeout: 5 })).toThrow(
       expect.objectContaining({
         message: expect.stringMatching(/^.*timeout.*\n.*joinMs.*\n.*maxAttempts.*$/),
@@ -204,29 +207,29 @@ describe('several mistakes', () => {
 });
 
 describe('the dedup window', () => {
-  it('is 14 days while twice the longest retry horizon is no more', () => {
+  it('defaults to 14 days if that is at least twice the longest retry horizon', () => {
     const patient = describedSources({ a: aPreset({ retryHorizon: days(7) }), b: aPreset({ retryHorizon: hours(1) }) });
 
     expect(readSettings({}, patient).dedupWindowDays).toBe(14);
   });
 
-  it('is otherwise twice the longest retry horizon, in whole days, rounded up', () => {
+  it('defaults to twice the longest retry horizon if that exceeds 14 days, rounded up to whole days', () => {
     const patient = describedSources({ a: aPreset(), b: aPreset({ retryHorizon: hours(7 * 24 + 1) }) });
 
     expect(readSettings({}, patient).dedupWindowDays).toBe(15);
   });
 
-  it('may be as long as the retry horizon of every source', () => {
+  it('may equal the longest retry horizon', () => {
     expect(read({ dedupWindowDays: 3 }).dedupWindowDays).toBe(3);
   });
 
-  it('that is shorter is refused with the source and both numbers', () => {
+  it('is rejected with the source and both durations if it is shorter than a retry horizon', () => {
     expect(() => read({ dedupWindowDays: '2' })).toThrow(
       /dedupWindowDays is 2 days, but source "shop" \(patient\) may redeliver an event for 3 days/,
     );
   });
 
-  it('that is shorter by an hour does not read as equal', () => {
+  it('is reported with distinct durations if it is only an hour too short', () => {
     const patient = describedSources({ shop: aPreset({ retryHorizon: hours(3 * 24 + 1) }) });
 
     expect(() => readSettings({ dedupWindowDays: 3 }, patient)).toThrow(
@@ -234,7 +237,7 @@ describe('the dedup window', () => {
     );
   });
 
-  it('is refused once for each source it is too short for', () => {
+  it('gets one error for each source whose retry horizon is longer', () => {
     const patient = describedSources({
       a: aPreset(),
       b: aPreset({ retryHorizon: days(30) }),
@@ -246,7 +249,7 @@ describe('the dedup window', () => {
     );
   });
 
-  it('of for ever is longer than any horizon', () => {
+  it("accepts 'forever' and no other word", () => {
     expect(read({ dedupWindowDays: 'forever' }).dedupWindowDays).toBe('forever');
     expect(() => read({ dedupWindowDays: 'always' })).toThrow(
       'a whole number from 1 to 3650, or `forever`; it is "always"',

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { aStack } from './a-stack.ts';
 import { onlyResource } from './template.ts';
 
-it.each(['dev', 'prod'])('a deploy of %s writes no value into the secret, so it overwrites none', (stage) => {
+it.each(['dev', 'prod'])('a deployment of %s writes no value to the signing secret', (stage) => {
   const secret = onlyResource(aStack({ context: { stage } }).template, 'AWS::SecretsManager::Secret');
 
   expect(Object.keys(secret.Properties)).toEqual(['Description']);

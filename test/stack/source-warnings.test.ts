@@ -21,8 +21,8 @@ const warningsOf = (sources: ReturnType<typeof someSources>, stage = 'dev'): rea
     .filter(({ type }) => type === 'aws:cdk:warning')
     .map(({ data }) => String(data));
 
-describe('a source that leaves retries to its provider', () => {
-  it('gets a warning, and no other does', () => {
+describe("a source's retry strategy", () => {
+  it("gets a warning only for onFailure 'ask-provider'", () => {
     const on = { thing: async () => {} };
     const sources = defineSources({
       shop: { provider: aPreset(), on },
@@ -34,7 +34,7 @@ describe('a source that leaves retries to its provider', () => {
     ]);
   });
 
-  it('gets none for a provider that never sends again but queues: we try again ourselves', () => {
+  it('gets no warning if the provider never redelivers, because failed events are queued', () => {
     expect(warningsOf(someSources({ repo: aPreset({ redelivers: false }) }))).toEqual([]);
   });
 });
@@ -52,12 +52,12 @@ describe('two sources with order and no scope', () => {
     ]);
   });
 
-  it('pass cdk synth --strict otherwise', () => {
+  it('get no warning if their handlers do not call alsoOnce', () => {
     expect(warningsOf(sources(async () => {}))).toEqual([]);
   });
 });
 
-describe('a source that takes test events alone', () => {
+describe('a Stripe source', () => {
   const sources = (mode: 'test' | 'live' | 'both') =>
     defineSources({ stripe: { provider: stripe({ mode }), on: { thing: async () => {} } } });
 
@@ -66,9 +66,12 @@ describe('a source that takes test events alone', () => {
     ['test', 'dev', []],
     ['live', 'prod', []],
     ['both', 'prod', []],
-  ] as const)('with mode %s in %s is warned of where real events are due', (mode, stage, warnings) => {
-    expect(warningsOf(sources(mode), stage)).toEqual(warnings);
-  });
+  ] as const)(
+    'with mode %s in stage %s gets a warning only if it would reject live events in production',
+    (mode, stage, warnings) => {
+      expect(warningsOf(sources(mode), stage)).toEqual(warnings);
+    },
+  );
 });
 
 it.each([
@@ -99,7 +102,7 @@ it.each([
   expect(warningsOf(defineSources({ eu: source({}), us: source(options) }))).toEqual(warnings);
 });
 
-describe('an order by a time in whole seconds', () => {
+describe('the warning about sequences in whole seconds', () => {
   const inSeconds: EventTime = { from: { json: ['created'] }, unit: 's' };
 
   function warningsOfOrder(sequence: Sequence, eventTime: EventTime, tie?: OrderRule<Changed>['tie']) {
@@ -116,25 +119,25 @@ describe('an order by a time in whole seconds', () => {
     ['is a field of that name further down', (event) => event.body.data.object.created],
     ['is computed from it', (event) => Number(event.body.created) * 1000],
     ['is the time of the event', (event) => event.occurredAt ?? ''],
-  ])('gets a warning: it %s', (_how, sequence) => {
+  ])('is shown when the sequence %s', (_how, sequence) => {
     expect(warningsOfOrder(sequence, inSeconds)).toEqual([
       expect.stringMatching(/^Source "shop", event type "changed": the sequence looks like .* tie: 'apply'/),
     ]);
   });
 
-  it('gets none when a tie is applied', () => {
+  it("is not shown with tie: 'apply'", () => {
     expect(warningsOfOrder((event) => event.body.created, inSeconds, 'apply')).toEqual([]);
   });
 
-  it('gets none when it is a number of another kind', () => {
+  it('is not shown when the sequence is not a time', () => {
     expect(warningsOfOrder((event) => event.body.version, inSeconds)).toEqual([]);
   });
 
-  it('gets none when the provider writes milliseconds', () => {
+  it("is not shown when the provider's time is in milliseconds", () => {
     expect(warningsOfOrder((event) => event.body.created, { ...inSeconds, unit: 'ms' })).toEqual([]);
   });
 
-  it('gets none, and stops no synth, when it cannot be told', () => {
+  it('is not shown, and synthesis succeeds, when the sequence function throws', () => {
     const throws: Sequence = (event) => {
       if (event.body.created) throw new Error('not an event');
       return 0;

@@ -22,27 +22,30 @@ const PHYSICAL_NAMES = [
 const REFERS = ['AWS::Lambda::Permission', 'AWS::Lambda::EventSourceMapping', 'AWS::Lambda::EventInvokeConfig'];
 
 describe('two stages in one account', () => {
-  it('are two stacks', () => {
+  it('have different stack names', () => {
     expect(['dev', 'prod'].map((stage) => aStack({ context: { stage } }).stack.stackName)).toEqual([
       'Oncehook-dev',
       'Oncehook-prod',
     ]);
   });
 
-  it.each(['dev', 'prod'])("meet in no name: those of %s are CloudFormation's, or begin with the stack's", (stage) => {
-    for (const [id, { Type, Properties }] of Object.entries(resourcesOf(aStack({ context: { stage } }).template))) {
-      if (REFERS.includes(Type)) continue;
-      for (const property of PHYSICAL_NAMES) {
-        const name = Properties[property];
-        if (name === undefined) continue;
-        expect(JSON.stringify(name), `${id}.${property}`).toMatch(
-          /^(\{"Ref":"AWS::StackName"\}|\{"Fn::Join":\["",\[("\/aws\/vendedlogs\/",)?\{"Ref":"AWS::StackName"\})/,
-        );
+  it.each(['dev', 'prod'])(
+    'cannot conflict, because each name in %s is generated or starts with the stack name',
+    (stage) => {
+      for (const [id, { Type, Properties }] of Object.entries(resourcesOf(aStack({ context: { stage } }).template))) {
+        if (REFERS.includes(Type)) continue;
+        for (const property of PHYSICAL_NAMES) {
+          const name = Properties[property];
+          if (name === undefined) continue;
+          expect(JSON.stringify(name), `${id}.${property}`).toMatch(
+            /^(\{"Ref":"AWS::StackName"\}|\{"Fn::Join":\["",\[("\/aws\/vendedlogs\/",)?\{"Ref":"AWS::StackName"\})/,
+          );
+        }
       }
-    }
-  });
+    },
+  );
 
-  it('differ in nothing but what they keep', () => {
+  it('have the same logical IDs and resource types', () => {
     const shapeOf = (stage: string) =>
       Object.entries(resourcesOf(aStack({ context: { stage } }).template)).map(([id, { Type }]) => [id, Type]);
 
@@ -51,7 +54,7 @@ describe('two stages in one account', () => {
 });
 
 describe('a template', () => {
-  it('is the same each time it is made', () => {
+  it('is identical each time it is synthesized', () => {
     expect(aStack().template.toJSON()).toEqual(aStack().template.toJSON());
   });
 });

@@ -18,14 +18,14 @@ const tablesOf = (template: Template) =>
 const template = aStack().template;
 
 describe('the inbox', () => {
-  it('forgets by the attribute that the code writes (TTL-04)', () => {
+  it('has a TTL on the attribute that the code writes (TTL-04)', () => {
     expect(table(template, 'Inbox').Properties.TimeToLiveSpecification).toEqual({
       AttributeName: INBOX.ttlAttribute,
       Enabled: true,
     });
   });
 
-  it('is found by its key, and what needs attention by a sparse index of keys', () => {
+  it('has a partition key, and a keys-only sparse index for events that need attention', () => {
     const { KeySchema, GlobalSecondaryIndexes } = table(template, 'Inbox').Properties;
 
     expect(KeySchema).toEqual([{ AttributeName: INBOX.partitionKey, KeyType: 'HASH' }]);
@@ -44,7 +44,7 @@ describe('the outbox', () => {
     expect(table(template, 'Outbox').Properties.StreamSpecification).toEqual({ StreamViewType: 'NEW_IMAGE' });
   });
 
-  it('never forgets what is owed, and has no index', () => {
+  it('has no TTL that could delete an unsent message, and no index', () => {
     const { KeySchema, TimeToLiveSpecification, GlobalSecondaryIndexes } = table(template, 'Outbox').Properties;
 
     expect(KeySchema).toEqual([{ AttributeName: OUTBOX.partitionKey, KeyType: 'HASH' }]);
@@ -52,8 +52,8 @@ describe('the outbox', () => {
   });
 });
 
-describe('the sequences', () => {
-  it('are never forgotten', () => {
+describe('the sequences table', () => {
+  it('has no TTL', () => {
     const { KeySchema, TimeToLiveSpecification } = table(template, 'Sequences').Properties;
 
     expect(KeySchema).toEqual([{ AttributeName: SEQUENCES.partitionKey, KeyType: 'HASH' }]);
@@ -69,12 +69,12 @@ describe.each(STAGES)('every table of %s', (stage) => {
     expect(Properties.Replicas[0].Region).toEqual({ Ref: 'AWS::Region' });
   });
 
-  it.each(tables)('%s is paid by request and can be restored to a point in time', (_id, { Properties }) => {
+  it.each(tables)('%s uses on-demand billing and point-in-time recovery', (_id, { Properties }) => {
     expect(Properties.BillingMode).toBe('PAY_PER_REQUEST');
     expect(Properties.Replicas[0].PointInTimeRecoverySpecification).toEqual({ PointInTimeRecoveryEnabled: true });
   });
 
-  it.each(tables)('%s has a key that AWS owns', (_id, { Properties }) => {
+  it.each(tables)('%s is encrypted with an AWS owned key', (_id, { Properties }) => {
     expect(Properties.SSESpecification).toEqual({ SSEEnabled: false });
   });
 });
@@ -82,7 +82,7 @@ describe.each(STAGES)('every table of %s', (stage) => {
 describe('a stack that is deleted (CDK-02)', () => {
   const policies = ({ DeletionPolicy, UpdateReplacePolicy }: Resource) => [DeletionPolicy, UpdateReplacePolicy];
 
-  it('keeps its tables in prod, and DynamoDB refuses to delete them', () => {
+  it('retains its tables in prod, with deletion protection', () => {
     const tables = tablesOf(aStack({ context: { stage: 'prod' } }).template);
 
     expect(tables.map(([, found]) => policies(found))).toEqual(tables.map(() => ['Retain', 'Retain']));
@@ -91,7 +91,7 @@ describe('a stack that is deleted (CDK-02)', () => {
     );
   });
 
-  it('takes its tables along in dev', () => {
+  it('deletes its tables in dev', () => {
     const tables = tablesOf(aStack({ context: { stage: 'dev' } }).template);
 
     expect(tables.map(([, found]) => policies(found))).toEqual(tables.map(() => ['Delete', 'Delete']));
@@ -130,7 +130,7 @@ describe('an upgrade (CDK-01)', () => {
     },
   );
 
-  it('with a tag and other settings leaves them where they are', () => {
+  it('keeps the stateful resources unchanged when a tag is added and settings change', () => {
     const { stack } = aStack({ context: { receiveMemoryMb: 1024, dedupWindowDays: 30, logRetentionDays: 90 } });
     Tags.of(stack).add('team', 'payments');
 
@@ -139,7 +139,7 @@ describe('an upgrade (CDK-01)', () => {
 });
 
 describe("the user's tables", () => {
-  it('are called by their names, and their keys are known where they are made in the app', () => {
+  it('are passed to the functions by name, with their key attributes unless they are imported', () => {
     const built = aStack({
       tables: (stack) => ({
         ledger: aTable(stack, 'Ledger', 'account', 'entry'),
@@ -155,7 +155,7 @@ describe("the user's tables", () => {
   });
 });
 
-describe('a customer key', () => {
+describe('a customer managed key', () => {
   const customerKeyArn = 'arn:aws:kms:eu-central-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e';
 
   it("encrypts every table that the stack creates, in the key's Region", () => {

@@ -15,12 +15,12 @@ describe('the sweep', () => {
     ]);
   });
 
-  it('has ended before it runs again', () => {
+  it('times out before its next run starts', () => {
     expect(sweep.Timeout).toBe(50);
     expect(sweep.Timeout).toBeLessThan(60);
   });
 
-  it('is not made up for when a run fails or is late: neither by Lambda nor by EventBridge', () => {
+  it('is not retried by Lambda or EventBridge when a run fails or is late', () => {
     expect(onlyResource(template, 'AWS::Lambda::EventInvokeConfig').Properties).toMatchObject({
       FunctionName: { Ref: expect.stringMatching(/^OutboxSweepFunction/) },
       MaximumRetryAttempts: 0,
@@ -29,7 +29,7 @@ describe('the sweep', () => {
     expect(rule.Targets[0].RetryPolicy).toEqual({ MaximumRetryAttempts: 0, MaximumEventAgeInSeconds: 60 });
   });
 
-  it('may be called by its rule, and by nothing else', () => {
+  it('may be invoked only by its EventBridge rule', () => {
     const permissions = Object.values(resourcesOfType(template, 'AWS::Lambda::Permission')).filter(({ Properties }) =>
       JSON.stringify(Properties.FunctionName).includes('OutboxSweepFunction'),
     );

@@ -89,28 +89,31 @@ const anApp = (context: Readonly<Record<string, unknown>> = {}) =>
 it.each([
   ['strong', 'both'],
   ['weak', 'weak'],
-])('a receiver is taken out of its app with a table of another stack, by a %s reference', async (_, references) => {
-  const app = anApp({ '@aws-cdk/core:defaultCrossStackReferences': references });
-  addShop(app);
+])(
+  'a receiver is extracted from its app together with a table in another stack (%s reference)',
+  async (_, references) => {
+    const app = anApp({ '@aws-cdk/core:defaultCrossStackReferences': references });
+    addShop(app);
 
-  const { spec, receiver, leftOut } = await take(app);
+    const { spec, receiver, leftOut } = await take(app);
 
-  expect(spec.tables).toMatchObject([
-    { create: { KeySchema: [{ AttributeName: 'customerId' }, { AttributeName: 'placedAt', KeyType: 'RANGE' }] } },
-  ]);
-  expect(spec.functions).toHaveLength(1);
-  expect(spec.functions[0]?.environment).toMatchObject({
-    ONCEHOOK_TABLE_orders: spec.tables[0]?.name,
-    MAIL_KEY: spec.secrets[0]?.arn,
-    MAIL_URL: expect.stringMatching(/^unknown-/),
-  });
-  expect(spec.httpApi.routes.map(({ key }) => key)).toEqual(['ANY /webhooks/stripe']);
-  expect(JSON.stringify(spec.roles[0]?.policies)).toContain(`table/${spec.tables[0]?.name}`);
-  expect(receiver.tables).toEqual({ orders: { Ref: spec.tables[0]?.logicalId } });
-  expect(leftOut).toEqual(['Shop/Mailer', 'Shop/Vpc']);
-});
+    expect(spec.tables).toMatchObject([
+      { create: { KeySchema: [{ AttributeName: 'customerId' }, { AttributeName: 'placedAt', KeyType: 'RANGE' }] } },
+    ]);
+    expect(spec.functions).toHaveLength(1);
+    expect(spec.functions[0]?.environment).toMatchObject({
+      ONCEHOOK_TABLE_orders: spec.tables[0]?.name,
+      MAIL_KEY: spec.secrets[0]?.arn,
+      MAIL_URL: expect.stringMatching(/^unknown-/),
+    });
+    expect(spec.httpApi.routes.map(({ key }) => key)).toEqual(['ANY /webhooks/stripe']);
+    expect(JSON.stringify(spec.roles[0]?.policies)).toContain(`table/${spec.tables[0]?.name}`);
+    expect(receiver.tables).toEqual({ orders: { Ref: spec.tables[0]?.logicalId } });
+    expect(leftOut).toEqual(['Shop/Mailer', 'Shop/Vpc']);
+  },
+);
 
-it('a receiver is found in a stage', async () => {
+it('a receiver is found inside a CDK Stage', async () => {
   const app = anApp();
   addShop(new Stage(app, 'Prod'));
 
@@ -120,7 +123,7 @@ it('a receiver is found in a stage', async () => {
   expect(spec.tables).toHaveLength(1);
 });
 
-it('a receiver in a nested stack is taken with what it refers to around that', async () => {
+it('a receiver in a nested stack is extracted with the resources that it references in other stacks', async () => {
   const app = anApp();
   const shop = new Stack(app, 'Shop');
   const orders = new TableV2(shop, 'Orders', { partitionKey: { name: 'id', type: AttributeType.STRING } });
@@ -148,7 +151,7 @@ it('a receiver in a nested stack is taken with what it refers to around that', a
   expect(receiver.tables).toEqual({ orders: { Ref: spec.tables[0]?.logicalId } });
 });
 
-it('a table that the app only names is in the account and Region of local AWS', async () => {
+it("a table imported by name gets the local emulator's account and Region", async () => {
   const app = anApp();
   const { shop, api } = addShop(app, { env: { account: '123456789012', region: 'eu-central-1' } });
   new AReceiver(shop, 'Others', { api, orders: TableV2.fromTableName(shop, 'Named', 'prod-orders') });
@@ -159,7 +162,7 @@ it('a table that the app only names is in the account and Region of local AWS', 
   expect(JSON.stringify(spec.roles)).toContain(`:dynamodb:${LOCAL_REGION}:${LOCAL_ACCOUNT_ID}:table/prod-orders`);
 });
 
-it('of two receivers one has to be named', async () => {
+it('an app with two receivers requires --receiver', async () => {
   const app = anApp();
   const { shop, api, orders } = addShop(app);
   new AReceiver(shop, 'Others', { api, orders });
@@ -171,7 +174,7 @@ it('of two receivers one has to be named', async () => {
   await expect(take(app, 'Shop/None')).rejects.toThrow('no receiver Shop/None, but Shop/Webhooks and Shop/Others');
 });
 
-it('an app without a receiver is told how to get one', async () => {
+it('an app without a receiver gets an error that explains how to add one', async () => {
   const app = anApp();
   new CfnOutput(new Stack(app, 'Empty'), 'Nothing', { value: Fn.ref('AWS::Region') });
 
@@ -180,7 +183,7 @@ it('an app without a receiver is told how to get one', async () => {
   );
 });
 
-it('nothing of our own stack is left out, whatever its settings', async () => {
+it("no resource of this repository's stack is omitted, with every setting enabled", async () => {
   const { app } = aStack({ ...EVERYTHING, context: { ...EVERYTHING.context, ...CONTEXT } });
 
   expect((await take(app)).leftOut).toEqual([]);

@@ -5,7 +5,7 @@ import { resourcesOfType } from './template.ts';
 import { receiver, theirStack } from './their-app.ts';
 
 describe('two receivers in one stack', () => {
-  it('meet in no name and in no output', () => {
+  it('have no conflicting resource names or outputs', () => {
     const stack = theirStack();
     receiver(stack, 'Webhooks');
     receiver(stack, 'Partners');
@@ -24,7 +24,7 @@ describe('two receivers in one stack', () => {
     }
   });
 
-  it('count for themselves: what the functions of one write, its own alarms and no others look at', () => {
+  it('each have their own metric namespace, used by their functions and alarms', () => {
     const stack = theirStack();
     for (const id of ['Webhooks', 'Partners']) receiver(stack, id);
     const template = Template.fromStack(stack);
@@ -45,7 +45,7 @@ describe('two receivers in one stack', () => {
     }
   });
 
-  it('of one API and one path are refused at synth, because a route would be taken', () => {
+  it('fail synthesis if they share an API and a path, because their routes would conflict', () => {
     const stack = theirStack();
     const api = new HttpApi(stack, 'Api');
     receiver(stack, 'Webhooks', { api });

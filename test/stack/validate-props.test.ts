@@ -11,7 +11,7 @@ import { aPreset, someSources } from './a-stack.ts';
 import { lambda } from './template.ts';
 import { receiver, theirStack } from './their-app.ts';
 
-it('whatever is wrong with the props is told at once, in the words of the props', () => {
+it('all invalid props are reported at once, by their prop names', () => {
   const stack = theirStack();
   const elsewhere = (region: string, account: string) =>
     Table.fromTableArn(stack, `${region}${account}`, `arn:aws:dynamodb:${region}:${account}:table/t`);
@@ -68,7 +68,7 @@ describe.each([
     }),
     problem: "deliverTo: a function's environment variables need at least 4097 bytes, but Lambda allows 4096",
   },
-])("what $name is told has to fit Lambda's room for variables", ({ name, propsWith, problem }) => {
+])('the environment variables of $name', ({ name, propsWith, problem }) => {
   const build = (length: number) => {
     const stack = theirStack();
     receiver(stack, 'Webhooks', propsWith('x'.repeat(length)));
@@ -84,7 +84,7 @@ describe.each([
   it.each([
     [4096, []],
     [4097, [problem]],
-  ])('%d bytes', (bytes, problems) => {
+  ])("are checked against Lambda's 4,096-byte limit at %d bytes", (bytes, problems) => {
     expect(linesOf(() => build(bytes - rest))).toEqual(problems);
   });
 });
@@ -99,7 +99,7 @@ function linesOf(build: () => unknown): readonly string[] {
   return [];
 }
 
-it('settings of an API are refused beside an API of the user', () => {
+it('API settings are rejected together with an existing API', () => {
   const stack = theirStack();
 
   expect(() => receiver(stack, 'Webhooks', { api: new HttpApi(stack, 'Api'), throttleBurst: 5 })).toThrow(

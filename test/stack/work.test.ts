@@ -9,12 +9,12 @@ const { template } = aStack();
 const { Properties: events } = mapping(template, 'RetriesWork');
 
 describe('the work function', () => {
-  it('has the time and the memory of the settings', () => {
+  it('uses the configured timeout and memory', () => {
     expect(work()).toMatchObject({ Timeout: 120, MemorySize: 512 });
     expect(work({ workTimeoutSeconds: '900', workMemoryMb: 1024 })).toMatchObject({ Timeout: 900, MemorySize: 1024 });
   });
 
-  it('may send itself a message as often as an event is put off, and no other function may', () => {
+  it('is the only function that may invoke itself recursively, which deferring an event requires', () => {
     const loops = Object.values(resourcesOfType(template, 'AWS::Lambda::Function')).map(({ Properties }) => [
       Properties.Description,
       Properties.RecursiveLoop,
@@ -24,17 +24,17 @@ describe('the work function', () => {
   });
 });
 
-describe('the mapping from the events queue', () => {
-  it('brings events of that queue', () => {
+describe("the worker's event source mapping", () => {
+  it('reads the events queue', () => {
     expect(events.EventSourceArn).toEqual({ 'Fn::GetAtt': [expect.stringMatching(/^RetriesQueuesQueue/), 'Arn'] });
   });
 
-  it('brings one at a time, and at once', () => {
+  it('passes one event at a time, without a batching window', () => {
     expect(events.BatchSize).toBe(1);
     expect(events.MaximumBatchingWindowInSeconds).toBeUndefined();
   });
 
-  it('keeps the message that the answer names (SQS-04)', () => {
+  it('reports batch item failures (SQS-04)', () => {
     expect(events.FunctionResponseTypes).toEqual(['ReportBatchItemFailures']);
   });
 
@@ -42,13 +42,13 @@ describe('the mapping from the events queue', () => {
     [{}, 50],
     [{ workConcurrency: 2 }, 2],
     [{ workConcurrency: '1000' }, 1000],
-  ])('runs as many at once as is set, with %j', (context, most) => {
+  ])('limits concurrency to workConcurrency, with %j', (context, most) => {
     expect(mapping(stackWith(context), 'RetriesWork').Properties.ScalingConfig).toEqual({ MaximumConcurrency: most });
   });
 });
 
 describe('the events queue', () => {
-  it.each([3, 120, 900])('hides a message for six times the %i s that an attempt may take (SQS-01)', (seconds) => {
+  it.each([3, 120, 900])('has a visibility timeout of six times the worker timeout of %i s (SQS-01)', (seconds) => {
     const built = stackWith({ workTimeoutSeconds: seconds });
 
     expect(queue(built, 'RetriesQueuesQueue').Properties.VisibilityTimeout).toBe(6 * seconds);
@@ -56,7 +56,7 @@ describe('the events queue', () => {
   });
 });
 
-it('an event that waits finds its body for as long as a message of the queue and then of the DLQ can name it', () => {
+it("a stored body outlives its message's retention in the events queue plus the DLQ", () => {
   const [rule] = onlyResource(template, 'AWS::S3::Bucket').Properties.LifecycleConfiguration.Rules;
   const days = ['RetriesQueuesQueue', 'RetriesQueuesDeadLetters'].map(
     (name) => queue(template, name).Properties.MessageRetentionPeriod / 86_400,
