@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isPublicAddress } from '../../../lambda/authoring/public-address.ts';
 
-/** Of each network that is not public: the address before it, its first, its last, and the one after it. */
+/** For each non-public network: the address before it, its first and last address, and the address after it. */
 const NETWORKS: readonly (readonly [
   before: string | undefined,
   first: string,

@@ -44,7 +44,7 @@ describe('the plan of a proof run', () => {
     const refused = events.filter(({ refusals }) => refusals > 0);
 
     expect(refused).toHaveLength(8);
-    // Twice a delivery: the SDK sends once more what was answered with an error.
+    // Each delivery causes two sends, because the SDK retries once after an error.
     expect(refused.every(({ source, refusals, copies }) => source === 'github' && refusals > 2 * copies)).toBe(true);
   });
 

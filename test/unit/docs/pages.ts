@@ -39,7 +39,7 @@ export function anchorsOf(page: string): readonly string[] {
   return [...headings, ...[...text.matchAll(/<a id="([^"]+)"/g)].map(([, id = '']) => id)];
 }
 
-/** Code of a page: its blocks of commands, line by line, and what stands between backticks. */
+/** Returns each line of a page's shell blocks, and each inline code span. */
 export function codeOf(page: string): readonly string[] {
   const text = textOf(page);
   const blocks = [...text.matchAll(/^ *```sh\n([^`]+)```/gm)].flatMap(([, block = '']) =>

@@ -8,11 +8,11 @@ import { receiverOf } from '../receive/a-source.ts';
 import { textOf } from './pages.ts';
 
 const page = textOf('docs/reference/providers.md');
-/** The cells of the row of a preset without options. */
+/** Returns the cells of the table row for a preset without options. */
 const rowOf = (factory: string): readonly string[] =>
   (new RegExp(`^\\| \`${factory}\\((?:\\{…\\})?\\)\`.*`, 'm').exec(page)?.[0] ?? '').split(' | ');
 
-/** The longest time that a cell names, in milliseconds. */
+/** The longest duration in a cell, in milliseconds. */
 const longestIn = (cell = ''): number | undefined => {
   const unit = { s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 };
   const times = [...cell.matchAll(/\b(\d+) (s|min|h|d)\b/g)].map(

@@ -9,7 +9,10 @@ import { aQueue } from '../../../packages/local/test/sqs/running-sqs.ts';
 
 const ACCESS_KEY = 'LOCALSHARED';
 const SECRET = `whsec_${Buffer.alloc(32, 0x42).toString('base64')}`;
-/** A name that nobody has. @see https://www.rfc-editor.org/rfc/rfc6761#section-6.4 */
+/**
+ * A reserved host name that never resolves.
+ * @see https://www.rfc-editor.org/rfc/rfc6761#section-6.4
+ */
 const TARGET = 'https://nobody.invalid/hooks?key=hunter2';
 
 let sqs: SqsServer;
@@ -48,9 +51,9 @@ afterAll(async () => {
   await secrets?.close();
 });
 
-/** Calls the function with one message, as its mapping does. */
+/** Invokes the function with one message, as the event source mapping does. */
 async function invoke(record: object): Promise<unknown> {
-  // After the environment: it is read when the module is loaded.
+  // Imported here because the module reads the environment when it loads.
   const { handler } = await import('../../../lambda/entry/deliver.ts');
   const context = { awsRequestId: 'request-1', getRemainingTimeInMillis: () => 30_000 };
   return Reflect.apply(handler, undefined, [{ Records: [record] }, context]);

@@ -11,7 +11,7 @@ import { createReceiver, DEAD_LETTERS } from '../../support/receiver.ts';
 import { collectWrittenLines } from '../../support/written-lines.ts';
 
 const HANDLED = 'invoice.paid';
-/** In hours. */
+/** One second, in hours. */
 const SECOND = 1 / 3600;
 
 const SECRET = 'a signing secret of some length';
@@ -22,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(() => api.close());
 
-/** Stripe, a receiver in memory that it sends to, and the function that compares the two every six hours. */
+/** Sets up a fake Stripe API, an in-memory receiver, and a reconcile function with a six-hour schedule. */
 async function aComparedSource(
   options: Partial<SourceDefinition<Record<string, unknown>>> = {},
   keys: unknown = { 'reconcile:stripe': [API_KEY] },
@@ -58,7 +58,7 @@ async function aComparedSource(
     ...receiver,
     interruption,
     deliver,
-    /** Stripe tells of an event of some hours ago. */
+    /** Adds an event from `hoursAgo` hours ago to the fake API's event list. */
     remember: (id: string, hoursAgo: number, type = HANDLED): Remembered => {
       const event = { id, type, at: plus(clock.now(), -hours(hoursAgo)), isAcknowledged: false };
       api.events.push(event);

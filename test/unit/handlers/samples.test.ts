@@ -10,7 +10,7 @@ import { attempt } from '../../../lambda/testing.ts';
 import { sources } from '../../../lambda/webhooks.ts';
 import { T0 } from '../../support/manual-clock.ts';
 
-/** As a handler would get it. */
+/** Builds a sample event's body as a handler would receive it. */
 async function sample<Body>(source: string, type: string): Promise<{ readonly body: Body }> {
   const provider = sources.get(source)?.provider;
   if (provider === undefined) throw new Error(`no source ${source}`);

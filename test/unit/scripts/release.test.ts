@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
-/** What is packed by an npm that only writes down what it is asked, and to which these packages are published already. */
+/** Runs the release script with a fake npm on which `published` already exist, and returns what it packs. */
 function packedBeside(...published: readonly string[]): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-release-'));
   try {
