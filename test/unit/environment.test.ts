@@ -4,25 +4,28 @@ import { CONFIG } from '../support/config.ts';
 
 const VALUES = { ...CONFIG, deliverTo: { billing: { url: 'https://billing.example.com/?key=hunter2' } } };
 
-describe.each(['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile'] as const)('%s', (name) => {
-  const variables = writeEnvironment(name, VALUES);
+describe.each(['receive', 'work', 'dispatch', 'sweep', 'consume', 'deliver', 'reconcile'] as const)(
+  'the environment of the %s function',
+  (name) => {
+    const variables = writeEnvironment(name, VALUES);
 
-  it('reads what the stack wrote, as it was before', () => {
-    const read = readEnvironment(name, { ...variables, AWS_REGION: 'eu-central-1' });
+    it('is read back as the stack wrote it', () => {
+      const read = readEnvironment(name, { ...variables, AWS_REGION: 'eu-central-1' });
 
-    expect(VALUES).toMatchObject(read);
-    expect(writeEnvironment(name, read)).toEqual(variables);
-  });
+      expect(VALUES).toMatchObject(read);
+      expect(writeEnvironment(name, read)).toEqual(variables);
+    });
 
-  it('does without nothing, and names all that is missing at once', () => {
-    for (const variable of Object.keys(variables).filter((each) => each !== 'ONCEHOOK_TABLE_accounts')) {
-      expect(() => readEnvironment(name, {})).toThrow(`${variable} must be `);
-      expect(() => readEnvironment(name, { ...variables, [variable]: '' })).toThrow(`${variable} must be `);
-    }
-  });
-});
+    it('requires every variable, and names all missing ones in one error', () => {
+      for (const variable of Object.keys(variables).filter((each) => each !== 'ONCEHOOK_TABLE_accounts')) {
+        expect(() => readEnvironment(name, {})).toThrow(`${variable} must be `);
+        expect(() => readEnvironment(name, { ...variables, [variable]: '' })).toThrow(`${variable} must be `);
+      }
+    });
+  },
+);
 
-it('a function is told nothing that it does not need', () => {
+it('a function gets only the variables that it needs', () => {
   expect(writeEnvironment('dispatch', VALUES)).toEqual({
     ONCEHOOK_METRIC_NAMESPACE: 'Oncehook/test',
     ONCEHOOK_OUTBOX_TABLE: 'outbox',
@@ -32,7 +35,7 @@ it('a function is told nothing that it does not need', () => {
 });
 
 it.each(['receive', 'work', 'consume', 'reconcile'] as const)(
-  "%s, which loads the user's module, is config what it calls tables and secrets",
+  "%s, which loads the user's module, gets the variables for tables and secrets",
   (name) => {
     const variables = writeEnvironment(name, { ...VALUES, secrets: { mail: 'arn:mail' } });
 
@@ -41,7 +44,7 @@ it.each(['receive', 'work', 'consume', 'reconcile'] as const)(
   },
 );
 
-it('events may be remembered for ever', () => {
+it("the deduplication window can be 'forever'", () => {
   const variables = writeEnvironment('work', { ...VALUES, dedupWindowDays: 'forever' });
 
   expect(readEnvironment('work', variables).dedupWindowDays).toBe('forever');
@@ -56,21 +59,25 @@ it.each([
   ['ONCEHOOK_JOIN_MS', '-1', '0'],
   ['ONCEHOOK_MAX_ATTEMPTS', '0', '1'],
   ['ONCEHOOK_RETRY_AFTER_SECONDS', '1e3', '0'],
-])('%s may not be %j, and may be %j', (variable, refused, taken) => {
+])('%s cannot be %j, but can be %j', (variable, refused, taken) => {
   const variables = writeEnvironment('receive', VALUES);
 
   expect(() => readEnvironment('receive', { ...variables, [variable]: refused })).toThrow(`${variable} must be `);
   expect(() => readEnvironment('receive', { ...variables, [variable]: taken })).not.toThrow();
 });
 
-it.each(['{"billing": hunter2', '"hunter2"', 'null'])('targets that are no object are refused unseen: %s', (text) => {
-  const read = () => readEnvironment('deliver', { ...writeEnvironment('deliver', VALUES), ONCEHOOK_DELIVER_TO: text });
+it.each(['{"billing": hunter2', '"hunter2"', 'null'])(
+  'rejects targets that are not a JSON object, without quoting them: %s',
+  (text) => {
+    const read = () =>
+      readEnvironment('deliver', { ...writeEnvironment('deliver', VALUES), ONCEHOOK_DELIVER_TO: text });
 
-  expect(read).toThrow('ONCEHOOK_DELIVER_TO must be a JSON object');
-  expect(read).not.toThrow(/hunter2/);
-});
+    expect(read).toThrow('ONCEHOOK_DELIVER_TO must be a JSON object');
+    expect(read).not.toThrow(/hunter2/);
+  },
+);
 
-it('an environment of anybody tells what it has of ours', () => {
+it('readKnown returns only the valid Oncehook variables of an environment', () => {
   expect(readKnown({ HOME: '/', ONCEHOOK_JOIN_MS: '7', ONCEHOOK_OUTBOX_FIFO: 'yes' })).toEqual({
     joinMs: 7,
     tables: {},

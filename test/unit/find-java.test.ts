@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { parseJavaVersion } from '../dynamodb-local/find-java.ts';
 
-describe('the Java that DynamoDB Local needs', () => {
+describe('the Java version', () => {
   it.each([
     ['openjdk version "17.0.15" 2025-04-15', 17],
     ['java version "1.8.0_412"', 8],
     ['openjdk version "25" 2025-09-16', 25],
     ['command not found', undefined],
-  ])('is recognised in %s', (output, version) => {
+  ])('is parsed from %s', (output, version) => {
     expect(parseJavaVersion(output)).toBe(version);
   });
 });

@@ -10,7 +10,7 @@ const mailing: Handler<{ readonly to: string }> = async (event, work) => {
 };
 
 describe('attempt', () => {
-  it('returns what the handler asked for', async () => {
+  it("returns the handler's writes, steps and messages", async () => {
     const attempted = await attempt(mailing, { body: { to: 'a@example.com' }, id: 'evt_1', source: 'stripe' });
 
     expect(attempted).toMatchObject({
@@ -24,7 +24,7 @@ describe('attempt', () => {
     ]);
   });
 
-  it('says what the change was named', async () => {
+  it('returns the name that was passed to work.alsoOnce', async () => {
     const attempted = await attempt(async (_event, work) => work.alsoOnce('invoice 7'), { body: {} });
 
     expect(attempted).toMatchObject({ outcome: 'committed', alsoOnce: 'invoice 7' });
@@ -46,7 +46,7 @@ describe('attempt', () => {
   it.each([
     ['failed', new Error('boom')],
     ['retry-later', new RetryLater(5, 'not yet')],
-  ])('says that an attempt %s and with what error', async (outcome, error) => {
+  ])('returns the outcome %s with the thrown error', async (outcome, error) => {
     expect(await attempt(() => Promise.reject(error), { body: {} })).toMatchObject({ outcome, error });
   });
 
@@ -67,7 +67,7 @@ describe('attempt', () => {
     expect([attempted.result, attempted.writes]).toEqual([{ balance: 2 }, []]);
   });
 
-  it('shows a mistake that would be refused in production', async () => {
+  it('fails permanently for a write that production would reject', async () => {
     const attempted = await attempt(
       async (_event, work) => work.write({ Put: { TableName: 'orders', Item: { when: new Date(0) } } }),
       {
@@ -82,7 +82,7 @@ describe('attempt', () => {
     });
   });
 
-  it('validates the body where the rule has a schema', async () => {
+  it('validates the body if the rule has a schema', async () => {
     const schema = v.object({ to: v.string() });
 
     expect((await attempt({ handle: mailing, schema }, { body: { to: 'a' } })).outcome).toBe('committed');

@@ -53,7 +53,7 @@ describe('defineSources', () => {
     ['sends batches', { batch: '$' as const }, 'queued'],
     ['waits five seconds for an answer', { deadlineSeconds: 5 }, 'queued'],
     ['waits six', { deadlineSeconds: 6 }, 'inline'],
-  ])('works, for a provider that %s, as suits it by default', (_case, options, process) => {
+  ])('chooses the default processing mode for a provider that %s', (_case, options, process) => {
     const provider = hmac({ header: 'x-sig', id: '$.id', type: '$.type', redelivers: true, ...options });
 
     expect(define('s', { provider, on: source.on }).get('s')).toMatchObject({
@@ -63,7 +63,7 @@ describe('defineSources', () => {
     });
   });
 
-  it.each(['a'.repeat(40), 'github-test', '1'])('takes the name %s', (name) => {
+  it.each(['a'.repeat(40), 'github-test', '1'])('accepts the source name %s', (name) => {
     expect(define(name, source).has(name)).toBe(true);
   });
 
@@ -174,7 +174,7 @@ describe('defineSources', () => {
       { ...source, on: { a: { handle: handler, ...(rule as object) } } },
       message as RegExp,
     ]),
-  ])('refuses %s', (_case, name, definition, message) => {
+  ])('throws for %s', (_case, name, definition, message) => {
     expect(() => define(name, definition)).toThrow(message);
   });
 
@@ -188,13 +188,13 @@ describe('defineSources', () => {
       { schema: Object.assign(Object.create(null), { '~standard': { validate: () => ({}) } }) },
     ],
     ['a schema that is a function', { schema: Object.assign(() => {}, { '~standard': { validate: () => ({}) } }) }],
-  ])('takes a rule with %s', (_case, rule) => {
+  ])('accepts a rule with %s', (_case, rule) => {
     const defined = define('s', { ...source, on: { a: { handle: handler, ...rule } } });
 
     expect(defined.get('s')?.rules.get('a')).toEqual({ name: 'a', handle: handler, ...rule });
   });
 
-  it('leaves each handler its types, written in place or not', () => {
+  it('preserves the types of inline and separately declared handlers', () => {
     const typed: Handler<{ readonly id: number }> = async () => {};
     const provider = hmac({ header: 'x-sig', id: '$.id', type: '$.type', redelivers: true });
     const order = { tie: 'apply' } as const;
@@ -222,25 +222,25 @@ describe('defineSources', () => {
     expect([...sources.keys()]).toEqual(['shop', 'warehouse']);
   });
 
-  it('does not repeat what is in the place of a preset: it may be a secret', () => {
+  it('does not quote an invalid provider value, which may be a secret', () => {
     const wrong = () => define('s', { provider: 'whsec_in_code', on: source.on });
 
     expect(wrong).toThrow(/needs provider to be what a preset returns/);
     expect(wrong).not.toThrow(/whsec_in_code/);
   });
 
-  it('refuses what cannot be written down', () => {
+  it('reports an invalid option even if its value is circular', () => {
     const circular: Record<string, unknown> = {};
     circular['self'] = circular;
 
     expect(() => define('s', { ...source, publicUrl: circular })).toThrow(/needs publicUrl to be .+, got object/);
   });
 
-  it('refuses to define nothing', () => {
+  it('throws if no source is defined', () => {
     expect(() => defineSources({})).toThrow(/no source is defined/);
   });
 
-  it('names every problem at once', () => {
+  it('reports every problem in one error', () => {
     expect(() => define('S', { on: {} })).toThrow(/1 to 40.*needs provider.*needs on/s);
   });
 });
@@ -253,7 +253,7 @@ describe('the public URL of a source', () => {
     ['Square', square()],
     ['HubSpot v3', hubspot()],
     ['HubSpot v2', hubspot({ signature: 'v2' })],
-  ])('is asked for by %s, which signs it', (_who, provider) => {
+  ])('is required for %s, which signs it', (_who, provider) => {
     expect(define('s', { provider, on, publicUrl: url }).get('s')?.publicUrl).toBe(url);
     expect(() => define('s', { provider, on })).toThrow(/publicUrl is missing: (square|hubspot) signs the URL/);
   });
@@ -262,7 +262,7 @@ describe('the public URL of a source', () => {
     ['Stripe', stripe()],
     ['HubSpot v1', hubspot({ signature: 'v1' })],
     ['a secret token', gitlab({ proof: 'secret-token' })],
-  ])('is refused where nothing is signed with it: %s', (_who, provider) => {
+  ])('is rejected for %s, which does not sign it', (_who, provider) => {
     expect(() => define('s', { provider, on, publicUrl: url })).toThrow(/publicUrl has no use: [a-z]+ signs no URL/);
   });
 
@@ -282,8 +282,8 @@ describe('the public URL of a source', () => {
   });
 });
 
-describe('the event types that a preset knows', () => {
-  it('limit nothing, and leave the handlers typed', () => {
+describe('the event types that a preset suggests', () => {
+  it('do not rule out other types, and keep the handlers typed', () => {
     const typed: Handler<{ readonly amount: number }> = async () => {};
 
     const sources = defineSources({
@@ -302,7 +302,7 @@ describe('the event types that a preset knows', () => {
     expect([...(sources.get('stripe')?.rules.keys() ?? [])]).toEqual(['invoice.paid', 'a.type.of.next.year']);
   });
 
-  it('do not make a handler of what is none', () => {
+  it('still require a handler as their value', () => {
     // @ts-expect-error the compiler must refuse a number as a handler too: the types that an editor offers ask for nothing
     expect(() => defineSources({ stripe: { provider: stripe(), on: { 'invoice.paid': 5 } } })).toThrow(
       /needs a handler/,

@@ -30,8 +30,8 @@ const NETWORKS: readonly (readonly [
   ['3fff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', '4000::', 'ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', undefined],
 ];
 
-describe('an address of the public internet', () => {
-  it.each(NETWORKS)('ends at %s before %s, and begins after %s at %s', (before, first, last, after) => {
+describe('isPublicAddress', () => {
+  it.each(NETWORKS)('accepts %s, rejects %s to %s, and accepts %s', (before, first, last, after) => {
     expect([first, last].map(isPublicAddress)).toEqual([false, false]);
     expect([before, after].filter((address) => address !== undefined).every(isPublicAddress)).toBe(true);
   });
@@ -49,11 +49,11 @@ describe('an address of the public internet', () => {
     ['a name', 'example.com'],
     ['a short IPv4 address', '127.1'],
     ['nothing', ''],
-  ])('is not %s: %s', (_what, address) => {
+  ])('rejects %s: %s', (_what, address) => {
     expect(isPublicAddress(address)).toBe(false);
   });
 
-  it.each(['8.8.8.8', '2606:4700:4700::1111', '2a05:d018::1'])('is %s', (address) => {
+  it.each(['8.8.8.8', '2606:4700:4700::1111', '2a05:d018::1'])('accepts %s', (address) => {
     expect(isPublicAddress(address)).toBe(true);
   });
 });

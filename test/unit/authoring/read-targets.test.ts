@@ -6,8 +6,8 @@ const problemsOf = (url: unknown) => problemsWith({ url });
 
 const PRIVATE = ['the target "billing" has a url to this machine or to a private or reserved network'];
 
-describe('a target', () => {
-  it('gets all topics and ten seconds unless it says otherwise', () => {
+describe('an outbound webhook target', () => {
+  it('defaults to all topics and a ten-second timeout', () => {
     const given = {
       billing: { url: 'https://billing.example.com/hooks' },
       mail: { url: 'https://mail.example.com', topics: ['receipt.requested'], timeoutSeconds: 3 },
@@ -27,11 +27,11 @@ describe('a target', () => {
     [1, 0],
     [40, 0],
     [41, 1],
-  ])('may have a name of 1 to 40 characters: %d', (length, problems) => {
+  ])('needs a name of 1 to 40 characters: %d', (length, problems) => {
     expect(problemsWith({ url: 'https://example.com' }, 'a'.repeat(length))).toHaveLength(problems);
   });
 
-  it.each(['Billing', 'billing:x', 'billing#1', 'bill_ing', 'bill ing'])('may not be named %s', (name) => {
+  it.each(['Billing', 'billing:x', 'billing#1', 'bill_ing', 'bill ing'])('cannot be named %s', (name) => {
     expect(problemsWith({ url: 'https://example.com' }, name)).toHaveLength(1);
   });
 
@@ -42,21 +42,21 @@ describe('a target', () => {
     [31, 1],
     [1.5, 1],
     ['10', 1],
-  ])('may be given 1 to 30 whole seconds: %j', (timeoutSeconds, problems) => {
+  ])('needs a timeout of 1 to 30 whole seconds: %j', (timeoutSeconds, problems) => {
     expect(problemsWith({ url: 'https://example.com', timeoutSeconds })).toHaveLength(problems);
   });
 
-  it.each([[[]], ['receipt.requested'], [['']], [[1]]])('may not want the topics %j', (topics) => {
+  it.each([[[]], ['receipt.requested'], [['']], [[1]]])('cannot have the topics %j', (topics) => {
     expect(problemsWith({ url: 'https://example.com', topics })).toHaveLength(1);
   });
 
-  it('may not have an option that would be without effect', () => {
+  it('cannot have an unknown option', () => {
     expect(problemsWith({ url: 'https://example.com', topic: 'x' })).toEqual([
       'the target "billing" does not know the option "topic"; it takes url, topics, timeoutSeconds.',
     ]);
   });
 
-  it('is told everything that is wrong with it at once', () => {
+  it('has all its problems reported at once', () => {
     expect(readTargets({ Billing: { topics: [] }, mail: 'https://example.com' }).problems).toEqual([
       'the target "Billing" needs a name of a-z, 0-9 and hyphens, 40 characters at most',
       'the target "Billing" needs url: a URL',
@@ -65,7 +65,7 @@ describe('a target', () => {
     ]);
   });
 
-  it('is missed where there is none', () => {
+  it('is required, so an empty set of targets is a problem', () => {
     expect(readTargets({}).problems).toEqual(['no targets are defined; add one or omit the setting']);
   });
 });
@@ -78,7 +78,7 @@ describe("a target's url", () => {
     [undefined, 'needs url: a URL'],
     ['https://user@example.com', 'has a user or a password in its url'],
     ['https://:hunter2@example.com', 'has a user or a password in its url'],
-  ])('may not be %s', (url, problem) => {
+  ])('cannot be %s', (url, problem) => {
     expect(problemsOf(url)).toEqual([`the target "billing" ${problem}`]);
   });
 
@@ -102,7 +102,7 @@ describe("a target's url", () => {
     'https://[64:ff9b::10.0.0.1]',
     'https://[fd00:ec2::254]',
     'https://[fe80::1]',
-  ])('may not lead into a private network: %s', (url) => {
+  ])('cannot point to a private network: %s', (url) => {
     expect(problemsOf(url)).toEqual(PRIVATE);
   });
 
@@ -111,11 +111,11 @@ describe("a target's url", () => {
     'https://8.8.8.8',
     'https://[2606:4700:4700::1111]/',
     'https://localhost.example.com',
-  ])('may be %s', (url) => {
+  ])('can be %s', (url) => {
     expect(problemsOf(url)).toEqual([]);
   });
 
-  it('is in no message: a key may be in it', () => {
+  it('never appears in an error message, because it may contain a key', () => {
     const { problems } = readTargets({ billing: { url: 'http://hunter2@10.0.0.1/hunter2?key=hunter2' } });
 
     expect(problems.join()).not.toContain('hunter2');

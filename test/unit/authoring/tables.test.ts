@@ -6,17 +6,17 @@ afterEach(() => {
   delete process.env['AWS_LAMBDA_FUNCTION_NAME'];
 });
 
-it('a table has the name that the stack gave it, looked up when it is used', () => {
+it('tables returns the deployed table name, read from the environment on each access', () => {
   process.env['ONCEHOOK_TABLE_orders'] = 'Shop-Orders-1';
 
   expect(tables['orders']).toBe('Shop-Orders-1');
 });
 
-it('a table has its key for a name in tests of a handler', () => {
+it('tables returns the key itself outside Lambda, for handler tests', () => {
   expect(tables['orders']).toBe('orders');
 });
 
-it('a table that the construct was not given is an error in Lambda', () => {
+it('tables throws in Lambda for a key that was not passed to the construct', () => {
   process.env['AWS_LAMBDA_FUNCTION_NAME'] = 'receive';
 
   expect(() => tables['orders']).toThrow('unknown table orders: add it to the `tables` prop of the construct');

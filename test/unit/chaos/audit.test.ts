@@ -38,8 +38,8 @@ const right: Totals = {
   outsideCalls: new Map(),
 };
 
-describe('the audit of a proof run', () => {
-  it('finds nothing where every event was applied once or is parked, and every message was consumed once', () => {
+describe('the audit of a fault-injection run', () => {
+  it('reports no violation if every event was applied once or parked, and every message was consumed once', () => {
     expect(audit(events, right)).toEqual({
       doubleCredits: 0,
       lostCredits: 0,
@@ -53,11 +53,11 @@ describe('the audit of a proof run', () => {
     });
   });
 
-  it('does not mind that a copy of a consumed message was given up', () => {
+  it('allows a duplicate of a consumed message to be dead-lettered', () => {
     expect(audit(events, { ...right, unconsumed: new Set(['stripe#evt_1#1']) })).toMatchObject({ violations: [] });
   });
 
-  it('takes an event that was applied after it was parked for a committed one', () => {
+  it('counts an event that was parked and later applied as committed', () => {
     const parked = new Map([...right.parked, ['stripe#evt_2', 2] as const]);
 
     expect(audit(events, { ...right, parked })).toMatchObject({ parked: 1, emitted: 2, violations: [] });
@@ -93,14 +93,14 @@ describe('the audit of a proof run', () => {
     ['a message that was consumed and never sent', { sent: new Map([['stripe#evt_1#1', bodyOf(5)]]) }, { consumed: 2 }],
     ['a message that is still owed', { outbox: [{ id: 'stripe#evt_1#1', state: 'stuck' }] }, { lostMessages: 0 }],
     ['a call to the outside that no event made', { outsideCalls: new Map([['key', 1]]) }, {}],
-  ])('finds %s', (_case, wrong, expected) => {
+  ])('reports %s', (_case, wrong, expected) => {
     const found = audit(events, { ...right, ...wrong });
 
     expect(found.violations).toHaveLength(1);
     expect(found).toMatchObject(expected);
   });
 
-  it('finds a step that was called again after its record was kept, and none that an outage repeated before', () => {
+  it('reports a step that ran again after it was recorded, but not repeats before that', () => {
     const slip = { ...event('slip_1', 5), source: 'bazaar', crash: 'in the handler, step recorded' } as const;
     const key = stepKey(slip);
     const stepsOf = (calls: number) =>
@@ -114,11 +114,11 @@ describe('the audit of a proof run', () => {
     expect(stepsOf(3)).toEqual(['step of slip_1: called 3 times although it was recorded']);
   });
 
-  it('finds an event that is neither committed nor in the dead-letter queue', () => {
+  it('reports an event that is neither committed nor in the dead-letter queue', () => {
     expect(audit(events, { ...right, parked: new Map() })).toMatchObject({ parked: 0, lostEvents: 1, lostCredits: 1 });
   });
 
-  it('finds an event that is still claimed, and misses neither its message nor its credit', () => {
+  it('reports an event that is still claimed as lost, but does not expect a message from it', () => {
     const claimed = { id: 'stripe#evt_2', status: 'claimed' };
     const found = audit(events, {
       ...right,
@@ -130,7 +130,7 @@ describe('the audit of a proof run', () => {
     expect(found).toMatchObject({ lostEvents: 1, lostCredits: 1, emitted: 1, consumed: 1, lostMessages: 0 });
   });
 
-  it('finds a message that never came to the queue', () => {
+  it('reports a message that never reached the queue as lost', () => {
     const found = audit(events, {
       ...right,
       accounts: [{ ...account, receipts: 1 }],
@@ -141,7 +141,7 @@ describe('the audit of a proof run', () => {
     expect(found.violations).toEqual([expect.stringContaining('stripe#evt_2#1')]);
   });
 
-  it('finds a message that its consumer gave up, which is not lost', () => {
+  it('reports a dead-lettered message as a violation, but not as lost', () => {
     const found = audit(events, {
       ...right,
       accounts: [{ ...account, receipts: 1 }],
@@ -153,7 +153,7 @@ describe('the audit of a proof run', () => {
     expect(found.violations).toHaveLength(1);
   });
 
-  it('finds an event committed whose handler always fails', () => {
+  it('reports a committed event whose handler always fails', () => {
     const found = audit([event('evt_1', 5), event('evt_2', 7, ALWAYS)], { ...right, parked: new Map() });
 
     expect(found.violations).toEqual([expect.stringContaining('always fails')]);

@@ -11,8 +11,8 @@ const send = (functionKey: string, reason?: string) =>
   });
 const read = (functionKey: string) => aCall({ functionKey, service: 'dynamodb', action: 'GetItem', input: {} });
 
-describe('a time without DynamoDB', () => {
-  it('begins when work parks an event, is told of at once, and comes as often as planned', () => {
+describe('a simulated DynamoDB outage', () => {
+  it('starts when the worker parks an event, notifies at once, and occurs only as often as planned', () => {
     let now = 0;
     let told = 0;
     const { source, begun } = createBlackouts(

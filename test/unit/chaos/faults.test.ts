@@ -27,8 +27,8 @@ const release = call('UpdateItem', { Key, UpdateExpression: 'SET lastError = :er
 const MessageBody = JSON.stringify({ v: 1, source: 'bazaar', eventId: 'slip_1' });
 const batch = call('SendMessageBatch', { Entries: [{ Id: '0', MessageBody }] });
 
-describe('the chaos of a proof run', () => {
-  it('kills after a failure and before the queueing, and leaves a copy that is queued alone', () => {
+describe('the fault injector', () => {
+  it('kills a failed attempt before it queues its event, but not a duplicate that is being queued', () => {
     const { source, crashes } = faultsOf({ crash: 'after a failure, before queueing', failures: 1 });
 
     expect(source(call('SendMessage', { MessageBody }, 'a copy'))).toBeUndefined();
@@ -38,14 +38,14 @@ describe('the chaos of a proof run', () => {
     expect([...crashes]).toEqual([['after a failure, before queueing', 1]]);
   });
 
-  it('kills when the event is queued and the claim not given back', () => {
+  it('kills an attempt after it has queued its event and before it releases the claim', () => {
     const { source } = faultsOf({ crash: 'queued, before the release', failures: 1 });
 
     expect(source(call('SendMessage', { MessageBody }))).toBeUndefined();
     expect(source(release)).toEqual({ kind: 'kill-before' });
   });
 
-  it('has the events queue refuse an event as often as planned, in a batch also in part', () => {
+  it('makes SQS reject an event as often as planned, including as a partial batch failure', () => {
     const { source, refusals } = faultsOf({ refusals: 2 });
 
     expect(source(batch)).toEqual({ kind: 'partial', failed: [0] });
@@ -53,7 +53,7 @@ describe('the chaos of a proof run', () => {
     expect(refusals()).toBe(2);
   });
 
-  it('holds every sending of the first commit of a zombie, and no other commit', () => {
+  it("delays every send of a zombie's first commit, and no other commit", () => {
     const { source, zombies } = faultsOf({ zombie: true });
     const commit = (ClientRequestToken: string) =>
       source(call('TransactWriteItems', { ClientRequestToken, TransactItems: [{ Update: { Key } }] }));
@@ -64,7 +64,7 @@ describe('the chaos of a proof run', () => {
     expect(zombies()).toBe(1);
   });
 
-  it('has nothing to do with events that were not planned', () => {
+  it('ignores events that are not in the plan', () => {
     const { source } = faultsOf({ crash: 'before the claim' });
 
     expect(source(call('PutItem', { Item: { id: { S: 'bazaar#slip_2' } } }))).toBeUndefined();
@@ -72,7 +72,7 @@ describe('the chaos of a proof run', () => {
 });
 
 describe('a deck', () => {
-  it('deals every card once before any twice, in an order of the seed', () => {
+  it('deals every card once before repeating any, in an order that the seed determines', () => {
     const cards = ['a', 'b', 'c', 'd', 'e'];
     const deal = (seed: string) => {
       const next = createDeck(createChance(seed), 'deck', cards);

@@ -6,16 +6,16 @@ import { hasFailingConsumer } from '../../chaos/failing-consumer.ts';
 import { ALWAYS, fullSize, LEAST_EVENTS, planRun } from '../../chaos/plan.ts';
 import { planBlows } from '../../chaos/storm.ts';
 
-describe('the plan of a proof run', () => {
+describe('the plan of a fault-injection run', () => {
   const plan = planRun(createChance('seed'), fullSize(LEAST_EVENTS));
   const { events } = plan;
 
-  it('is the same for the same seed and another for another', () => {
+  it('is the same for the same seed, and differs for another', () => {
     expect(planRun(createChance('seed'), fullSize(LEAST_EVENTS))).toEqual(plan);
     expect(planRun(createChance('other'), fullSize(LEAST_EVENTS))).not.toEqual(plan);
   });
 
-  it('has more than ten crashes for each row, and an event for each that can have it', () => {
+  it('has more than ten crashes at each crash point, on events that can reach that point', () => {
     for (const row of CRASH_ROWS) expect(events.filter(({ crash }) => crash === row).length).toBeGreaterThan(10);
     const sourcesOf = (word: string) =>
       new Set(events.filter(({ crash }) => crash?.includes(word)).map(({ source }) => source));
@@ -27,7 +27,7 @@ describe('the plan of a proof run', () => {
     expect(events.filter(({ crash }) => crash?.includes('release')).every(({ failures }) => failures === 1)).toBe(true);
   });
 
-  it('sends every event one to six times, from three sources, but for the 5 % that Stripe drops', () => {
+  it('sends every event one to six times from three sources, except for 5% that Stripe never delivers', () => {
     const copies = Map.groupBy(plan.deliveries, ({ id }) => id);
     const dropped = events.filter(({ id }) => !copies.has(id));
 
@@ -40,7 +40,7 @@ describe('the plan of a proof run', () => {
     expect(new Set(events.map(({ failures }) => failures))).toEqual(new Set([0, 1, 2, 3, ALWAYS]));
   });
 
-  it('has events that the queue refuses more often than their provider sends them by itself', () => {
+  it('has events that SQS rejects more often than their provider delivers them', () => {
     const refused = events.filter(({ refusals }) => refusals > 0);
 
     expect(refused).toHaveLength(8);
@@ -48,21 +48,21 @@ describe('the plan of a proof run', () => {
     expect(refused.every(({ source, refusals, copies }) => source === 'github' && refusals > 2 * copies)).toBe(true);
   });
 
-  it('names the events whose consumer fails', () => {
+  it('includes events whose consumer fails', () => {
     const failing = events.filter(({ source, id }) => hasFailingConsumer(outboxId(`${source}#${id}`, 1)));
 
     expect(failing).toHaveLength(18);
   });
 
-  it('tells its events from those of another plan by their mark', () => {
+  it('has event IDs that do not overlap with those of a plan with another marker', () => {
     const marked = planRun(createChance('seed'), fullSize(LEAST_EVENTS), 'mark_').events.map(({ id }) => id);
 
     expect(marked.some((id) => events.some((event) => event.id === id))).toBe(false);
   });
 });
 
-describe('the blows of a round', () => {
-  it('are the same for the same seed, and DynamoDB is among them', () => {
+describe('the disruptions of a round', () => {
+  it('are determined by the seed, and include one of DynamoDB', () => {
     const blows = planBlows(createChance('seed'));
 
     expect(planBlows(createChance('seed'))).toEqual(blows);

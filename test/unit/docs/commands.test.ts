@@ -19,11 +19,11 @@ function isWrong(line: string): boolean {
 }
 
 describe.each(pages)('%s', (page) => {
-  it('names only verbs and options of the command line that there are', () => {
+  it('mentions only CLI commands and options that exist', () => {
     expect(commandsOf(page).filter(isWrong)).toEqual([]);
   });
 
-  it('sets only settings that there are', () => {
+  it('sets only context settings that exist', () => {
     const names = codeOf(page).flatMap((code) =>
       [...code.matchAll(/(?:^| )-c ([a-z]\w*)=/g)].map(([, name = '']) => name),
     );
@@ -32,15 +32,15 @@ describe.each(pages)('%s', (page) => {
   });
 });
 
-describe('a command in a document', () => {
+describe('the check of documented commands', () => {
   it.each(['replay evt_1', 'inbox forget stripe evt_1', 'dlq redrive --everything', 'stats --since 1h'])(
-    'is noticed when there is none like it: %s',
+    'detects the unknown command or option in: %s',
     (command) => {
       expect(isWrong(command)).toBe(true);
     },
   );
 
-  it('is found where it stands', () => {
+  it('finds the commands on a page', () => {
     expect(commandsOf('docs/operations/operate.md').length).toBeGreaterThan(5);
     expect(commandsOf('README.md').length).toBeGreaterThan(2);
   });

@@ -23,7 +23,7 @@ it('notices a script that does not exist', () => {
 });
 
 describe.each(pages)('%s', (page) => {
-  it('links only to what is there', () => {
+  it('links only to files and anchors that exist', () => {
     const links = [...textOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
     const broken = links.filter((link) => {
       if (/^https?:/.test(link)) return false;
@@ -47,7 +47,7 @@ describe.each(pages)('%s', (page) => {
     expect(tarballs.filter((tarball) => tarball !== `${version}.tgz`)).toEqual([]);
   });
 
-  it('names only files of this repository that there are', () => {
+  it('mentions only repository files that exist', () => {
     const paths = codeOf(page).filter((code) =>
       /^(bin|lib|lambda|cli|packages|scripts|test|docs)\/[\w./-]+$/.test(code),
     );
@@ -57,7 +57,7 @@ describe.each(pages)('%s', (page) => {
 });
 
 describe('docs/guides/deploy-ci.md', () => {
-  it('stops at a change that would replace or remove what holds data, and at no other', () => {
+  it('has a check that matches only changes that replace or remove a stateful resource', () => {
     const [, data = ''] = /data='([^']+)'/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
     const [, pattern = ''] = /grep -E "([^"]+)" diff\.txt/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
     const guard = new RegExp(pattern.replace('$data', data));
@@ -73,7 +73,7 @@ describe('docs/guides/deploy-ci.md', () => {
     expect(guard.test('[-] AWS::Lambda::Function Old Old1 destroy')).toBe(false);
   });
 
-  it('names no stored key and no signing secret', () => {
+  it('has a workflow that uses no stored access key or signing secret', () => {
     const [, workflow = ''] = /```yaml\n([\s\S]+?)\n```\n/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
 
     expect(workflow).toContain('id-token: write');
@@ -82,7 +82,7 @@ describe('docs/guides/deploy-ci.md', () => {
 });
 
 describe('docs/README.md', () => {
-  it('leads to every page', () => {
+  it('links to every page', () => {
     const others = pages.filter((page) => /^docs\/(?!README)/.test(page));
 
     expect(others.filter((page) => !textOf('docs/README.md').includes(`](${page.slice('docs/'.length)})`))).toEqual([]);
@@ -92,7 +92,7 @@ describe('docs/README.md', () => {
 describe('the README', () => {
   const readme = textOf('README.md');
 
-  it('is read to the end: it has at most 1,000 words', () => {
+  it('has at most 1,000 words', () => {
     expect(readme.split(/\s+/).length).toBeLessThanOrEqual(1000);
   });
 

@@ -21,23 +21,26 @@ const longestIn = (cell = ''): number | undefined => {
   return times.length === 0 ? undefined : Math.max(...times);
 };
 
-describe('every preset that authors can import', () => {
+describe('every exported preset', () => {
   it.each([...factories])('%s has a test and a row in docs/reference/providers.md', (file, { name }) => {
     expect(textOf(`test/unit/providers/${file}.test.ts`)).toMatch(new RegExp(`testPreset\\(\\s*${name},`));
     expect(rowOf(name)).toHaveLength(8);
   });
 
-  it.each([...factories].filter(([file]) => file !== 'hmac'))('%s does what its row says', (_file, factory) => {
-    const [, , , , , waits, sendsAgain, resigned] = rowOf(factory.name);
-    const { deadline, redelivers, retryHorizon } = factory();
+  it.each([...factories].filter(([file]) => file !== 'hmac'))(
+    '%s matches its row in the documentation',
+    (_file, factory) => {
+      const [, , , , , waits, sendsAgain, resigned] = rowOf(factory.name);
+      const { deadline, redelivers, retryHorizon } = factory();
 
-    expect(longestIn(waits)).toBe(deadline);
-    expect(resigned).toBe('obstacle' in chooseScheme(factory(), 'provider') ? 'no |' : 'yes |');
-    expect(sendsAgain !== 'no').toBe(redelivers);
-    expect(longestIn(sendsAgain) ?? 0).toBeLessThanOrEqual(retryHorizon);
-  });
+      expect(longestIn(waits)).toBe(deadline);
+      expect(resigned).toBe('obstacle' in chooseScheme(factory(), 'provider') ? 'no |' : 'yes |');
+      expect(sendsAgain !== 'no').toBe(redelivers);
+      expect(longestIn(sendsAgain) ?? 0).toBeLessThanOrEqual(retryHorizon);
+    },
+  );
 
-  it('is found in the exports', () => {
+  it('is found by scanning the exports', () => {
     expect(factories.size).toBeGreaterThan(30);
   });
 });
@@ -55,7 +58,7 @@ function runSample<Exports>(text: string, word: string): Exports {
   );
 }
 
-it('the preset of docs/guides/custom-providers.md applies an event once, using public exports alone', async () => {
+it('the preset in docs/guides/custom-providers.md applies an event once, using only public exports', async () => {
   const { bookings } = runSample<{ bookings: oncehook.AnyPreset }>(
     textOf('docs/guides/custom-providers.md'),
     'definePreset',
@@ -68,7 +71,7 @@ it('the preset of docs/guides/custom-providers.md applies an event once, using p
   expect(types()).toEqual(['booking.made']);
 });
 
-describe('an `id` of docs/reference/providers.md', () => {
+describe('the `id` examples in docs/reference/providers.md', () => {
   const { sources } = runSample<{ sources: oncehook.Sources }>(page, 'defineSources');
 
   function nameOf(name: string, headers: Readonly<Record<string, string>>, body: object): string | undefined {
@@ -76,7 +79,7 @@ describe('an `id` of docs/reference/providers.md', () => {
     return source === undefined ? undefined : eventsIn(source, { headers, body })[0]?.eventId;
   }
 
-  it('names a push by what is signed, and a branch that goes back and forth each time anew', () => {
+  it('identify a push by signed fields, and keep apart pushes that move a branch back and forth', () => {
     const push = (delivery: string, before: string, after: string, pushed_at: number) =>
       nameOf(
         'github',
@@ -91,7 +94,7 @@ describe('an `id` of docs/reference/providers.md', () => {
     expect(nameOf('github', { 'x-github-event': 'ping', 'x-github-delivery': 'd-4' }, {})).toBe('d-4');
   });
 
-  it('names a payment by what is signed, and all else by its event id', () => {
+  it('identify a paid order by signed fields, and other events by their event ID', () => {
     const paid = (eventId: string, topic: string) =>
       nameOf(
         'shopify',

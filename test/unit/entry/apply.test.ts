@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { keyAttributesIn } from '../../../lambda/entry/apply.ts';
 
-it('the keys of a table are known by its real name, where the stack knew them', () => {
+it('keyAttributesIn looks up key attributes by the deployed table name, if the stack knows them', () => {
   const keysOf = keyAttributesIn({
     tables: { orders: 'Shop-Orders-1', legacy: 'legacy' },
     keyAttributes: { orders: ['customer', 'placedAt'] },

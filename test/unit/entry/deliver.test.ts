@@ -74,7 +74,7 @@ function toRecord({ MessageId, ReceiptHandle, Body, Attributes, MessageAttribute
 }
 
 describe('the deliver function', () => {
-  it('splits a message of the outbox queue, and keeps what its target did not take', async () => {
+  it('splits an outbox message per target, and keeps the one whose POST fails', async () => {
     const split = await invoke({
       messageId: 'm-1',
       receiptHandle: 'r-1',

@@ -15,7 +15,7 @@ describe('before its first delivery, a receiver', () => {
     expect(receiver.secretReads()).toBe(1);
   });
 
-  it('fails at nothing: the delivery tries again', async () => {
+  it('ignores errors from both, and the delivery still succeeds', async () => {
     const receiver = await make();
     const { secretText } = receiver;
     receiver.secretText = outage;
@@ -46,7 +46,7 @@ describe('before its first delivery, a receiver', () => {
     expect(await receiver.sendSigned('plain', { body: event('e1') })).toMatchObject({ statusCode: 200 });
   });
 
-  it('does not call DynamoDB where every event is queued', async () => {
+  it('does not call DynamoDB if every source is queued', async () => {
     const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });
     const receiver = await createReceiver(
       defineSources({ shop: { provider, process: 'queued', on: { paid: async () => {} } } }),

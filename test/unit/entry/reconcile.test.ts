@@ -68,11 +68,11 @@ async function aComparedSource(
   };
 }
 
-describe('a run on a schedule', () => {
+describe('a scheduled reconciliation', () => {
   const written = collectWrittenLines();
   const lines = () => written.map((line) => JSON.parse(line));
 
-  it('tells in one line what never arrived, and that nothing is missing once it was sent again', async () => {
+  it('logs a missing event in one line, and reports nothing missing after it is resent', async () => {
     const { remember, deliver, run } = await aComparedSource();
     await deliver(remember('evt_1', 2));
     const lost = remember('evt_2', 3);
@@ -109,7 +109,7 @@ describe('a run on a schedule', () => {
     expect(lines()).toMatchObject([{ level: 'ERROR', ReconcileProblems: 1, gaps: expect.stringContaining(HANDLED) }]);
   });
 
-  it('looks back a day, but for the last hour', async () => {
+  it('checks 24 hours of events, ending an hour ago', async () => {
     const { remember, run } = await aComparedSource();
     for (const [id, ago] of [
       ['late', 1],
@@ -124,7 +124,7 @@ describe('a run on a schedule', () => {
     expect(lines()).toMatchObject([{ sent: 2, missingEvents: 'last first' }]);
   });
 
-  it('looks back twice as long as lies between two runs, where that is more than a day', async () => {
+  it('checks twice the interval between runs if that is more than a day', async () => {
     const { remember, run } = await aComparedSource({ reconcileEvery: hours(24) });
     for (const [id, ago] of [
       ['first', 49],
@@ -137,7 +137,7 @@ describe('a run on a schedule', () => {
     expect(lines()).toMatchObject([{ sent: 1, missingEvents: 'first' }]);
   });
 
-  it('misses no event without a handler, whether the source ignores it or keeps it in the DLQ', async () => {
+  it('does not report an unhandled event as missing if it was ignored or parked', async () => {
     const ignoring = await aComparedSource();
     await ignoring.deliver(ignoring.remember('evt_1', 2, 'customer.updated'));
     await ignoring.run();
@@ -151,7 +151,7 @@ describe('a run on a schedule', () => {
     ]);
   });
 
-  it('misses an event that the source would have kept when the DLQ is empty', async () => {
+  it("reports an unhandled event as missing under unhandled: 'park' if the DLQ is empty", async () => {
     const { remember, run } = await aComparedSource({ unhandled: 'park' });
     remember('evt_1', 2, 'customer.updated');
 
@@ -160,7 +160,7 @@ describe('a run on a schedule', () => {
     expect(lines()).toMatchObject([{ missing: 1, Missing: 1 }]);
   });
 
-  it('asks GitHub for the webhook that the source names', async () => {
+  it('queries the GitHub webhook that reconcileEndpoint names', async () => {
     const hub = await startProviderApi('github', '');
     const { run } = await aComparedSource({
       provider: github(),
@@ -174,7 +174,7 @@ describe('a run on a schedule', () => {
     expect(hub.requests).toEqual(['GET /repos/octo/shop/hooks/42', 'GET /repos/octo/shop/hooks/42/deliveries']);
   });
 
-  it('receives no message, and reads the inbox a hundred events at a time', async () => {
+  it('reads the inbox in batches of 100, and logs at most ten missing IDs', async () => {
     const { remember, run, stage } = await aComparedSource();
     for (let n = 0; n < 101; n += 1) remember(`evt_${n}`, 2);
     const before = stage.calls.length;
@@ -186,14 +186,14 @@ describe('a run on a schedule', () => {
   });
 });
 
-describe('a run that can tell nothing fails in one line, and the next one goes on', () => {
+describe('a scheduled reconciliation fails', () => {
   const written = collectWrittenLines();
 
   it.each([
     ['a long wait', { status: 429, headers: { 'retry-after': '900' }, body: '' }, 'Try again in 900 s'],
     ['half a page', { status: 200, body: '{"data":[{"id":"evt_1","ty' }, 'incomplete response'],
     ['too few permissions', { status: 403, body: { error: API_KEY } }, 'lacks a permission'],
-  ])('after %s', async (_what, answer, said) => {
+  ])('with a one-line error after %s, and the next run succeeds', async (_what, answer, said) => {
     const { remember, run } = await aComparedSource();
     remember('evt_1', 2);
     api.interfere = () => answer;
@@ -209,13 +209,13 @@ describe('a run that can tell nothing fails in one line, and the next one goes o
     expect(written.join()).not.toContain('rk_test');
   });
 
-  it('for want of a key', async () => {
+  it('without an API key', async () => {
     const { run } = await aComparedSource({}, { stripe: [API_KEY] });
 
     await expect(run()).rejects.toThrow('it has no API key: oncehook secret set reconcile:stripe');
   });
 
-  it("for want of an endpoint, and keeps others' URLs out of the log, which may have keys in them", async () => {
+  it("without a matching endpoint, and does not log other endpoints' URLs, which may contain keys", async () => {
     const { run } = await aComparedSource();
     api.webhookUrl = 'https://crm.example/stripe?token=hunter2';
 
@@ -224,7 +224,7 @@ describe('a run that can tell nothing fails in one line, and the next one goes o
     expect(String(failed)).toMatch(/Stripe has no endpoint with the URL .*\/stripe\. Set --endpoint.*: we_1$/);
   });
 
-  it('for want of time, and does not tell of half a list', async () => {
+  it('when it times out, and does not report a partial result', async () => {
     const { remember, run, interruption } = await aComparedSource();
     remember('evt_1', 2);
     interruption.abort();

@@ -4,8 +4,8 @@ import { onceConsumer, Permanent } from '../../../lambda/oncehook.ts';
 import { attempt, attemptMessage } from '../../../lambda/testing.ts';
 import { consumer } from '../../../lambda/webhooks.ts';
 
-describe('the consumer of the example', () => {
-  it('counts the receipts that a credit asks for', async () => {
+describe('the example consumer', () => {
+  it('counts the receipt that a credit requests', async () => {
     const { messages } = await attempt(async (_event, work) => credit(work, 'acct-1', 5), { body: {} });
     const [message] = messages;
 
@@ -27,8 +27,8 @@ describe('the consumer of the example', () => {
   });
 });
 
-describe('an attempt at a message', () => {
-  it('gives the consumer what names it', async () => {
+describe('attemptMessage', () => {
+  it('passes the ID, topic, group and payload to the consumer', async () => {
     const names: unknown[] = [];
     const naming = onceConsumer<{ readonly n: number }>(async (message) => void names.push(message));
 
@@ -37,7 +37,7 @@ describe('an attempt at a message', () => {
     expect(names).toEqual([{ id: 's#e#1', topic: 't', group: 'g', payload: { n: 1 } }]);
   });
 
-  it('says what was thrown', async () => {
+  it('returns the error that the consumer threw', async () => {
     const failing = onceConsumer(async () => {
       throw new Permanent('no such account');
     });
@@ -48,7 +48,7 @@ describe('an attempt at a message', () => {
     });
   });
 
-  it('refuses to emit, as in production', async () => {
+  it('fails permanently if the consumer emits, as in production', async () => {
     const emitting = onceConsumer(async (_message, work) => {
       if ('emit' in work && typeof work.emit === 'function') work.emit('again', {});
     });

@@ -24,8 +24,8 @@ const invoice = (changes: Partial<InvoicePaid['data']['object']>): InvoicePaid =
   data: { object: { customer: 'cus_1', amount_paid: 4900, ...changes } },
 });
 
-describe('the example', () => {
-  it('credits the customer with what was paid', async () => {
+describe('the example application', () => {
+  it('credits the customer with the amount paid', async () => {
     expect(await attempt(creditInvoice, { body: invoice({}) })).toMatchObject(creditOf('cus_1', 4900));
   });
 
@@ -37,14 +37,17 @@ describe('the example', () => {
     );
   });
 
-  it.each([1999, -1, 0, 100_000_000_000_001])('takes %d minor units as they are', async (amount) => {
-    const attempted = await attempt(creditSlip, { body: { data: { account: 'a', amount } } });
+  it.each([1999, -1, 0, 100_000_000_000_001])(
+    'passes an amount of %d minor units through unchanged',
+    async (amount) => {
+      const attempted = await attempt(creditSlip, { body: { data: { account: 'a', amount } } });
 
-    expect(attempted.messages).toMatchObject([{ payload: { amount } }]);
-  });
+      expect(attempted.messages).toMatchObject([{ payload: { amount } }]);
+    },
+  );
 
   it.each([19.99, '19.99', '1999', '1e3', '', null, undefined, Number.NaN, 2 ** 53])(
-    'never guesses what %j minor units may mean',
+    'fails permanently for the invalid amount %j',
     async (amount) => {
       const attempted = await attempt(creditSlip, { body: { data: { account: 'a', amount: amount as never } } });
 
@@ -52,7 +55,7 @@ describe('the example', () => {
     },
   );
 
-  it('gives up on an invoice without a customer', async () => {
+  it('fails permanently for an invoice without a customer', async () => {
     const attempted = await attempt(creditInvoice, { body: invoice({ customer: null }) });
 
     expect(attempted).toMatchObject({
@@ -74,7 +77,7 @@ describe('the example', () => {
     );
   });
 
-  it('sets the plan in the order of the sequence', async () => {
+  it("sets the plan, guarded by the event's sequence", async () => {
     const rule = {
       handle: setPlan,
       order: { resource: () => 'acct-1', sequence: () => 7 },

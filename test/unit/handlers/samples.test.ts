@@ -18,7 +18,7 @@ async function sample<Body>(source: string, type: string): Promise<{ readonly bo
   return { body: JSON.parse(JSON.stringify(build?.({ id: 'id-1', type, now: T0, iso: toIso(T0) }, provider))) };
 }
 
-describe('the samples of the example', () => {
+describe('the sample events for the example application', () => {
   it('credit 4900 minor units for a paid invoice', async () => {
     const { messages } = await attempt(creditInvoice, await sample<InvoicePaid>('stripe', 'invoice.paid'));
 
@@ -37,7 +37,7 @@ describe('the samples of the example', () => {
     expect(messages[0]?.payload).toEqual({ account: 'stall-17', amount: 1250 });
   });
 
-  it('change a plan, later ones with a higher sequence', async () => {
+  it('change a plan, with the current time as their sequence', async () => {
     const { outcome } = await attempt(setPlan, await sample<AccountUpdated>('bazaar', 'account.updated'));
 
     const { body } = await sample<WebhookEvent<AccountUpdated>['body']>('bazaar', 'account.updated');
@@ -45,7 +45,7 @@ describe('the samples of the example', () => {
     expect(body.data.sequence).toBe(T0);
   });
 
-  it.each([...sources.values()])('are one for every event type of $name that the example handles', async (source) => {
+  it.each([...sources.values()])('cover every handled event type of $name', async (source) => {
     const { types } = await samplesOf(source.provider);
 
     expect(Object.keys(types)).toEqual(expect.arrayContaining([...source.rules.keys()]));

@@ -26,7 +26,7 @@ it('packs only the packages that an interrupted release did not publish', () => 
   expect(packedBeside('oncehook-local', 'oncehook-postgres')).toEqual(['package']);
 });
 
-it('what may publish runs no code of the repository, nor of its dependencies', () => {
+it('the publish job runs no code from the repository or its dependencies', () => {
   const workflow = readFileSync('.github/workflows/release.yml', 'utf8');
   const [, build = '', publish = ''] = workflow.split(/^ {2}(?:build|publish|tag):$/m);
   const steps = [...publish.matchAll(/^ {6}- (?:uses|run): (\S+)/gm)].map(([, step]) => step);
