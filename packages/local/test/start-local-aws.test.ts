@@ -82,7 +82,7 @@ const allowAllBut = (missing: string) =>
 
 const POLICY = { Version: '2012-10-17', Statement: [allowAllBut('')] };
 
-/** A function that a queue and a stream lead to, and that keeps what comes in a bucket. */
+/** A stack whose function reads from a queue and a stream, and stores each record in a bucket. */
 function aStack(code: string) {
   const arnOf = (logicalId: string, attribute = 'Arn') => ({ 'Fn::GetAtt': [logicalId, attribute] });
   const sqsActions = ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes'];
@@ -161,7 +161,7 @@ const putRow = (id: string) =>
 
 const opened: { destroy(): void }[] = [];
 
-/** The SDK's clients with the credentials of one caller; they try once. */
+/** Creates SDK clients with one caller's credentials and no retries. */
 function clientsOf({ endpoints, credentials }: Pick<Principal, 'endpoints'> & { credentials: Credentials }) {
   const at = (endpoint: string) => ({ endpoint, region: aws.region, credentials: { ...credentials }, maxAttempts: 1 });
   const clients = {
@@ -178,7 +178,9 @@ function clientsOf({ endpoints, credentials }: Pick<Principal, 'endpoints'> & { 
   return clients;
 }
 
-/** Finds a queue by the stack's outputs and asks it, with whatever its environment says. */
+/**
+ * A script that finds a queue in the stack outputs and reads its attributes, configured only by environment variables.
+ */
 const TOOL = `
   const { CloudFormation } = require('@aws-sdk/client-cloudformation');
   const { SQS } = require('@aws-sdk/client-sqs');
@@ -197,7 +199,7 @@ async function outputsOf({ cloudFormation }: Pick<Clients, 'cloudFormation'>): P
   );
 }
 
-/** A call of each service that an operator needs, each by what IAM must allow for it. */
+/** One call to each service that an operator uses, keyed by the IAM action that it requires. */
 const calls = (clients: Clients, outputs: Readonly<Record<string, string>>): Record<string, () => Promise<unknown>> => {
   const table = { TableName: outputs['InboxTableName'] };
   const queue = { QueueUrl: outputs['EventsQueueUrl'] };

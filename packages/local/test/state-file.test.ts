@@ -45,7 +45,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A process that lives until it is killed, and a server that answers for it. */
+/** Simulates another running emulator with an idle process and a listening port. */
 async function otherRunner() {
   const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
   const server = createServer();

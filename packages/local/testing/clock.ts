@@ -14,7 +14,8 @@ export interface TestClock extends Clock {
 
 /**
  * A manual clock. A short wait inside an invocation takes real time only while another invocation is awake, because
- * that one may be doing real I/O. If `isSequential`, the others are held, and no wait takes real time.
+ * that one may be doing real I/O. If `isSequential` returns true, the other invocations are held, so no wait takes real
+ * time.
  */
 export function createTestClock(startMs: number, isSequential: () => boolean): TestClock {
   let nowMs = startMs;

@@ -20,7 +20,10 @@ export interface Control {
   hasDueMessage(): boolean;
 }
 
-/** By each receiver's `outcomes` list, which survives when a test copies the receiver to add members. */
+/**
+ * Controls are keyed by each receiver's `outcomes` array, which stays the same when a test copies the receiver to add
+ * members.
+ */
 export const controls: WeakMap<object, Control> = new WeakMap();
 
 /** @throws UserError if `receiver` does not come from `testReceiver`. */

@@ -63,7 +63,7 @@ export function buildRequest(
     pathParameters: { source: name },
     rawQueryString: options.query ?? '',
     headers: {
-      // An export has the headers that its delivery had.
+      // An exported fixture already has its delivery's original headers.
       ...(fixture === undefined && usualHeaders(provider, { id, body: bytes, now })),
       ...identity,
       ...(type !== undefined && typeHeaders(provider, type, jsonBody(bytes))),

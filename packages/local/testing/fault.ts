@@ -1,8 +1,8 @@
-/** What can happen to an attempt in a schedule, and how a failure report says it. */
+/** The faults that a schedule can inject into an attempt, and their descriptions in a failure report. */
 import { OUTBOX_SOURCE, sourceOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { Checkpoint } from '../../../lambda/core/ports.ts';
 
-/** A point in the first attempt of an event or message that reaches it. */
+/** A hold or crash at one point, in the first attempt of an event or message that reaches that point. */
 export interface Fault {
   /** `hold` lets the next event run first. */
   readonly action: 'hold' | 'crash';
@@ -15,7 +15,7 @@ export interface Fault {
 
 const MAX_SQL_CHARACTERS = 80;
 
-/** One sentence. `sql` is the statement that is held. */
+/** Describes a fault in one sentence. `sql` is the statement that is held. */
 export function describeFault({ action, point, key, which }: Fault, sql = ''): string {
   const text = sql.trim().replace(/\s+/g, ' ');
   const when: Readonly<Record<Fault['point'], string>> = {

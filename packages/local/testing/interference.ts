@@ -24,7 +24,10 @@ export interface Stage {
 export interface ScheduleInterference extends Interference {
   readonly faults: ReadonlyMap<string, Fault>;
   readonly unchecked: ReadonlySet<string>;
-  /** Waits for the event that ran during a hold. Its error is thrown here, where it cannot pass for a handler's. */
+  /**
+   * Waits for the event that ran during a hold. Its error is thrown here, so that it is not mistaken for a handler's
+   * error.
+   */
   finish(): Promise<unknown>;
 }
 

@@ -86,7 +86,8 @@ function createRunner<Table extends string>(
         const { action, point } = schedule.fault ?? {};
         const repeatsStep = action === 'crash' && point === 'after-step';
         const message = `check failed after this schedule:\n${steps}\n${Object(cause).message ?? cause}${repeatsStep ? STEP_ADVICE : ''}`;
-        // A check that counts the calls of a harmless step cannot be told from one that finds a double refund.
+        // This is only a warning by default, because a check that counts a harmless step's calls looks the same as one
+        // that detects a double refund.
         if (!repeatsStep || options.strictSteps === true) throw new Error(message, { cause });
         if (warnings.length === 0) warnings.push(message);
       }

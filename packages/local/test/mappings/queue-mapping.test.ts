@@ -30,13 +30,13 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** For so many seconds a message that was received is hidden here. */
+/** The visibility timeout of the test queues. */
 const HIDDEN_SECONDS = 60;
 
-/** Has what is in nobody's hands any more in its queue again. */
+/** Advances the clock by the visibility timeout, so that undeleted messages reappear. */
 const passHiddenTime = () => vi.setSystemTime(Date.now() + 1000 * HIDDEN_SECONDS);
 
-/** One batch after another, and between two of them the time for which messages are hidden. */
+/** Runs one batch at a time, and lets the visibility timeout pass before each poll. */
 const OVER_TIME: Setting = {
   spec: { maxConcurrency: 1 },
   queue: {
@@ -69,7 +69,7 @@ interface Started {
   readonly begin: () => Mapping;
 }
 
-/** A mapping from a new queue. */
+/** Creates a queue, and returns a function that starts a mapping from it. */
 async function start(setting: Setting = {}): Promise<Started> {
   const { spec, attributes: more = {}, answer = async () => DONE, denied, befalls = () => false } = setting;
   const attributes = { VisibilityTimeout: String(HIDDEN_SECONDS), ...more };

@@ -6,7 +6,7 @@ import { A_PLACE } from '../fixtures/a-template.ts';
 
 const RULE = 'arn:aws:events:us-east-1:000000000000:rule/Oncehook-dev-EveryMinute';
 
-/** Time that passes when it is told to. */
+/** Fake timers that advance only when `pass` is called. */
 function manualTimers(): Timers & { pass(ms: number): Promise<void>; now: () => number } {
   let now = 0;
   let waiting: { readonly at: number; readonly run: () => void }[] = [];

@@ -44,7 +44,7 @@ const insert = (SequenceNumber: string, eventName: 'INSERT' | 'MODIFY' = 'INSERT
   },
 });
 
-/** Shards with records, each read by its number in the list. */
+/** A fake stream. Its iterators are indexes into each shard's list of records. */
 function aSource(shards: Readonly<Record<string, { parent?: string; records: WireRecord[]; closed?: boolean }>>) {
   const source: StreamSource = {
     shards: async () => Object.entries(shards).map(([id, { parent }]) => ({ id, parentId: parent })),
@@ -77,7 +77,7 @@ interface Started {
   readonly sent: unknown[];
   readonly said: string[];
   readonly positions: Positions;
-  /** Lets the wait that is running, or comes next, end. */
+  /** Ends the mapping's current wait. */
   tick(): void;
 }
 
@@ -144,7 +144,7 @@ interface Options {
 
 const DONE: InvocationResult = { kind: 'returned', payload: 'null' };
 
-/** Ends when everything that needs no time has happened. */
+/** Resolves when all pending work that needs no timer has run. */
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
 const numbers = ({ batches }: Started) =>

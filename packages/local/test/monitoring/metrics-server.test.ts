@@ -32,7 +32,7 @@ afterEach(async () => {
   await server.close();
 });
 
-/** A line as the functions write it: each metric by source and once without. */
+/** Writes an embedded metric format line as the functions do, with each metric both by source and as a total. */
 function emit(source: string, values: Readonly<Record<string, number | number[]>>, atMs = NOON): void {
   const metrics = Object.keys(values).map((Name) => ({ Name, Unit: 'Count' }));
   const directive = { Namespace: 'Oncehook', Dimensions: [['source'], []], Metrics: metrics };

@@ -8,7 +8,10 @@ import { describe, expect, it } from 'vitest';
 
 const GUARDIAN = join(import.meta.dirname, '../../processes/guardian.ts');
 
-/** A runner that guards a frozen child, started by a shell, which holds `port`'s connection open, and a folder. */
+/**
+ * A script that registers a folder and a shell-started child with a guardian. The child connects to `port` and then
+ * freezes itself.
+ */
 const RUNNER = `
   import { spawn } from 'node:child_process';
   import { startGuardian } from ${JSON.stringify(GUARDIAN)};
@@ -32,7 +35,7 @@ async function startRunner(folder: string): Promise<{ runner: ChildProcess; chil
   });
   const [connection] = await once(server, 'connection');
   server.close();
-  // The kernel closes a process's connections when it ends: that is how its end is seen here.
+  // The kernel closes a process's connections when it exits, which is how the test detects the child's exit.
   connection.on('error', () => {});
   connection.resume();
   return { runner, childGone: once(connection, 'close') };

@@ -5,12 +5,12 @@ import { A_PLACE } from '../fixtures/a-template.ts';
 
 export interface RunningSqs {
   readonly server: SqsServer;
-  /** May do everything. */
+  /** A client with full access. */
   readonly client: SQSClient;
   stop(): Promise<void>;
 }
 
-/** An SQS server of the tests of one file. */
+/** Starts an SQS server for one test file. */
 export async function startSqs(): Promise<RunningSqs> {
   const credentials = { accessKeyId: 'LOCALSHARED', secretAccessKey: 'secret' };
   const server = await startSqsServer(A_PLACE, credentials);
@@ -25,7 +25,7 @@ export async function startSqs(): Promise<RunningSqs> {
   };
 }
 
-/** A queue as a template has it. */
+/** Builds a queue definition like those read from a template. */
 export const aQueue = (name: string, attributes: Readonly<Record<string, string>> = {}): QueueSpec => ({
   logicalId: name,
   name,

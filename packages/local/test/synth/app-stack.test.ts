@@ -5,7 +5,10 @@ import { afterAll, beforeEach, expect, it } from 'vitest';
 import { startGuardian } from '../../processes/guardian.ts';
 import { createAppStack } from '../../synth/app-stack.ts';
 
-/** An app with a function, whose code and memory are what `handler.json` says, or a file that it names. */
+/**
+ * An app with one function. Its code and memory size come from `handler.json`, or from the file that `from` names
+ * there.
+ */
 const APP = `
   const { mkdirSync, readFileSync, writeFileSync } = require('node:fs');
   const { join } = require('node:path');
@@ -44,7 +47,7 @@ afterAll(async () => {
 
 const change = (content: string, file = 'handler.json') => writeFileSync(join(directory, file), content);
 
-/** What is told of each change, one after the other. */
+/** Applies the changes in turn, and returns the listener's notification for each. */
 async function toldOf(changes: readonly (() => void)[]): Promise<readonly string[]> {
   change('{ "code": "1", "memory": 128 }');
   const stack = createAppStack({ directory, receiver: undefined, workDirectory: directory, context: {}, guardian });

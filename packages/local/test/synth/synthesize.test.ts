@@ -5,7 +5,7 @@ import { afterAll, beforeEach, expect, it } from 'vitest';
 import { type Guardian, startGuardian } from '../../processes/guardian.ts';
 import { synthesize } from '../../synth/synthesize.ts';
 
-/** Writes a stack named after its context, and says where it is. */
+/** An app that writes one stack, named after its context values and region. */
 const APP = `
   const { mkdirSync, writeFileSync } = require('node:fs');
   const { CDK_OUTDIR, CDK_CONTEXT_JSON, CDK_DEFAULT_REGION } = process.env;
