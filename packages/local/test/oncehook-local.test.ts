@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 const PROGRAM = resolve(import.meta.dirname, '../oncehook-local.cjs');
 
-it('says in one line that a Node.js is too old', () => {
+it('the emulator exits with a one-line error on Node 20', () => {
   const older =
     "Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.11.0' } });" +
     `require(${JSON.stringify(PROGRAM)})`;
@@ -18,7 +18,7 @@ it('says in one line that a Node.js is too old', () => {
   });
 });
 
-it('points to WSL on Windows', () => {
+it('the emulator exits on Windows and recommends WSL', () => {
   const windows = "data:text/javascript,Object.defineProperty(process, 'platform', { value: 'win32' })";
   const main = resolve(import.meta.dirname, '../main.ts');
 

@@ -24,7 +24,7 @@ describe("the emulator's banner", () => {
     expect(hintFor(defineSources({ billing: { provider: stripe(), on } }))).toContain('see it applied once');
   });
 
-  it('suggests testReceiver if there is none', () => {
+  it('suggests testReceiver if send cannot sign for any source', () => {
     expect(hintFor(defineSources(unsignable))).toContain('testReceiver');
   });
 });

@@ -225,8 +225,8 @@ const calls = (clients: Clients, outputs: Readonly<Record<string, string>>): Rec
   };
 };
 
-describe('what an operator asks', () => {
-  it('is answered to who reaches past the gateway', async () => {
+describe('operator API calls', () => {
+  it('succeed on the direct endpoints, which bypass the gateway', async () => {
     const clients = clientsOf(aws);
     const outputs = await outputsOf(clients);
 
@@ -239,7 +239,7 @@ describe('what an operator asks', () => {
     expect(outputs['ApiUrl']).toBe(aws.apiUrl);
   });
 
-  it('tells a mapping that is paused from one that runs', async () => {
+  it('report a paused mapping as Disabled and a running one as Enabled', async () => {
     const { lambda } = clientsOf(aws);
     const states = async () => {
       const { EventSourceMappings: found = [] } = await lambda.send(new ListEventSourceMappingsCommand({}));
@@ -254,7 +254,7 @@ describe('what an operator asks', () => {
     expect(Object.values(await states())).toEqual(['Enabled', 'Enabled']);
   });
 
-  it('is answered to a principal whose policy allows it, through ports of their own', async () => {
+  it('succeed on a principal’s own endpoints when its policy allows them', async () => {
     const operator = await aws.asPrincipal({ policy: aws.managedPolicy('OperatorPolicy') });
     const clients = clientsOf(operator);
     const outputs = await outputsOf(clients);
@@ -267,7 +267,7 @@ describe('what an operator asks', () => {
     await operator.stop();
   });
 
-  it('is answered to an unmodified tool that has an operator’s environment', async () => {
+  it('succeed from an unmodified SDK script that has an operator’s environment variables', async () => {
     const operator = await aws.asPrincipal({ policy: POLICY });
     const env = { PATH: process.env['PATH'], ...callerEnvironment({ ...operator, region: aws.region }) };
 
@@ -280,7 +280,7 @@ describe('what an operator asks', () => {
     await operator.stop();
   });
 
-  it('is refused to a principal whose policy lacks one action, that one and no other', async () => {
+  it('are denied for exactly the action that a principal’s policy lacks', async () => {
     const outputs = await outputsOf(clientsOf(aws));
     for (const missing of ACTIONS) {
       const operator = await aws.asPrincipal({ policy: { ...POLICY, Statement: [allowAllBut(missing)] } });
@@ -309,7 +309,7 @@ describe('what an operator asks', () => {
     }
   }, 60_000);
 
-  it('is refused with the credentials of people, and theirs are refused past the gateway', async () => {
+  it('are rejected when the emulator’s and a principal’s credentials are swapped', async () => {
     const operator = await aws.asPrincipal({ policy: POLICY });
     const people = clientsOf({ endpoints: operator.endpoints, credentials: aws.credentials });
     const stranger = clientsOf({ endpoints: aws.endpoints, credentials: operator.credentials });
@@ -319,7 +319,7 @@ describe('what an operator asks', () => {
     await operator.stop();
   });
 
-  it('says of another stack what the policy says of it', async () => {
+  it('for another stack are denied by a policy that names only this stack', async () => {
     const operator = await aws.asPrincipal({ policy: aws.managedPolicy('OperatorPolicy'), name: 'ada' });
     const other = new DescribeStacksCommand({ StackName: 'Oncehook-prod' });
 
@@ -333,7 +333,7 @@ describe('what an operator asks', () => {
     await operator.stop();
   });
 
-  it('needs a policy that can be judged', async () => {
+  it('cannot be set up for a principal whose policy is invalid', async () => {
     const policy = { Version: '2012-10-17', Statement: [{ Effect: 'Perhaps', Action: '*', Resource: '*' }] };
 
     await expect(aws.asPrincipal({ policy })).rejects.toThrow('cannot evaluate a policy of operator');
@@ -341,14 +341,14 @@ describe('what an operator asks', () => {
 });
 
 describe('a stack with a queue, a stream and a bucket', () => {
-  it('brings a message to its function, whose client of S3 is told nothing', async () => {
+  it('delivers a message to its function, whose S3 client needs no configuration', async () => {
     const sent = await sqs.send(new SendMessageCommand({ QueueUrl: aws.queues['events'], MessageBody: 'x' }));
 
     await expect.poll(keys).toContain(`message/${sent.MessageId}`);
     expect(aws.gateway.iam.denied.filter(({ action }) => !action.startsWith('logs:'))).toEqual([]);
   });
 
-  it('leaves a message in its queue while that is paused, and the stream goes on', async () => {
+  it('holds messages while the queue mapping is paused, and keeps delivering the stream', async () => {
     await aws.mappings.pause({ functionKey: 'keeper', from: 'queue' });
     const sent = await sqs.send(new SendMessageCommand({ QueueUrl: aws.queues['events'], MessageBody: 'x' }));
     await putRow('meanwhile');
@@ -359,7 +359,7 @@ describe('a stack with a queue, a stream and a bucket', () => {
     await expect.poll(keys).toContain(`message/${sent.MessageId}`);
   });
 
-  it('goes on when DynamoDB is started again, with what was written before and after', async () => {
+  it('delivers rows written before and after a DynamoDB restart', async () => {
     await aws.mappings.pause({ from: 'stream' });
     await putRow('before');
 

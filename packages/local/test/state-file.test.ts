@@ -62,7 +62,7 @@ async function otherRunner() {
 }
 
 describe('the state file', () => {
-  it('is left out of the commits of any project', () => {
+  it('is ignored by git', () => {
     const git = (...args: readonly string[]) => execFileSync('git', ['-C', folder, ...args], { encoding: 'utf8' });
     git('init', '--quiet');
 
@@ -71,7 +71,7 @@ describe('the state file', () => {
     expect(git('status', '--porcelain')).toBe('');
   });
 
-  it('can be read by its owner only, and goes with its runner', () => {
+  it('is readable only by its owner, and is removed by the emulator that wrote it', () => {
     writeStateFile(file, aState());
     const mode = statSync(file).mode & 0o777;
 
@@ -81,7 +81,7 @@ describe('the state file', () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  it('of another runner is left alone', () => {
+  it('of another emulator is not removed', () => {
     writeStateFile(file, aState({ pid: 1 }));
 
     removeStateFile(file);
@@ -89,7 +89,7 @@ describe('the state file', () => {
     expect(existsSync(file)).toBe(true);
   });
 
-  it('of a runner that is alive keeps a second one from starting', async () => {
+  it('of a running emulator prevents a second one from starting', async () => {
     const other = await otherRunner();
     writeStateFile(file, other.state);
 
@@ -101,7 +101,7 @@ describe('the state file', () => {
     await other.kill();
   });
 
-  it('of a runner that is dead, or whose number is another process now, is no obstacle', async () => {
+  it('does not block startup if its process has exited or its process ID was reused', async () => {
     const other = await otherRunner();
     writeStateFile(file, other.state);
 
@@ -111,13 +111,13 @@ describe('the state file', () => {
     await expect(refuseSecondRunner(file)).resolves.toBeUndefined();
   });
 
-  it('without an address is no obstacle', async () => {
+  it('does not block startup if it has no API URL', async () => {
     writeStateFile(file, aState({ pid: process.ppid, apiUrl: '' }));
 
     await expect(refuseSecondRunner(file)).resolves.toBeUndefined();
   });
 
-  it('that is not there is no obstacle', async () => {
+  it('does not block startup if it is missing', async () => {
     await expect(refuseSecondRunner(file)).resolves.toBeUndefined();
   });
 });

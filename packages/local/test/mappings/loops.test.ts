@@ -80,7 +80,7 @@ async function throwInto(queue: string): Promise<void> {
 const roundsOf = (name: string) =>
   aws.logs.entries.filter(({ functionKey, text }) => functionKey === name && text.includes('round ')).length;
 
-it('a function that its own messages call is stopped after 16 rounds', async () => {
+it('a function that triggers itself through a queue is stopped after 16 invocations', async () => {
   await throwInto('stopped');
 
   const { text } = await aws.logs.waitFor(({ functionKey, from }) => functionKey === 'Stopped' && from === 'platform');
@@ -88,7 +88,7 @@ it('a function that its own messages call is stopped after 16 rounds', async () 
   expect(roundsOf('Stopped')).toBe(16);
 });
 
-it('one that may loop goes on', async () => {
+it('a function with RecursiveLoop: Allow can trigger itself more than 16 times', async () => {
   await throwInto('allowed');
 
   await aws.logs.waitFor(({ functionKey, text }) => functionKey === 'Allowed' && text.includes('round 20'));

@@ -10,8 +10,8 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-describe('how far a stream has been read', () => {
-  it('is known to the next run when it is kept in a file', () => {
+describe('stream positions', () => {
+  it('are restored from their file in the next run', () => {
     const file = join(folder, 'positions.json');
     openPositions(file)('Mapping').set('shard', { after: '7' });
 
@@ -21,7 +21,7 @@ describe('how far a stream has been read', () => {
     expect(next('Other').get('shard')).toBeUndefined();
   });
 
-  it('is said to be lost when the file is damaged', async () => {
+  it('cannot be opened from a damaged file', async () => {
     const file = join(folder, 'damaged.json');
     await writeFile(file, '[["Mapping');
 
@@ -30,7 +30,7 @@ describe('how far a stream has been read', () => {
     );
   });
 
-  it('is known to a mapping that is started again in the same run', () => {
+  it('are kept in memory for a mapping that restarts in the same run', () => {
     const positionsOf = openPositions(undefined);
     positionsOf('Mapping').set('shard', 'ended');
 

@@ -13,8 +13,8 @@ async function iamWith(actions: readonly string[]) {
   return iam;
 }
 
-describe('what the role of a function must allow for its queue', () => {
-  it('is to poll it, and each of these grants then counts as used', async () => {
+describe('requireQueueAccess', () => {
+  it('accepts a role with the polling permissions, and marks them as used', async () => {
     const iam = await iamWith(NEEDED);
 
     requireQueueAccess(iam, { functionKey: 'receive', queueArn: QUEUE });
@@ -22,7 +22,7 @@ describe('what the role of a function must allow for its queue', () => {
     expect(iam.unusedGrants()).toEqual([]);
   });
 
-  it.each(NEEDED)('is %s, which is missed by name', async (missing) => {
+  it.each(NEEDED)('throws an error that names %s if it is missing', async (missing) => {
     const iam = await iamWith(NEEDED.filter((action) => action !== missing));
 
     expect(() => requireQueueAccess(iam, { functionKey: 'receive', queueArn: QUEUE })).toThrow(

@@ -7,18 +7,18 @@ const answer = (payload: unknown): InvocationResult => ({ kind: 'returned', payl
 const failing = (...itemIdentifiers: unknown[]) =>
   answer({ batchItemFailures: itemIdentifiers.map((itemIdentifier) => ({ itemIdentifier })) });
 
-describe('the messages that a function is done with', () => {
+describe('a function’s response to a queue batch', () => {
   it.each([
     ['an empty list', answer({ batchItemFailures: [] })],
     ['no list', answer({ batchItemFailures: null })],
     ['an empty answer', answer({})],
     ['null', answer(null)],
     ['nothing', { kind: 'returned', payload: '' } as const],
-  ])('are all of them after %s', (_, result) => {
+  ])('marks every message as processed when it is %s', (_, result) => {
     expect(readQueueAnswer(result, IDS, true)).toEqual(IDS);
   });
 
-  it('are those that a partial answer does not name', () => {
+  it('marks only the messages that are not in batchItemFailures as processed', () => {
     expect(readQueueAnswer(failing('b'), IDS, true)).toEqual(['a', 'c']);
     expect(readQueueAnswer(failing('a', 'b', 'c', 'c'), IDS, true)).toEqual([]);
   });
@@ -37,11 +37,11 @@ describe('the messages that a function is done with', () => {
     ['a crash', { kind: 'crashed', reason: 'x' } as const],
     ['a time-out', { kind: 'timed-out' } as const],
     ['no free instance', { kind: 'throttled' } as const],
-  ])('are none after %s', (_, result) => {
+  ])('marks no message as processed when it is %s', (_, result) => {
     expect(readQueueAnswer(result, IDS, true)).toEqual([]);
   });
 
-  it('are all of them after any answer, where partial ones are not asked for', () => {
+  it('is ignored without ReportBatchItemFailures, unless the invocation fails', () => {
     expect(readQueueAnswer(failing('b'), IDS, false)).toEqual(IDS);
     expect(readQueueAnswer({ kind: 'failed', reason: 'x' }, IDS, false)).toEqual([]);
   });

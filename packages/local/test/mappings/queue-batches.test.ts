@@ -6,17 +6,17 @@ const aRecord = (MessageId: string) => buildQueueRecord({ MessageId, Body: 'ü"'
 const eventOf = (records: readonly unknown[]) => Buffer.byteLength(JSON.stringify({ Records: records }));
 const idsOf = (batches: ReturnType<typeof splitToFit>) => batches.map((batch) => batch.map((each) => each.messageId));
 
-describe('the messages of one poll', () => {
+describe('splitToFit', () => {
   const records = ['a', 'b', 'c'].map(aRecord);
 
-  it('are one event when they fit, to the byte', () => {
+  it('keeps records in one batch until they exceed the byte limit', () => {
     const largest = eventOf(records) + 1;
 
     expect(idsOf(splitToFit(records, largest))).toEqual([['a', 'b', 'c']]);
     expect(idsOf(splitToFit(records, largest - 1))).toEqual([['a', 'b'], ['c']]);
   });
 
-  it('are events of one each when no two fit, and none is left out for its own size', () => {
+  it('puts each oversized record in its own batch instead of dropping it', () => {
     expect(idsOf(splitToFit(records, 10))).toEqual([['a'], ['b'], ['c']]);
     expect(splitToFit([])).toEqual([]);
   });

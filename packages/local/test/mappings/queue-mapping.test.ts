@@ -141,8 +141,8 @@ const failing = (...ids: readonly string[]): InvocationResult => ({
   payload: JSON.stringify({ batchItemFailures: ids.map((itemIdentifier) => ({ itemIdentifier })) }),
 });
 
-describe('the mapping of a queue', () => {
-  it('gives the function a message as Lambda makes it, and deletes it when that is done', async () => {
+describe('a queue mapping', () => {
+  it('delivers a message in Lambda’s event format and deletes it on success', async () => {
     const { batches, begin, arn } = await start();
     const { MessageId, MD5OfMessageBody, MD5OfMessageAttributes } = await send('{"a":1}', {
       MessageAttributes: {
@@ -181,7 +181,7 @@ describe('the mapping of a queue', () => {
     ]);
   });
 
-  it('leaves what a partial answer names to the queue, and that alone comes again', async () => {
+  it('redelivers only the messages that a partial batch response reports as failed', async () => {
     const { batches, begin } = await start({
       ...OVER_TIME,
       answer: async (records, nth) =>
@@ -196,7 +196,7 @@ describe('the mapping of a queue', () => {
     expect(batches[1]?.[0]?.attributes['ApproximateReceiveCount']).toBe('2');
   });
 
-  it('brings a message that always fails to the DLQ', async () => {
+  it('lets a message that always fails move to the DLQ', async () => {
     await sqs.server.createQueues([aQueue('dead')]);
     const { batches, begin } = await start({
       ...OVER_TIME,
@@ -216,7 +216,7 @@ describe('the mapping of a queue', () => {
     expect(batches.map(bodiesOf)).toEqual([['poison'], ['poison']]);
   });
 
-  it('gives no more at a time than a batch has, and has no more batches at a time than it may', async () => {
+  it('respects the batch size and the maximum concurrency', async () => {
     const open: (() => void)[] = [];
     const { batches, begin } = await start({
       spec: { batchSize: 2, maxConcurrency: 2 },
@@ -243,7 +243,7 @@ describe('the mapping of a queue', () => {
     for (const each of open) each();
   });
 
-  it('waits with a batch that is not full for as long as its window is open', async () => {
+  it('waits during the batching window to fill a partial batch', async () => {
     let polls = 0;
     const { batches, begin } = await start({
       spec: { batchSize: 3, windowMs: 60_000 },
@@ -263,7 +263,7 @@ describe('the mapping of a queue', () => {
     expect(batches.map(bodiesOf)).toEqual([['a', 'b', 'c']]);
   });
 
-  it('keeps a FIFO group in order, one message in hand at a time, with a failure in between', async () => {
+  it('keeps each FIFO group in order and in one batch at a time, even after a failure', async () => {
     const inHand = new Set<string>();
     const clashes: string[] = [];
     const { batches, begin } = await start({
@@ -296,7 +296,7 @@ describe('the mapping of a queue', () => {
     });
   });
 
-  it('stands still without a grant, says so once, and goes on when it is given', async () => {
+  it('stalls with one warning while a permission is missing, and resumes when it is granted', async () => {
     let message: string | undefined = 'User: x is not authorized to perform: sqs:ReceiveMessage';
     let asked = 0;
     const { batches, said, begin } = await start({
@@ -317,7 +317,7 @@ describe('the mapping of a queue', () => {
     await expectEmpty();
   });
 
-  it('gives the function a batch again that has worked when it is told to', async () => {
+  it('delivers a successful batch twice on a batch-repeats fault', async () => {
     const { batches, begin } = await start({ befalls: (kind) => kind === 'batch-repeats' });
     await send('a');
 
@@ -327,7 +327,7 @@ describe('the mapping of a queue', () => {
     expect(batches.map(bodiesOf)).toEqual([['a'], ['a']]);
   });
 
-  it('gives the function a message again that could not be deleted', async () => {
+  it('redelivers a message that could not be deleted', async () => {
     let deletes = 0;
     const { batches, said, begin } = await start({
       ...OVER_TIME,
@@ -342,7 +342,7 @@ describe('the mapping of a queue', () => {
     expect(said).toEqual(['processed messages were not deleted and will be redelivered (1): injected fault']);
   });
 
-  it('begins no batch while it is paused, and the pause waits for the one that runs', async () => {
+  it('waits for the running batch when paused, and starts no other until resumed', async () => {
     const answered = Promise.withResolvers<InvocationResult>();
     const { batches, begin } = await start({ spec: { maxConcurrency: 1 }, answer: () => answered.promise });
     await send('a');
@@ -365,7 +365,7 @@ describe('the mapping of a queue', () => {
     expect(batches.map(bodiesOf)).toEqual([['a'], ['b']]);
   });
 
-  it('ends at once while it polls, while it is paused and while it may not poll', async () => {
+  it('stops promptly while polling, while paused and while access is denied', async () => {
     const polling = await start();
     const first = polling.begin();
     first.stop();
@@ -381,7 +381,7 @@ describe('the mapping of a queue', () => {
   });
 });
 
-describe('a function that a queue leads to', () => {
+describe('a queue’s function', () => {
   let pool: RunningPool | undefined;
   afterEach(() => pool?.close());
 
@@ -389,7 +389,7 @@ describe('a function that a queue leads to', () => {
     ['that throws', 'throw', 10_000],
     ['that ends its process', 'exit', 10_000],
     ['that is over its time', 'hang', 300],
-  ])('%s leaves its message to the queue', async (_, what, timeoutMs) => {
+  ])('%s has its message redelivered', async (_, what, timeoutMs) => {
     const running = startPool({ codeDirectory: FIXTURE_BUNDLE, timeoutMs });
     pool = running;
     const results: string[] = [];

@@ -58,7 +58,7 @@ function start({ byItself = true, maxRetries = 0, input = undefined as string | 
 }
 
 describe('a schedule', () => {
-  it('gives the function EventBridge’s event', async () => {
+  it('invokes the function with EventBridge’s scheduled event', async () => {
     const { schedule, payloads } = start();
 
     expect(await schedule.fire()).toEqual({ kind: 'returned', payload: 'null' });
@@ -78,7 +78,7 @@ describe('a schedule', () => {
     ]);
   });
 
-  it('gives the input of its target in the place of it', async () => {
+  it('passes the target’s constant input instead of the event', async () => {
     const { schedule, payloads } = start({ input: '{"a":1}' });
 
     await schedule.fire();
@@ -86,7 +86,7 @@ describe('a schedule', () => {
     expect(payloads).toEqual(['{"a":1}']);
   });
 
-  it('runs by itself each time its rate has come round, and no more after the end', async () => {
+  it('runs once per interval until it is stopped', async () => {
     const { schedule, timers, payloads } = start();
 
     await timers.pass(59_999);
@@ -99,7 +99,7 @@ describe('a schedule', () => {
     expect(payloads).toHaveLength(2);
   });
 
-  it('runs on request alone when it is told to', async () => {
+  it('does not run on a timer when automatic runs are disabled', async () => {
     const { timers, payloads } = start({ byItself: false });
 
     await timers.pass(600_000);
@@ -107,7 +107,7 @@ describe('a schedule', () => {
     expect(payloads).toEqual([]);
   });
 
-  it('tries a run that failed again as often as the function says, with the same event', async () => {
+  it('retries a failed run with the same event, up to maxRetries', async () => {
     const { schedule, timers, payloads } = start({ fails: true, maxRetries: 1 });
 
     await timers.pass(60_000);

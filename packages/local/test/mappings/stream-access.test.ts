@@ -14,8 +14,8 @@ async function accessWith(...statements: readonly object[]) {
   return { iam, access: createStreamAccess(iam, { functionKey: 'receive', streamArn: STREAM }) };
 }
 
-describe('what the role of a function must allow for its stream', () => {
-  it('is to read it, and each of these grants then counts as used', async () => {
+describe('the stream access check', () => {
+  it('accepts a role with the read permissions, and marks them as used', async () => {
     const { iam, access } = await accessWith(allow(READS, STREAM));
 
     access.requireRead();
@@ -23,7 +23,7 @@ describe('what the role of a function must allow for its stream', () => {
     expect(iam.unusedGrants()).toEqual([]);
   });
 
-  it.each(READS)('is %s, which is missed by name', async (missing) => {
+  it.each(READS)('throws an error that names %s if it is missing', async (missing) => {
     const { access } = await accessWith(
       allow(
         READS.filter((action) => action !== missing),
@@ -34,7 +34,7 @@ describe('what the role of a function must allow for its stream', () => {
     expect(() => access.requireRead()).toThrow(`is not authorized to perform: ${missing} on resource: ${STREAM}`);
   });
 
-  it('is to send to the failure destination, and to no other queue', async () => {
+  it('allows sending only to the queue that the role grants', async () => {
     const { access } = await accessWith(allow('sqs:SendMessage', QUEUE));
 
     access.requireSend(QUEUE);

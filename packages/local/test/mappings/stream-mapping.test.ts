@@ -152,8 +152,8 @@ const numbers = ({ batches }: Started) =>
     batch.map((record) => (record as { dynamodb: { SequenceNumber: string } }).dynamodb.SequenceNumber).join(''),
   );
 
-describe('the mapping of a stream', () => {
-  it('gives the function its records as Lambda makes them', async () => {
+describe('a stream mapping', () => {
+  it('delivers records in Lambda’s event format', async () => {
     const started = start(aSource({ s: { records: [insert('1')] } }));
     await settle();
 
@@ -179,7 +179,7 @@ describe('the mapping of a stream', () => {
     ]);
   });
 
-  it('gives no more at a time than a batch has, and comes past what does not fit the filter', async () => {
+  it('respects the batch size and checkpoints past filtered-out records', async () => {
     const started = start(
       aSource({ s: { records: [insert('1'), insert('2'), insert('3'), insert('4', 'MODIFY'), insert('5')] } }),
     );
@@ -189,7 +189,7 @@ describe('the mapping of a stream', () => {
     expect(started.positions.get('s')).toEqual({ after: '5' });
   });
 
-  it('sees what is written later', async () => {
+  it('delivers records that are written after it starts', async () => {
     const records = [insert('1')];
     const started = start(aSource({ s: { records } }));
     await settle();
@@ -201,7 +201,7 @@ describe('the mapping of a stream', () => {
     expect(numbers(started)).toEqual(['1', '2']);
   });
 
-  it('goes on where it was, and begins at the end when it is told to', async () => {
+  it('resumes from its checkpoint, and skips existing records when it starts at LATEST', async () => {
     const source = aSource({ s: { records: [insert('1'), insert('2')] } });
 
     expect(numbers(await settled(start(source, { positions: new Map([['s', { after: '1' }]]) })))).toEqual(['2']);
@@ -209,7 +209,7 @@ describe('the mapping of a stream', () => {
     expect(numbers(await settled(start(source, { spec: { startAt: 'LATEST' } })))).toEqual([]);
   });
 
-  it('goes on with the oldest record when the stream has forgotten where it was', async () => {
+  it('continues from the oldest record when its checkpoint has been trimmed', async () => {
     const source = aSource({ s: { records: [insert('3')] } });
     const trimmed = Object.assign(new Error('trimmed'), { name: 'TrimmedDataAccessException' });
     const started = start(
@@ -226,7 +226,7 @@ describe('the mapping of a stream', () => {
   });
 
   it.each(['TRIM_HORIZON', 'LATEST'] as const)(
-    'sees the first record of a shard that was empty, whose iterator is then forgotten, from %s',
+    'delivers an empty shard’s first record despite an invalidated iterator, starting at %s',
     async (startAt) => {
       const records: WireRecord[] = [];
       const source = aSource({ s: { records } });
@@ -274,7 +274,7 @@ describe('the mapping of a stream', () => {
     expect(started.positions.get('old')).toBe('ended');
   });
 
-  it('tells the failure destination where a batch is that it gives up, and goes on', async () => {
+  it('sends a discarded batch’s position to the failure destination and continues', async () => {
     const failing = async (records: { dynamodb: { SequenceNumber: string } }[]): Promise<InvocationResult> =>
       records[0]?.dynamodb.SequenceNumber === '1' ? { kind: 'failed', reason: 'x' } : DONE;
     const started = start(aSource({ s: { records: [insert('1'), insert('2'), insert('3')] } }), { answer: failing });
@@ -306,7 +306,7 @@ describe('the mapping of a stream', () => {
     ]);
   });
 
-  it('stands still without the grant to read, says so once, and goes on when it is given', async () => {
+  it('stalls with one warning while the read permission is missing, and resumes when it is granted', async () => {
     let message: string | undefined = 'User: x is not authorized to perform: dynamodb:GetRecords';
     const started = start(aSource({ s: { records: [insert('1')] } }), { denied: () => message });
     await settle();
@@ -321,7 +321,7 @@ describe('the mapping of a stream', () => {
     expect(numbers(started)).toEqual(['1']);
   });
 
-  it('goes on although it may not report what it gave up', async () => {
+  it('continues when it lacks permission to send to the failure destination', async () => {
     const started = start(aSource({ s: { records: [insert('1'), insert('2'), insert('3')] } }), {
       answer: async () => ({ kind: 'failed', reason: 'x' }),
       denied: (what) => (what === 'send' ? 'not authorized' : undefined),
@@ -333,7 +333,7 @@ describe('the mapping of a stream', () => {
     expect(started.said).toContain('sending to the failure destination failed: not authorized');
   });
 
-  it('comes back by itself when the stream does not answer for a while', async () => {
+  it('recovers after the stream is temporarily unavailable', async () => {
     const source = aSource({ s: { records: [insert('1')] } });
     let isGone = true;
     const started = start({
@@ -349,7 +349,7 @@ describe('the mapping of a stream', () => {
     expect(numbers(started)).toEqual(['1']);
   });
 
-  it('gives the function a batch again that has worked, and goes on, when it is told to', async () => {
+  it('delivers each successful batch twice on a batch-repeats fault', async () => {
     const started = start(aSource({ s: { records: [insert('1'), insert('2'), insert('3')] } }), {
       befalls: (kind) => kind === 'batch-repeats',
     });
@@ -358,7 +358,7 @@ describe('the mapping of a stream', () => {
     expect(numbers(started)).toEqual(['12', '12', '3', '3']);
   });
 
-  it('stands still for a while when a read is told to fail, and loses nothing', async () => {
+  it('stalls on a read-fails fault and then resumes without losing records', async () => {
     let fails = true;
     const started = start(aSource({ s: { records: [insert('1')] } }), {
       befalls: (kind) => kind === 'read-fails' && fails,
@@ -373,7 +373,7 @@ describe('the mapping of a stream', () => {
     expect(numbers(started)).toEqual(['1']);
   });
 
-  it('begins no batch while it is paused, and the pause waits for the one that runs', async () => {
+  it('waits for the running batch when paused, and starts no other until resumed', async () => {
     const answered = Promise.withResolvers<InvocationResult>();
     const records = [insert('1'), insert('2'), insert('3')];
     const started = start(aSource({ s: { records } }), { answer: () => answered.promise });
@@ -394,7 +394,7 @@ describe('the mapping of a stream', () => {
     expect(numbers(started)).toEqual(['12', '3']);
   });
 
-  it('ends while it is paused, and while it waits', async () => {
+  it('can be stopped while it is paused and waiting', async () => {
     start(aSource({ s: { records: [] } }));
     await settle();
     await mapping?.pause();

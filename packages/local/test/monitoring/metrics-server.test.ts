@@ -73,8 +73,8 @@ async function ask(queries: MetricDataQuery[], more: Partial<GetMetricDataComman
 
 const valuesOf = async (...asked: Parameters<typeof ask>) => (await ask(...asked)).map(({ Values }) => Values ?? []);
 
-describe('CloudWatch here, asked by the SDK', () => {
-  it('adds up a metric in total and by source, several at a time', async () => {
+describe('the emulated CloudWatch API', () => {
+  it('sums metrics in total and by source, for several queries in one request', async () => {
     emit('stripe', { Received: 1, Duplicates: 1 });
     emit('stripe', { Received: 1 });
     emit('github', { Received: 1 });
@@ -94,7 +94,7 @@ describe('CloudWatch here, asked by the SDK', () => {
     ]);
   });
 
-  it('has one value for each period that has any, newest first unless asked otherwise', async () => {
+  it('returns one value per non-empty period, newest first by default', async () => {
     emit('stripe', { Received: 1 }, NOON + 59_999);
     emit('stripe', { Received: 2 }, NOON + 60_000);
     emit('stripe', { Received: 4 }, NOON + 240_000);
@@ -107,7 +107,7 @@ describe('CloudWatch here, asked by the SDK', () => {
     expect(fives).toEqual([[7]]);
   });
 
-  it('begins at the minute of the start, and ends before the end', async () => {
+  it('rounds the start time down to the minute and excludes the end time', async () => {
     emit('stripe', { Received: 1 }, NOON - 1);
     emit('stripe', { Received: 2 }, NOON);
     emit('stripe', { Received: 4 }, NOON + 120_000);
@@ -132,14 +132,14 @@ describe('CloudWatch here, asked by the SDK', () => {
     ['p0', 2],
     ['p100', 20],
     ['p99.9', 20],
-  ])('knows the statistic %s', async (stat, expected) => {
+  ])('computes the statistic %s', async (stat, expected) => {
     emit('stripe', { HandlerMs: [20, 18, 16, 14, 12] });
     emit('stripe', { HandlerMs: [10, 8, 6, 4, 2] });
 
     expect(await valuesOf([query('a', 'HandlerMs', { stat })])).toEqual([[expected]]);
   });
 
-  it('has nothing of another unit, and nothing that is asked for only to be reckoned with', async () => {
+  it('returns no values for a different unit, and no result for ReturnData: false', async () => {
     emit('stripe', { Received: 1 });
 
     const values = await valuesOf([
@@ -151,7 +151,7 @@ describe('CloudWatch here, asked by the SDK', () => {
     expect(values).toEqual([[1], []]);
   });
 
-  it('has what a queue holds now, and nothing of what it does not know', async () => {
+  it('returns a queue’s current depth, and no values for unknown queues or metrics', async () => {
     const now = { StartTime: new Date(Date.now() - 60_000), EndTime: new Date(Date.now() + 3_600_000) };
     const ofQueue = (Id: string, QueueName: string, MetricName = 'ApproximateNumberOfMessagesVisible') => ({
       Id,
@@ -170,7 +170,7 @@ describe('CloudWatch here, asked by the SDK', () => {
     expect(values).toEqual([[3], [], []]);
   });
 
-  it('refuses what CloudWatch refuses, and what it does not know itself', async () => {
+  it('rejects invalid queries and metric math', async () => {
     const refused = { name: 'ValidationException' };
 
     await expect(ask([query('a', 'Received', { period: 45 })])).rejects.toMatchObject(refused);
@@ -181,14 +181,14 @@ describe('CloudWatch here, asked by the SDK', () => {
     await expect(ask([])).rejects.toMatchObject(refused);
   });
 
-  it('takes 500 queries at a time and no more', async () => {
+  it('accepts 500 queries and rejects 501', async () => {
     const queries = Array.from({ length: 501 }, (_, n) => query(`a${n}`, 'Received'));
 
     expect(await ask(queries.slice(1))).toHaveLength(500);
     await expect(ask(queries)).rejects.toMatchObject({ name: 'ValidationException' });
   });
 
-  it('answers nobody else’s access key', async () => {
+  it('rejects an unknown access key', async () => {
     const stranger = clientWith('LOCAL2');
     const asked = stranger.send(
       new GetMetricDataCommand({ MetricDataQueries: [], StartTime: new Date(0), EndTime: new Date(1000) }),

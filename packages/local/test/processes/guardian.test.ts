@@ -42,7 +42,7 @@ async function startRunner(folder: string): Promise<{ runner: ChildProcess; chil
 }
 
 describe('the guardian', () => {
-  it('kills a frozen child and removes the folder when its runner is killed', async () => {
+  it('kills a frozen child and removes the folder when the parent process is killed', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'oncehook-test-'));
     const { runner, childGone } = await startRunner(folder);
 

@@ -28,7 +28,7 @@ afterEach(async () => {
   await server.close();
 });
 
-describe('Secrets Manager here, asked by the SDK', () => {
+describe('the emulated Secrets Manager API', () => {
   it('returns the value that was put last, by name and by ARN', async () => {
     await client.send(new PutSecretValueCommand({ SecretId: 'signing', SecretString: '{"stripe":["a"]}' }));
 
@@ -44,7 +44,7 @@ describe('Secrets Manager here, asked by the SDK', () => {
     expect(byArn.VersionId).toBe(byName.VersionId);
   });
 
-  it('keeps the value before as AWSPREVIOUS', async () => {
+  it('keeps the previous value as AWSPREVIOUS', async () => {
     await client.send(new PutSecretValueCommand({ SecretId: 'signing', SecretString: 'first' }));
     await client.send(new PutSecretValueCommand({ SecretId: 'signing', SecretString: 'second' }));
 
@@ -55,7 +55,7 @@ describe('Secrets Manager here, asked by the SDK', () => {
     expect(Object.values(described.VersionIdsToStages ?? {})).toEqual([['AWSCURRENT'], ['AWSPREVIOUS']]);
   });
 
-  it('says that a secret without a value has none, and that an unknown one does not exist', async () => {
+  it('returns ResourceNotFoundException for an unknown secret or one without a value', async () => {
     const withoutValue = client.send(new GetSecretValueCommand({ SecretId: 'signing' }));
     const unknown = client.send(new GetSecretValueCommand({ SecretId: 'other' }));
 
@@ -69,7 +69,7 @@ describe('Secrets Manager here, asked by the SDK', () => {
     });
   });
 
-  it('refuses who does not have the access key', async () => {
+  it('rejects an unknown access key', async () => {
     const stranger = clientWith('LOCAL2');
 
     const asked = stranger.send(new GetSecretValueCommand({ SecretId: 'signing' }));

@@ -27,7 +27,7 @@ function seeded(...sources: readonly SourceDescription[]) {
   return store;
 }
 
-describe('the signing secrets that sources are given', () => {
+describe('generated signing secrets', () => {
   it('have the form their provider issues', () => {
     const secrets = readSigningSecrets(seeded(STRIPE, GITHUB, BAZAAR, POSTMARK, RAW), 'signing');
 
@@ -38,7 +38,7 @@ describe('the signing secrets that sources are given', () => {
     expect(secrets['raw']).toEqual([expect.stringMatching(/^[0-9a-f]{128}$/)]);
   });
 
-  it('stay when another source is added', () => {
+  it('are kept when another source is added', () => {
     const store = seeded(STRIPE);
     const before = readSigningSecrets(store, 'signing');
 
@@ -49,7 +49,7 @@ describe('the signing secrets that sources are given', () => {
     expect(Object.keys(after)).toEqual(['stripe', 'github']);
   });
 
-  it('are put once, not at every start', () => {
+  it('are not regenerated on later starts', () => {
     const store = seeded(STRIPE);
 
     seedSigningSecrets(store, 'signing', [STRIPE]);
@@ -62,7 +62,7 @@ describe('the data folder', () => {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-test-'));
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('gives the next run the same credentials and secrets, and nobody else', () => {
+  it('restores credentials and secrets in the next run, from a file with mode 0600', () => {
     const { credentials } = openDataFolder(folder);
     const store = seeded(STRIPE);
     saveDataFolder(folder, { credentials, secrets: store.all() });

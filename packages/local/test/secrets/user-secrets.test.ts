@@ -31,8 +31,8 @@ const seed = (
 
 const currentOf = (store: ReturnType<typeof createSecretStore>, id: string) => store.find(id)?.versions[0]?.value;
 
-describe('secrets of handlers', () => {
-  it('have what AWS would generate, once', () => {
+describe('the secrets that handlers use', () => {
+  it('keep a changed value instead of being regenerated', () => {
     const store = createSecretStore();
 
     seed(store, {});
@@ -42,7 +42,7 @@ describe('secrets of handlers', () => {
     expect(currentOf(store, 'Shop-Key')).toBe('changed');
   });
 
-  it('that are made elsewhere are asked for, and have the value that they are given', () => {
+  it('take their local value if imported, and are reported as missing without one', () => {
     const store = createSecretStore();
     const asked = { mail: `${ARN}mail`, whole: `${ARN}whole-AbCdEf` };
 
@@ -55,7 +55,7 @@ describe('secrets of handlers', () => {
     expect(currentOf(store, 'mail')).toBe('m');
   });
 
-  it('have the ARN by which a role may read them', () => {
+  it('get an ARN that matches the role’s policy', () => {
     const store = createSecretStore();
 
     seed(store, { mail: `${ARN}mail`, whole: `${ARN}whole-AbCdEf` });
@@ -64,7 +64,7 @@ describe('secrets of handlers', () => {
     expect(store.find(`${ARN}whole-AbCdEf`)?.arn).toBe(`${ARN}whole-AbCdEf`);
   });
 
-  it('are read from a file without a word of what is in it', () => {
+  it('are read from a file whose contents never appear in errors', () => {
     const folder = mkdtempSync(join(tmpdir(), 'oncehook-test-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const file = join(folder, 'secrets.json');
@@ -77,7 +77,7 @@ describe('secrets of handlers', () => {
 });
 
 describe('a generated secret', () => {
-  it('has 32 characters with one of each kind, unless the template wants others', () => {
+  it('has 32 characters from every character class, unless the template says otherwise', () => {
     expect(generateSecretString({})).toMatch(/^(?=.*[a-z])(?=.*[A-Z])(?=.*\d)(?=.*[^A-Za-z\d])\S{32}$/);
     expect(
       generateSecretString({
@@ -90,7 +90,7 @@ describe('a generated secret', () => {
     ).toMatch(/^[d-z]{200}$/);
   });
 
-  it('stands in its template', () => {
+  it('is inserted into SecretStringTemplate under GenerateStringKey', () => {
     const value = generateSecretString({ SecretStringTemplate: '{"user":"shop"}', GenerateStringKey: 'password' });
 
     expect(JSON.parse(value)).toEqual({ user: 'shop', password: expect.stringMatching(/^.{32}$/) });

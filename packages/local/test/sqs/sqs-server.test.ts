@@ -38,7 +38,7 @@ const attributesOf = async (name: string) =>
   ).Attributes;
 
 describe('the SQS server', () => {
-  it('has the queues with their attributes, FIFO ones too', async () => {
+  it('creates standard and FIFO queues with their attributes', async () => {
     const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: aQueue('dead').arn, maxReceiveCount: 5 });
 
     await server.createQueues([
@@ -61,7 +61,7 @@ describe('the SQS server', () => {
     expect(await attributesOf('kept')).toMatchObject({ VisibilityTimeout: '2', ApproximateNumberOfMessages: '1' });
   });
 
-  it('counts every message, also those that somebody has in hand or that are delayed', async () => {
+  it('counts visible, in-flight and delayed messages', async () => {
     await server.createQueues([aQueue('counted')]);
     const client = clientWith(CREDENTIALS.accessKeyId);
     const QueueUrl = server.urlOf('counted');
@@ -76,7 +76,7 @@ describe('the SQS server', () => {
     expect(counts).not.toHaveProperty('dead');
   });
 
-  it('refuses who does not sign with the access key', async () => {
+  it('rejects an unknown access key', async () => {
     await server.createQueues([aQueue('private')]);
 
     const sending = clientWith('LOCALOTHER').send(
@@ -88,8 +88,8 @@ describe('the SQS server', () => {
   });
 });
 
-describe('the messages that are gone at the end', () => {
-  it('are said by queue, and not at all when there are none', () => {
+describe('the shutdown warning about discarded messages', () => {
+  it('lists the count for each queue, and is omitted when there are none', () => {
     expect(sayLostMessages({})).toBeUndefined();
     expect(sayLostMessages({ outbox: 1 })).toBe(
       '1 message is discarded, because local queues are not persisted: 1 in outbox',

@@ -76,7 +76,7 @@ async function toldOf(changes: readonly (() => void)[]): Promise<readonly string
 
 const FAILURE = expect.stringContaining('CDK synthesis failed');
 
-it('a change of a file that the functions are made of runs the app again and tells what is new', async () => {
+it('changing a source file reruns the app and reports new code, a failure or a changed stack', async () => {
   const contents = ['{ "code": "2", "memory": 128 }', '{ "code": ', '{ "code": "3", "memory": 256 }'];
 
   expect(await toldOf(contents.map((content) => () => change(content)))).toEqual([
@@ -86,7 +86,7 @@ it('a change of a file that the functions are made of runs the app again and tel
   ]);
 });
 
-it('a file that was not there before is heard of when it mends the app, and from then on', async () => {
+it('a new file that fixes a failing app triggers a rebuild and stays watched', async () => {
   const told = await toldOf([
     () => change('{ "from": "parts/new.json" }'),
     () => {

@@ -34,7 +34,7 @@ const write = (file: string, content: unknown) =>
 
 const run = () => synthesize({ directory, outDir: join(directory, 'out'), context: { colour: 'red' } }, guardian);
 
-it('an app is built and run by the shell with its context, what was looked up and what is asked for on top', async () => {
+it('synthesize runs the build and app commands with context from cdk.json, cdk.context.json and the overrides', async () => {
   write('app.txt', APP);
   write('cdk.json', { build: 'mv app.txt app.cjs', app: 'node app.cjs', context: { shop: 'toys', colour: 'blue' } });
   write('cdk.context.json', { vpc: 'vpc1' });
@@ -79,7 +79,7 @@ it.each([
     { 'cdk.json': { app: 'node app.cjs' }, 'app.cjs': "throw new TypeError('no such table');" },
     /TypeError: no such table\n {4}at .*app\.cjs:1:7\)\n(?!.*node:internal)/,
   ],
-])('%s it is said what is wrong', async (_, files, message) => {
+])('synthesize explains the problem in a project %s', async (_, files, message) => {
   for (const [file, content] of Object.entries(files)) write(file, content);
 
   await expect(run()).rejects.toThrow(

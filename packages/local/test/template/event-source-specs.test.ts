@@ -40,8 +40,8 @@ const aRule = (properties: object = {}, permission: object = {}) => ({
   },
 });
 
-describe('a queue of the template', () => {
-  it('has its URL, its ARN, its attributes and where its dead letters go', () => {
+describe('a queue in the template', () => {
+  it('is read with its URL, ARN, attributes and redrive policy', () => {
     const { queues } = read({
       Dlq: { Type: 'AWS::SQS::Queue', Properties: { FifoQueue: true, MessageRetentionPeriod: 1_209_600 } },
       Queue: {
@@ -77,7 +77,7 @@ describe('a queue of the template', () => {
     ]);
   });
 
-  it('has a name of 80 characters at most, told apart at its end', () => {
+  it('gets a name of at most 80 characters that keeps the end of its logical ID', () => {
     const logicalId = `${'Q'.repeat(80)}1`;
     const [queue] = read({ [logicalId]: { Type: 'AWS::SQS::Queue', Properties: { FifoQueue: true } } }).queues;
 
@@ -86,8 +86,8 @@ describe('a queue of the template', () => {
   });
 });
 
-describe('an event source mapping of the template', () => {
-  it('has its stream, its function and its limits', () => {
+describe('a stream mapping in the template', () => {
+  it('is read with its stream, function and limits', () => {
     const pattern = '{"eventName":["INSERT"]}';
     const { mappings } = read(
       aMapping({
@@ -122,7 +122,7 @@ describe('an event source mapping of the template', () => {
     ]);
   });
 
-  it('has CloudFormation’s defaults, and is left out when it is switched off', () => {
+  it('gets CloudFormation’s defaults, and is omitted when disabled', () => {
     expect(read(aMapping()).mappings).toMatchObject([
       { batchSize: 100, maxRetries: undefined, maxAgeMs: undefined, reportsItemFailures: false },
     ]);
@@ -142,7 +142,7 @@ describe('an event source mapping of the template', () => {
     ['a property nobody knows', { TumblingWindowInSeconds: 1 }, 'TumblingWindowInSeconds'],
     ['another start', { StartingPosition: 'AT_TIMESTAMP' }, 'AT_TIMESTAMP'],
     ['no function of the stack', { FunctionName: 'other' }, 'Mapping leads to other'],
-  ])('is refused for %s', (_, properties, message) => {
+  ])('is rejected for %s', (_, properties, message) => {
     expect(() => read(aMapping(properties))).toThrow(message.replace('’', "'"));
   });
 });
@@ -159,8 +159,8 @@ const aQueueMapping = (properties: object = {}, queue: object = {}) => ({
   },
 });
 
-describe('an event source mapping from a queue of the template', () => {
-  it('has its queue, its function and its limits', () => {
+describe('a queue mapping in the template', () => {
+  it('is read with its queue, function and limits', () => {
     const { mappings } = read(
       aQueueMapping({
         BatchSize: 20,
@@ -187,14 +187,14 @@ describe('an event source mapping from a queue of the template', () => {
     ]);
   });
 
-  it('has CloudFormation’s defaults, and is left out when it is switched off', () => {
+  it('gets CloudFormation’s defaults, and is omitted when disabled', () => {
     expect(read(aQueueMapping()).mappings).toMatchObject([
       { batchSize: 10, windowMs: 0, maxConcurrency: 5, reportsItemFailures: false },
     ]);
     expect(read(aQueueMapping({ Enabled: false })).mappings).toEqual([]);
   });
 
-  it('may have as many messages as one poll brings, and 10 000 with a window', () => {
+  it('accepts a batch size of 10, or 10,000 with a batching window', () => {
     const batchSizeOf = (properties: object) => read(aQueueMapping(properties)).mappings[0]?.batchSize;
 
     expect(batchSizeOf({ BatchSize: 10 })).toBe(10);
@@ -215,13 +215,13 @@ describe('an event source mapping from a queue of the template', () => {
     ['what only streams have', { BisectBatchOnFunctionError: true }, {}, 'BisectBatchOnFunctionError'],
     ['a queue that is visible too soon', {}, { VisibilityTimeout: 9 }, 'visibility timeout of Queue, 9 s, is less'],
     ['no function of the stack', { FunctionName: 'other' }, {}, 'Mapping leads to other'],
-  ])('is refused for %s', (_, properties, queue, message) => {
+  ])('is rejected for %s', (_, properties, queue, message) => {
     expect(() => read(aQueueMapping(properties, queue))).toThrow(message);
   });
 });
 
-describe('a schedule of the template', () => {
-  it('has its rate, its function and how often a failed run is tried again', () => {
+describe('a schedule in the template', () => {
+  it('is read with its rate, function and retry count', () => {
     const { schedules } = read({
       ...aRule(),
       Invoke: {
@@ -243,7 +243,7 @@ describe('a schedule of the template', () => {
     ]);
   });
 
-  it('is tried again twice by default, and left out when it is switched off', () => {
+  it('defaults to two retries, and is omitted when disabled', () => {
     expect(read(aRule({ ScheduleExpression: 'rate(5 minutes)' })).schedules).toMatchObject([
       { everyMs: 300_000, maxRetries: 2 },
     ]);
@@ -255,7 +255,7 @@ describe('a schedule of the template', () => {
     ['a target that makes its input', { Targets: [{ Id: 'T', InputTransformer: {} }] }, {}, 'InputTransformer'],
     ['a permission for another rule', {}, { SourceArn: 'arn:aws:events:other' }, 'Rule may not run'],
     ['a permission for another service', {}, { Principal: 's3.amazonaws.com' }, 'Rule may not run'],
-  ])('is refused for %s', (_, properties, permission, message) => {
+  ])('is rejected for %s', (_, properties, permission, message) => {
     expect(() => read(aRule(properties, permission))).toThrow(message);
   });
 });

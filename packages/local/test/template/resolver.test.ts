@@ -6,7 +6,7 @@ import { A_PLACE, aTemplate } from '../fixtures/a-template.ts';
 const resolver = createResolver(aTemplate(), A_PLACE);
 const resolve = (value: unknown) => resolver.resolve(value, 'Here.Value');
 
-describe('CloudFormation functions in a template', () => {
+describe('the CloudFormation resolver', () => {
   it.each([
     ['a reference to a table is its name', { Ref: 'Inbox' }, 'Oncehook-dev-Inbox'],
     [
@@ -38,7 +38,7 @@ describe('CloudFormation functions in a template', () => {
       'Oncehook-dev-Inbox-us-east-1',
     ],
     ['what is no function stays as it is, inside too', { a: [1, { Ref: 'Api' }], b: null }, { a: [1, 'Api'], b: null }],
-  ])('%s', (_, value, expected) => {
+  ])('resolves %s', (_, value, expected) => {
     const resolved = resolve(value);
 
     expect(resolved).toEqual(expected);
@@ -58,7 +58,7 @@ describe('CloudFormation functions in a template', () => {
       'not support RoleId of ReceiveRole, a AWS::IAM::Role',
     ],
     ['an entry past the end', { 'Fn::Select': [3, ['a']] }, 'Fn::Select has no entry 3'],
-  ])('%s is refused by name', (_, value, message) => {
+  ])('rejects %s and names it in the error', (_, value, message) => {
     expect(() => resolve(value)).toThrow(message);
   });
 });

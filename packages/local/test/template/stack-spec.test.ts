@@ -8,7 +8,7 @@ import { A_PLACE, A_RECEIVER, aTemplate, aTemplateBody, FIXTURE_BUNDLE } from '.
 const read = (resources: Readonly<Record<string, unknown>> = {}) => readStackSpec(aTemplate(resources), A_PLACE);
 
 describe('a stack read from its template', () => {
-  it('has each table with its keys, index, stream, time to live and recovery', () => {
+  it('has each table with its keys, index, stream, TTL and point-in-time recovery setting', () => {
     const [inbox, accounts] = read().tables;
 
     expect(inbox).toEqual({
@@ -66,7 +66,7 @@ describe('a stack read from its template', () => {
     });
   });
 
-  it('has the routes with the function each leads to', () => {
+  it('has each route with its target function', () => {
     const { routes } = read().httpApi;
 
     expect(routes).toEqual([
@@ -74,7 +74,7 @@ describe('a stack read from its template', () => {
     ]);
   });
 
-  it('is called as the receiver says', () => {
+  it('resolves the receiver’s table, queue, bucket and secret names', () => {
     const template = aTemplate({ Events: { Type: 'AWS::SQS::Queue' }, Bodies: { Type: 'AWS::S3::Bucket' } });
 
     expect(readStackNames(A_RECEIVER, createResolver(template, A_PLACE))).toEqual({
@@ -87,7 +87,7 @@ describe('a stack read from its template', () => {
     });
   });
 
-  it('gives a function a placeholder for what has no meaning here, and says so once', () => {
+  it('replaces an unresolvable environment variable with a placeholder, and warns once', () => {
     const { Receive: receive } = aTemplateBody().Resources;
     const Environment = {
       Variables: { MAILER: { 'Fn::GetAtt': ['Mailer', 'FunctionUrl'] }, ORDERS: { 'Fn::ImportValue': 'Shop:Orders' } },
@@ -120,7 +120,7 @@ describe('a stack read from its template', () => {
     expect(tables.find(({ logicalId }) => logicalId === 'Accounts')?.create).toMatchObject({ LocalSecondaryIndexes });
   });
 
-  it('has each bucket by its name, whatever protects it', () => {
+  it('names each bucket and ignores its encryption and access settings', () => {
     const { buckets } = read({
       Bodies: {
         Type: 'AWS::S3::Bucket',
@@ -167,7 +167,7 @@ describe('a stack read from its template', () => {
       'Integration is AWS_PROXY 1.0',
     ],
     ['a second API', { Second: { Type: 'AWS::ApiGatewayV2::Api' } }, 'serves one HTTP API, and the template has 2'],
-  ])('is refused by logical id for %s', (_, resources, message) => {
+  ])('is rejected with a specific error for %s', (_, resources, message) => {
     expect(() => read(resources)).toThrow(message);
   });
 });

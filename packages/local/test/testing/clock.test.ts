@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { hours } from '../../../../lambda/core/time.ts';
 import { createTestClock } from '../../testing/clock.ts';
 
-it('skips waits in the order of their ends, once no invocation is awake', async () => {
+it('the test clock skips sleeps in order of their end times once every invocation is asleep', async () => {
   const clock = createTestClock(0, () => false);
   const request = Promise.withResolvers<void>();
   const wokenAt: number[] = [];

@@ -71,7 +71,7 @@ describe('testReceiver', () => {
     expect(handler.mock.calls[0]?.[0]).toMatchObject({ id: 'd-7', headers, rawBody: body });
   });
 
-  it('locates the error of a handler', async () => {
+  it('reports the source location of a handler’s error', async () => {
     await using receiver = await receiverWith(() => Promise.reject(new Error('bug')));
 
     expect((await receiver.send('stripe', paid())).error?.location).toContain('test-receiver.test.ts');

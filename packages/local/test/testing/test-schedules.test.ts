@@ -34,7 +34,7 @@ beforeEach(() => {
   return () => warn.mockRestore();
 });
 
-describe.each(['inline', 'queued'] as const)('with %s events', (process) => {
+describe.each(['inline', 'queued'] as const)('testSchedules with %s events', (process) => {
   const run = (rule: EventRule<Body>, more: Partial<TestSchedulesOptions> = {}, consumer?: { handle: unknown }) =>
     testSchedules({
       receiver: () =>
@@ -139,7 +139,7 @@ describe.each(['inline', 'queued'] as const)('with %s events', (process) => {
     await expect(run({ handle }, { check })).rejects.toThrow('event-1 is held after its step "read" has made its call');
   });
 
-  it('runs a repeatable sample beyond maxSchedules, and says so', async () => {
+  it('runs a reproducible sample and warns when there are more than maxSchedules', async () => {
     const sample = async (seed: number) => {
       const seen: string[] = [];
       const check = ({ outcomes }: TestReceiver) => seen.push(JSON.stringify(outcomes));
