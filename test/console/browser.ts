@@ -65,8 +65,8 @@ export async function search(page: Page, text: string): Promise<void> {
 }
 
 /**
- * Checks the current view, narrow and dark, then wide and light: no axe violation and no sideways scrolling. With
- * `SCREENSHOTS=folder`, also saves both widths in both themes.
+ * Checks that the current view has no axe violation and no horizontal scrolling, first narrow and dark, then wide and
+ * light. With `SCREENSHOTS=folder`, also saves screenshots of both widths in both themes.
  */
 export async function audit(page: Page, name: string): Promise<void> {
   const folder = process.env['SCREENSHOTS'];

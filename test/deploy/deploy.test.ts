@@ -73,7 +73,7 @@ describe('the app of this repository', () => {
   });
 
   it('is found healthy by the doctor', async () => {
-    // Bazaar was given no secret, so that there is something to find.
+    // The secret of bazaar is deliberately unset, so that the doctor has something to find.
     expect(await app.findings()).toEqual([expect.stringContaining('secret of bazaar')]);
   });
 

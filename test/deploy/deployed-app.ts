@@ -9,7 +9,7 @@ import type { Place } from './place.ts';
 
 const POLLING = { interval: 500, timeout: 60_000 };
 
-/** A CDK app in a folder, deployed and operated by the commands that the documents print. */
+/** Deploys and operates the CDK app in `folder`, using the commands from the documentation. */
 export function deployedApp(place: Place, folder: string, stack: string, signingSecret: string) {
   const outdir = mkdtempSync(join(tmpdir(), 'oncehook-deployed-'));
   let outputs: Readonly<Record<string, string>> = {};
@@ -47,7 +47,7 @@ export function deployedApp(place: Place, folder: string, stack: string, signing
         `${join(inject('pythonPrograms'), 'python')} ${join(import.meta.dirname, 'damage.py')} ${outputs['FunctionNames']}`,
       ),
     setSecret: (source: string) => succeed(`npx oncehook secret set ${source} --stack ${stack}`, signingSecret),
-    /** @returns the outcomes of signed copies of one event. */
+    /** Sends signed deliveries of one event and returns their outcomes. */
     async send(source: string, type: string, options = ''): Promise<readonly string[]> {
       const [, url] = Object.entries(outputs).find(([, value]) => value.endsWith(`/webhooks/${source}`)) ?? [];
       const line = `npx oncehook send ${source} ${type} --secret-stdin --json --url ${url} ${options}`;
@@ -56,7 +56,7 @@ export function deployedApp(place: Place, folder: string, stack: string, signing
       if (answers.length === 0) throw new Error(errors);
       return answers.flatMap(({ outcome }) => outcome ?? []);
     },
-    /** Waits until the inbox says this of an event. */
+    /** Waits until an event has the given status in the inbox. */
     becomes: (source: string, eventId: string, status: string) =>
       expect
         .poll(
@@ -64,7 +64,7 @@ export function deployedApp(place: Place, folder: string, stack: string, signing
           POLLING,
         )
         .toContain(`"status":"${status}"`),
-    /** What the doctor finds wrong. */
+    /** Runs `oncehook doctor` and returns its failures and warnings. */
     async findings(flags = ''): Promise<readonly string[]> {
       const { output } = await run(`npx oncehook doctor --stack ${stack} ${flags}`.trim());
       return output.match(/^(fail|warn).*/gm) ?? [];

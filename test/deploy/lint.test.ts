@@ -10,7 +10,7 @@ import { aStack, DELIVERING, EVERYTHING, RECONCILING } from '../stack/a-stack.ts
 const folder = mkdtempSync(join(tmpdir(), 'oncehook-lint-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A large Region, a small one, GovCloud. */
+/** A large Region, a small Region and a GovCloud Region. */
 const REGIONS = ['eu-central-1', 'eu-south-1', 'us-gov-west-1'];
 
 const STAGES = {
@@ -48,7 +48,7 @@ it('a wrong property is found', async () => {
 
 async function lint(files: readonly string[]): Promise<readonly string[]> {
   const program = join(inject('pythonPrograms'), 'cfn-lint');
-  // CDK writes a dependency on a role beside the reference to it.
+  // Ignore W3005: CDK adds a redundant DependsOn for a role that is already referenced.
   const args = ['--format', 'json', '--ignore-checks', 'W3005', '--regions', ...REGIONS, '--template', ...files];
   const { stdout } = await promisify(execFile)(program, args, { maxBuffer: 50_000_000 }).catch((error) => error);
   return JSON.parse(stdout).map(

@@ -1,5 +1,6 @@
 /**
- * Names below `localhost` are this machine, also where the system does not know it.
+ * Resolves subdomains of `localhost` to loopback, even on systems whose resolver does not.
+ *
  * @see https://datatracker.ietf.org/doc/html/rfc6761#section-6.3
  */
 import dns from 'node:dns';

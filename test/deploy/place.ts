@@ -9,11 +9,11 @@ import { startGuardian } from '../../packages/local/processes/guardian.ts';
 import { freePort } from '../support/free-port.ts';
 import { selfSigned } from '../support/self-signed.ts';
 
-/** Where a stack is deployed to. */
+/** The account or emulator that stacks are deployed to. */
 export interface Place {
-  /** What a command has to have to reach it. */
+  /** The environment variables that a command needs to reach it. */
   readonly environment: NodeJS.ProcessEnv;
-  /** Whether what was deployed goes with it. */
+  /** Whether closing it also discards everything that was deployed. */
   readonly isPassing: boolean;
   close(): Promise<void>;
 }
@@ -23,8 +23,8 @@ const DAY_MS = 86_400_000;
 const START_TIMEOUT_MS = 60_000;
 
 /**
- * What `AWS_ENDPOINT_URL` names; with `AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true`, the account of the credentials; else an
- * emulator of its own.
+ * Uses the endpoint in `AWS_ENDPOINT_URL` or, with `AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true`, the account of the
+ * current credentials. Otherwise, starts an emulator.
  */
 export function openPlace(): Promise<Place> {
   const { env } = process;
@@ -33,8 +33,8 @@ export function openPlace(): Promise<Place> {
 }
 
 /**
- * Starts the emulator, which nobody of us wrote. Roles are enforced, and so it speaks TLS: our queues and CDK's bucket
- * refuse what comes without.
+ * Starts MiniStack, a third-party AWS emulator. It enforces IAM policies, so it must use TLS: Oncehook's queues and
+ * CDK's bucket deny unencrypted requests.
  */
 export async function startEmulator(): Promise<Place> {
   const guardian = startGuardian();

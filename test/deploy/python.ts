@@ -13,16 +13,16 @@ const NO_PYTHON =
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** The folder with the programs of a Python environment of our own, which has what `requirements.txt` names. */
+    /** The `bin` directory of a Python virtual environment that has the packages in `requirements.txt`. */
     pythonPrograms: string;
   }
 }
 
 /**
- * Makes that environment, before the files that run at the same time ask for it; once for each version of its
- * requirements, in `node_modules/.cache`.
+ * Creates the virtual environment before the test files, which run concurrently, need it. It is cached in
+ * `node_modules/.cache` for each version of the requirements.
  *
- * @throws Error without Python.
+ * @throws Error if Python is not installed.
  */
 export async function setup(project: TestProject): Promise<void> {
   const version = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 12);

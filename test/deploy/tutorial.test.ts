@@ -24,7 +24,7 @@ afterAll(async () => {
 async function run(command: string): Promise<string> {
   if (/ cdk | --stack /.test(command)) {
     aws ??= await startEmulator();
-    // The approval and the secret answer the prompts.
+    // Avoid prompts by disabling CDK's approval step and passing a secret on stdin.
     const env = { ...aws.environment, CDK_REQUIRE_APPROVAL: 'never', CDK_NOTICES: 'false' };
     return shell(command, cwd, env, `whsec_${randomBytes(16).toString('hex')}`);
   }

@@ -21,7 +21,7 @@ export interface DynamoDbLocalOptions extends DynamoDbAccess {
 const emulator = join(import.meta.dirname, 'node_modules/amplify-dynamodb-simulator/emulator');
 const JAR = join(emulator, 'DynamoDBLocal.jar');
 
-/** Whether `npm run test:dynamodb-local` has installed it. */
+/** Whether `npm run test:dynamodb-local` has installed DynamoDB Local. */
 export const isInstalled = (): boolean => existsSync(JAR);
 
 const START_TIMEOUT_MS = 60_000;
@@ -38,7 +38,7 @@ export async function startDynamoDbLocal(options: DynamoDbLocalOptions): Promise
   const child = spawn(
     options.java,
     [
-      // Short-lived and small: start-up time counts for more than peak speed.
+      // The process is short-lived, so optimize for startup time instead of peak speed.
       '-XX:TieredStopAtLevel=1',
       '-XX:+UseSerialGC',
       '-Xmx512m',

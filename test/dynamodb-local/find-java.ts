@@ -2,10 +2,13 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** DynamoDB Local is compiled for it. */
+/** The oldest Java version that DynamoDB Local runs on. */
 const OLDEST_JAVA = 11;
 
-/** A Java new enough for DynamoDB Local: that of `JAVA_HOME`, or else the first in `PATH`; `undefined` without one. */
+/**
+ * Finds a Java that is new enough for DynamoDB Local, first in `JAVA_HOME` and then in `PATH`. Returns `undefined` if
+ * there is none.
+ */
 export async function findJava(environment: Readonly<Record<string, string | undefined>>): Promise<string | undefined> {
   const home = environment['JAVA_HOME'];
   for (const java of [...(home === undefined || home === '' ? [] : [join(home, 'bin', 'java')]), 'java']) {
@@ -27,7 +30,7 @@ async function versionOf(
   }
 }
 
-/** The feature release that `java -version` speaks of: 8 for `1.8.0_412`, 17 for `17.0.15`. */
+/** Parses the major version from the output of `java -version`: 8 for `1.8.0_412`, and 17 for `17.0.15`. */
 export function parseJavaVersion(output: string): number | undefined {
   const match = /version "(?:1\.)?(\d+)/.exec(output);
   return match === null ? undefined : Number(match[1]);

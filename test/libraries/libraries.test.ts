@@ -1,4 +1,4 @@
-/** The packed package beside popular libraries, outside the checkout. Their servers are stand-ins on loopback. */
+/** Tests the packed package with popular libraries, outside the checkout. Their servers are fakes on loopback. */
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

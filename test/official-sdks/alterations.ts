@@ -1,14 +1,14 @@
 import type { UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
 import type { Delivery, Key } from './delivery.ts';
 
-/** One way in which a delivery is not as its provider sends it. */
+/** A way in which a delivery can differ from what its provider normally sends. */
 export interface Alteration {
   readonly name: string;
   /** @default 'own' */
   readonly key?: Key;
-  /** What is signed. */
+  /** Changes the delivery before it is signed. */
   readonly before?: (delivery: UnsignedDelivery) => UnsignedDelivery;
-  /** What becomes of it on its way; `undefined` where the provider sends nothing that could change like that. */
+  /** Changes the delivery after it is signed. Returns `undefined` if the change does not apply to this provider. */
   readonly after?: (delivery: Delivery) => Delivery | undefined;
 }
 
@@ -20,7 +20,7 @@ const signedWith = (name: string, changes: (delivery: UnsignedDelivery) => Parti
   before: (delivery) => ({ ...delivery, ...changes(delivery) }),
 });
 
-/** Seconds: the limits of all providers, and one beyond each. */
+/** Timestamp offsets in seconds: each provider's tolerance, and one second beyond it. */
 const OFFSETS = [5, 6, 60, 61, 300, 301, 100_000].flatMap((seconds) => [seconds, -seconds]);
 
 const BODY_CHANGES: Readonly<Record<string, (body: Uint8Array) => Uint8Array>> = {
@@ -36,14 +36,14 @@ const BODY_CHANGES: Readonly<Record<string, (body: Uint8Array) => Uint8Array>> =
 
 const swap = (value: string, from: BufferEncoding, to: BufferEncoding): string => Buffer.from(value, from).toString(to);
 
-/** For the formats that are lists. */
+/** Inserts `count` invalid signatures before the valid one, in the formats that allow a list. */
 const withFalse = (value: string, count: number): string =>
   value
     .replace('v1=', `${`v1=${'0'.repeat(64)},`.repeat(count)}v1=`)
     .replace('h1=', `${`h1=${'0'.repeat(64)};`.repeat(count)}h1=`)
     .replace(/^v1,/, `${`v1,${'0'.repeat(43)}= `.repeat(count)}v1,`);
 
-/** What can become of a header, or of a signature in the body. HTTP takes away blanks at either end. */
+/** Changes to a header, or to a signature in the body. None adds leading or trailing spaces, which HTTP strips. */
 const TEXT_CHANGES: Readonly<Record<string, (value: string) => string | undefined>> = {
   'is not there': () => undefined,
   'is empty': () => '',
@@ -77,10 +77,10 @@ const TEXT_CHANGES: Readonly<Record<string, (value: string) => string | undefine
   'has a time that goes on': (value) => value.replace(/(t|ts)=(\d+)/, '$1=$2abc'),
 };
 
-/** A provider without a header for it has its signature in the body. */
+/** Matches the signature of providers that send it in the body instead of a header. */
 const IN_BODY = /("(?:hmacSignature|Signature)":")([^"]*)"/;
 
-/** @param place Which of the headers that prove the delivery. */
+/** @param place The index of the signature-related header to change. */
 function changeText(
   delivery: Delivery,
   place: number,

@@ -10,14 +10,14 @@ import { NOW, PUBLIC_URL, receiverOf } from './ours.ts';
 export type Comparison =
   | { readonly kind: 'agreed' }
   | { readonly kind: 'differed'; readonly difference: Difference }
-  /** The provider could not send this, such as a time inside a body that is no JSON. */
+  /** The delivery cannot be built, for example because a timestamp must go into a body that is not JSON. */
   | { readonly kind: 'impossible' };
 
 /**
- * Asks both about a delivery with this text in its body. What nobody altered is genuine: both have to accept it, and no
- * difference counts.
+ * Returns a function that verifies a delivery containing `text` with both the preset and the SDK. Both must accept an
+ * unaltered delivery, regardless of the listed differences.
  *
- * @throws Error with all that it takes to repeat it, where the verdicts differ and nothing says that they may.
+ * @throws Error with the details to reproduce the case, if the verdicts differ and the difference is not listed.
  */
 export function createComparison(
   judge: Judge,

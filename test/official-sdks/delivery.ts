@@ -1,31 +1,35 @@
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import type { UnsignedDelivery } from '../../lambda/providers/engine/sign.ts';
 
-/** One request, as both sides are asked about it. */
+/** A request that both the preset and the SDK verify. */
 export interface Delivery {
   /** Lower-case names; repeated headers joined with commas. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
-  /** As the provider was told it, with the query that was sent. */
+  /** The URL configured at the provider, with the query string that was sent. */
   readonly url: string;
 }
 
-/** Whose key signs: the provider's for this source, or somebody else's. */
+/** The signing key: the source's own key, or an unrelated one. */
 export type Key = 'own' | 'foreign';
 
-/** An official SDK, beside our preset for its provider. */
+/** An official SDK, paired with the preset for its provider. */
 export interface Judge {
-  /** Its name at npm, and what of it is asked if that is not clear. */
+  /** The SDK's npm package name. */
   readonly sdk: string;
   readonly preset: AnyPreset;
-  /** What the source is configured with. Made for these tests, so it may be printed. */
+  /** The source's secret. It exists only for these tests, so it is safe to print. */
   readonly secret: string;
-  /** As the provider signs. */
+  /** Signs a delivery as the provider does. */
   readonly sign: (delivery: UnsignedDelivery, key: Key) => Delivery;
-  /** A body of this provider with any text in it. @default JSON */
+  /**
+   * Builds a body in this provider's format that contains `text`.
+   *
+   * @default a JSON event
+   */
   readonly bodyOf?: (text: string) => string;
-  /** What the provider publishes, if the preset asks for it. */
+  /** The certificate that the provider publishes, if the preset fetches one. */
   readonly certificate?: string;
-  /** The SDK's verdict; an exception is a refusal. */
+  /** Whether the SDK accepts the delivery. An exception counts as a rejection. */
   readonly accepts: (delivery: Delivery) => boolean | Promise<boolean>;
 }

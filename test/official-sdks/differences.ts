@@ -1,6 +1,6 @@
 /**
- * Where our verdict is meant to differ from an official SDK's, and why. Each entry has to occur with each of its SDKs: one
- * that does not any more is to be deleted.
+ * An intentional difference between a preset's verdict and an official SDK's. Each entry must occur with each of its
+ * SDKs, so delete an entry that no longer does.
  */
 import { isUtf8 } from 'node:buffer';
 import type { Delivery } from './delivery.ts';
@@ -9,10 +9,10 @@ import type { OurVerdict } from './ours.ts';
 export interface Difference {
   readonly why: string;
   readonly sdks: readonly string[];
-  /** What the receiver says, while the SDK says the opposite. Any verdict, where `when` tells enough. */
+  /** The receiver's verdict, which the SDK contradicts. If it is omitted, `when` alone identifies the difference. */
   readonly ours?: OurVerdict;
   readonly when?: (delivery: Delivery) => boolean;
-  /** It takes a signature of a certain kind, so a run may well not meet it. */
+  /** The difference occurs only with certain signature values, so a run may not encounter it. */
   readonly byChance?: true;
 }
 

@@ -15,7 +15,7 @@ import { NOW, PUBLIC_URL } from './ours.ts';
 const accepts = (judge: Judge, delivery: Delivery): Promise<boolean> =>
   (async () => judge.accepts(delivery))().catch(() => false);
 
-/** Returns whether the SDK rejects the provider's own signature by then. */
+/** Forwards an event a day after its receipt, and returns whether the SDK rejects the original signature by then. */
 async function forwardADayLater(judge: Judge): Promise<boolean> {
   const { preset: provider, secret, sdk } = judge;
   const route = await startRoute();

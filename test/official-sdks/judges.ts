@@ -1,6 +1,6 @@
 /**
- * The official SDKs that verify deliveries, each with the preset that it judges. Imports from inside a package are what
- * its front door offers too, without loading the rest.
+ * The official SDKs that verify deliveries, each paired with a preset. Deep imports load only APIs that the package's
+ * entry point also exports, and avoid loading the rest.
  */
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { hmacValidator as HmacValidator } from '@adyen/api-library/lib/src/utils/index.js';
@@ -116,7 +116,7 @@ export const JUDGES: readonly Judge[] = [
   {
     sdk: 'stripe',
     ...withSecret(stripe(), SECRET, FOREIGN),
-    // What `constructEvent` does before it reads the JSON.
+    // This is the check that `constructEvent` makes before it parses the JSON.
     accepts: ({ headers, body }) =>
       stripeSdk.webhooks.signature?.verifyHeader(Buffer.from(body), headers['stripe-signature'] ?? '', SECRET, 300) ===
       true,
@@ -142,7 +142,7 @@ export const JUDGES: readonly Judge[] = [
         new SvixWebhook(WHSEC).verify(Buffer.from(body), { ...headers });
         return true;
       } catch (error) {
-        // What is signed is read as JSON afterwards.
+        // The SDK parses the JSON only after the signature has passed.
         return error instanceof SyntaxError;
       }
     },

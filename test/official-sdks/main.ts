@@ -1,9 +1,9 @@
 /**
- * Lets the providers' official SDKs judge our presets: every delivery is given to both, and the verdicts have to agree.
+ * Checks the presets against the providers' official SDKs: both verify every delivery, and their verdicts must agree.
  *
- * First a genuine one and each alteration of it alone, so that a listed difference which does not occur any more is
- * noticed, then random deliveries. `SEED=…` repeats them; only signatures that take a private key are new every time. What fails is printed
- * whole, and nothing in it is secret.
+ * The run tries a genuine delivery and each alteration separately, which detects a listed difference that no longer
+ * occurs. It then tries random deliveries. `SEED=…` repeats a run, except for signatures made with a private key.
+ * Failing deliveries are printed in full and contain no real secrets.
  */
 import { randomInt } from 'node:crypto';
 import { mock } from 'node:test';
@@ -19,16 +19,16 @@ import { checkSamples } from './samples.ts';
 
 const RANDOM_DELIVERIES = 300;
 
-/** Has what is easily lost on the way: letters beyond ASCII, and the sign that stands for bytes which are no text. */
+/** Contains characters that are easily corrupted: non-ASCII letters and the Unicode replacement character. */
 const TEXT = 'h\u00f6here Flut \ufffd \u{1f30a}';
 
-/** Anybody may write the name of a parameter into a message. */
+/** Includes parameter names, because anyone can write those in a message. */
 const texts = fc.oneof(
   fc.string({ unit: 'grapheme' }),
   fc.string({ unit: 'binary' }),
   fc.constantFrom(TEXT, 'which CallSid was it?', 'MessageStatus=read&a:b'),
 );
-/** Half of the deliveries are as their provider sends them. */
+/** Half of the deliveries are unaltered. */
 const alterations = fc.oneof(
   fc.constant([]),
   fc.array(fc.constantFrom(...ALTERATIONS), { minLength: 1, maxLength: 3 }),
@@ -68,7 +68,7 @@ for (const judge of JUDGES) {
     problems.push(`${error instanceof Error ? error.message : error}${cause}`);
   }
 }
-// An SDK that was not heard to its end may not have come to its differences.
+// Check for stale entries only if every SDK finished, because a failed run may not have reached its differences.
 if (problems.length === 0) {
   const listed = DIFFERENCES.filter(({ byChance }) => byChance !== true);
   const expected = listed.flatMap(({ sdks, why }) => sdks.map((sdk) => `${sdk}: ${why}`));

@@ -5,12 +5,12 @@ import type { RejectionReason } from '../../lambda/providers/engine/scheme.ts';
 import { verify } from '../../lambda/receive/verify.ts';
 import type { Delivery, Judge } from './delivery.ts';
 
-/** When every delivery is received. SDKs that read the clock are shown this time, so a limit can be met to the second. */
+/** The receive time of every delivery. SDKs see the same mocked clock, so tolerances can be tested to the second. */
 export const NOW = epochMs(1_760_000_000_000);
 
 export const PUBLIC_URL = 'https://hooks.example/in';
 
-/** `accepted`, or why the receiver refuses. */
+/** `accepted`, or the reason for the rejection. */
 export type OurVerdict = 'accepted' | RejectionReason;
 
 export function sourceOf(provider: AnyPreset): Source {
@@ -22,7 +22,7 @@ export function sourceOf(provider: AnyPreset): Source {
   return source;
 }
 
-/** The receiver's own verification, as a source with this preset and secret has it. */
+/** Returns the receiver's real verification for a source with this preset and secret. */
 export function receiverOf({ preset, secret, certificate }: Judge): (delivery: Delivery) => Promise<OurVerdict> {
   const source = sourceOf(preset);
   const published = async () =>

@@ -16,7 +16,7 @@ import { Webhook as SvixWebhook } from 'svix';
 import { validateRequest } from 'twilio/lib/webhooks/webhooks.js';
 import * as presets from '../../lambda/oncehook.ts';
 
-/** A request at a route. */
+/** A request as an application's route receives it. */
 export interface RouteInput {
   readonly text: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -126,7 +126,8 @@ export const PARSERS: readonly Parser[] = [
       const event = JSON.parse(text);
       const model =
         event.type === 'payment.created' ? squareModels.PaymentCreatedEvent : squareModels.PaymentUpdatedEvent;
-      // As the SDK's own client does. Its models lack some fields of webhooks, such as a payment's `version`.
+      // Allow unknown keys, as the SDK's own client does. Its models lack some webhook fields, such as a payment's
+      // `version`.
       return model.parseOrThrow(event, { unrecognizedObjectKeys: 'passthrough' }).type;
     },
   },

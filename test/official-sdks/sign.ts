@@ -6,7 +6,7 @@ import { sourceOf } from './ours.ts';
 
 type Sender = Pick<Judge, 'preset' | 'secret' | 'sign'>;
 
-/** A provider with a shared secret: signed as `oncehook send` does it. */
+/** Creates a sender for a provider with a shared secret. It signs as `oncehook send` does. */
 export function withSecret(preset: AnyPreset, own: string, foreign: string): Sender {
   const { signer } = requireSignable(sourceOf(preset));
   return {
@@ -21,7 +21,7 @@ export function withSecret(preset: AnyPreset, own: string, foreign: string): Sen
   };
 }
 
-/** A provider with a private key. `write` puts the signature of time, id and body into headers. */
+/** Creates a sender for a provider with a private key. `write` builds the headers from the ID, time and signature. */
 export function withPrivateKey(
   preset: AnyPreset,
   secret: string,

@@ -14,14 +14,14 @@ const keys = {
   foreign: await selfSigned('sns.test.invalid', FROM, TO),
 };
 
-// The validator fetches the certificate by itself, and nothing here may ask the network.
+// The validator fetches the certificate itself, so stub the request to keep the test offline.
 https.get = ((_url: string, answer: (response: unknown) => void) => {
   const response = Object.assign(new PassThrough(), { statusCode: 200 });
   answer(response);
   return response.end(keys.own.certificate);
 }) as unknown as typeof https.get;
 
-/** Signs the fields of the body, and puts the signature beside them. */
+/** Builds an SNS message whose body contains both the signed fields and their signature. */
 export const SNS_JUDGE: Judge = {
   sdk: 'sns-validator',
   preset: awsSns(),

@@ -53,7 +53,7 @@ async function start(project: string, flags = '') {
   };
 }
 
-// As on another machine: each project is locked, moved, and installed through a cache that starts empty.
+// Simulate another machine: create each project's lockfile, move the project, and install with an empty cache.
 beforeAll(async () => {
   for (const { name, flags } of PROJECTS) {
     const created = join(folder, 'created', name);

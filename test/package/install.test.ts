@@ -33,12 +33,12 @@ function run(command: string, ...args: readonly string[]): string {
   return stdout;
 }
 const { version }: { readonly version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-/** As `npm run build:package` has packed it. */
+/** The path of a tarball that `npm run build:package` produced. */
 const tarball = (name: string) => join(root, `dist/${name}-${version}.tgz`);
 const install = (...packages: readonly string[]) =>
   run('npm', 'install', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', ...packages);
 
-/** Without the app itself. npm marks anew which packages are for development alone, so only their versions count. */
+/** The locked version of each dependency. Other fields are ignored, because npm recomputes the `dev` flags. */
 function lockedVersions(): Readonly<Record<string, string | undefined>> {
   const { '': _, ...packages } = (readJson('package-lock.json') as Lock).packages;
   return Object.fromEntries(Object.entries(packages).map(([place, { version }]) => [place, version]));
@@ -149,7 +149,7 @@ describe('an app that installs the packages', () => {
         'Oncehook is ready',
         {
           cwd: app,
-          // A Node.js that is new enough.
+          // Put a supported Node.js version first in PATH.
           env: {
             ...usersEnvironment,
             PATH: `${dirname(process.execPath)}:${usersEnvironment.PATH}`,
@@ -193,7 +193,7 @@ describe('an app that installs the packages', () => {
   });
 });
 
-/** What is theirs of a template, but for the text of a dashboard: its fields come in another order. */
+/** The receivers' resources in a template, except dashboards, whose field order depends on the CDK version. */
 const receiversIn = ({ Resources }: { readonly Resources: Readonly<Record<string, Resource>> }) =>
   Object.fromEntries(
     Object.entries(Resources).flatMap(([id, { Metadata: _, ...resource }]) =>
@@ -201,7 +201,7 @@ const receiversIn = ({ Resources }: { readonly Resources: Readonly<Record<string
     ),
   );
 
-/** What the app's handler asks. */
+/** Starts the fake loyalty API that the app's handler calls. */
 async function startLoyalty() {
   const requests: object[] = [];
   const server = createServer(({ headers }, response) => {

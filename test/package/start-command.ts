@@ -1,7 +1,9 @@
 import { type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-/** Runs a command that goes on, until it says `ready`; ends it as Ctrl-C does. */
+/**
+ * Starts a long-running command and waits until it prints `ready`. Disposing of the result stops it, as Ctrl-C does.
+ */
 export async function startCommand(command: string, ready: string, options: SpawnOptionsWithoutStdio) {
   const child = spawn(command, { shell: true, detached: true, ...options });
   const ended = once(child, 'close');
@@ -18,7 +20,7 @@ export async function startCommand(command: string, ready: string, options: Spaw
   return {
     output: (): string => said,
     async [Symbol.asyncDispose]() {
-      // npm and what it runs.
+      // Signal the process group, which includes npm and its children.
       process.kill(-(child.pid ?? 0), 'SIGINT');
       await ended;
     },

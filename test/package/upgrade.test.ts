@@ -9,7 +9,7 @@ it('the upgrade guide replaces 0.1.0, and leaves a project that needs no clone',
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-upgrade-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { version } = JSON.parse(textOf('package.json'));
-  // Offline and without the CDK: only our two packages take part.
+  // Install offline and without the CDK, so that only the two Oncehook packages are involved.
   const env = { ...projectEnvironment, npm_config_offline: 'true', npm_config_legacy_peer_deps: 'true' };
   const run = (command: string) => shell(command, join(folder, 'project'), env);
   const create = (path: string, manifest: object): void => {
