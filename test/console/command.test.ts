@@ -57,7 +57,7 @@ it('is read-only on a stack, shows the inbox without history, and receives no qu
   expect(await stop()).toBe(0);
 });
 
-it('names a missing permission, and the fix for credentials that expire', async () => {
+it('names a missing permission, and explains how to renew expired credentials', async () => {
   const { page, operator } = await openStack('parked', { without: 'dynamodb:Query' });
   await expectText(page.getByRole('alert')).toContain('dynamodb:Query');
   await audit(page, 'denied');

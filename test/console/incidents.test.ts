@@ -51,7 +51,7 @@ const cli = (...args: readonly string[]) =>
   runCli(args, { env: { ONCEHOOK_STATE_FILE: join(directory, 'local.json'), ONCEHOOK_OPERATOR: 'ada' } });
 const problems = async () => (await cli('doctor')).stdout.split('\n').filter((line) => /^(warn|fail)/.test(line));
 
-it('gives a new project no warning, until deliveries have a wrong signature', async () => {
+it('reports no problem for a new project, then reports deliveries with a wrong signature', async () => {
   expect(await problems()).toEqual([]);
 
   const misconfigured = { ...aws, secrets: { stripe: ['whsec_another'] } };
@@ -64,7 +64,7 @@ it('gives a new project no warning, until deliveries have a wrong signature', as
   await audit(page, 'wrong-secret');
 });
 
-it('shows an outage as waiting events, and each response as text', async () => {
+it("shows an outage as waiting events, and renders the route's responses as plain text", async () => {
   const html = Buffer.concat([Buffer.from('<h1><b>Internal error</b></h1>\u001b[2J\u202e'), Buffer.of(0xff)]);
   respond = (response) =>
     response.writeHead(500, { 'content-type': 'text/html', 'x-request-id': '<b>1</b>' }).end(html);
@@ -83,7 +83,7 @@ it('shows an outage as waiting events, and each response as text', async () => {
   await audit(page, 'outage-event');
 });
 
-it('retries the backlog after the fix, and parks a poison event apart from other errors', async () => {
+it('retries the backlog after a fix, and groups the remaining events by error when they are parked', async () => {
   const statuses: Readonly<Record<string, number>> = { evt_6: 422, evt_7: 500 };
   respond = (response, count, request) => {
     const status = statuses[JSON.parse(request.body.toString()).id];
@@ -112,7 +112,7 @@ it('retries the backlog after the fix, and parks a poison event apart from other
   await audit(page, 'poison-event');
 });
 
-it('shows events that wait during a pause, and the response and a duplicate after it', async () => {
+it("shows queued events during a pause, then the route's response and a duplicate after resuming", async () => {
   respond = healthy;
   const page = await open('overview');
   await click(page, 'Pause worker');

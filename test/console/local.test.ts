@@ -59,7 +59,7 @@ describe('with an applied, a failed and an ignored event of one customer', () =>
     expect(await page.evaluate('navigator.clipboard.readText()')).toBe(aws.webhookUrl('stripe'));
   });
 
-  it('finds the three by tag, and opens one by ID, with the keyboard alone', async () => {
+  it('finds all three by tag and opens an event by ID, using only the keyboard', async () => {
     const page = await open('overview');
 
     await page.keyboard.type('/cus_7\n');
@@ -99,7 +99,7 @@ describe('with an applied, a failed and an ignored event of one customer', () =>
     await expectIds(page).toBe('evt_created');
   });
 
-  it('shows a failed attempt with its cause, its source line and the end of its retries', async () => {
+  it('shows a failed attempt with its cause, its source line and its retry deadline', async () => {
     const page = await open('event?source=stripe&eventId=evt_dispute');
 
     await expectMain(page).toMatch(

@@ -67,12 +67,12 @@ describe('the app of this repository', () => {
     await app.becomes('github', eventId, 'processed');
   });
 
-  it('has its message consumed', async () => {
+  it('consumes the message that an event emits', async () => {
     expect(await app.send('stripe', 'invoice.paid', '--id evt_consumed')).toEqual(['processed']);
     await app.becomes('outbox:', 'stripe#evt_consumed#1', 'processed');
   });
 
-  it('is found healthy by the doctor', async () => {
+  it('gets no doctor finding except one missing secret', async () => {
     // The secret of bazaar is deliberately unset, so that the doctor has something to find.
     expect(await app.findings()).toEqual([expect.stringContaining('secret of bazaar')]);
   });

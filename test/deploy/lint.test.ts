@@ -24,7 +24,7 @@ const STAGES = {
   everything: EVERYTHING,
 };
 
-it("the templates are right by AWS's own schemas, in every Region", async () => {
+it('the templates pass cfn-lint in three Regions', async () => {
   const files = Object.entries(STAGES).map(([name, options]) => {
     const file = join(folder, `${name}.json`);
     writeFileSync(file, JSON.stringify(Template.fromStack(aStack(options).stack).toJSON()));
@@ -34,7 +34,7 @@ it("the templates are right by AWS's own schemas, in every Region", async () => 
   expect(await lint(files)).toEqual([]);
 });
 
-it('a wrong property is found', async () => {
+it('cfn-lint reports an invalid property', async () => {
   const template = Template.fromStack(aStack().stack).toJSON();
   const file = join(folder, 'wrong.json');
   const [queue] = Object.values<{ Type: string; Properties: object }>(template['Resources']).filter(

@@ -186,7 +186,7 @@ describe('npm start without an account', () => {
 });
 
 it.each(['stripe-billing', 'stripe-postgres'])(
-  '%s ends equal to Stripe under faults, and only with serialize',
+  '%s ends with the same subscription states as Stripe under faults, but not without serialize',
   async (project) => {
     const result = await mirrorSubscriptions(join(folder, project), env, project === 'stripe-postgres');
 

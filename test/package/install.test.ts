@@ -77,7 +77,7 @@ describe('an app that installs the packages', () => {
     expect(purls.join()).not.toContain('aws-cdk-lib');
   });
 
-  it('is as it was but for these two', () => {
+  it('keeps all its other dependencies unchanged', () => {
     const { 'node_modules/oncehook': _, 'node_modules/oncehook-local': __, ...others } = lockedVersions();
     const { oncehook, ...dependencies } = readJson('package.json').dependencies;
     const { 'oncehook-local': local, ...devDependencies } = readJson('package.json').devDependencies;
@@ -88,7 +88,7 @@ describe('an app that installs the packages', () => {
     expect(existsSync(join(app, 'node_modules/.bin/node'))).toBe(false);
   });
 
-  it('type-checks, the declarations of packages included', () => {
+  it("type-checks, including the packages' declaration files", () => {
     run('npm', 'run', 'build');
   });
 
@@ -123,7 +123,7 @@ describe('an app that installs the packages', () => {
     run('npm', 'test');
   });
 
-  it('has the command line, which signs as the provider of its source does', async () => {
+  it("can run the CLI, which signs a delivery as the source's provider does", async () => {
     const signatures: unknown[] = [];
     const receiver = createServer((request, response) => {
       signatures.push(request.headers['stripe-signature']);
@@ -141,7 +141,7 @@ describe('an app that installs the packages', () => {
   });
 
   it.each(['Shop/Webhooks', 'Shop/Rehearsal'])(
-    'runs %s here, and an event sent twice changes its table once',
+    'runs %s locally and applies a duplicated event once',
     async (receiver) => {
       await using loyalty = await startLoyalty();
       await using _running = await startCommand(
@@ -178,7 +178,7 @@ describe('an app that installs the packages', () => {
     },
   );
 
-  it('gets the same receivers of the newest CDK as of the oldest, which leaves out in silence what it does not know', () => {
+  it('synthesizes the same receivers with the newest CDK and with the oldest, which silently ignores unknown props', () => {
     const { devDependencies }: { readonly devDependencies: Readonly<Record<string, string>> } = JSON.parse(
       readFileSync(join(root, 'package.json'), 'utf8'),
     );

@@ -52,7 +52,7 @@ describe('oncehook-postgres', () => {
   });
 });
 
-describe('beside oncehook', () => {
+describe('oncehook-postgres installed alongside oncehook', () => {
   beforeAll(() => install('oncehook', '--legacy-peer-deps'));
 
   it.each(['oncehook-postgres', 'oncehook/postgres'])('%s has the same members in the Edge runtime', async (name) => {
