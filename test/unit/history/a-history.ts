@@ -132,7 +132,7 @@ export async function aHistory(options: Options = {}) {
     effects: async () => (await stage.items('accounts'))[0]?.['effects'] ?? 0,
     setOutage: (isDown: boolean): void =>
       stage.intercept((call) => (isDown && isHistoryCall(call) ? { before: new Error('unavailable') } : undefined)),
-    /** Lets time pass, with what AWS deletes meanwhile and the scheduled cleanup. */
+    /** Advances the clock, deletes what AWS would have expired meanwhile, and runs the scheduled cleanup. */
     async passDays(count: number): Promise<void> {
       clock.advance(days(count));
       for (const url of [EVENTS, DEAD_LETTERS, HISTORY_QUEUE]) {

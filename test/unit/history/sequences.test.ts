@@ -4,7 +4,7 @@ import { aHistory } from './a-history.ts';
 
 const RESET = 'sequence reset shop e6 --reason rollback --by ops --yes';
 
-/** Version 50 was applied in the wrong unit, and has superseded version 6. */
+/** Blocks an ordered resource: a sequence of 50 was applied by mistake, so version 6 is superseded. */
 async function frozen(isOff = false) {
   const h = await aHistory({ isOff });
   await h.deliver('e1', 'created', { version: 1 });
