@@ -17,7 +17,7 @@ describe.each([false, true])('with exactlyOnce: %s, a firewall', (exactlyOnce) =
     ['Cloudflare', 200, { 'cf-mitigated': 'challenge' }],
     ["Vercel's firewall", 429, { 'x-vercel-mitigated': 'challenge' }],
     ["Vercel's firewall", 403, { 'x-vercel-mitigated': 'deny' }],
-  ])('such as %s fails the attempt with %i, and is named', async (name, status, headers) => {
+  ])('such as %s fails the attempt with its %i, and is named in the error', async (name, status, headers) => {
     const { receiver, send } = await aForwarder(
       (response, count) => {
         const mark = exactlyOnce && count % 2 === 1 ? 'v1 ready' : 'v1 applied';
@@ -72,14 +72,14 @@ describe.each([
   it.each([
     [400, {}],
     [401, { 'oncehook-route': 'v1 rejected wrong-secret' }],
-  ])('is named, but not quoted, after %i', async (status, headers) => {
+  ])('is named, but not quoted, in the error for a %i', async (status, headers) => {
     const message = await firstError(failing(status, headers), { secrets: { app } });
 
     expect(message).toContain(`The secret "app" ${mistake}`);
     expect(message).not.toContain('whsec_');
   });
 
-  it('is named if it cannot be decoded', async () => {
+  it('is named in the error if it cannot be decoded', async () => {
     expect(await firstError(undefined, { provider: svix(), secrets: { app } })).toContain(`It ${mistake}`);
   });
 

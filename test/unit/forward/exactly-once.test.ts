@@ -49,7 +49,7 @@ describe('the probe', () => {
   it.each([
     [59, 1],
     [60, 2],
-  ])('is sent, if the last mark is %i seconds old, %i times in all', async (age, probes) => {
+  ])("is sent, if the route's last mark is %i seconds old, %i time(s) in total", async (age, probes) => {
     const { receiver, requests, send } = await aForwarder(wrapped, { options });
 
     for (const id of ['a', 'b', 'c']) {
@@ -80,7 +80,7 @@ describe('the probe', () => {
     [401, { 'oncehook-route': 'v1 rejected wrong-secret' }, 'the secret "app"'],
     [500, { 'oncehook-route': 'v1 misconfigured missing-table' }, 'oncehook postgres schema'],
     [200, { 'oncehook-route': 'v2 ready' }, "without db.route's mark"],
-  ])('holds events back, uncounted, after %i %j', async (status, headers, advice) => {
+  ])('holds events back without using an attempt after it gets %i %j', async (status, headers, advice) => {
     let respond: Respond = (response) => response.writeHead(status, headers).end();
     const { receiver, requests, send } = await aForwarder((...call) => respond(...call), { options });
 
@@ -96,7 +96,7 @@ describe('the probe', () => {
     expect(processed).toHaveLength(2);
   });
 
-  it('is repeated after any unmarked response, so that a page makes only one event unconfirmed', async () => {
+  it('is repeated after any unmarked response, so that a catch-all page makes only one event unconfirmed', async () => {
     const f = await aForwarder((...call) => (call[1] <= 2 ? wrapped : page)(...call), { options });
 
     for (const id of ['a', 'b', 'c', 'd']) await f.send(id);
@@ -149,7 +149,7 @@ async function afterFirstAttempt(first: Respond) {
   return { ...h, app, resend, operate, sent: () => route.requests.filter((request) => !isProbe(request)).length };
 }
 
-describe('an event that gets a 2xx without the mark', () => {
+describe("an event that gets a 2xx without db.route's mark", () => {
   it('is sent again only by --process-unconfirmed', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.app.respond = wrapped;
@@ -180,7 +180,7 @@ describe('an event that gets a 2xx without the mark', () => {
     expect([receiver.parked, requests]).toMatchObject([[{ reason: 'unconfirmed' }], { length: 2 }]);
   });
 
-  it('needs a new decision after each such response, even if SQS repeats the redrive', async () => {
+  it('needs a new --process-unconfirmed after each such response, even if SQS repeats the redrive', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.clock.advance(seconds(120));
     await h.run('dlq redrive --all --process-unconfirmed --yes');
@@ -193,7 +193,7 @@ describe('an event that gets a 2xx without the mark', () => {
     expect([h.sent(), h.parked().map(({ parked }) => parked?.reason)]).toEqual([2, ['unconfirmed', 'unconfirmed']]);
   });
 
-  it('is sent once for all its dead letters, and keeps the one that the redrive causes', async () => {
+  it('is sent once even if it has several dead letters, and the redrive keeps the new dead letter that results', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     await h.resend();
     const before = h.parked().length;
@@ -203,7 +203,7 @@ describe('an event that gets a 2xx without the mark', () => {
     expect([before, code, h.sent(), h.parked().length]).toEqual([2, 0, 2, 1]);
   });
 
-  it("is sent by the console's Redrive only with the decision", async () => {
+  it("is sent by the console's Redrive only with processUnconfirmed", async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.app.respond = wrapped;
     h.clock.advance(seconds(120));
@@ -216,7 +216,7 @@ describe('an event that gets a 2xx without the mark', () => {
     expect([results, h.sent(), h.parked()]).toMatchObject([[[{ ok: false }], [{ ok: true }]], 2, []]);
   });
 
-  it('is retried as usual after the decision', async () => {
+  it('is retried as usual if it fails after --process-unconfirmed', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.app.respond = afterProbe((response) => mark(response, 'rolled-back', 500));
     await h.operate('dlq redrive --all --process-unconfirmed');

@@ -35,7 +35,7 @@ describe('a failed request', () => {
   it.each([
     ['busy', 'ForwardFailed'],
     ['database-unavailable', 'DatabaseUnavailable'],
-  ])('is not counted when db.route reports %s', async (mark, name) => {
+  ])('does not count as an attempt when db.route reports %s', async (mark, name) => {
     const { receiver, send } = await aForwarder(failing(503, marked(mark)));
 
     await send();
@@ -162,7 +162,7 @@ it('a route that is unreachable for six hours gets each event once afterward', a
 describe('with serialize', () => {
   const rule = { serialize: () => 'cus_1' };
 
-  it('the retry exceeds the epoch that db.route reports', async () => {
+  it('the retry uses a higher lock epoch than the one that db.route reports', async () => {
     const stored = Date.now() + hours(1000);
     const { receiver, requests, send } = await aForwarder(failing(409, marked(`lower-epoch ${stored}`)), { rule });
 

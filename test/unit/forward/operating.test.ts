@@ -101,7 +101,7 @@ it.each([
   ['the first claim, despite a clear while the record existed', [{ day: 20, wasFinished: false }], 0],
   ['a clear after the period', [{ day: 31, wasFinished: false }], 31],
   ['a replay', [{ day: 10, wasFinished: true }], 10],
-])('the record is trusted for 30 days less an hour from %s', (_case, entries, startDay) => {
+])("the application's record is assumed to exist for 30 days less an hour from %s", (_case, entries, startDay) => {
   const claim = {
     generation: 0,
     clears: entries.map(({ day, wasFinished }) => ({ at: epochMs(days(day)), wasFinished })),

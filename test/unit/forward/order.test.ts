@@ -88,7 +88,7 @@ it.each(['lost', 'slow 503'] as const)('holds a newer event until the lease ends
 it.each([
   [undefined, ['2', '1']],
   ['billing', ['2']],
-])('with the scope %s, two sources send %j while the first request may be running', async (scope, expected) => {
+])('with the scope %s, two sources send %j while the first request may still be running', async (scope, expected) => {
   const h = await anOrderedRoute(scope === undefined ? {} : { scope });
   h.failing.set('2', 'lost');
 

@@ -57,7 +57,7 @@ describe('a forwarded request', () => {
     expect(requests).toMatchObject([{ headers }]);
   });
 
-  it('is valid under both readings of a Polar secret', async () => {
+  it("verifies whether Polar's secret is read as base64 or as text", async () => {
     const { receiver, requests, send } = await aForwarder(undefined, { provider: polar() });
 
     await send();

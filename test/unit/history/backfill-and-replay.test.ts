@@ -47,15 +47,18 @@ describe('events backfill', () => {
   it.each([
     ['90', 14],
     ['2', 3],
-  ])('skips an event received under a 14-day window, now %s days, at %i days old', async (window, age) => {
-    const h = await aHistory();
-    await h.deliver('e1', 'new', {}, 'lenient');
-    h.deploy('new');
-    h.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: window });
-    await h.passDays(age);
+  ])(
+    'skips an event that was received under a 14-day window, if the window is now %s days and the event is %i days old',
+    async (window, age) => {
+      const h = await aHistory();
+      await h.deliver('e1', 'new', {}, 'lenient');
+      h.deploy('new');
+      h.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: window });
+      await h.passDays(age);
 
-    expect(await h.run('events backfill --yes')).toMatchObject({ code: 2, printed: [] });
-  });
+      expect(await h.run('events backfill --yes')).toMatchObject({ code: 2, printed: [] });
+    },
+  );
 
   it('leaves an event ignored if its handler is missing or rolled back', async () => {
     const h = await aHistory();

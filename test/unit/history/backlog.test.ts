@@ -66,23 +66,26 @@ async function counting<T>(h: Scene, read: () => Promise<T>): Promise<{ result: 
 it.each([
   { isLegacy: false, view: 20, dlq: 18 },
   { isLegacy: true, view: 74, dlq: 74 },
-])('lists parked events with equal requests beside 10,000 and 100,000 queued ones: %o', async (expected) => {
-  const { isLegacy } = expected;
-  for (const count of [10_000, 100_000]) {
-    const h = await withParkedEvents();
-    await h.passDays(15);
-    if (isLegacy) await indexAsLegacy(h);
-    const history = addBacklog(h, count, isLegacy);
+])(
+  'lists parked events with the same number of requests beside 10,000 and 100,000 queued ones: %o',
+  async (expected) => {
+    const { isLegacy } = expected;
+    for (const count of [10_000, 100_000]) {
+      const h = await withParkedEvents();
+      await h.passDays(15);
+      if (isLegacy) await indexAsLegacy(h);
+      const history = addBacklog(h, count, isLegacy);
 
-    const view = await counting(h, () => listParked({ ...h.services, history }));
-    const dlq = await counting(h, () => h.json('dlq list'));
+      const view = await counting(h, () => listParked({ ...h.services, history }));
+      const dlq = await counting(h, () => h.json('dlq list'));
 
-    const events = [{ eventId: 'with-row' }, { eventId: 'without-row' }];
-    expect({ isLegacy, view: view.requests, dlq: dlq.requests }).toEqual(expected);
-    expect(view.result).toMatchObject({ events: events.toReversed(), isTruncated: isLegacy });
-    expect(dlq.result).toMatchObject(events);
-  }
-});
+      const events = [{ eventId: 'with-row' }, { eventId: 'without-row' }];
+      expect({ isLegacy, view: view.requests, dlq: dlq.requests }).toEqual(expected);
+      expect(view.result).toMatchObject({ events: events.toReversed(), isTruncated: isLegacy });
+      expect(dlq.result).toMatchObject(events);
+    }
+  },
+);
 
 it('reindexes the unfinished records of 0daabcc without changing their contents', async () => {
   const h = await withParkedEvents();
@@ -123,7 +126,7 @@ describe('the failed filter', () => {
     });
   });
 
-  it('keeps its refresh rate, unlike a filter that stops at the read limit', async () => {
+  it("keeps the console's normal refresh rate, unlike a filter that stops at the read limit", async () => {
     const h = await aHistory();
     addBacklog(h, 2000, false);
     const monitoring = { readSeries: async () => [], firingAlarms: async () => [] };

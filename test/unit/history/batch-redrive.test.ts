@@ -123,7 +123,7 @@ describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry 
     },
   );
 
-  it('then parks each entry for a separate decision', async () => {
+  it('parks each entry for a separate decision after a redrive with --process-expired', async () => {
     const h = await parkedFor(60);
 
     await h.run('dlq redrive --all --process-expired --yes');

@@ -21,7 +21,7 @@ describe('events erase', () => {
     expect((await h.run('events export shop paid')).notes).toContain('was erased');
   });
 
-  it('wins over a write that is still queued', async () => {
+  it('is not undone by a history write that is still queued', async () => {
     const h = await aHistory();
     h.setOutage(true);
     await h.deliver('e1', 'failing');
@@ -33,7 +33,7 @@ describe('events erase', () => {
     expect(JSON.stringify(await h.items())).not.toMatch(PERSONAL_DATA);
   });
 
-  it('wins over a worker that read the record before it', async () => {
+  it('is not undone by a worker that read the record before the erasure', async () => {
     const h = await aHistory();
     await h.deliver('e1', 'failing');
     h.clock.advance(hours(1));

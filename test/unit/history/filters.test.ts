@@ -26,7 +26,7 @@ describe('a repeated filter', () => {
       .map(({ long = '' }) => [name, long]),
   );
 
-  it('is looked for in the whole command tree', () => {
+  it('is tested for the options of every command', () => {
     expect(filters.length).toBeGreaterThan(40);
   });
 
@@ -87,7 +87,7 @@ describe('a pasted filter', () => {
     expect((await h.run(ERASE, '--type', type)).printed).toEqual([]);
   });
 
-  it('is rejected if it is a tag in use and another word, but not for a space alone', async () => {
+  it('is rejected as a list if one of its words is an existing tag, but not merely for containing a space', async () => {
     const h = await aHistory();
     await h.deliver('e1');
 
@@ -175,7 +175,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
   );
 
   it.each(['events show shopify', 'inbox clear --reason test --yes shopify'])(
-    'is not the topic, even if only one event has that: %s',
+    'cannot be the topic, even if only one event has that topic: %s',
     async (command) => {
       const h = await setUp();
       await h.sendSigned('shopify', {
@@ -216,7 +216,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
     expect(await h.json('events show shopify s5')).toMatchObject([{ eventId: 's5|orders/paid|g' }]);
   });
 
-  it('lists all its events in the console, and selects none in a command', async () => {
+  it('lists all matching events in the console, but is rejected by a command if it is ambiguous', async () => {
     const h = await setUp('orders/paid', 'orders/updated');
 
     expect((await searchEvents(h.services, { q: 's5' })).events).toHaveLength(2);
@@ -227,7 +227,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
   });
 });
 
-it.each(['cus_7', 'cus_unknown'])('events erase --tag %s says what it cannot reach', async (tag) => {
+it.each(['cus_7', 'cus_unknown'])('events erase --tag %s lists the data that it cannot erase', async (tag) => {
   const h = await aHistory();
   await h.deliver('e1');
 

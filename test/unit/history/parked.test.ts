@@ -79,7 +79,7 @@ describe('a discarded event', () => {
   });
 });
 
-it('redrive releases, and does not send, a parked record whose event has been applied', async () => {
+it('a redrive lets a parked record expire, without sending it, if its event has been applied', async () => {
   const h = await aHistory();
   await h.deliver('e1', 'broken');
   await h.passDays(15);

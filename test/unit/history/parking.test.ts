@@ -8,7 +8,7 @@ import { anOutage } from './an-outage.ts';
 const PARK = 'events park app e1 --yes --reason poison --by ada';
 
 describe('events park', () => {
-  it('moves the event to the DLQ and records who did it, and its scheduled retry does not lift it', async () => {
+  it('moves the event to the DLQ and records who did it, and the scheduled retry does not unpark it', async () => {
     const stack = await anOutage();
     await stack.fail(['e1']);
 
@@ -27,7 +27,7 @@ describe('events park', () => {
     expect(await stack.json('events list --status parked')).toMatchObject([{ parkReason: 'operator' }]);
   });
 
-  it('is not lifted by an earlier redrive that holds the schedule', async () => {
+  it('is not undone by the scheduled retry of an earlier redrive', async () => {
     const stack = await anOutage();
     await stack.fail(['e1']);
     await stack.run(PARK);
@@ -41,7 +41,7 @@ describe('events park', () => {
     expect([stack.route.calls.length, (await stack.row('e1')).status]).toEqual([2, 'parked']);
   });
 
-  it('is not lifted by a message that was postponed shortly before', async () => {
+  it('is not undone by a message that was postponed shortly before', async () => {
     const stack = await anOutage();
     stack.route.error = new RetryLater(3000, 'not yet');
     await stack.fail(['e1']);
@@ -52,7 +52,7 @@ describe('events park', () => {
     expect(stack.route.calls).toHaveLength(1);
   });
 
-  it.each(['a redrive', 'a new delivery'])('is lifted by %s, which applies the event once', async (how) => {
+  it.each(['a redrive', 'a new delivery'])('is undone by %s, which applies the event once', async (how) => {
     const stack = await anOutage();
     await stack.fail(['e1']);
     await stack.run(PARK);
@@ -78,7 +78,7 @@ describe('events park', () => {
     expect(await stack.json('events list')).toMatchObject([{ status: 'discarded' }]);
   });
 
-  it('loses to an attempt that is running', async () => {
+  it('does not park an event whose attempt is running', async () => {
     const stack = await anOutage();
     await stack.fail(['e1']);
     stack.route.error = undefined;
@@ -101,7 +101,7 @@ describe('events park', () => {
     expect([(await stack.run(PARK)).code, (await stack.row('e1')).status]).toEqual([1, 'failed']);
   });
 
-  it('leaves a SQL event possibly applied, because nobody asked the database', async () => {
+  it('marks a SQL event as possibly applied, because the database was not checked', async () => {
     const stack = await anOutage();
     await stack.fail(['e1']);
     stack.clock.advance(seconds(1));

@@ -38,7 +38,7 @@ describe('pause', () => {
     expect([(await stack.run(PAUSE)).code, stack.mapping.state]).toEqual([0, 'Disabled']);
   });
 
-  it('repeated, changes the reason and keeps the start', async () => {
+  it('updates the reason but keeps the start time when it is repeated', async () => {
     const stack = await anOutage();
     const at = toIso(stack.clock.now());
     await stack.run(PAUSE);
@@ -78,7 +78,7 @@ describe('pause', () => {
     expect((await stack.run('events retry --all --yes')).notes).toContain('The worker is paused');
   });
 
-  it.each([PAUSE, 'resume'])('%s refuses a stack of an earlier release', async (line) => {
+  it.each([PAUSE, 'resume'])('%s rejects a stack that an earlier release deployed', async (line) => {
     const stack = await anOutage();
     stack.mapping.variables = {};
 

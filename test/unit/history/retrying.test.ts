@@ -75,7 +75,7 @@ describe('events retry', () => {
     expect([stack.route.calls.length, (await stack.row('e1')).status]).toEqual([2, 'failed']);
   });
 
-  it('run twice before the worker starts, applies once, and only a real duplicate is a dedup hit', async () => {
+  it('applies the event once if it runs twice before the worker starts, and does not count leftover messages as duplicates', async () => {
     const stack = await anOutage();
     await stack.fail(['e1']);
     stack.route.error = undefined;

@@ -116,7 +116,7 @@ describe('events export', () => {
     expect(JSON.stringify(outputs)).not.toMatch(/[\u009b\u202e]/);
   });
 
-  it('tells a fixture from a payload, and rejects a damaged one', () => {
+  it('distinguishes a fixture from a payload, and rejects a damaged fixture', () => {
     expect(['{"id":"e1"}', 'a=b', 'null'].map(readFixture)).toEqual([undefined, undefined, undefined]);
     expect(() => readFixture({ oncehookFixture: 2 })).toThrow('unsupported version');
     expect(() => readFixture({ oncehookFixture: 1, headers: {} })).toThrow('source');

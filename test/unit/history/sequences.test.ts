@@ -18,16 +18,19 @@ async function frozen(isOff = false) {
   return { ...h, deliver };
 }
 
-it.each(['events', 'inbox'])('%s show gives both numbers and the holder', async (command) => {
-  const h = await frozen();
+it.each(['events', 'inbox'])(
+  "%s show prints the event's sequence, the stored sequence and the event that set it",
+  async (command) => {
+    const h = await frozen();
 
-  expect((await h.run(`${command} show shop e6`)).printed.join()).toContain(
-    'its sequence is 6, but shop#cus_7 was at 50, set by shop e50',
-  );
-  expect(await h.json(`${command} show shop e6`)).toMatchObject([
-    { supersededBy: [{ key: 'shop#cus_7', sequence: '6', lastSequence: '50', holder: 'shop#e50' }] },
-  ]);
-});
+    expect((await h.run(`${command} show shop e6`)).printed.join()).toContain(
+      'its sequence is 6, but shop#cus_7 was at 50, set by shop e50',
+    );
+    expect(await h.json(`${command} show shop e6`)).toMatchObject([
+      { supersededBy: [{ key: 'shop#cus_7', sequence: '6', lastSequence: '50', holder: 'shop#e50' }] },
+    ]);
+  },
+);
 
 it('applies a replay after a reset, and keeps the audit record', async () => {
   const h = await frozen();
@@ -77,12 +80,15 @@ it.each(['before', 'during'])('does not reset a sequence that moved %s the comma
   expect(await h.stage.items('sequences')).toMatchObject([{ lastSequence: 60 }]);
 });
 
-it.each(['events replay', 'inbox clear'])('%s does not promise the writes of an ordered event', async (command) => {
-  const { notes } = await (await frozen()).run(`${command} shop e4 --reason test`);
+it.each(['events replay', 'inbox clear'])(
+  '%s warns that an ordered event may be superseded instead of applied',
+  async (command) => {
+    const { notes } = await (await frozen()).run(`${command} shop e4 --reason test`);
 
-  expect(notes).toContain('superseded and write NOTHING');
-  expect(notes).not.toContain('writes will be made again');
-});
+    expect(notes).toContain('superseded and write NOTHING');
+    expect(notes).not.toContain('writes will be made again');
+  },
+);
 
 it('warns before it backfills an ordered type', async () => {
   const h = await frozen();

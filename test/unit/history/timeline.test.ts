@@ -104,7 +104,7 @@ describe('events show', () => {
     expect(await h.show()).not.toHaveProperty('nextAttemptAt');
   });
 
-  it('finds an ID alone, and asks for the source if several have it', async () => {
+  it('finds an event by its ID alone, and asks for the source if several sources have that ID', async () => {
     const h = await aHistory();
     await h.deliver('e1');
     await h.deliver('e2');

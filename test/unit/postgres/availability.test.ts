@@ -34,7 +34,7 @@ async function timed<T>(running: Promise<T>): Promise<[T, number]> {
 
 const TIMED_OUT = expect.stringContaining('timed out');
 
-it('waits two seconds for a silent database, skips it for five, and then waits five', async () => {
+it('waits 2 s for an unresponsive database, skips it for 5 s, and then waits 5 s for it', async () => {
   const run = instanceWith(() => new Promise(() => {}));
 
   expect(await timed(run())).toEqual([TIMED_OUT, 2000]);

@@ -36,7 +36,7 @@ it.each([
   [() => fromKysely(new Pool() as never), 'takes a Kysely instance'],
   [() => fromPrisma('url' as never), 'takes a Prisma client'],
   [() => fromPglite(undefined as never), 'takes a PGlite instance'],
-])('explains misuse %#', (misuse, message) => {
+])('explains the API misuse in case %#', (misuse, message) => {
   expect(misuse).toThrow(message);
 });
 
@@ -77,7 +77,7 @@ it('parks an event whose SQL handler is called from a DynamoDB handler', async (
   });
 });
 
-it('stores messages up to the limit and not one byte more', () => {
+it('accepts emitted messages up to the size limit, and rejects one byte more', () => {
   const empty = { id: 'a#b#1', topic: 't', group: undefined, payload: '' };
   const encode = (bytes: number) => () =>
     encodeOutput(

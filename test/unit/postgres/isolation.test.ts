@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { measureSilentDatabase } from '../../bench/silent-database.ts';
 
-it('keeps two workers available to other sources beside two events for a silent database', async () => {
+it('two events for an unresponsive database block both workers for less than six seconds', async () => {
   const simulatedSeconds = await measureSilentDatabase(2, 2);
 
   expect(simulatedSeconds).toBeGreaterThan(1);
