@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { parseName } from './filter-values.ts';
 
-/** Options that select no events. The last value wins, so that a caller can override a script's default. */
+/** Options that are not filters. For these, the last value wins, so that a caller can override a script's default. */
 const SETTINGS: ReadonlySet<string> = new Set(
   'entry template stack region profile proxy secretId port limit max rate output reason by apiUrl probe probeType schema'.split(
     ' ',
@@ -16,7 +16,7 @@ const NAMES: ReadonlySet<string> = new Set(['source', 'status', 'state', 'becaus
  * combined: two tags could mean either or both, and erasure cannot be undone.
  */
 export function guardFilterFlags(command: Command): void {
-  // Its options describe a request.
+  // The options of `send` describe a request, so none of them is a filter.
   if (command.name() === 'send') return;
   for (const option of command.options) {
     const name = option.attributeName();

@@ -35,7 +35,10 @@ export function parseType(text: string): string {
 const DATE_TIME =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?::(\d\d)(?:\.(\d{1,3})\d*)?)?(?: ?(?:Z|UTC|GMT|([+-]\d\d)(?::?(\d\d))?))?)?$/i;
 
-/** The first and last millisecond of the smallest unit typed: `06:30` covers that minute. Without a zone, it is UTC. */
+/**
+ * Parses a time into the first and last millisecond of the smallest unit typed: `06:30` covers that whole minute. The
+ * default time zone is UTC.
+ */
 export function parseTime(given: string): { readonly first: EpochMs; readonly last: EpochMs } {
   const text = withoutResidue(given);
   // Unix seconds or milliseconds, from 2001 to 2032. Other numbers may be dates without separators.

@@ -4,11 +4,11 @@ import type { BundlingOptions } from '../lib/bundling/options.ts';
 
 /** The state file of a running local emulator. `cli/aws/resources.ts` reads more of it. */
 export interface LocalState {
-  /** Without a slash at the end. */
+  /** The API's base URL, without a trailing slash. */
   readonly apiUrl: string;
-  /** What comes before a source's name in its URL, and the slash between them. */
+  /** The base of the webhook URLs, without a trailing slash. A source's URL is `<webhooksUrl>/<source>`. */
   readonly webhooksUrl: string;
-  /** The module of the sources; a running one may not say it. */
+  /** The path of the module that exports the sources. Not every emulator version writes it. */
   readonly entry?: string;
   /** The environment and bundling options with which the CLI imports the entry module. */
   readonly loadWith?: { readonly environment?: Readonly<Record<string, string>>; readonly bundling?: BundlingOptions };
@@ -16,19 +16,19 @@ export interface LocalState {
   readonly sourceSnapshots?: readonly string[];
   readonly region: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
-  /** Base URLs of all services that run here, by their short names: `dynamodb`, `sqs`, … */
+  /** The base URL of each emulated service, by short name, such as `dynamodb` or `sqs`. */
   readonly endpoints: Readonly<Record<string, string>>;
-  /** By source, the current one first. */
+  /** The signing secrets of each source, current secret first. */
   readonly secrets: Readonly<Record<string, readonly string[]>>;
 }
 
-/** @throws UserError when the text is not such a file's. */
+/** @throws UserError if the text is not a valid state file. */
 export function decodeLocalState(text: string): LocalState {
   try {
     const state = JSON.parse(text);
     if ((state.v ?? 1) === 1 && NEEDED.every((path) => valueAt(state, path) !== undefined)) return state;
   } catch {
-    // Said below.
+    // Invalid JSON gets the same error as an incomplete file.
   }
   throw new UserError('.oncehook/local.json cannot be read: restart the local emulator with npx oncehook start');
 }

@@ -48,7 +48,7 @@ export async function findPlace(options: PlaceOptions, context: PlaceContext): P
   return place.kind === 'local' ? place : { ...place, session: await context.openSession?.(options) };
 }
 
-/** Opens a deployment and names it on standard error, also when it cannot be opened. */
+/** Opens a deployment and prints its name to standard error, even if opening it fails. */
 export async function openAndName(place: Place, context: PlaceContext): Promise<Deployment> {
   let deployment: Deployment | undefined;
   try {

@@ -1,4 +1,4 @@
-/** Characters that copying and pasting leave around a value. */
+/** Detects and removes the quotes, whitespace and invisible characters that pasting leaves around a value. */
 import { QUOTED, residueOf } from '../lambda/core/pasted-value.ts';
 
 export { residueOf };

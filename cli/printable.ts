@@ -1,7 +1,7 @@
-/** Longer than any name that Oncehook keeps. */
+/** Longer than any ID or name that Oncehook stores, so those are never truncated. */
 const MAX_SHOWN_CHARACTERS = 400;
 
-/** Text that others wrote, for a terminal: on one line, cut, and nothing in it that moves a cursor. */
+/** Makes untrusted text safe for a terminal: truncates it and replaces line breaks and control characters with `?`. */
 export const printable = (text: string): string =>
   text.slice(0, MAX_SHOWN_CHARACTERS).replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?');
 

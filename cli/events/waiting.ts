@@ -16,10 +16,13 @@ import { plural, printable } from '../printable.ts';
 import type { EventServices } from './event-services.ts';
 import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
 
-/** One response of a keys-only index. With eight shards, the count is exact up to about 7,500 failed events. */
+/**
+ * About as many keys as fit in one response from a keys-only index. With eight shards, the count is exact up to about
+ * 7,500 failed events.
+ */
 const KEYS_PER_PARTITION = 1000;
 
-/** Events of each source that are read. */
+/** How many events of each source to read as a sample. */
 const SAMPLED_FAILED = 400;
 const SAMPLED_OLDEST = 100;
 
@@ -68,9 +71,9 @@ async function oldestQueuedKeys({ history }: EventServices) {
   return { keys: entries.map(({ key }) => key), isComplete: pages.every(({ length }) => length < KEYS_PER_PARTITION) };
 }
 
-/** An index lags behind its table, so an event's status decides. */
+/** Reads the events and keeps those that are still waiting, because an index lags behind its table. */
 async function readWaiting({ inbox, history }: EventServices, keys: readonly string[]): Promise<readonly KnownEvent[]> {
-  // By inbox key, because the two indexes list an event with an earlier ID under different keys.
+  // Keyed by inbox key, because the two indexes list an event with an earlier ID under different keys.
   const events = new Map<string, KnownEvent>();
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     const group = keys.slice(n, n + MAX_KEYS_AT_ONCE);

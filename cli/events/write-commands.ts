@@ -32,7 +32,7 @@ export interface EraseOptions extends FilterOptions, DecisionOptions {
 
 const PROGRESS_EVERY = 100;
 
-/** As many as fit on a screen. */
+/** How many events to preview: about one screen. */
 const PREVIEWED = 20;
 
 const SKIPPED: readonly (readonly [BackfillVerdict, string])[] = [
@@ -118,7 +118,7 @@ export async function erase(
   const found: KnownEvent[] = [];
   if (source !== undefined && id !== undefined) found.push(await requireEvent(services, source, id));
   else for await (const page of searchHistory(services, await filterOf(options, services))) found.push(...page.events);
-  // The CLI of a release that stored no responses leaves them behind.
+  // An erased record can still have responses, if it was erased with a CLI from before responses were stored.
   const selected = found.filter(({ record }) => record?.erased === undefined || record.responses !== undefined);
   const siblings = await findBatchSiblings(services, selected);
   if (siblings.length > 0 && options.wholeBatch !== true) {

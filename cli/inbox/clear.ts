@@ -21,7 +21,7 @@ import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
 import { printable } from '../printable.ts';
 
-/** @throws UserError for a row that must be left as it is. */
+/** @throws UserError if the row is a marker, is already cleared, or has an active lease. */
 export function requireClearable({ row }: InboxRecord, now: number): void {
   if (row.markerOf !== undefined) {
     throw new UserError(`This row marks an earlier ID of ${printable(row.markerOf)}. Clear that event instead.`);
@@ -36,7 +36,7 @@ export function requireClearable({ row }: InboxRecord, now: number): void {
   }
 }
 
-/** What a person must know before they clear it, a sentence each. */
+/** The consequences of clearing a row, one sentence each, for the operator to read before confirming. */
 export function consequencesOf(record: InboxRecord, hasOrder = false): readonly string[] {
   const { row } = record;
   if (row.source === ALSO_SOURCE) {
@@ -47,7 +47,7 @@ export function consequencesOf(record: InboxRecord, hasOrder = false): readonly 
   return ['The handler runs on the next delivery, not now.', ...effectsOfRerun(record, hasOrder)];
 }
 
-/** What applying the event after clearing it will do, one sentence each. */
+/** Describes the effects of applying the event again after it is cleared, one sentence each. */
 export function effectsOfRerun({ row, processedAt }: InboxRecord, hasOrder: boolean): readonly string[] {
   if (row.store !== undefined && !hasCapability(row.store, 'findsCommits')) {
     return [
@@ -77,7 +77,7 @@ function effectOnRoute(row: InboxRow): string {
     : 'The application may have applied it. Only db.route prevents a second effect, and only for 30 days.';
 }
 
-/** What replaying an ordered event does. */
+/** The warning shown before an ordered event is replayed. */
 export const ORDERED_REPLAY =
   'Its rule has order: if its resource has a newer event, it will be superseded and write NOTHING. Do not undo its writes; replay the newest event.';
 
@@ -114,10 +114,10 @@ function statusConsequence(
 }
 
 /**
- * Clears an event as it was shown.
+ * Clears an event, provided that its row is still as the operator saw it.
  *
- * @returns what its row keeps of it.
- * @throws UserError when the row has changed since, or must be left as it is; nothing was changed.
+ * @returns the entry that was added to the row's history.
+ * @throws UserError if the row has changed or cannot be cleared. Nothing is changed then.
  */
 export async function clearEvent(
   inbox: Pick<OperatorInbox, 'clear'>,
@@ -143,9 +143,9 @@ export const changedMeanwhile = (): UserError =>
   new UserError('The event changed after it was shown. Nothing was done; run the command again.');
 
 /**
- * How to make the provider send an event again.
+ * Explains how to make the provider resend an event.
  *
- * @param source Or what stands for one in a row of our own.
+ * @param source The source, or a pseudo-source name such as `outbox:` for one of Oncehook's internal rows.
  */
 export function redeliveryAdvice(
   source: { readonly name: string; readonly provider: { readonly name: string } } | string,

@@ -134,7 +134,7 @@ interface ScanOptions extends PlaceOptions {
   readonly yes?: true;
 }
 
-/** @throws UserError when the table is not to be read. */
+/** Prints the cost of a table scan and asks for confirmation. @throws UserError if the operator declines. */
 async function agreeToScan(deployment: Deployment, { yes }: ScanOptions, { terminal }: Context): Promise<void> {
   terminal.note(describeScan('inbox', await (await deployment.inbox()).size()));
   await confirm(terminal, 'Scan the table?', yes === true || deployment.isLocal);
@@ -188,9 +188,10 @@ async function clear(sourceName: string, eventId: string, options: ClearOptions,
     terminal.note(why);
     return agreeToScan(deployment, options, context);
   });
-  // A removed source would never get the next delivery.
+  // Clearing an event of a removed source is pointless, because it can never be delivered again.
   if (!isOwnSource(sourceName)) requireSourceName(deployment, sourceName);
-  // Only selects the redelivery advice. Sources are usually named after their provider.
+  // The provider only selects the redelivery advice, so a guess is safe. Sources are usually named after their
+  // provider.
   const provider = (await deployedSources(deployment))?.get(sourceName)?.provider ?? { name: sourceName };
   const source = isOwnSource(sourceName) ? sourceName : { name: sourceName, provider };
   requireClearable(record, clock.now());

@@ -12,18 +12,21 @@ import { pastedIdAdvice } from '../pasted-text.ts';
 import { printable, shellWord } from '../printable.ts';
 import { listInbox } from './list.ts';
 
-/** Whether a row's source is no source: of a message that a consumer applied, or of a change that was given a name. */
+/**
+ * Whether the name is one of Oncehook's pseudo-sources, whose rows record consumed outbox messages and `alsoOnce`
+ * names.
+ */
 export const isOwnSource = (name: string): boolean => [OUTBOX_SOURCE, ALSO_SOURCE, ALSO_MESSAGE_SOURCE].includes(name);
 
 /**
- * The row of an event, by the id that its provider shows or the one that the inbox lists. They differ where an id is
- * very long, and where a source names its events by several values, of which the provider shows one.
+ * Finds an event's inbox row by the provider's ID or by the ID that the inbox lists. The two differ if the ID is very
+ * long, or if the source builds a composite ID from several values, of which the provider shows one.
  *
- * That part is not a key. It is looked for among the events that failed or were parked, which have an index, and only
- * then in the whole table.
+ * A part of a composite ID is not a key. It is searched for first among failed and parked events, which are indexed,
+ * and then in the whole table.
  *
- * @param agreeToScan Called before the whole table is read. @throws UserError when it is not to be.
- * @throws UserError when the inbox has none or several, or no source is called so.
+ * @param agreeToScan Called before the table scan. It throws a UserError to prevent the scan.
+ * @throws UserError if no row or several rows match, or if the source is unknown.
  */
 export async function findEvent(
   deployment: Pick<Deployment, 'inbox' | 'sources' | 'sourceNames'>,
@@ -59,7 +62,7 @@ export async function findEvent(
 export const mayHaveCompositeIds = (source: Source | undefined): boolean =>
   source?.provider.id.some((location) => isJoined(location) || 'derive' in location) ?? true;
 
-/** Keeps the error message readable. */
+/** The most IDs to list in an error message, which keeps it readable. */
 const MOST_NAMED = 20;
 
 async function findOne(
@@ -73,7 +76,7 @@ async function findOne(
   for await (const page of listInbox(inbox, { prefix, all, status: undefined, contains: undefined })) {
     keys.push(
       ...page
-        // A type can be part of an ID, but it names no event.
+        // A type can be part of an ID, but it does not identify an event.
         .filter((listed) => listed.kind !== 'row' || listed.record.row.type !== part)
         .map((listed) => (listed.kind === 'row' ? listed.record.row.key : listed.key))
         .filter((key) => hasIdPart(key.slice(prefix.length), part)),
@@ -82,7 +85,7 @@ async function findOne(
   }
   const [key] = keys;
   if (key === undefined) return undefined;
-  // Listings are eventually consistent.
+  // Reread the row, because listings are eventually consistent.
   if (keys.length === 1) return inbox.read(key);
   throw severalMatches(keys.map((each) => each.slice(prefix.length)));
 }

@@ -6,13 +6,13 @@ import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
 
 /** Filters for a listing. */
 export interface ListWish {
-  /** Absent for every status that the way of reading can list. */
+  /** If absent, lists failed and parked rows, or every status with `all`. */
   readonly status: InboxStatus | undefined;
   /** A key prefix, such as `<source>#`. */
   readonly prefix: string;
-  /** Text in the event's id, in what its handler returned or in its last error; absent for any. */
+  /** Text to find in the event ID, the handler's result or the last error. If absent, every row matches. */
   readonly contains: string | undefined;
-  /** Reads the whole table in place of the attention index. */
+  /** Scans the whole table instead of querying the attention index. */
   readonly all: boolean;
 }
 

@@ -6,7 +6,7 @@ import { nextAttemptOf, retryUntilOf } from '../events/event-summary.ts';
 import { printable, shellWord } from '../printable.ts';
 import { describeSupersession, supersessionsOf } from '../sequence/report.ts';
 
-/** A row as JSON: what it holds of the event, without the values of steps and the claim token. */
+/** A row's `--json` output. It omits step results and the claim token. */
 export const rowAsJson = ({ row, processedAt, result, lastError, history, conflicts }: InboxRecord) => ({
   source: row.source,
   eventId: row.eventId,
@@ -29,7 +29,7 @@ export const rowAsJson = ({ row, processedAt, result, lastError, history, confli
   history,
 });
 
-/** A row for people, a line each. */
+/** Formats a row for `inbox show`, one field per line. */
 export function rowAsText({ row, processedAt, result, lastError, history, conflicts }: InboxRecord): readonly string[] {
   const lines: (readonly [string, string | undefined])[] = [
     ['status', row.status],
@@ -60,7 +60,7 @@ export function rowAsText({ row, processedAt, result, lastError, history, confli
 
 export const LIST_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  tries  event`;
 
-/** One line for people. */
+/** Formats a row as one line of `inbox list`. */
 export function listedAsText(listed: ListedRow): string {
   if (listed.kind === 'unreadable') return printable(`unreadable  ${listed.key}: ${listed.reason}`);
   const { row, result, lastError } = listed.record;

@@ -1,6 +1,6 @@
 /**
- * Redrive of the outbox: stuck messages become due again, and the next sweep sends them. Nothing is sent from here, so
- * there is one sender as before. Each row is changed only as it was seen.
+ * An outbox redrive makes stuck messages due again, and the next sweep sends them. The CLI sends nothing itself, so it
+ * never competes with the sweep. A row is updated only if it has not changed since it was read.
  */
 
 import { assertNever } from '../../lambda/core/assert-never.ts';
@@ -9,7 +9,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorOutbox } from '../aws/operator-outbox.ts';
 import { pastedIdAdvice } from '../pasted-text.ts';
 
-/** What became of one stuck row. */
+/** The outcome of redriving one stuck row. */
 export interface RedrivenRow {
   readonly id: string;
   readonly ending: 'due' | 'changed' | 'unreadable';
@@ -28,7 +28,7 @@ export async function redriveOne(outbox: OperatorOutbox, id: string): Promise<Re
   return makeDue(outbox, row);
 }
 
-/** All stuck rows, as they are found. Ends between two rows when it is interrupted. */
+/** Reschedules every stuck row as the scan finds it. An interruption stops it between rows. */
 export async function* redriveAll(outbox: OperatorOutbox, interruption: AbortSignal): AsyncIterable<RedrivenRow> {
   for await (const page of outbox.scan()) {
     for (const row of page) {
@@ -44,7 +44,7 @@ async function makeDue(outbox: OperatorOutbox, row: OutboxRow): Promise<Redriven
     case 'pending':
       return { id: row.message.id, ending: await outbox.makeDue(row.message) };
     case 'unreadable':
-      // The sweep would set it aside again.
+      // Rescheduling is pointless, because the sweep would mark the row as stuck again.
       return { id: row.id, ending: 'unreadable' };
     default:
       return assertNever(row);

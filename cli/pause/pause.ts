@@ -25,7 +25,9 @@ export async function readPause(
   return { isPaused: isStopped(state), note };
 }
 
-/** The note, unless the operator may not read it, as under the policy of an early release. */
+/**
+ * Reads the pause note, or returns `undefined` if that fails, for example under an earlier release's operator policy.
+ */
 export const visibleNote = async (deployment: Pick<Deployment, 'worker'>): Promise<PauseNote | undefined> =>
   (await deployment.worker()).readNote().catch((error: unknown) => {
     if (error instanceof UserError) return undefined;
@@ -61,7 +63,10 @@ export async function resumeWorker(deployment: Deployment, clock: Clock): Promis
 
 const POLL = milliseconds(500);
 
-/** Longer than an emulator's attempt can run, and far longer than Lambda takes. */
+/**
+ * How long to wait for the mapping to change state. It exceeds the longest attempt in the emulator, and far exceeds the
+ * time that Lambda takes.
+ */
 const LONGEST_SWITCH = seconds(960);
 
 async function switchMapping(worker: OperatorWorker, clock: Clock, wanted: 'Enabled' | 'Disabled'): Promise<void> {
@@ -75,7 +80,7 @@ async function switchMapping(worker: OperatorWorker, clock: Clock, wanted: 'Enab
   }
 }
 
-/** What a pause does not stop, as a sentence. `undefined` if every event is queued. */
+/** A warning about the inline sources that a pause does not stop, or `undefined` if every source is queued. */
 export async function describeUnheld(deployment: Deployment): Promise<string | undefined> {
   const fix = "Set `process: 'queued'` on a source, and deploy, to hold its events.";
   const sources = await deployedSources(deployment);

@@ -6,7 +6,10 @@ import type { Context } from '../context.ts';
 import { listDeadLetters } from '../dlq/choose.ts';
 import { HIDDEN_WHILE_LOOKING, holdDeadLetters } from '../dlq/hold-messages.ts';
 
-/** Looks into the events queue at once, and into its DLQ when the first event has no row. */
+/**
+ * Checks the queues for events that have no inbox row. It reads the events queue's depth immediately, and reads the DLQ
+ * only when the first such event is looked up.
+ */
 export async function openOtherPlaces(
   deployment: Pick<Deployment, 'queue'>,
   { name }: Source,

@@ -4,7 +4,9 @@ import type { Context } from '../context.ts';
 import { withoutResidue } from '../pasted-text.ts';
 import { readSecret } from '../secret/new-secret.ts';
 
-/** From the environment, else as the command line takes every secret. @throws UserError when there is none. */
+/**
+ * Reads the API key from the environment, or else from standard input or a prompt. @throws UserError if it is empty.
+ */
 export async function readApiKey(
   { title }: ProviderApi,
   { terminal, apiKey }: Pick<Context, 'terminal' | 'apiKey'>,

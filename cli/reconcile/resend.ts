@@ -24,7 +24,7 @@ export interface ResendDeps {
 export const selectForResend = (unapplied: readonly Unapplied[], includeUnconfirmed: boolean): readonly Unapplied[] =>
   unapplied
     .filter(({ fate: { is } }) => is === 'missing' || is === 'cleared' || (includeUnconfirmed && is === 'unconfirmed'))
-    // Providers list the newest first, which is the only order there is within one second.
+    // Providers list the newest event first. Reversing that list orders events that have the same timestamp.
     .toReversed()
     .toSorted((a, b) => a.sentAt - b.sentAt);
 
@@ -64,7 +64,7 @@ export async function resend(
 
 const PROGRESS_EVERY = 100;
 
-/** An event at a time, with `sent` or why it was not. */
+/** Resends the events one at a time. Yields each event with `sent`, or with the reason that it was not resent. */
 async function* resendEach(
   deps: ResendDeps,
   events: readonly Unapplied[],

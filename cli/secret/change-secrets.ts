@@ -8,16 +8,16 @@ import { decodeSecretLists, encodeSecretLists, type SourceSecrets, secretsOf, wi
 /** A source's secrets after a change. */
 export interface SecretChange {
   readonly secrets: readonly string[];
-  /** Something the operator should look at. */
+  /** A warning for the operator. */
   readonly warning: string | undefined;
 }
 
 /**
- * Reads, changes one source's list and writes all of it back.
+ * Reads the stored secrets, changes one source's list, and writes the whole value back.
  *
- * @param change Gives the new list; throws a UserError to leave everything as it is.
- * @param replaceBroken Starts from nothing when the stored value cannot be decoded.
- * @throws UserError when nothing was changed, or when another writer's change may be lost.
+ * @param change Returns the new list, or throws a UserError to cancel the change.
+ * @param replaceBroken Starts from an empty value if the stored one cannot be decoded.
+ * @throws UserError if nothing was changed, or if a concurrent change may have been lost.
  */
 export async function changeSecrets(
   store: SigningSecretStore,
@@ -51,7 +51,7 @@ function decodeOrEmpty(seen: Parameters<typeof decodeSecretLists>[0]) {
   }
 }
 
-/** @throws UserError for an entry that only `set` may replace. */
+/** @throws UserError if the entry is not a list of strings. Only `secret set` may replace such an entry. */
 export function requireList(secrets: SourceSecrets, source: string): readonly string[] {
   if (secrets !== 'broken') return secrets;
   throw new UserError(
@@ -60,9 +60,9 @@ export function requireList(secrets: SourceSecrets, source: string): readonly st
 }
 
 /**
- * Makes `secret` the only one of its owner.
+ * Replaces all of a source's secrets with `secret`.
  *
- * @throws UserError when the write fails; nothing was changed.
+ * @throws UserError if the write fails. Nothing is changed then.
  */
 export async function setSecret(
   store: SigningSecretStore,
@@ -74,15 +74,16 @@ export async function setSecret(
 }
 
 /**
- * The current and the previous secret. A third would be a forgotten one that still verifies signatures.
+ * A source can have a current and a previous secret. A third would most likely be a forgotten one that still verifies
+ * signatures.
  */
 const MAX_SECRETS = 2;
 
 /**
- * Makes `secret` the current one and keeps the one before it, so that deliveries signed with either pass.
+ * Makes `secret` the current secret and keeps the previous one, so that deliveries signed with either are accepted.
  *
- * @throws UserError when the secret is already stored, there are two, or the write fails;
- * nothing was changed.
+ * @throws UserError if the secret is already stored, the source already has two, or the write fails. Nothing is changed
+ * then.
  */
 export async function addSecret(store: SigningSecretStore, source: string, secret: string): Promise<SecretChange> {
   return changeSecrets(store, source, (stored) => {
@@ -98,10 +99,12 @@ export async function addSecret(store: SigningSecretStore, source: string, secre
 }
 
 /**
- * Removes the oldest secret of a source, or the one at `index`. The last one goes only when it is named.
+ * Removes a source's oldest secret, or the one at `index`. The only remaining secret is removed only if `index` selects
+ * it.
  *
- * @param index Counts from 1, as `show` does.
- * @throws UserError when there is no such secret, or it is the only one; nothing was changed.
+ * @param index Counts from 1, as `secret show` does.
+ * @throws UserError if there is no such secret, or if it is the only one and `index` is absent. Nothing is changed
+ * then.
  */
 export async function dropSecret(
   store: SigningSecretStore,
@@ -123,7 +126,7 @@ export async function dropSecret(
   });
 }
 
-/** What happens while an owner has no secret. */
+/** Describes what happens while a source, delivery target or reconciliation has no secret. */
 export function withoutSecret(name: string): string {
   if (sourceOfApiKeyName(name) !== undefined) return 'scheduled reconciliation fails';
   return targetOfSecretName(name) === undefined
@@ -132,9 +135,9 @@ export function withoutSecret(name: string): string {
 }
 
 /**
- * The secrets of a source, the current first; what prints them masks them.
+ * Reads a source's secrets, current secret first. The caller must mask them before printing.
  *
- * @throws UserError when they cannot be read.
+ * @throws UserError if they cannot be read.
  */
 export async function readSecrets(store: SigningSecretStore, source: string): Promise<readonly string[]> {
   return requireList(secretsOf(decodeSecretLists(await store.read()), source), source);

@@ -46,7 +46,7 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
         'source name, deliver:<target> for an outbound target, or reconcile:<source> for an API key',
       )
       .addOption(new Option('--secret-id <id>', 'deprecated: use --stack').conflicts('stack').hideHelp())
-      // Rejected below, because commander's error would print them and one may be a secret.
+      // Excess arguments are rejected below, because commander's own error would print them and one may be a secret.
       .allowExcessArguments()
       .addHelpText('after', EXIT_CODES)
       .action(async (source: string, options: SecretOptions, { args }: Command) => {

@@ -3,15 +3,15 @@ import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { describeMistake, describeProblem } from './new-secret.ts';
 
 /**
- * What may be shown of a secret: enough to tell two apart, and nothing to read it by. The hash's first
- * digits would confirm a guess, so a secret weak enough to be guessed is not protected by the mask.
+ * The details of a secret that are safe to print: enough to tell two secrets apart, but not to recover one. The hash
+ * prefix can confirm a guess, so the mask does not protect a secret that is weak enough to be guessed.
  */
 export interface MaskedSecret {
   /** Counts from 1. */
   readonly index: number;
   readonly role: 'current' | 'previous';
   readonly characters: number;
-  /** The last four characters of a secret long enough to spare them. */
+  /** The last four characters. Omitted for a short secret, of which they would reveal too much. */
   readonly endsWith: string | undefined;
   /** First 8 hex digits of the SHA-256 of its text. */
   readonly sha256: string;
@@ -19,10 +19,10 @@ export interface MaskedSecret {
   readonly problem: string | undefined;
 }
 
-/** From here on four characters are a small part: 28 others stay unknown. */
+/** The minimum length at which the last four characters are shown. At least 28 others stay hidden. */
 const LONG_CHARACTERS = 32;
 
-/** @param format Absent for a source that is no longer declared, whose secrets cannot be judged. */
+/** @param format Absent for a source that is no longer declared, whose secrets are then not validated. */
 export function maskSecrets(secrets: readonly string[], format: SecretFormat | undefined): readonly MaskedSecret[] {
   return secrets.map((secret, position) => ({
     index: position + 1,

@@ -20,7 +20,7 @@ export async function secretFormatOf(
   return reconciled === undefined ? source?.provider.scheme.secret : API_KEY;
 }
 
-/** Fits the keys of every provider that can be reconciled. */
+/** A format that matches the API keys of every provider that can be reconciled. */
 const API_KEY: SecretFormat = {
   encoding: 'utf8',
   minKeyBytes: 16,

@@ -2,17 +2,18 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredValue } from '../aws/secrets-manager.ts';
 
 /**
- * The signing secrets of all sources as they are stored: `{ "<source>": ["current", "previous"] }`.
- * Entries of other sources are kept as they are, whatever they hold.
+ * The stored form of all sources' signing secrets: `{ "<source>": ["current", "previous"] }`. Changing one source's
+ * entry preserves the others, even if they are invalid.
  */
 export type SecretLists = Readonly<Record<string, unknown>>;
 
 /**
- * A source's secrets, current first. `broken` is not a list of strings, and makes the receiver respond 503.
+ * A source's secrets, current secret first. `broken` means that the entry is not a list of strings, which makes the
+ * receiver respond 503.
  */
 export type SourceSecrets = readonly string[] | 'broken';
 
-/** @throws UserError when the value is not a JSON object: it may hold more than is understood here. */
+/** @throws UserError if the value is not a JSON object, because overwriting it could destroy unrecognized data. */
 export function decodeSecretLists(stored: StoredValue): SecretLists {
   const value = stored.kind === 'none' ? {} : parse(stored.text);
   if (isRecord(value)) return value;
@@ -25,7 +26,7 @@ export function decodeSecretLists(stored: StoredValue): SecretLists {
  * @see https://docs.aws.amazon.com/secretsmanager/latest/userguide/reference_limits.html */
 export const MAX_VALUE_BYTES = 65_536;
 
-/** @throws UserError when the value would be larger than Secrets Manager takes. */
+/** @throws UserError if the value would exceed the Secrets Manager size limit. */
 export function encodeSecretLists(lists: SecretLists): string {
   const text = JSON.stringify(lists);
   if (Buffer.byteLength(text) <= MAX_VALUE_BYTES) return text;

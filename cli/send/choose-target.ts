@@ -1,20 +1,20 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { LocalState } from '../local-state.ts';
 
-/** Where to send, and whose secret signs. */
+/** The URL to send to, and the secret to sign with. */
 export interface Target {
   readonly url: string;
   readonly isLocal: boolean;
-  /** `ask` when nothing here knows the secret: standard input has to say it. */
+  /** `ask` if the secret is unknown and must be read from standard input or a prompt. */
   readonly secret: string | 'ask';
 }
 
 /**
  * Selects `url` or the emulator's webhook. The emulator's secrets are used only for its own origin.
  *
- * @param url As typed; absent for the emulator.
- * @param asksSecret Whether another secret than the known one is wanted.
- * @throws UserError when there is nothing to send to, or the URL is none that can be sent to.
+ * @param url The value of `--url`. If absent, the emulator is the target.
+ * @param asksSecret Whether to ask for a secret even if the emulator has one.
+ * @throws UserError if there is neither a URL nor a running emulator, or if the URL is invalid.
  */
 export function chooseTarget(
   source: string,

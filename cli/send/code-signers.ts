@@ -13,7 +13,7 @@ import { sslcommerzSignature } from '../../lambda/providers/sslcommerz.ts';
 import { jsonBody } from './json-body.ts';
 import type { SignedDelivery, Signer } from './signer.ts';
 
-/** Chosen by the preset's name, as samples are; `undefined` where no signer is written. */
+/** The signer for a preset whose scheme is implemented in code, by preset name. `undefined` if it has none. */
 export function codeSignerOf({ name, scheme }: ProviderPreset<CodeScheme>): Signer | undefined {
   const signer = SIGNERS.get(name);
   if (signer === undefined) return undefined;
@@ -28,13 +28,13 @@ export function codeSignerOf({ name, scheme }: ProviderPreset<CodeScheme>): Sign
 }
 
 /**
- * The sending half of a scheme that is code; the preset has the verifying half. It is here, so that no
- * function of the stack carries it.
+ * The signing half of a scheme that is implemented in code. The preset has the verifying half. Signers live in the CLI
+ * so that they are not bundled into the Lambda functions.
  */
 interface CodeSigner extends Omit<Signer, 'sign'> {
   /**
-   * @param key The secret, decoded.
-   * @throws UserError for a body that has no place for the proof.
+   * @param key The decoded secret.
+   * @throws UserError if the body lacks the structure that holds the signature.
    */
   sign(key: Uint8Array, delivery: UnsignedDelivery): SignedDelivery;
 }
@@ -68,7 +68,7 @@ const postmark: CodeSigner = {
   }),
 };
 
-/** Signs every field that is there. */
+/** Signs every field of the form. */
 const sslcommerz: CodeSigner = {
   rewrites: 'The signature in the body is replaced.',
   provesBody: true,
@@ -95,10 +95,10 @@ const twilio: CodeSigner = {
 };
 
 /**
- * Writes a proof into each item of the list that a JSON body has at `list`.
+ * Writes a signature or token into each item of the array `list` in a JSON body.
  *
- * @param field Where in an item the proof goes.
- * @throws UserError for a body without such a list, or with something else in it.
+ * @param field The path of the signature within an item.
+ * @throws UserError unless the body has a non-empty array of objects at `list`.
  */
 function signItems(
   body: Uint8Array,

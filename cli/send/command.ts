@@ -21,16 +21,16 @@ import { asTestEvent } from './test-mode.ts';
 /** More duplicates than any test needs. */
 const MAX_TIMES = 100_000;
 
-/** As many connections as a shell may usually have open, and more than any function here serves at once. */
+/** A common limit on a process's open connections, and more than the receiver serves concurrently. */
 const MAX_CONCURRENCY = 256;
 
-/** With the longest pause, half an hour and more. */
+/** Enough retries to keep trying for several minutes at the longest backoff. */
 const MAX_RETRIES = 20;
 
 /** Lambda's request limit. It is above every `maxBodyBytes`, so that the 413 response can be tested. */
 const MAX_BODY_BYTES = 6 * 1024 * 1024;
 
-/** An export of the largest body, 4 MiB, with every byte escaped as six. */
+/** Large enough for an export of the largest body, 4 MiB, even if every byte is escaped as six characters. */
 const MAX_FILE_BYTES = 25 * 1024 * 1024;
 
 interface SendFlags {
@@ -202,7 +202,7 @@ async function secretFor(
   }
   const secret =
     target.secret === 'ask' ? await readSecret(terminal, `Secret for ${name}`, provider.scheme.secret) : target.secret;
-  // However short: it is the receiver that was given it.
+  // A short secret is accepted, because it only has to match the receiver's.
   if (decodeSecret(provider.scheme.secret, secret) !== undefined) return secret;
   throw new UserError(`The secret ${describeProblem(provider.scheme.secret, secret)}. Nothing was sent.`);
 }

@@ -13,22 +13,22 @@ const headersIn = (locations: AnyPreset['id']): readonly string[] =>
   locations.flat().flatMap((location) => ('header' in location ? [location.header] : []));
 
 /**
- * Headers that make the receiver see `type`, given what the body says already: `issues.opened` with
- * `action: "opened"` in the body is `x-github-event: issues`.
+ * Builds the headers that make the receiver see `type`, given the body. For example, the type `issues.opened` with
+ * `action: "opened"` in the body needs `x-github-event: issues`.
  *
- * @param event The parsed event; `undefined` when the body is no JSON.
+ * @param event The parsed event, or `undefined` if the body is not JSON.
  */
 export function typeHeaders(preset: AnyPreset, type: string, event: unknown): Headers {
   for (const parts of preset.type) {
     const headers = solve(parts, type, event);
     if (headers !== undefined && !isShortFormOfAnother(preset, parts)) return headers;
   }
-  // Nothing fits exactly: the name before the first full stop is the nearest that a sender would say.
+  // No header value produces the type exactly, so use the closest one: the text before the first dot.
   const header = preset.type.flat().find((part) => 'header' in part);
   return header === undefined || !('header' in header) ? {} : { [header.header]: type.split('.')[0] ?? type };
 }
 
-/** The header values with which `parts`, joined by full stops, give `type`; one header at most is unknown. */
+/** Finds the header value with which `parts`, joined by dots, equal `type`. It solves for at most one header. */
 function solve(parts: readonly Location[], type: string, event: unknown): Headers | undefined {
   const known = parts.map((part) => ('json' in part ? textAt(part, {}, event) : undefined));
   const unknown = parts.flatMap((part) => ('header' in part ? [part.header] : []));
@@ -49,6 +49,8 @@ function solve(parts: readonly Location[], type: string, event: unknown): Header
   return fits ? { [header]: type.slice(before.length, type.length - after.length) } : undefined;
 }
 
-/** Whether `parts` is the beginning of a longer entry, whose header value then has no full stop of its own. */
+/**
+ * Whether a longer type rule starts with the same location as `parts`. That header's value must then contain no dot.
+ */
 const isShortFormOfAnother = (preset: AnyPreset, parts: readonly Location[]): boolean =>
   preset.type.some((other) => other.length > parts.length && JSON.stringify(other[0]) === JSON.stringify(parts[0]));

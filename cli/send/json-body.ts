@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { parseJson } from '../../lambda/core/encoding/json.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
 
-/** The body as the receiver will read it too, `undefined` when it is no JSON in UTF-8. */
+/** Parses a body as the receiver does. Returns `undefined` unless it is UTF-8 JSON. */
 export function jsonBody(bytes: Uint8Array): unknown {
   try {
     return parseJson(new TextDecoder('utf-8', { fatal: true }).decode(bytes));

@@ -17,14 +17,14 @@ import { contentType, usualHeaders } from './usual-headers.ts';
 
 /** An unsigned delivery. Duplicates share its body and headers. */
 export interface PreparedDelivery {
-  /** Goes into the signature where the scheme signs an id. */
+  /** The ID to sign, for schemes whose signature covers one. */
   readonly id: string;
   /** The event ID, if it can be predicted. */
   readonly eventId: string | undefined;
   /** The types the receiver will see, most specific first. */
   readonly types: readonly string[];
   readonly body: Uint8Array;
-  /** Lower-case names; nothing that authenticates. */
+  /** The headers, with lowercase names. Signature headers are added later. */
   readonly headers: Readonly<Record<string, string>>;
   /** Warnings about options or input that had no effect. */
   readonly notes: readonly string[];
@@ -33,23 +33,22 @@ export interface PreparedDelivery {
 export interface SendOptions {
   readonly source: SignableSource;
   readonly type: string;
-  /** Absent for a fresh one. */
+  /** If absent, a new ID is generated. */
   readonly id: string | undefined;
-  /** Absent for a sample. */
+  /** The body to send. If absent, a sample is used. */
   readonly file: Uint8Array | undefined;
   /** The exported event whose body is `file`. */
   readonly fixture?: EventFixture | undefined;
-  /** Lower-case names. They replace the sample values. */
+  /** Headers that replace the sample values, with lowercase names. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly now: EpochMs;
   readonly uuid: string;
 }
 
 /**
- * Makes the delivery that the source's provider would send: of a sample, or of the bytes of a file as
- * they are.
+ * Builds the delivery that the source's provider would send, from a sample or from the unchanged bytes of a file.
  *
- * @throws UserError when there is no sample, or the id cannot be sent.
+ * @throws UserError if there is no sample of the type, or if the ID cannot be sent.
  */
 export async function prepareDelivery(options: SendOptions): Promise<PreparedDelivery> {
   const { source, type, file, fixture } = options;
@@ -91,7 +90,7 @@ function withHeaders(options: SendOptions, id: string, body: Uint8Array): Omit<P
   const item = eventsAt(provider, readBody(provider, body)?.value)?.[fixture?.itemIndex ?? 0];
   const headers = {
     'user-agent': 'oncehook-send',
-    // An export has the headers that its delivery had.
+    // An exported event has its original headers, so it needs no sample values.
     ...(fixture === undefined
       ? usualHeaders(provider, { id, body, now })
       : { 'content-type': contentType(provider, body) }),
@@ -111,7 +110,7 @@ function withHeaders(options: SendOptions, id: string, body: Uint8Array): Omit<P
   };
 }
 
-/** Why the id that was asked for is not the event's. */
+/** Explains why the event's ID differs from the value of `--id`. */
 function idNote({ name, provider }: SignableSource, id: string, eventId: string | undefined, isFile: boolean): string {
   const hasIdHeader = Object.keys(idHeaders(provider, '')).length > 0;
   if (isFile && !(hasIdHeader && eventId?.includes(id) === true))

@@ -7,7 +7,7 @@ export interface Sending {
   readonly delivery: PreparedDelivery;
 }
 
-/** As long as the longest outcome, `store-unavailable`. */
+/** The length of the longest outcome, `store-unavailable`. */
 const OUTCOME_WIDTH = 17;
 
 /** Prints a line per response and then a summary, as a table or as JSON. */

@@ -5,8 +5,8 @@ import type { ProviderSamples } from '../../lambda/providers/engine/sample.ts';
 type Samples = ProviderSamples & Required<Pick<ProviderSamples, 'newId'>>;
 
 /**
- * The samples of a preset, from the file of its name in `samples/`; a preset without one has an empty set. A bundler takes
- * in every file that the import may mean.
+ * Loads a preset's samples from `samples/<name>.ts`. A preset without that file has no samples. The bundler includes
+ * every file that the dynamic import can match.
  */
 export async function samplesOf({ name }: AnyPreset): Promise<Samples> {
   if (!/^[a-z0-9-]+$/.test(name)) return NO_SAMPLES;
@@ -14,7 +14,7 @@ export async function samplesOf({ name }: AnyPreset): Promise<Samples> {
     const module: { readonly samples: ProviderSamples } = await import(`../../lambda/providers/samples/${name}.ts`);
     return { ...NO_SAMPLES, ...module.samples };
   } catch (error) {
-    // The one is Node's, the other what esbuild puts into a bundle.
+    // The first message comes from Node.js, and the second from an esbuild bundle.
     if (/^(Cannot find module|Module not found in bundle)/.test(oneLine(error))) return NO_SAMPLES;
     throw error;
   }

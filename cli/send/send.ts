@@ -15,7 +15,7 @@ export interface SendPlan {
   readonly secret: string;
   readonly delivery: PreparedDelivery;
   readonly times: number;
-  /** How many are under way at once, at most. */
+  /** The maximum number of requests in flight. */
   readonly concurrency: number;
   /** Retries per delivery after an unexpected status. */
   readonly retry: number;
@@ -33,15 +33,14 @@ export interface SendDeps {
 export interface SendEnding {
   /** Deliveries whose final status was unexpected. */
   readonly unwanted: number;
-  /** Why sending stopped before the end. */
+  /** The connection error that stopped the sending early, if any. */
   readonly unreachable: string | undefined;
 }
 
 /**
  * Sends all deliveries. After a connection failure it starts no more and waits for those in flight.
  *
- * @throws UserError for a body that has no place for the proof.
- * @throws UserError for a secret that cannot be decoded.
+ * @throws UserError if the body lacks the structure that holds the signature, or if the secret cannot be decoded.
  */
 export async function send(plan: SendPlan, { post, clock, onAnswer }: SendDeps): Promise<SendEnding> {
   let begun = 0;
@@ -50,7 +49,7 @@ export async function send(plan: SendPlan, { post, clock, onAnswer }: SendDeps):
 
   async function sendOnce(n: number): Promise<Answer | undefined> {
     const startedAt = clock.now();
-    // Providers sign whole seconds that have begun.
+    // Providers round the signed timestamp down to whole seconds.
     const timestamp = toEpochSeconds(epochMs(startedAt - (startedAt % 1000)));
     const { id, headers } = plan.delivery;
     const unsigned = { id, timestamp, body: plan.delivery.body, url: plan.source.publicUrl };
@@ -96,7 +95,7 @@ export async function send(plan: SendPlan, { post, clock, onAnswer }: SendDeps):
 const isWanted = ({ status }: Answer, tamper: boolean): boolean =>
   tamper ? status === 401 : status >= 200 && status < 300;
 
-/** In seconds. Short, because the user is waiting. */
+/** The longest backoff, in seconds. It is short because the user is waiting. */
 const LONGEST_BACKOFF = 30;
 
 const backoff = (again: number): DurationMs => seconds(Math.min(2 ** again, LONGEST_BACKOFF));

@@ -4,10 +4,10 @@ import { whyUnsignable } from '../../lambda/providers/engine/sign.ts';
 import { codeSignerOf } from './code-signers.ts';
 import { createSchemeSigner, type Signer } from './signer.ts';
 
-/** A source whose deliveries can be signed here. */
+/** A source whose deliveries the CLI can sign. */
 export type SignableSource = Source & { readonly signer: Signer };
 
-/** @throws UserError for a source whose provider signs with a private key, or in a way for which there is no signer. */
+/** @throws UserError if the source's provider signs with a private key, or uses a scheme that has no signer. */
 export function requireSignable(source: Source): SignableSource {
   const { name, provider } = source;
   const { scheme } = provider;

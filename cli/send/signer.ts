@@ -8,21 +8,25 @@ import { jsonBody } from './json-body.ts';
 /** A delivery as its provider would send it. */
 export interface SignedDelivery {
   readonly body: Uint8Array;
-  /** Lower-case names; only what authenticates. */
+  /** Only the authentication headers, with lowercase names. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Sent in place of the target's own, without the question mark; absent where the query is not signed. */
+  /**
+   * The query string that replaces the target URL's, without the question mark. Absent if the scheme does not sign it.
+   */
   readonly query?: string;
 }
 
-/** Signs with a source's secret, as the provider of the source does. */
+/** Signs a delivery with a source's secret, as the source's provider would. */
 export interface Signer {
   /** A note on what signing changes in the body, or `undefined` if nothing. */
   readonly rewrites: string | undefined;
-  /** Whether a change of the body breaks the proof. A secret that is sent as it is proves nothing about the rest. */
+  /**
+   * Whether changing the body invalidates the signature. It is false for a plain token, which does not cover the body.
+   */
   readonly provesBody: boolean;
   /**
-   * @throws UserError for a body that has no place for the proof.
-   * @throws UserError for a secret that is empty or cannot be decoded.
+   * @throws UserError if the body lacks the structure that holds the signature, or if the secret is empty or cannot be
+   * decoded.
    */
   sign(secret: string, delivery: UnsignedDelivery): SignedDelivery;
 }
@@ -38,10 +42,10 @@ export const createSchemeSigner = (scheme: Scheme): Signer => ({
 });
 
 /**
- * The body with the time, and where no header has it the signature, that its scheme wants inside; the
- * same bytes for a scheme that wants neither.
+ * Writes the timestamp and signature into the body, for schemes that carry them there. For other schemes, it returns
+ * the body unchanged.
  *
- * @throws UserError for a body that has no place for them.
+ * @throws UserError if the body lacks the structure that holds them.
  */
 export function stampBody(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Uint8Array {
   if (!wantsStamp(scheme)) return delivery.body;
@@ -54,7 +58,7 @@ export function stampBody(scheme: Scheme, secret: string, delivery: UnsignedDeli
   return Buffer.from(stringifyJson(value));
 }
 
-/** Whether the body itself has to be changed for every sending. */
+/** Whether the scheme puts a timestamp or signature in the body, which then changes with every request. */
 const wantsStamp = (scheme: Scheme): boolean =>
   scheme.kind !== 'token' &&
   (scheme.field !== undefined || (typeof scheme.timestamp?.from === 'object' && 'json' in scheme.timestamp.from));

@@ -31,7 +31,7 @@ export function usualHeaders(preset: AnyPreset, { id, body, now }: Sample): Head
   return {
     'content-type': contentType(preset, body),
     ...timestampHeader(preset, now),
-    // A body can hold text that a header cannot.
+    // Drop values that are not valid in a header, since they come from the body.
     ...Object.fromEntries(particular.flatMap(([name, text = '']) => (/^[ -~]+$/.test(text) ? [[name, text]] : []))),
   };
 }
@@ -48,7 +48,9 @@ export function contentType({ body: format }: AnyPreset, body: Uint8Array): stri
   return format === 'text' ? 'text/plain' : 'application/octet-stream';
 }
 
-/** Signing replaces it. `testReceiver` signs nothing, but its handlers can read the header. */
+/**
+ * The scheme's timestamp header. Signing replaces it, but `testReceiver` does not sign and its handlers can read it.
+ */
 function timestampHeader({ scheme }: AnyPreset, now: EpochMs): Headers {
   const timestamp = 'timestamp' in scheme ? scheme.timestamp : undefined;
   const from = timestamp?.from;
@@ -59,7 +61,7 @@ function timestampHeader({ scheme }: AnyPreset, now: EpochMs): Headers {
 
 const SAMPLE_UUID = '5a3f1c00-0000-4000-8000-00000000000a';
 
-/** `merge_request` is a `Merge Request Hook`. */
+/** Converts a GitLab `object_kind` to its event header: `merge_request` becomes `Merge Request Hook`. */
 function gitlabEvent(kind: string | undefined): string {
   if (kind === undefined) return 'System Hook';
   const words = (kind === 'build' ? 'job' : kind).split('_');
@@ -77,7 +79,7 @@ function shopify({ preset, now }: SampleFacts): Headers {
 
 type BuildHeaders = (facts: SampleFacts) => Readonly<Record<string, string | undefined>>;
 
-/** By the preset's name, as samples are. */
+/** The provider-specific headers, by preset name. */
 const BY_PRESET = new Map<string, BuildHeaders>(
   Object.entries({
     'aws-sns': ({ field }) => ({
@@ -113,7 +115,7 @@ const BY_PRESET = new Map<string, BuildHeaders>(
       'square-version': '2025-10-16',
     }),
     stripe: () => ({ 'content-type': 'application/json; charset=utf-8' }),
-    // An earlier ID rule reads the token, so different bodies must not share one.
+    // An earlier release derived the event ID from this token, so different bodies must not share one.
     twilio: ({ id, body }) => ({ 'i-twilio-idempotency-token': sha256Hex(id + sha256Hex(body)).slice(0, 32) }),
     twitch: ({ field }) => ({
       'twitch-eventsub-message-retry': '0',

@@ -1,7 +1,7 @@
 import type { Sources } from '../../lambda/authoring/source.ts';
 import { ruleFor } from '../../lambda/process/rule-for.ts';
 
-/** Whether the deployed rule for an event has `order`. False if the deployment does not say. */
+/** Whether the deployed rule for an event has `order`. False if the source definitions are unavailable. */
 export function isOrdered(sources: Sources | undefined, name: string, types: readonly [string, ...string[]]): boolean {
   const source = sources?.get(name);
   return source !== undefined && ruleFor(source, { types })?.order !== undefined;

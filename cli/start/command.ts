@@ -6,7 +6,7 @@ export function addStartCommand(program: Command, context: Context, end: (code: 
   program
     .command('start')
     .summary('run the receiver in the local emulator, without an AWS account')
-    // Options and help are those of the program that is started.
+    // The emulator parses the options and prints the help.
     .argument('[options...]')
     .allowUnknownOption()
     .helpOption(false)

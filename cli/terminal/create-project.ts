@@ -6,7 +6,10 @@ import type { PackageName } from './installation.ts';
 import { listFiles } from './list-files.ts';
 import { packPackages, tarballName } from './pack-packages.ts';
 
-/** Every template gets these from the basic one. npm would drop some dotfiles from the package. */
+/**
+ * Files that every template copies from the basic one. Dotfiles are stored under other names, because npm would omit
+ * some from the package.
+ */
 const SHARED_FILES = {
   '.gitignore': 'gitignore',
   '.npmrc': 'npmrc',
@@ -16,7 +19,7 @@ const SHARED_FILES = {
   'bin/check-node.cjs': 'bin/check-node.cjs',
 };
 
-/** An existing file of these names is the user's configuration, and is kept. */
+/** If one of these files already exists, it is the user's configuration and is kept. */
 const OPTIONAL_FILES = ['.npmrc', '.oxlintrc.json'];
 
 /**
@@ -73,7 +76,7 @@ function requireAbsent(targets: readonly string[]): void {
   throw new UserError(`Nothing was written, because these files exist: ${existing.join(', ')}. Choose another folder.`);
 }
 
-/** The file itself, or one that is where a folder has to be. */
+/** The existing file that prevents writing `path`: the path itself, or a file in place of one of its parent folders. */
 const obstacleOf = (path: string): string | undefined =>
   fileAbove(path) ?? (lstatSync(path, { throwIfNoEntry: false }) === undefined ? undefined : path);
 

@@ -15,8 +15,8 @@ interface LoadOptions {
 /**
  * Compiles and imports the application's sources.
  *
- * @param file A relative path counts from the working directory.
- * @throws UserError with the module's own reason when it cannot be used.
+ * @param file A relative path is resolved against the working directory.
+ * @throws UserError if the module fails to load, with its error, or does not export `sources`.
  */
 export async function loadSources(file: string, { environment = {}, bundling }: LoadOptions = {}): Promise<Sources> {
   const code = await compileEntry(file, import.meta.resolve('oncehook'), bundling);
@@ -50,8 +50,8 @@ async function importWith(environment: Readonly<Record<string, string>>, url: st
 /**
  * Reads the emulator's state file.
  *
- * @returns `undefined` when there is no such file: nothing runs.
- * @throws UserError when it cannot be read.
+ * @returns `undefined` if the file does not exist, which means that the emulator is not running.
+ * @throws UserError if it cannot be read.
  */
 export function readLocalState(file: string): LocalState | undefined {
   let text: string;
@@ -64,7 +64,7 @@ export function readLocalState(file: string): LocalState | undefined {
   return decodeLocalState(text);
 }
 
-/** The bytes of a file unchanged. @throws UserError when it is unreadable or too large. */
+/** Reads a file's exact bytes. @throws UserError if it is unreadable or too large. */
 export async function readBody(file: string, maxBytes: number): Promise<Uint8Array> {
   try {
     return await readLimited(createReadStream(file), file, maxBytes);
@@ -74,7 +74,7 @@ export async function readBody(file: string, maxBytes: number): Promise<Uint8Arr
   }
 }
 
-/** Writes a file that is not there yet, readable by its owner only. @throws UserError when it is there, or cannot be. */
+/** Creates a file that only its owner can read. @throws UserError if it already exists or cannot be written. */
 export async function writeNewFile(file: string, bytes: Uint8Array): Promise<void> {
   try {
     await writeFile(file, bytes, { flag: 'wx', mode: 0o600 });

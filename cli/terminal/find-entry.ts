@@ -4,10 +4,10 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { readJson } from './read-json.ts';
 
-/** Where a new project has it, and this repository. */
+/** The default entry module, as in a project created by `init`. */
 const USUAL_ENTRY = 'lambda/webhooks.ts';
 
-/** The folder with `cdk.json`, from `start` upwards; where there is none, `start` itself. */
+/** The nearest folder at or above `start` that has a `cdk.json`, or `start` if there is none. */
 export function findProject(start: string): string {
   for (let folder = start; ; folder = dirname(folder)) {
     if (existsSync(join(folder, 'cdk.json'))) return folder;
@@ -16,12 +16,12 @@ export function findProject(start: string): string {
 }
 
 /**
- * The module of the user's sources, as the construct was told in the project's last synth.
+ * Finds the module that exports the user's sources: the construct's `entry` in the last synth, or else the default.
  *
- * @throws UserError when two receivers have two, and when there is none.
+ * @throws UserError if several receivers have different entries, or if the module does not exist.
  */
 export function findEntry(project: string): string {
-  // The project may have been moved since.
+  // Skip paths that no longer exist, because the project may have moved since the synth.
   const synthesized = synthesizedEntries(join(project, 'cdk.out')).filter((path) => existsSync(path));
   const [entry = join(project, USUAL_ENTRY), ...others] = synthesized;
   if (others.length > 0) {
@@ -35,8 +35,8 @@ export function findEntry(project: string): string {
 }
 
 /**
- * What constructs say of themselves is in the manifest or, as newer versions of the CDK have it, in a file beside it. A stage
- * has a folder of its own.
+ * Reads the entry paths from construct metadata, which is in the manifest or, in newer CDK versions, in a separate file
+ * beside it. Each CDK stage has its own folder.
  */
 function synthesizedEntries(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];

@@ -1,15 +1,15 @@
-/** Ctrl-C, or a reader that has seen enough, while something is under way that must not be left half done. */
+/** Handles Ctrl-C or a closed output pipe during work that must not be left half done. */
 export interface Interruption {
   /**
-   * Runs `work` with a signal that the first interruption aborts, so that it can end where nothing is half done. Work within
-   * work has the same signal.
+   * Runs `work` with a signal that the first interruption aborts, so that it can stop at a safe point. Nested calls
+   * share the same signal.
    */
   untilInterrupted<T>(work: (interruption: AbortSignal) => Promise<T>): Promise<T>;
   /** Aborts the current operation. @returns `false` if there is none. */
   interrupt(): boolean;
 }
 
-/** @param onInterrupted Told of the first Ctrl-C; a second one ends the process as it always does. */
+/** @param onInterrupted Called on the first Ctrl-C. A second one ends the process as usual. */
 export function createInterruption(
   onInterrupted: () => void,
   signals: Pick<NodeJS.EventEmitter, 'once' | 'off'> = process,

@@ -1,7 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-/** Makes the folder that a file is to be in. `.oncehook` is in a project of whoever it may be: no commit takes it along. */
+/**
+ * Creates a file's parent folder. `.oncehook` also gets a `.gitignore`, so that it is never committed to the user's
+ * project.
+ */
 export function makeFolderOf(file: string): void {
   const folder = dirname(file);
   mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -3,10 +3,10 @@ import { decodeTextFile } from '../../lambda/core/encoding/text-file.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 
 /**
- * Reads a file that is not ours, and may just be written.
+ * Reads a JSON file that another tool owns, and which may therefore be invalid or partly written.
  *
- * @param onValue is called for each value in it, as by `JSON.parse`.
- * @throws UserError in one line.
+ * @param onValue A reviver, as for `JSON.parse`.
+ * @throws UserError with a one-line message.
  */
 export function readJson(file: string, onValue?: (key: string, value: unknown) => unknown): unknown {
   try {

@@ -3,7 +3,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 /**
  * Reads a stream, stopping as soon as it exceeds the limit. A pipe has no size to check beforehand.
  *
- * @throws UserError that calls the input `name`.
+ * @throws UserError if the input is too large. The message refers to it as `name`.
  */
 export async function readLimited(
   input: AsyncIterable<Uint8Array>,

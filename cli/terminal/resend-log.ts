@@ -10,13 +10,13 @@ import { makeFolderOf } from './make-folder-of.ts';
 const REMEMBERED = hours(1);
 
 /**
- * A line for each event that was asked for, written before the request is sent: a run that dies between the two asks once too
- * few, and never twice. The last line of an event counts; one of the time 0 takes it out.
+ * Opens the log of requested resends. An event's line is written before its request is sent, so a crash between the two
+ * skips a request but never repeats one. The last line for an event wins, and a line with time 0 removes the event.
  *
- * Each hour has a file of its own in the folder. Lines are only ever appended, and a file is removed when nobody writes to it any
- * more, so that runs at the same time lose nothing of each other's.
+ * Each hour has its own file in the folder. Lines are only appended, and a file is deleted only after its entries have
+ * expired, so concurrent runs do not lose each other's entries.
  *
- * @throws UserError when it cannot be read or written.
+ * @throws UserError if the log cannot be read or written.
  */
 export function openResendLog(folder: string, clock: Pick<Clock, 'now'>): ResendLog {
   const asked = new Map<string, number>();

@@ -6,7 +6,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { Terminal } from '../context.ts';
 import { readLimited } from './read-limited.ts';
 
-/** The process's own standard streams. In a line, JSON too, nothing moves the cursor. */
+/** A terminal on the process's standard streams. Control characters are escaped in every line, including JSON. */
 export const createProcessTerminal = (): Terminal => ({
   print: (line) => void process.stdout.write(`${escapeControls(line)}\n`),
   note: (line) => void process.stderr.write(`${escapeControls(line)}\n`),
@@ -24,7 +24,7 @@ export const createProcessTerminal = (): Terminal => ({
 /**
  * Prompts for one line, without echo if hidden.
  *
- * @throws UserError for Ctrl-C, Ctrl-D and an input that ends.
+ * @throws UserError on Ctrl-C, Ctrl-D or the end of the input.
  */
 export const askLine = (
   question: string,
@@ -33,7 +33,7 @@ export const askLine = (
   output: NodeJS.WritableStream = process.stderr,
 ): Promise<string> =>
   new Promise((resolve, reject) => {
-    // It ends the terminal's own echo, so it is there before the question.
+    // Creating the interface turns off the terminal's echo, so it must happen before the prompt is printed.
     const lines = createInterface(
       isHidden
         ? { input, output: new Writable({ write: (_chunk, _encoding, done) => done() }), terminal: true }
@@ -41,12 +41,13 @@ export const askLine = (
     );
     if (isHidden) output.write(question);
     const breakOff = () => {
-      // Behind the question.
+      // End the prompt's line.
       output.write('\n');
       reject(new UserError('Cancelled. Nothing was changed.'));
     };
     lines.once('close', breakOff);
-    // After Ctrl-Z the input is paused, until something is written. Nobody knows how much of a hidden line was typed before.
+    // After Ctrl-Z, readline stays paused until something is written to it. Clear the line, because the user cannot see
+    // how much of a hidden one was typed before.
     lines.on('SIGCONT', () => {
       if (isHidden) output.write(question);
       lines.write(null, { ctrl: true, name: 'u' });
@@ -59,14 +60,16 @@ export const askLine = (
     });
   });
 
-/** Who works here: `ONCEHOOK_OPERATOR`, or the user of this process. Blank for a user without a name. */
+/**
+ * The operator's name: `ONCEHOOK_OPERATOR`, or else the operating system's user name. Empty if the user has no name.
+ */
 export function operatorName(): string {
   const given = process.env['ONCEHOOK_OPERATOR'];
   if (given !== undefined) return given;
   try {
     return userInfo().username;
   } catch {
-    // A user id that is in no list of users, as in some containers.
+    // The user ID has no passwd entry, as in some containers.
     return '';
   }
 }

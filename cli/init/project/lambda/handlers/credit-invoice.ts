@@ -1,6 +1,6 @@
 import { type Handler, tables } from 'oncehook';
 
-/** The part of the event that is read here. */
+/** The fields of the event that this handler reads. */
 interface InvoicePaid {
   data: { object: { customer: string; amount_paid: number } };
 }
