@@ -42,7 +42,8 @@ const withRuntimeClient: Plugin = {
       const client = JSON.stringify(join(source, 'functions/runtime-client.mjs'));
       const asked = /cjsRequire\("(?:\.\/rapid-client\.node|node:http)"\)/g;
       const text = readFileSync(path, 'utf8');
-      if (text.match(asked)?.length !== 2) throw new Error(`${path} asks for its native half in another way`);
+      if (text.match(asked)?.length !== 2)
+        throw new Error(`${path} no longer loads its native addon and node:http as expected`);
       return { contents: `${text.replaceAll(asked, 'oncehookClient')}\nimport * as oncehookClient from ${client};\n` };
     }),
 };

@@ -66,7 +66,7 @@ const { files, packages } = declarationsOf(Object.values(ENTRY_POINTS));
 const strange = [...packages].filter(
   (name) => !name.startsWith('node:') && !((name.split('/')[0] ?? '') in manifest.peerDependencies),
 );
-if (strange.length > 0) throw new Error(`our types are made of those of ${strange.join(', ')}`);
+if (strange.length > 0) throw new Error(`the type declarations must not depend on ${strange.join(', ')}`);
 
 for (const [file, text] of files) {
   mkdirSync(dirname(join(folder, file)), { recursive: true });

@@ -20,7 +20,7 @@ const problems = [
   ...(localVersion === version ? [] : [`packages/local is ${localVersion}: all packages must have the same version`]),
   ...(new RegExp(`^## ${RegExp.escape(version)} - \\d{4}-\\d\\d-\\d\\d$`, 'm').test(read('CHANGELOG.md'))
     ? []
-    : [`CHANGELOG.md has no "## ${version} - <date>": give what is under "Unreleased" that heading`]),
+    : [`CHANGELOG.md has no "## ${version} - <date>": rename the "Unreleased" section to that heading`]),
   ...(execFileSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' }) === ''
     ? []
     : ['there are changes that are not committed']),

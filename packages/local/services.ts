@@ -75,6 +75,6 @@ async function useDynamoDb(url: string, access: DynamoDbAccess): Promise<Embedde
   return {
     url,
     close: async () => {},
-    restart: () => Promise.reject(new Error('a DynamoDB that was not started here cannot be restarted')),
+    restart: () => Promise.reject(new Error('an external DynamoDB cannot be restarted')),
   };
 }

@@ -171,7 +171,7 @@ it('an app with two receivers requires --receiver', async () => {
     'the app has 2 receivers: choose one with --receiver Shop/Webhooks or --receiver Shop/Others',
   );
   expect((await take(app, 'Shop/Others')).leftOut).toContain('Shop/Webhooks');
-  await expect(take(app, 'Shop/None')).rejects.toThrow('no receiver Shop/None, but Shop/Webhooks and Shop/Others');
+  await expect(take(app, 'Shop/None')).rejects.toThrow('no receiver Shop/None: it has Shop/Webhooks and Shop/Others');
 });
 
 it('an app without a receiver gets an error that explains how to add one', async () => {

@@ -30,14 +30,15 @@ export async function applyFault(
       return service.describeThrottling(call, fault.at);
     case 'conflict': {
       const conflict = service.describeConflict(call, fault.at ?? 0);
-      if (conflict === undefined) throw new Error(`no transaction can be in the way of ${call.action}`);
+      if (conflict === undefined)
+        throw new Error(`cannot inject a conflict: ${call.action} cannot conflict with a transaction`);
       chosen.done();
       return conflict;
     }
     case 'partial': {
       const { failed, unanswered = [], code = 'InternalError' } = fault;
       const part = service.applyPart?.(call, { failed, unanswered, code });
-      if (part === undefined) throw new Error(`${call.action} has no entries of which some could fail`);
+      if (part === undefined) throw new Error(`cannot inject a partial failure: ${call.action} is not a batch`);
       const applied = part.body === undefined ? undefined : await forward(part.body);
       chosen.done();
       return part.answer(applied);

@@ -26,7 +26,7 @@ export interface SeededFaults {
 export function seededFaults(options: SeededFaults): FaultSource {
   const { chances, only, seed } = options;
   const total = FAULT_KINDS.reduce((sum, kind) => sum + (chances[kind] ?? 0), 0);
-  if (total > 1) throw new RangeError(`the chances of all faults come to ${total}; at most 1 of 1 calls can meet one`);
+  if (total > 1) throw new RangeError(`the fault probabilities add up to ${total}, but must not exceed 1`);
   const seen = new Map<string, number>();
 
   return (call) => {

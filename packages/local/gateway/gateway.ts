@@ -72,7 +72,7 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
       response.destroy();
       // An incomplete request means that the caller was killed while sending, which needs no warning.
       if (caller !== undefined && incoming.complete)
-        onTrouble(caller, `no answer from ${service.name}: ${oneLine(error)}`);
+        onTrouble(caller, `no response from ${service.name}: ${oneLine(error)}`);
     }
   }
 

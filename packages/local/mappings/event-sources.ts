@@ -96,7 +96,8 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
       ({ spec }) =>
         (functionKey === undefined || spec.functionKey === functionKey) && (from === undefined || spec.from === from),
     );
-    if (found.length === 0) throw new Error(`no ${from ?? 'stream or queue'} leads to ${functionKey ?? 'a function'}`);
+    if (found.length === 0)
+      throw new Error(`no ${from ?? 'stream or queue'} is mapped to ${functionKey ?? 'a function'}`);
     return found;
   };
 

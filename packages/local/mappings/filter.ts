@@ -42,7 +42,7 @@ function readValues(values: readonly unknown[], where: string): Filter {
     const [rule, argument] = Object.entries(wanted)[0] ?? [];
     if (rule === 'exists' && typeof argument === 'boolean') return (value) => (value !== undefined) === argument;
     throw new UserError(
-      `${where} has the filter rule ${JSON.stringify(wanted)}, which local emulator does not support`,
+      `${where} has the filter rule ${JSON.stringify(wanted)}, which the local emulator does not support`,
     );
   });
   return (value) => rules.some((passes) => passes(value));

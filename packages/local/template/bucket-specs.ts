@@ -32,7 +32,7 @@ export function readBucketSpecs(template: Template, resolver: Resolver): readonl
   return resourcesOf(template, 'AWS::S3::Bucket').map(({ logicalId, properties }) => {
     const unknown = Object.keys(properties).find((name) => !WITHOUT_EFFECT.includes(name));
     if (unknown !== undefined)
-      throw new UserError(`${logicalId} has ${unknown}, which local emulator does not support for buckets`);
+      throw new UserError(`${logicalId} has ${unknown}, which the local emulator does not support for buckets`);
     return { logicalId, name: resolver.text({ Ref: logicalId }, logicalId) };
   });
 }

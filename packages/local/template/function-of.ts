@@ -8,6 +8,6 @@ import type { FunctionSpec } from '../functions/function-spec.ts';
  */
 export function functionOf(nameOrArn: unknown, functions: readonly FunctionSpec[], where: string): FunctionSpec {
   const found = functions.find(({ name, arn }) => nameOrArn === name || nameOrArn === arn);
-  if (found === undefined) throw new UserError(`${where} leads to ${nameOrArn}, which is not a function in the stack`);
+  if (found === undefined) throw new UserError(`${where} refers to ${nameOrArn}, which is not a function in the stack`);
   return found;
 }

@@ -39,7 +39,7 @@ function readRoute(route: Resource, template: Template, resolver: Resolver): Rou
   const target = resolver.text(route.properties['Target'], `${route.logicalId}.Target`);
   const integration = template.resources.get(target.replace(/^integrations\//, ''));
   if (integration === undefined)
-    throw new UserError(`${route.logicalId} leads to ${target}, which the template does not have`);
+    throw new UserError(`${route.logicalId} targets ${target}, which is not in the template`);
 
   const {
     IntegrationType: type,
@@ -58,6 +58,6 @@ function readRoute(route: Resource, template: Template, resolver: Resolver): Rou
   }
   const uri = resolver.text(integration.properties['IntegrationUri'], `${integration.logicalId}.IntegrationUri`);
   const functionName = /:function:([^:/]+)/.exec(uri)?.[1];
-  if (functionName === undefined) throw new UserError(`${integration.logicalId} does not lead to a function: ${uri}`);
+  if (functionName === undefined) throw new UserError(`${integration.logicalId} does not invoke a function: ${uri}`);
   return { key, target: { functionName, timeoutMs: Number(timeout ?? DEFAULT_INTEGRATION_TIMEOUT_MS) } };
 }

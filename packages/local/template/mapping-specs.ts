@@ -36,7 +36,9 @@ function readMapping({ logicalId, properties }: Resource, resolver: Resolver, en
     allowOnly(known) {
       const unknown = Object.keys(properties).find((name) => !known.has(name));
       if (unknown !== undefined)
-        throw new UserError(`${logicalId} has ${unknown}, which local emulator does not support for this event source`);
+        throw new UserError(
+          `${logicalId} has ${unknown}, which the local emulator does not support for this event source`,
+        );
     },
   };
   const sourceArn = String(mapping.read('EventSourceArn'));
@@ -46,7 +48,7 @@ function readMapping({ logicalId, properties }: Resource, resolver: Resolver, en
   const table = ends.tables.find(({ name }) => name === tableName);
   if (table?.create.StreamSpecification === undefined) {
     throw new UserError(
-      `${logicalId} reads ${sourceArn}: the local emulator maps the streams of the stack's tables, and the stack's queues`,
+      `${logicalId} reads ${sourceArn}: the local emulator supports only the stack's own table streams and queues`,
     );
   }
   return readStreamMapping(mapping, { streamArn: sourceArn, tableName: table.name }, ends.functions);

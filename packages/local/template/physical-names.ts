@@ -21,7 +21,7 @@ export type NameReader = (value: unknown, where: string) => string;
 /** Accepts only a literal name, without references. */
 const plainName: NameReader = (value, where) => {
   if (typeof value === 'string') return value;
-  throw new UserError(`${where} is a name that has to be resolved`);
+  throw new UserError(`${where} must be a literal name`);
 };
 
 /** Returns the local value of `Ref` for a resource. Names are the same on every run. */

@@ -42,7 +42,7 @@ export function readQueueMapping(
   const wholeNumber = (property: string, value: unknown, [least, most]: readonly [number, number]): number => {
     const number = Number(value);
     if (Number.isInteger(number) && number >= least && number <= most) return number;
-    throw new UserError(`${logicalId} has the ${property} ${JSON.stringify(value)}: Lambda takes ${least} to ${most}`);
+    throw new UserError(`${logicalId} has the ${property} ${JSON.stringify(value)}: Lambda allows ${least} to ${most}`);
   };
 
   const isFifo = queue.attributes['FifoQueue'] === 'true';
@@ -63,7 +63,7 @@ export function readQueueMapping(
   const visibilitySeconds = Number(queue.attributes['VisibilityTimeout'] ?? DEFAULT_VISIBILITY_SECONDS);
   if (visibilitySeconds * 1000 < timeoutMs) {
     throw new UserError(
-      `${logicalId} would be rejected by Lambda: the visibility timeout of ${queue.logicalId}, ${visibilitySeconds} s, is less than the ${timeoutMs / 1000} s that ${name} may take`,
+      `${logicalId} would be rejected by Lambda: the visibility timeout of ${queue.logicalId}, ${visibilitySeconds} s, is less than the ${timeoutMs / 1000} s timeout of ${name}`,
     );
   }
   return {

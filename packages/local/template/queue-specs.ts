@@ -44,7 +44,7 @@ export function readQueueSpecs(template: Template, resolver: Resolver): readonly
       (name) => !ATTRIBUTES.includes(name) && !WITHOUT_EFFECT.includes(name),
     );
     if (unknown !== undefined)
-      throw new UserError(`${logicalId} has ${unknown}, which local emulator does not support for queues`);
+      throw new UserError(`${logicalId} has ${unknown}, which the local emulator does not support for queues`);
     const read = (property: string): unknown => resolver.resolve(properties[property], `${logicalId}.${property}`);
     const attributes = ATTRIBUTES.flatMap((name) => {
       const value = read(name);

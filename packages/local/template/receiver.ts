@@ -69,7 +69,7 @@ export function findReceiver(stacks: readonly SynthesizedStack[], wanted: string
   if (all.length === 0) {
     throw new UserError("the app has no receiver: add one to a stack with new Oncehook(this, 'Webhooks', { … })");
   }
-  if (found === undefined) throw new UserError(`the app has no receiver ${wanted}, but ${paths.join(' and ')}`);
+  if (found === undefined) throw new UserError(`the app has no receiver ${wanted}: it has ${paths.join(' and ')}`);
   if (others.length > 0) {
     throw new UserError(
       `the app has ${all.length} receivers: choose one with --receiver ${paths.join(' or --receiver ')}`,

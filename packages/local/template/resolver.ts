@@ -108,7 +108,7 @@ export function createResolver(template: Template, place: Place, placeholder?: P
       case 'Fn::GetStackOutput':
         throw new UserError(`${where} comes from a stack that is not in this app`);
       default:
-        throw new UserError(`${where} uses ${name}, which local emulator does not support`);
+        throw new UserError(`${where} uses ${name}, which the local emulator does not support`);
     }
   }
 

@@ -35,7 +35,9 @@ function roleOf(functionId: string, template: Template, warn: (text: string) => 
   const [roleId, attribute] = listOf(reference['Fn::GetAtt']);
   const role = attribute === 'Arn' ? template.resources.get(String(roleId)) : undefined;
   if (role?.type !== 'AWS::IAM::Role') {
-    throw new UserError(`${functionId} has a role of another stack: the local emulator needs the role in the template`);
+    throw new UserError(
+      `${functionId} uses a role from another stack: the local emulator needs the role in the template`,
+    );
   }
   if (role.properties['PermissionsBoundary'] !== undefined) {
     warn(`${role.logicalId} has a permissions boundary, which the local emulator ignores`);

@@ -40,7 +40,7 @@ export function readScheduleSpecs(
           const unknown = Object.keys(target).find((name) => !OF_TARGET.has(name));
           if (unknown !== undefined) {
             throw new UserError(
-              `${rule.logicalId} has a target with ${unknown}, which local emulator does not support`,
+              `${rule.logicalId} has a target with ${unknown}, which the local emulator does not support`,
             );
           }
           const { key, name, arn } = functionOf(target['Arn'], functions, rule.logicalId);
@@ -65,7 +65,7 @@ function readRate({ logicalId, properties }: Resource): number {
   const unitMs = UNIT_MS[unit];
   if (unitMs === undefined || properties['EventPattern'] !== undefined) {
     throw new UserError(
-      `${logicalId} is the rule ${expression}: the local emulator supports only rate(N minutes), hours and days`,
+      `${logicalId} has the schedule ${expression}: the local emulator supports only rate(N minutes), hours and days`,
     );
   }
   return Number(count) * unitMs;
@@ -87,7 +87,7 @@ function requirePermission(
       (sourceArn === undefined || sourceArn === ruleArn)
     );
   });
-  if (!permitted) throw new UserError(`${ruleId} may not run ${name}: give it an AWS::Lambda::Permission`);
+  if (!permitted) throw new UserError(`${ruleId} is not allowed to invoke ${name}: add an AWS::Lambda::Permission`);
 }
 
 function retriesOf(template: Template, resolver: Resolver, functionName: string): number {

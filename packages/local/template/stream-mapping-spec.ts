@@ -40,7 +40,7 @@ export function readStreamMapping(
   }
   if (Number(read('MaximumBatchingWindowInSeconds') ?? 0) > 0 || Number(read('ParallelizationFactor') ?? 1) > 1) {
     throw new UserError(
-      `${logicalId} has a batching window or parallel batches, which local emulator does not support`,
+      `${logicalId} has a batching window or parallel batches, which the local emulator does not support`,
     );
   }
   const { key, name, arn } = functionOf(read('FunctionName'), functions, logicalId);

@@ -116,6 +116,6 @@ const streamViewType = (value: unknown) => oneOf(['NEW_IMAGE', 'OLD_IMAGE', 'NEW
 
 function oneOf<const Values extends readonly string[]>(values: Values, value: unknown): Values[number] {
   const found = values.find((candidate) => candidate === value);
-  if (found === undefined) throw new Error(`${JSON.stringify(value)} is none of ${values.join(', ')}`);
+  if (found === undefined) throw new Error(`${JSON.stringify(value)} is not one of ${values.join(', ')}`);
   return found;
 }

@@ -42,7 +42,7 @@ export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): P
     accessKeyId: options.accessKeyId,
     describeError: describeDynamoDbError,
     answer(request) {
-      if (isAway) throw new Error('DynamoDB is away');
+      if (isAway) throw new Error('DynamoDB is restarting');
       return serveRequest(store, targetActionOf(request), request.body.toString('utf8'));
     },
   });
@@ -55,7 +55,8 @@ export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): P
       await server.close();
     },
     async restart() {
-      if (file === undefined) throw new Error('DynamoDB in memory would come back empty: give it a data directory');
+      if (file === undefined)
+        throw new Error('restarting an in-memory DynamoDB would lose its data: set a data directory');
       isAway = true;
       await sleep(RESTART_MS);
       store = openKeptStore(file);

@@ -121,7 +121,7 @@ const answer = (status: number, fields: Input): Answer => jsonAnswer(status, CON
 
 /** Builds the response for a transaction that was cancelled because of the item at index `at`. */
 function cancelled(items: number, at: number, code: string, message: string): Answer {
-  if (at < 0 || at >= items) throw new RangeError(`a transaction of ${items} items has none at ${at}`);
+  if (at < 0 || at >= items) throw new RangeError(`a transaction of ${items} items has no index ${at}`);
   const reasons = Array.from({ length: items }, (_, n) =>
     n === at ? { Code: code, Message: message } : { Code: 'None' },
   );

@@ -89,7 +89,7 @@ function applyPart({ input }: ServiceCall, { failed, unanswered, code }: BatchPa
   const entries = listOf(input['Entries']).map(recordOf);
   if (entries.length === 0) return undefined;
   const stranger = [...failed, ...unanswered].find((place) => entries[place] === undefined);
-  if (stranger !== undefined) throw new RangeError(`a batch of ${entries.length} entries has none at ${stranger}`);
+  if (stranger !== undefined) throw new RangeError(`a batch of ${entries.length} entries has no index ${stranger}`);
   const idsAt = (places: readonly number[]) => places.map((place) => entries[place]?.['Id']);
   const applied = entries.filter((_, place) => !failed.includes(place));
   const silent = idsAt(unanswered);

@@ -90,7 +90,7 @@ describe('a call with an injected fault', () => {
 
     await expect(opened.clientOf(caller).send(GET)).rejects.toMatchObject({ code: 'ECONNRESET' });
 
-    expect(opened.troubles).toEqual([expect.stringContaining('no transaction can be in the way of GetItem')]);
+    expect(opened.troubles).toEqual([expect.stringContaining('GetItem cannot conflict with a transaction')]);
     expect(injected.conflict).toBe(0);
   });
 

@@ -114,9 +114,9 @@ describe('a partial fault on SendMessageBatch', () => {
   it('fails with a warning for a non-batch request or an out-of-range index', async () => {
     meet({ kind: 'partial', failed: [0] });
     await expect(client.send(new SendMessageCommand({ QueueUrl, MessageBody: 'x' }))).rejects.toThrow();
-    expect(troubles.at(-1)).toContain('SendMessage has no entries of which some could fail');
+    expect(troubles.at(-1)).toContain('SendMessage is not a batch');
     meet({ kind: 'partial', failed: [2] });
     await expect(sendAll('a', 'b')).rejects.toThrow();
-    expect(troubles.at(-1)).toContain('a batch of 2 entries has none at 2');
+    expect(troubles.at(-1)).toContain('a batch of 2 entries has no index 2');
   });
 });

@@ -122,7 +122,7 @@ describe('a function’s memory limit', () => {
   describe.skipIf(!existsSync('/proc/self/status'))('on Linux', () => {
     it.each([
       { when: 'while it runs', hang: true },
-      { when: 'and answers before anybody has looked', hang: false },
+      { when: 'and responds before the next memory check', hang: false },
     ])('kills an instance that exceeds it $when', async ({ hang }) => {
       const pool = start({ memoryMb: 128 });
       const first = await pool.run({ do: 'answer' });

@@ -102,7 +102,7 @@ describe('a call through the gateway', () => {
     const asked = client.send(GET);
 
     await expect(asked).rejects.toMatchObject({ code: 'ECONNRESET' });
-    expect(opened.troubles).toEqual([expect.stringMatching(/^no answer from dynamodb: .*ECONNREFUSED/)]);
+    expect(opened.troubles).toEqual([expect.stringMatching(/^no response from dynamodb: .*ECONNREFUSED/)]);
   });
 });
 
@@ -112,7 +112,7 @@ describe('an unknown caller', () => {
   it.each([
     { who: 'with an unknown access key', headers: () => signedFor(nobody), error: 'UnrecognizedClientException' },
     {
-      who: 'with the session token of another',
+      who: 'with another instance’s session token',
       headers: () => ({
         ...signedFor(opened.admit()),
         'x-amz-security-token': opened.admit().credentials.sessionToken,

@@ -32,8 +32,8 @@ describe('the HTTP API’s response', () => {
   });
 
   it.each([
-    ['a status that is none', { statusCode: 'fine' }],
-    ['a body that is no text', { statusCode: 200, body: { ok: true } }],
+    ['a non-numeric status', { statusCode: 'fine' }],
+    ['a body that is not a string', { statusCode: 200, body: { ok: true } }],
     ['headers that are a list', { statusCode: 200, headers: ['a'] }],
   ])('is a 500 for a result with %s', (_, result) => {
     expect(answerTo(result)).toMatchObject({ status: 500, body: '{"message":"Internal Server Error"}' });

@@ -88,7 +88,7 @@ describe('the role of a function', () => {
 
   it('is rejected, naming the function, if it is not in the template', () => {
     expect(() => rolesOf({ ReceiveRole: { Type: 'AWS::Logs::LogGroup' } })).toThrow(
-      'Receive has a role of another stack',
+      'Receive uses a role from another stack',
     );
   });
 

@@ -15,17 +15,17 @@ describe('a function’s response to a stream batch', () => {
   );
 
   it.each([
-    ['one number', failures('200'), 1],
-    ['several, the lowest', failures('300', '200'), 1],
-    ['the first', failures('100'), 0],
-    ['the last', failures('300'), 2],
-    ['a number that is not in the batch', failures('300', '400'), 0],
-    ['an empty number', failures(''), 0],
-    ['no number', failures(null), 0],
-    ['another field', '{"batchItemFailures":[{"id":"200"}]}', 0],
-    ['no list', '{"batchItemFailures":"200"}', 0],
-    ['a text', '"done"', 0],
-    ['a list', '[]', 0],
+    ['one failure', failures('200'), 1],
+    ['several failures', failures('300', '200'), 1],
+    ['the first record failed', failures('100'), 0],
+    ['the last record failed', failures('300'), 2],
+    ['an unknown sequence number', failures('300', '400'), 0],
+    ['an empty sequence number', failures(''), 0],
+    ['a null sequence number', failures(null), 0],
+    ['a wrong field name', '{"batchItemFailures":[{"id":"200"}]}', 0],
+    ['failures that are not a list', '{"batchItemFailures":"200"}', 0],
+    ['a string body', '"done"', 0],
+    ['an array body', '[]', 0],
   ])('with %s retries the batch from the expected record', (_, payload, index) => {
     expect(answerTo(payload)).toEqual({ kind: 'failed-from', index });
   });

@@ -123,11 +123,11 @@ describe('the event sources of a stack', () => {
   });
 
   it.each([
-    ['a function’s key', 'work', ['Q']],
-    ['a function', { functionKey: 'dispatch' }, ['A']],
-    ['a kind', { from: 'queue' as const }, ['Q', 'R']],
-    ['both', { functionKey: 'consume', from: 'queue' as const }, ['R']],
-    ['nothing', undefined, ['A', 'Q', 'R']],
+    ['a function key string', 'work', ['Q']],
+    ['functionKey', { functionKey: 'dispatch' }, ['A']],
+    ['source type', { from: 'queue' as const }, ['Q', 'R']],
+    ['functionKey and source type', { functionKey: 'consume', from: 'queue' as const }, ['R']],
+    ['default (all)', undefined, ['A', 'Q', 'R']],
   ])('pause and resume the mappings selected by %s', async (_, which, paused) => {
     const { sources, happened } = aSet();
     await sources.replace([aMapping('A'), aQueueMapping('Q', 'work'), aQueueMapping('R', 'consume')], []);
@@ -137,7 +137,7 @@ describe('the event sources of a stack', () => {
     sources.resume(which);
 
     expect(happened).toEqual([...paused.map((id) => `pause ${id}`), ...paused.map((id) => `resume ${id}`)]);
-    await expect(sources.pause({ functionKey: 'work', from: 'stream' })).rejects.toThrow('no stream leads to work');
+    await expect(sources.pause({ functionKey: 'work', from: 'stream' })).rejects.toThrow('no stream is mapped to work');
   });
 
   it('inject and count the faults that a source selects, until the source is ended', async () => {
@@ -162,7 +162,7 @@ describe('the event sources of a stack', () => {
     expect(await sources.fire('sweep')).toEqual({ kind: 'returned', payload: 'Sweep' });
     expect(await sources.fire('EveryMinute')).toEqual({ kind: 'returned', payload: 'Sweep' });
     await expect(sources.fire('receive')).rejects.toThrow('no schedule receive');
-    await expect(sources.pause('sweep')).rejects.toThrow('no stream or queue leads to sweep');
+    await expect(sources.pause('sweep')).rejects.toThrow('no stream or queue is mapped to sweep');
   });
 
   it('report that they have ended only after every mapping has', async () => {

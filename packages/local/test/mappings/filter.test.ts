@@ -16,10 +16,10 @@ describe('an event filter', () => {
   });
 
   it.each([
-    ['another value', { ...aRecord('1'), eventName: 'MODIFY' }],
-    ['another value deep inside', { ...aRecord('1'), dynamodb: { NewImage: { state: { S: 'retry' } } } }],
+    ['a different value', { ...aRecord('1'), eventName: 'MODIFY' }],
+    ['a different nested value', { ...aRecord('1'), dynamodb: { NewImage: { state: { S: 'retry' } } } }],
     ['no image', { eventName: 'REMOVE', dynamodb: {} }],
-    ['nothing there', undefined],
+    ['no content', undefined],
   ])('drops a record with %s', (_, record) => {
     expect(passes(record, NEW)).toBe(false);
   });

@@ -9,11 +9,11 @@ const failing = (...itemIdentifiers: unknown[]) =>
 
 describe('a function’s response to a queue batch', () => {
   it.each([
-    ['an empty list', answer({ batchItemFailures: [] })],
-    ['no list', answer({ batchItemFailures: null })],
-    ['an empty answer', answer({})],
+    ['an empty failure list', answer({ batchItemFailures: [] })],
+    ['a null failure list', answer({ batchItemFailures: null })],
+    ['an empty object', answer({})],
     ['null', answer(null)],
-    ['nothing', { kind: 'returned', payload: '' } as const],
+    ['empty', { kind: 'returned', payload: '' } as const],
   ])('marks every message as processed when it is %s', (_, result) => {
     expect(readQueueAnswer(result, IDS, true)).toEqual(IDS);
   });
@@ -24,19 +24,19 @@ describe('a function’s response to a queue batch', () => {
   });
 
   it.each([
-    ['an empty id', failing('b', '')],
-    ['a null id', failing(null)],
-    ['an unknown id', failing('b', 'z')],
-    ['another key', answer({ batchItemFailures: [{ id: 'b' }] })],
-    ['a list of texts', answer({ batchItemFailures: ['b'] })],
-    ['a list that is none', answer({ batchItemFailures: 'b' })],
-    ['a text', answer('done')],
-    ['a list', answer([])],
-    ['what is not JSON', { kind: 'returned', payload: '{' } as const],
+    ['a list with an empty ID', failing('b', '')],
+    ['a list with a null ID', failing(null)],
+    ['a list with an unknown ID', failing('b', 'z')],
+    ['a list with a wrong field name', answer({ batchItemFailures: [{ id: 'b' }] })],
+    ['a list of strings', answer({ batchItemFailures: ['b'] })],
+    ['a failure list that is not an array', answer({ batchItemFailures: 'b' })],
+    ['a string', answer('done')],
+    ['an array', answer([])],
+    ['not JSON', { kind: 'returned', payload: '{' } as const],
     ['an error', { kind: 'failed', reason: 'x' } as const],
     ['a crash', { kind: 'crashed', reason: 'x' } as const],
-    ['a time-out', { kind: 'timed-out' } as const],
-    ['no free instance', { kind: 'throttled' } as const],
+    ['a timeout', { kind: 'timed-out' } as const],
+    ['a throttle', { kind: 'throttled' } as const],
   ])('marks no message as processed when it is %s', (_, result) => {
     expect(readQueueAnswer(result, IDS, true)).toEqual([]);
   });

@@ -387,8 +387,8 @@ describe('a queue’s function', () => {
 
   it.each([
     ['that throws', 'throw', 10_000],
-    ['that ends its process', 'exit', 10_000],
-    ['that is over its time', 'hang', 300],
+    ['that exits', 'exit', 10_000],
+    ['that times out', 'hang', 300],
   ])('%s has its message redelivered', async (_, what, timeoutMs) => {
     const running = startPool({ codeDirectory: FIXTURE_BUNDLE, timeoutMs });
     pool = running;

@@ -132,16 +132,16 @@ describe('a stream mapping in the template', () => {
 
   it.each([
     [
-      'another source',
+      'a Kinesis source',
       { EventSourceArn: 'arn:aws:kinesis:us-east-1:000000000000:stream/x' },
-      'maps the streams of the stack’s tables',
+      'supports only the stack’s own table streams',
     ],
-    ['a table without a stream', { EventSourceArn: { 'Fn::GetAtt': ['Accounts', 'StreamArn'] } }, 'maps the streams'],
+    ['a table without a stream', { EventSourceArn: { 'Fn::GetAtt': ['Accounts', 'StreamArn'] } }, 'own table streams'],
     ['an unknown filter', { FilterCriteria: { Filters: [{ Pattern: '{"a":[{"prefix":"x"}]}' }] } }, 'Mapping has the'],
     ['a batching window', { MaximumBatchingWindowInSeconds: 1 }, 'batching window'],
-    ['a property nobody knows', { TumblingWindowInSeconds: 1 }, 'TumblingWindowInSeconds'],
-    ['another start', { StartingPosition: 'AT_TIMESTAMP' }, 'AT_TIMESTAMP'],
-    ['no function of the stack', { FunctionName: 'other' }, 'Mapping leads to other'],
+    ['an unsupported property', { TumblingWindowInSeconds: 1 }, 'TumblingWindowInSeconds'],
+    ['an unsupported starting position', { StartingPosition: 'AT_TIMESTAMP' }, 'AT_TIMESTAMP'],
+    ['a function outside the stack', { FunctionName: 'other' }, 'Mapping refers to other'],
   ])('is rejected for %s', (_, properties, message) => {
     expect(() => read(aMapping(properties))).toThrow(message.replace('’', "'"));
   });
@@ -203,18 +203,23 @@ describe('a queue mapping in the template', () => {
   });
 
   it.each([
-    ['no batch', { BatchSize: 0 }, {}, 'BatchSize 0: Lambda takes 1 to 10'],
+    ['a batch size of 0', { BatchSize: 0 }, {}, 'BatchSize 0: Lambda allows 1 to 10'],
     ['a large batch without a window', { BatchSize: 11 }, {}, 'BatchSize 11'],
-    ['a huge batch', { BatchSize: 10_001, MaximumBatchingWindowInSeconds: 1 }, {}, 'Lambda takes 1 to 10000'],
-    ['a long window', { MaximumBatchingWindowInSeconds: 301 }, {}, 'Lambda takes 0 to 300'],
-    ['a window on FIFO', { MaximumBatchingWindowInSeconds: 1 }, { FifoQueue: true }, 'Lambda takes 0 to 0'],
-    ['one at a time', { ScalingConfig: { MaximumConcurrency: 1 } }, {}, 'Lambda takes 2 to 1000'],
-    ['too many at a time', { ScalingConfig: { MaximumConcurrency: 1001 } }, {}, 'Lambda takes 2 to 1000'],
-    ['a number that is none', { BatchSize: 'many' }, {}, 'BatchSize "many"'],
-    ['another answer', { FunctionResponseTypes: ['Other'] }, {}, 'the response type Other'],
-    ['what only streams have', { BisectBatchOnFunctionError: true }, {}, 'BisectBatchOnFunctionError'],
-    ['a queue that is visible too soon', {}, { VisibilityTimeout: 9 }, 'visibility timeout of Queue, 9 s, is less'],
-    ['no function of the stack', { FunctionName: 'other' }, {}, 'Mapping leads to other'],
+    ['a huge batch', { BatchSize: 10_001, MaximumBatchingWindowInSeconds: 1 }, {}, 'Lambda allows 1 to 10000'],
+    ['a long window', { MaximumBatchingWindowInSeconds: 301 }, {}, 'Lambda allows 0 to 300'],
+    ['a window on FIFO', { MaximumBatchingWindowInSeconds: 1 }, { FifoQueue: true }, 'Lambda allows 0 to 0'],
+    ['a concurrency of 1', { ScalingConfig: { MaximumConcurrency: 1 } }, {}, 'Lambda allows 2 to 1000'],
+    ['a concurrency above 1000', { ScalingConfig: { MaximumConcurrency: 1001 } }, {}, 'Lambda allows 2 to 1000'],
+    ['a non-numeric batch size', { BatchSize: 'many' }, {}, 'BatchSize "many"'],
+    ['an unknown response type', { FunctionResponseTypes: ['Other'] }, {}, 'the response type Other'],
+    ['a stream-only property', { BisectBatchOnFunctionError: true }, {}, 'BisectBatchOnFunctionError'],
+    [
+      'a visibility timeout below the function timeout',
+      {},
+      { VisibilityTimeout: 9 },
+      'visibility timeout of Queue, 9 s, is less',
+    ],
+    ['a function outside the stack', { FunctionName: 'other' }, {}, 'Mapping refers to other'],
   ])('is rejected for %s', (_, properties, queue, message) => {
     expect(() => read(aQueueMapping(properties, queue))).toThrow(message);
   });
@@ -251,10 +256,10 @@ describe('a schedule in the template', () => {
   });
 
   it.each([
-    ['a cron expression', { ScheduleExpression: 'cron(0 * * * ? *)' }, {}, 'Rule is the rule cron'],
-    ['a target that makes its input', { Targets: [{ Id: 'T', InputTransformer: {} }] }, {}, 'InputTransformer'],
-    ['a permission for another rule', {}, { SourceArn: 'arn:aws:events:other' }, 'Rule may not run'],
-    ['a permission for another service', {}, { Principal: 's3.amazonaws.com' }, 'Rule may not run'],
+    ['a cron expression', { ScheduleExpression: 'cron(0 * * * ? *)' }, {}, 'Rule has the schedule cron'],
+    ['a target with an input transformer', { Targets: [{ Id: 'T', InputTransformer: {} }] }, {}, 'InputTransformer'],
+    ['a permission for another rule', {}, { SourceArn: 'arn:aws:events:other' }, 'Rule is not allowed to invoke'],
+    ['a permission for another service', {}, { Principal: 's3.amazonaws.com' }, 'Rule is not allowed to invoke'],
   ])('is rejected for %s', (_, properties, permission, message) => {
     expect(() => read(aRule(properties, permission))).toThrow(message);
   });

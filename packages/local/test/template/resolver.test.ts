@@ -8,36 +8,40 @@ const resolve = (value: unknown) => resolver.resolve(value, 'Here.Value');
 
 describe('the CloudFormation resolver', () => {
   it.each([
-    ['a reference to a table is its name', { Ref: 'Inbox' }, 'Oncehook-dev-Inbox'],
+    ['a Ref to a table to its name', { Ref: 'Inbox' }, 'Oncehook-dev-Inbox'],
     [
-      'a reference to a secret is its ARN',
+      'a Ref to a secret to its ARN',
       { Ref: 'Signing' },
       'arn:aws:secretsmanager:us-east-1:000000000000:secret:Oncehook-dev-Signing-local1',
     ],
     [
-      'an attribute is found by its path',
+      'Fn::GetAtt in list form',
       { 'Fn::GetAtt': ['Inbox', 'Arn'] },
       'arn:aws:dynamodb:us-east-1:000000000000:table/Oncehook-dev-Inbox',
     ],
     [
-      'an attribute may be written with a dot',
+      'Fn::GetAtt in dotted form',
       { 'Fn::GetAtt': 'Receive.Arn' },
       'arn:aws:lambda:us-east-1:000000000000:function:Oncehook-dev-Receive',
     ],
-    ['a pseudo parameter is known', { Ref: 'AWS::Region' }, 'us-east-1'],
-    ['parts are joined', { 'Fn::Join': ['/', ['a', { Ref: 'AWS::Partition' }]] }, 'a/aws'],
-    ['one of a split text is selected', { 'Fn::Select': [1, { 'Fn::Split': ['-', { Ref: 'Inbox' }] }] }, 'dev'],
+    ['a pseudo parameter', { Ref: 'AWS::Region' }, 'us-east-1'],
+    ['Fn::Join', { 'Fn::Join': ['/', ['a', { Ref: 'AWS::Partition' }]] }, 'a/aws'],
+    ['Fn::Select of Fn::Split', { 'Fn::Select': [1, { 'Fn::Split': ['-', { Ref: 'Inbox' }] }] }, 'dev'],
     [
-      'names in a text are replaced',
+      'the placeholders in Fn::Sub',
       { 'Fn::Sub': '${AWS::AccountId}/${Inbox.Arn}/${!literal}' },
       '000000000000/arn:aws:dynamodb:us-east-1:000000000000:table/Oncehook-dev-Inbox/${literal}',
     ],
     [
-      'a text may bring its own names',
+      'Fn::Sub with a variable map',
       { 'Fn::Sub': ['${it}-${AWS::Region}', { it: { Ref: 'Inbox' } }] },
       'Oncehook-dev-Inbox-us-east-1',
     ],
-    ['what is no function stays as it is, inside too', { a: [1, { Ref: 'Api' }], b: null }, { a: [1, 'Api'], b: null }],
+    [
+      'nested references and leaves plain values unchanged',
+      { a: [1, { Ref: 'Api' }], b: null },
+      { a: [1, 'Api'], b: null },
+    ],
   ])('resolves %s', (_, value, expected) => {
     const resolved = resolve(value);
 
@@ -45,19 +49,19 @@ describe('the CloudFormation resolver', () => {
   });
 
   it.each([
-    ['an unknown function', { 'Fn::GetAZs': '' }, 'Here.Value uses Fn::GetAZs, which local emulator does not support'],
-    ['a value of another app', { 'Fn::ImportValue': 'x' }, 'Here.Value comes from a stack that is not in this app'],
     [
-      'a resource that is not there',
-      { Ref: 'Nowhere' },
-      'Here.Value refers to Nowhere, which is not in the local emulator',
+      'an unknown function',
+      { 'Fn::GetAZs': '' },
+      'Here.Value uses Fn::GetAZs, which the local emulator does not support',
     ],
+    ['an import from another app', { 'Fn::ImportValue': 'x' }, 'Here.Value comes from a stack that is not in this app'],
+    ['a missing resource', { Ref: 'Nowhere' }, 'Here.Value refers to Nowhere, which is not in the local emulator'],
     [
-      'an attribute without a meaning here',
+      'an unsupported attribute',
       { 'Fn::GetAtt': ['ReceiveRole', 'RoleId'] },
       'not support RoleId of ReceiveRole, a AWS::IAM::Role',
     ],
-    ['an entry past the end', { 'Fn::Select': [3, ['a']] }, 'Fn::Select has no entry 3'],
+    ['an out-of-range index', { 'Fn::Select': [3, ['a']] }, 'Fn::Select has no entry 3'],
   ])('rejects %s and names it in the error', (_, value, message) => {
     expect(() => resolve(value)).toThrow(message);
   });

@@ -142,7 +142,7 @@ describe('a stack read from its template', () => {
 
   it.each([
     [
-      'a bucket that remembers',
+      'a versioned bucket',
       { Later: { Type: 'AWS::S3::Bucket', Properties: { VersioningConfiguration: { Status: 'Enabled' } } } },
       'Later has VersioningConfiguration',
     ],
@@ -152,7 +152,7 @@ describe('a stack read from its template', () => {
       'Receive has the runtime python3.14',
     ],
     [
-      'a function without a folder',
+      'a function without a code asset',
       { Receive: { ...aTemplateBody().Resources.Receive, Metadata: {} } },
       'Receive has no local code asset',
     ],

@@ -143,6 +143,6 @@ describe('the embedded DynamoDB', () => {
   it('cannot be restarted without a data directory', async () => {
     await open();
 
-    await expect(server.restart()).rejects.toThrow('would come back empty');
+    await expect(server.restart()).rejects.toThrow('would lose its data');
   });
 });

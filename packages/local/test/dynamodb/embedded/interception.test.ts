@@ -104,14 +104,14 @@ describe('the in-memory store', () => {
     ['a command', new BatchWriteItemCommand({ RequestItems: {} })],
     ['a parameter', new PutItemCommand({ TableName: EVENTS, Item: event(), Expected: {} })],
     [
-      'an older form of update',
+      'the legacy AttributeUpdates parameter',
       new UpdateItemCommand({ TableName: EVENTS, Key: event(), AttributeUpdates: { n: { Value: N(1) } } }),
     ],
     [
       'consumed capacity',
       new GetItemCommand({ TableName: EVENTS, Key: { id: S('e1') }, ReturnConsumedCapacity: 'TOTAL' }),
     ],
-  ] as const)('rejects %s that it does not support', async ([, command]) => {
+  ] as const)('rejects unsupported input: %s', async ([, command]) => {
     const store = await storeWith();
 
     await expect(store.send(command as PutItemCommand)).rejects.toThrow('--dynamodb URL');

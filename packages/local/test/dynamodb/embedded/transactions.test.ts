@@ -92,8 +92,8 @@ describe('a transaction', () => {
 
   it.for([
     ['two operations on one item', [put('e1'), add(1)]],
-    ['an item of two operations', [{ ...put('e1'), ...add(1, 'e2') }]],
-    ['an item of none', [{}]],
+    ['an entry that has two operations', [{ ...put('e1'), ...add(1, 'e2') }]],
+    ['an entry that has no operation', [{}]],
     ['a malformed expression', [put('e1'), add(1, 'e2', 'SET n')]],
     ['a check without a condition', [{ ConditionCheck: { TableName: EVENTS, Key: { id: S('e1') } } as never }]],
   ] as const)('with %s is rejected without applying anything', async ([, items]) => {

@@ -21,8 +21,8 @@ describe('the IAM permission that a Secrets Manager request requires', () => {
   it.each([
     ['the ARN', ARN, ARN],
     ['the name', 'signing', ARN],
-    ['the name of none', 'other', 'arn:aws:secretsmanager:us-east-1:000000000000:secret:other'],
-    ['the ARN of none', `${ARN}x`, `${ARN}x`],
+    ['an unknown name', 'other', 'arn:aws:secretsmanager:us-east-1:000000000000:secret:other'],
+    ['an unknown ARN', `${ARN}x`, `${ARN}x`],
   ])('is checked on the secret’s ARN when the request gives %s', (_, id, resource) => {
     expect(read('GetSecretValue', id)?.needs).toEqual([{ action: 'secretsmanager:GetSecretValue', resource }]);
   });
