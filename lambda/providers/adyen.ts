@@ -55,7 +55,7 @@ export function adyen(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   });
 }
 
-/** What an entry of the list holds its item in. */
+/** The field that wraps each item in `notificationItems`. */
 export const ITEM = 'NotificationRequestItem';
 
 const EVENT = [{ json: [ITEM, 'eventCode'] }, { json: [ITEM, 'pspReference'] }];
@@ -64,10 +64,13 @@ const RESULT = [{ json: [ITEM, 'eventCode'] }, { json: [ITEM, 'pspReference'] },
 /** A report's `pspReference` is a file name, and each merchant account numbers its own files. */
 const isReport = (body: unknown): boolean => valueAt(body, [ITEM, 'eventCode']) === 'REPORT_AVAILABLE';
 
-/** Adyen makes keys of 32 bytes; one of less than 16 was cut off when it was copied. */
+/** Adyen generates 32-byte keys, so a key under 16 bytes was truncated when it was copied. */
 const SECRET: SecretFormat = { encoding: 'hex', minKeyBytes: 16 };
 
-/** The one field that may have colons: what is before and behind it has a fixed number of them. */
+/**
+ * The only signed field that may contain colons. That is unambiguous, because a fixed number of fields precedes and
+ * follows it.
+ */
 const MERCHANT_REFERENCE = ['merchantReference'] as const;
 
 const SIGNED_FIELDS = [
@@ -97,13 +100,13 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
     return rejected('missing_item_signature');
   }
   if (!items.every(({ item }) => hasOneReading(item))) return rejected('ambiguous_field');
-  // The first item that is not genuine ends it: thousands of them would be a stranger's way to keep us busy.
+  // Stop at the first invalid item, so that a forged request with thousands of items costs only one HMAC per secret.
   return matchSecrets(SECRET, secrets, (key) =>
     items.every(({ signature, item }) => isSameText(adyenSignature(item, key), String(signature))),
   );
 }
 
-/** Whether the signed text can be no other fields than these. */
+/** Whether the signed text is unambiguous, so that no other field values could produce it. */
 const hasOneReading = (item: unknown): boolean =>
   SIGNED_FIELDS.every((path) => {
     const value = valueAt(item, path);
@@ -112,19 +115,19 @@ const hasOneReading = (item: unknown): boolean =>
     return path === MERCHANT_REFERENCE || !value.includes(':');
   });
 
-/** What a field may be that is no text. An amount is in minor units, so it is whole. */
+/** The signed fields that may have a type other than string. An amount is in minor units, so it is an integer. */
 const OTHER_KINDS: ReadonlyMap<string, (value: unknown) => boolean> = new Map([
   ['amount.value', (value: unknown) => Number.isSafeInteger(value)],
   ['success', (value: unknown) => typeof value === 'boolean'],
 ]);
 
-/** Of one item, in base64. */
+/** Computes the signature of one item, in base64. */
 export function adyenSignature(item: unknown, key: Uint8Array): string {
   const signed = SIGNED_FIELDS.map((path) => written(valueAt(item, path))).join(':');
   return createHmac('sha256', key).update(signed).digest('base64');
 }
 
-/** As the SDK writes it into what is signed. */
+/** Converts a field to text as Adyen's SDK does when it signs. */
 const written = (value: unknown): string =>
   typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean'
     ? String(value)

@@ -46,7 +46,7 @@ export function awsSns(options: NoOptions = {}): ProviderPreset<CodeScheme> {
   });
 }
 
-/** An ARN; `arn:aws:sns:us-east-1:123456789012:a` has 36 characters. */
+/** The secret is the topic's ARN. Even a short one, `arn:aws:sns:us-east-1:123456789012:a`, has 36 characters. */
 const SECRET: SecretFormat = {
   encoding: 'utf8',
   minKeyBytes: 30,
@@ -59,7 +59,7 @@ const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const LINE_BREAK = /[\r\n]/;
 const BASE64 = /^[A-Za-z0-9+/]+={0,2}$/;
 
-/** In the order in which they are signed; a notification's subject only where it has one. */
+/** The signed fields of each message type, in signing order. `Subject` is signed only if it is present. */
 const SIGNED_FIELDS: ReadonlyMap<unknown, readonly string[]> = new Map([
   ['Notification', ['Message', 'MessageId', 'Subject', 'Timestamp', 'TopicArn', 'Type']],
   ['SubscriptionConfirmation', ['Message', 'MessageId', 'SubscribeURL', 'Timestamp', 'Token', 'TopicArn', 'Type']],
@@ -109,13 +109,13 @@ function verify({ request, secrets, now, toleranceSeconds, documentOf }: CodeInp
   return staleness === undefined ? ours : rejected(staleness);
 }
 
-/** @returns `undefined` when a field that has to be signed is not there. */
+/** Returns the names of the message's signed fields, or `undefined` if a required one is missing. */
 function signedFields(field: (name: string) => string | undefined): readonly string[] | undefined {
   const names = SIGNED_FIELDS.get(field('Type'))?.filter((name) => name !== 'Subject' || field(name) !== undefined);
   return names?.every((name) => field(name) !== undefined) === true ? names : undefined;
 }
 
-/** @returns `undefined` for what is no topic's ARN. */
+/** Returns the SNS host of the topic's Region, or `undefined` if `topic` is not a topic ARN. */
 function hostOf(topic: string): string | undefined {
   const [, partition, region] = ARN.exec(topic) ?? [];
   if (region === undefined) return undefined;
@@ -131,7 +131,7 @@ function confirmation(body: unknown, topic: string): DocumentRequest | undefined
   return { url: `https://${host}/?${query}`, hosts: [host], name: `confirm ${topic}` };
 }
 
-/** Tokens of SNS have about 270 characters. */
+/** SNS tokens have about 270 characters. */
 const MAX_TOKEN_CHARACTERS = 1024;
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('utf8');

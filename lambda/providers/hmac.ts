@@ -15,7 +15,7 @@ import type { EventTime, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import { parseSignedTemplate } from './engine/signed-template.ts';
 
-/** As long as Stripe and Paddle go on, the longest automatic plans of the usual senders but Adyen's. */
+/** The retry period of Stripe and Paddle, which is the longest among common providers except Adyen. */
 const RETRY_HORIZON_HOURS = 72;
 
 /**
@@ -94,7 +94,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
       signs,
       secret: { ...CHOSEN_TEXT, encoding: secretEncoding },
     },
-    // Nothing says that an unknown sender's equal entries are duplicates.
+    // Equal entries from an unknown provider cannot be assumed to be duplicates.
     ...(batch !== undefined && {
       unnamed: fallback === 'batch-position' ? 'position' : 'occurrence',
       parkEqualEntries: !isEntryId(fallback),

@@ -2,7 +2,7 @@ import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { MailgunEventType } from './event-types.ts';
 
-/** Eight hours, over which one signature is sent again, and the usual five minutes. */
+/** Mailgun reuses one signature for eight hours of retries, so allow that plus the usual five minutes. */
 const TOLERANCE_SECONDS = { past: 29_100, future: 300 };
 
 /**

@@ -15,7 +15,7 @@ export interface MetaOptions {
 const MESSAGES = ['value', 'messages'];
 const STATUSES = ['value', 'statuses'];
 
-/** Message and status, with further fields that tell it from others. */
+/** The ID parts of a status update: message ID, status, and any further fields that distinguish it. */
 const status = (...more: readonly string[]): readonly Location[] =>
   ['id', 'status', ...more].map((path) => ({ json: [...STATUSES, '0', ...path.split('.')] }));
 

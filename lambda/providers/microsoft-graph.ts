@@ -56,7 +56,7 @@ export function microsoftGraph(options: NoOptions = {}): ProviderPreset<CodeSche
 
 const LIFECYCLE_EVENTS = ['missed', 'reauthorizationRequired', 'subscriptionRemoved'];
 
-/** People choose it, and it is compared, not hashed: nobody can guess at it but by asking here. */
+/** The user chooses this secret. It is compared rather than used as a key, so it cannot be guessed offline. */
 const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 14 };
 
 function verify({ request, secrets }: CodeInput): CodeVerification {

@@ -71,7 +71,7 @@ const HEADERS = {
   algorithm: 'paypal-auth-algo',
 } as const;
 
-/** The webhook's id; those of PayPal have 17 characters and more (recalled, not confirmed). */
+/** The secret is the webhook ID. PayPal's IDs have at least 17 characters (unconfirmed). */
 const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 10 };
 
 const CERTIFICATE_PATH = /^\/v1\/notifications\/certs\/[A-Za-z0-9_-]{1,128}$/;

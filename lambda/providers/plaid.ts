@@ -62,7 +62,7 @@ export function plaid(options: PlaidOptions = {}): ProviderPreset<CodeScheme> {
 const HOSTS = { production: 'production.plaid.com', sandbox: 'sandbox.plaid.com' } as const;
 const HEADER = 'plaid-verification';
 
-/** Plaid's ids have 24 hex digits and its secrets 30 (recalled, not confirmed). */
+/** Plaid's client IDs have 24 hex digits, and its secrets have 30 (unconfirmed). */
 const SECRET: SecretFormat = {
   encoding: 'utf8',
   minKeyBytes: 24,
@@ -72,7 +72,7 @@ const SECRET: SecretFormat = {
 const BASE64URL = /^[A-Za-z0-9_-]+$/;
 const KEY_ID = /^[A-Za-z0-9_-]{1,64}$/;
 
-/** Base64url of the 64 bytes of an ES256 signature. */
+/** The length of a 64-byte ES256 signature in base64url. */
 const SIGNATURE_CHARACTERS = 86;
 
 function verify(host: string, { request, secrets, now, toleranceSeconds, documentOf }: CodeInput): CodeVerification {
@@ -105,7 +105,7 @@ function verify(host: string, { request, secrets, now, toleranceSeconds, documen
     isUsable = true;
     const answer = documentOf(document);
     if (answer === undefined) {
-      // What its own claims refuse is not worth a request, whoever signed it.
+      // Do not fetch a key for a token whose claims already fail, whoever signed it.
       return wrongClaim === undefined ? { kind: 'document-needed', document } : rejected(wrongClaim);
     }
     const key = answer.kind === 'found' ? readKey(answer.text, kid, now) : undefined;
@@ -123,7 +123,7 @@ function verify(host: string, { request, secrets, now, toleranceSeconds, documen
   return rejected(isAsked ? 'signature_mismatch' : 'key_not_found');
 }
 
-/** @returns `undefined` for a secret that is not an id and a secret. */
+/** Builds the request for a verification key, or returns `undefined` if the secret is not `CLIENT_ID:SECRET`. */
 function keyRequest(host: string, kid: string, secret: string): DocumentRequest | undefined {
   const at = secret.indexOf(':');
   if (decodeSecret(SECRET, secret) === undefined || at < 1 || at === secret.length - 1) return undefined;

@@ -39,7 +39,10 @@ export function postmark(options: NoOptions = {}): ProviderPreset<CodeScheme> {
 
 const HEADER = 'authorization';
 
-/** A user, a colon and a password that people choose; it is compared, so nobody can guess at it but by asking here. */
+/**
+ * The user chooses this `USER:PASSWORD` pair. It is compared rather than used as a key, so it cannot be guessed
+ * offline.
+ */
 const SECRET: SecretFormat = {
   encoding: 'utf8',
   minKeyBytes: 14,

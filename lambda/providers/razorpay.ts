@@ -37,7 +37,10 @@ export function razorpay(options: NoOptions = {}): ProviderPreset & KnownTypes<R
   });
 }
 
-/** What moves it; a payment may have several of the others, so it comes last. */
+/**
+ * The entities that move money, in order of precedence. `payment` is last, because one payment may have several of the
+ * others.
+ */
 const MONEY = ['refund', 'transfer', 'dispute', 'payment'];
 
 const about = (entity: string): readonly Location[] => [

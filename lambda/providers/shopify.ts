@@ -71,7 +71,7 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
       'admin_graphql_api_customer_kept_id admin_graphql_api_customer_deleted_id',
       'customer_admin_graphql_api_id *.customer_admin_graphql_api_id',
     ),
-    // Some topics have only GraphQL IDs, while deletion requests name the number.
+    // Some topics have only GraphQL IDs, while deletion requests use the numeric ID, so both become tags.
     tagPattern: '^(gid://shopify/\\w+/(\\d+))$',
     retryHorizonHours: 4,
     redelivers: true,

@@ -33,7 +33,7 @@ export function sslcommerz(options: NoOptions = {}): ProviderPreset<CodeScheme> 
   });
 }
 
-/** SSLCommerz makes store passwords, such as `teststore@ssl` (recalled, not confirmed). */
+/** SSLCommerz generates short store passwords, such as `teststore@ssl` (unconfirmed). */
 const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 8 };
 
 const MUST_BE_THERE = ['tran_id', 'status'];
@@ -44,7 +44,7 @@ const MAX_FIELDS = 200;
 
 function verify({ request, secrets }: CodeInput): CodeVerification {
   const text = Buffer.from(request.body).toString('utf8');
-  // It would be verified as a form and read as JSON, whose members nobody signed.
+  // Reject JSON: it would be verified as a form but then parsed as JSON, exposing unsigned fields to handlers.
   if (looksLikeJson(text)) return rejected('unreadable_body');
   const fields = unprovenForm(text, MAX_FIELDS);
   if (fields === undefined) return rejected('unreadable_body');
@@ -63,14 +63,14 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
 }
 
 /**
- * Whether no border between what is signed can be moved: `a=1&b=2` as one value is signed as two fields are. Names are words,
- * and no value that names an event or moves money holds what stands between fields.
+ * Whether the boundaries between signed fields are unambiguous. A single value `1&b=2` of field `a` is signed like two
+ * fields, so names must be plain words, and the values that identify an event or an amount must not contain `&` or `=`.
  */
 const hasFirmBorders = (signed: ReadonlyMap<string, string>): boolean =>
   [...signed.keys()].every((name) => /^[A-Za-z0-9_]+$/.test(name)) &&
   MUST_BE_SIGNED.every((name) => !/[&=]/.test(signed.get(name) ?? ''));
 
-/** Of the listed fields, in hex. */
+/** Computes the signature of the listed fields, in hex. */
 export function sslcommerzSignature(listed: ReadonlyMap<string, string>, password: Uint8Array): string {
   const text = [...new Map(listed).set('store_passwd', md5(password))]
     .sort(([one], [other]) => (one < other ? -1 : 1))

@@ -55,12 +55,15 @@ export function twilio(options: NoOptions = {}): ProviderPreset<CodeScheme> {
 
 const STATUS = [[{ json: ['MessageStatus'] }], [{ json: ['SmsStatus'] }], [{ json: ['CallStatus'] }]];
 
-/** Its `id` is the account SID, the same for every test. */
+/** The type of the Event Streams test event. Its `id` is the account SID, which is the same for every test. */
 const TEST_EVENT = 'com.twilio.eventstreams.test-event';
 
 const has = (body: unknown, name: string): boolean => valueAt(body, [name]) !== undefined;
 
-/** CloudEvents attributes are lower case. A form keeps a capitalised first field however its boundaries are moved. */
+/**
+ * Whether the body is an Event Streams entry, whose attributes are all lower case. A signed form cannot be made to look
+ * like one by moving field boundaries, because its first field name stays capitalised.
+ */
 function isStreamEvent(body: unknown): boolean {
   const type = textAt({ json: ['type'] }, {}, body);
   return (
@@ -70,7 +73,7 @@ function isStreamEvent(body: unknown): boolean {
   );
 }
 
-/** For an incoming message that lacks the usual `SmsStatus=received`. */
+/** Detects an incoming message that lacks the usual `SmsStatus=received`. */
 const isIncomingMessage = (body: unknown): boolean =>
   has(body, 'Body') && !['MessageStatus', 'SmsStatus', 'CallStatus', 'EventType'].some((name) => has(body, name));
 
@@ -96,7 +99,7 @@ function earlierIdRules(): readonly EarlierIdRule[] {
 const HEADER = 'x-twilio-signature';
 const SETTINGS_HEADER = 'x-twilio-webhooks-signature-settings';
 
-/** An auth token has 32 hex digits (recalled, not confirmed), so one below 16 was cut off when it was copied. */
+/** An auth token has 32 hex digits (unconfirmed), so one under 16 was truncated when it was copied. */
 const SECRET: SecretFormat = {
   encoding: 'utf8',
   minKeyBytes: 16,
@@ -105,7 +108,7 @@ const SECRET: SecretFormat = {
 
 const SIGNATURE_LENGTH = { sha1: 28, sha256: 44 } as const;
 
-/** Parameters of one form; a message with media and all its data has about 60. */
+/** The maximum number of form parameters. A message with media and full metadata has about 60. */
 const MAX_PARAMETERS = 1000;
 
 function verify({ request, secrets }: CodeInput): CodeVerification {
@@ -118,7 +121,7 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
 
   const query = new URLSearchParams(queryOf(request.url));
   const bodyHashes = query.getAll('bodySHA256');
-  // A form that reads as JSON would have members that nobody signed.
+  // Reject a form that looks like JSON: it would be parsed as JSON, exposing unsigned fields to handlers.
   if (bodyHashes.length === 0 && looksLikeJson(Buffer.from(request.body).toString('utf8'))) {
     return rejected('unreadable_body');
   }
@@ -140,8 +143,9 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
 }
 
 /**
- * The signed text of the request that a fallback request repeats: without `ErrorCode` and `ErrorUrl`, if the URL that failed is
- * this one, with or without its query. It reads the signed text, not the form, so moving a field boundary cannot change the ID.
+ * For a fallback request, returns the signed text of the original request by removing `ErrorCode` and `ErrorUrl`. It
+ * applies only if the URL that failed is this one, with or without its query. It reads the signed text instead of the
+ * form, so that moving a field boundary cannot change the ID.
  */
 function originalOf(signedUrl: string, parameters: string): { readonly originalText: string } | undefined {
   const error = [...parameters.matchAll(/ErrorCode\d+ErrorUrl/g)].at(-1);
@@ -156,9 +160,9 @@ function originalOf(signedUrl: string, parameters: string): { readonly originalT
 }
 
 /**
- * What is signed of a form, names in the order of their characters' codes, as the SDK sorts them.
+ * Returns the signed text of a form. Names are sorted by character code, as in Twilio's SDK.
  *
- * @returns `undefined` for too many parameters.
+ * @returns `undefined` if there are too many parameters.
  */
 export function signedParameters(body: Uint8Array): string | undefined {
   const fields = unprovenForm(Buffer.from(body).toString('utf8'), MAX_PARAMETERS);
@@ -176,7 +180,7 @@ export function signedParameters(body: Uint8Array): string | undefined {
     .join('');
 }
 
-/** Every way in which some back end of Twilio writes the URL before it signs it. */
+/** Returns every spelling of the URL that Twilio's back ends are known to sign. */
 function signedUrls(url: string): readonly string[] {
   const parts = /^(https?):\/\/([^/?#]*?)(:\d+)?(\/[^?#]*)?(\?.*)?$/.exec(url);
   if (parts === null) return [url];

@@ -53,7 +53,7 @@ export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<Twi
   });
 }
 
-/** The message type header is unsigned, so the signed body decides where it can. */
+/** Whether the delivery is a revocation. The message type header is unsigned, so the signed body takes precedence. */
 function isRevocation(body: unknown, headers: Readonly<Record<string, string>>): boolean {
   if ((valueAt(body, ['event']) ?? valueAt(body, ['events']) ?? null) !== null) return false;
   const status = valueAt(body, ['subscription', 'status']) ?? 'enabled';

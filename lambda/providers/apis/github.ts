@@ -17,23 +17,25 @@ const ALWAYS_SENT = new Set([
 ]);
 
 /**
- * GitHub's list of deliveries of one webhook, of a repository, an organisation or an App.
+ * GitHub's API for the deliveries of one repository, organisation or App webhook.
  *
- * - `GET …/deliveries` has 100 a page at most and no limit of time; the next page's `cursor` is in the `link` header
- *   (documented). The newest come first (recalled, not confirmed), so a page that is older than the period is the last one.
- * - It has an entry for each attempt. `guid` is the `x-github-delivery` of all of them, `redelivery` marks the later ones,
- *   `status_code` is what was answered; `id` names the attempt, as an integer of 64 bits (documented), which JavaScript
- *   rounds (seen since 2026 in an issue of its SDK). There is no body.
- * - `POST …/deliveries/<id>/attempts` sends it again and answers 202 (documented), for the deliveries of the last 3 days
- *   (documented).
- * - A key needs the repository permission "Webhooks" to read, and to write for a redelivery; a classic one needs
- *   `admin:repo_hook` or `admin:org_hook` (documented for reading and for organisations, else recalled). An App's webhook
- *   needs the App's own JWT, which lives 10 minutes at most (both documented).
+ * - `GET …/deliveries` returns at most 100 entries per page and has no time filter. The next page's `cursor` is in the
+ *   `link` header (documented). The newest entries come first (unconfirmed), so paging stops at a page that is entirely
+ *   older than the period.
+ * - The list has one entry per attempt, without the body. All attempts share `guid`, which is the `x-github-delivery`
+ *   header. `redelivery` marks the later ones, and `status_code` is the response. `id` identifies the attempt; it is a
+ *   64-bit integer (documented), which JavaScript rounds (reported in an SDK issue in 2026).
+ * - `POST …/deliveries/<id>/attempts` redelivers and responds 202. It works for deliveries of the last 3 days (both
+ *   documented).
+ * - A fine-grained token needs the repository permission "Webhooks": read to list, and write to redeliver. A classic
+ *   token needs `admin:repo_hook` or `admin:org_hook` (documented for reading and for organisations, otherwise
+ *   unconfirmed). An App's webhook needs the App's own JWT, which is valid for at most 10 minutes (both documented).
  *
  * @see https://docs.github.com/en/rest/repos/webhooks
  * @see https://docs.github.com/en/rest/orgs/webhooks
  * @see https://docs.github.com/en/rest/apps/webhooks
- * @see https://docs.github.com/en/apps/creating-github-apps/authenticating-with-a-github-app/generating-a-json-web-token-jwt-for-a-github-app
+ * @see
+ * https://docs.github.com/en/apps/creating-github-apps/authenticating-with-a-github-app/generating-a-json-web-token-jwt-for-a-github-app
  * @see https://github.com/octokit/request.js/issues/797
  * @see https://docs.github.com/en/webhooks/testing-and-troubleshooting-webhooks/redelivering-webhooks
  */

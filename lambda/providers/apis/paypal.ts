@@ -4,16 +4,16 @@ import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
 import { textAt, valueAt } from '../engine/read-location.ts';
 
 /**
- * PayPal's list of event notifications, of an app as a whole.
+ * PayPal's API for event notifications. The list covers a whole app, not a single webhook.
  *
- * - `GET /v1/notifications/webhooks-events` takes `start_time`, `end_time` and `page_size`, and may answer fewer than a page
- *   holds (documented; how many one may ask for is not). The next page is the link `next` (recalled, not confirmed), of
- *   which the path alone counts: the links in PayPal's examples have another host. The entries are the events as sent.
- * - The events dashboard goes back 30 days (documented), and the list is taken to do the same.
- * - `GET /v1/notifications/webhooks` has each webhook's URL and event types; `*` is all of them (recalled).
- * - `POST …/webhooks-events/<id>/resend` with the ids of webhooks answers 202. A notification that is still pending is not
- *   sent again by it: PayPal goes on trying (documented).
- * - The key is an app's client id and secret, for which `/v1/oauth2/token` gives a token (documented).
+ * - `GET /v1/notifications/webhooks-events` takes `start_time`, `end_time` and `page_size`, and may return a short page
+ *   (documented; the maximum page size is not). The `next` link leads to the next page (unconfirmed). Only its path is
+ *   used, because the links in PayPal's examples have a different host. The entries are the events as they were sent.
+ * - The events dashboard goes back 30 days (documented), and the list is assumed to do the same.
+ * - `GET /v1/notifications/webhooks` returns each webhook's URL and event types; `*` means all types (unconfirmed).
+ * - `POST …/webhooks-events/<id>/resend` takes webhook IDs and responds 202. It does not resend a pending notification,
+ *   which PayPal keeps retrying (documented).
+ * - The API key is the app's client ID and secret, which `/v1/oauth2/token` exchanges for a token (documented).
  *
  * @see https://developer.paypal.com/api/webhooks/v1/
  * @see https://github.com/paypal/paypal-rest-api-specifications/blob/main/openapi/notifications_webhooks_v1.json
@@ -51,7 +51,7 @@ export const api: ProviderApi = {
     const next = Array.isArray(links) ? links.find((link) => valueAt(link, ['rel']) === 'next') : undefined;
     const href = textAt({ json: ['href'] }, {}, next);
     return {
-      // PayPal counts the end of a period in.
+      // PayPal's `end_time` is inclusive, but the period's end is exclusive.
       events: events.filter(({ sentAt }) => sentAt >= from && sentAt < to),
       next: href?.replace(/^https?:\/\/[^/]+/, ''),
     };
@@ -64,5 +64,5 @@ export const api: ProviderApi = {
   isGone: (status) => status === 404,
 };
 
-/** As its documents write a time. */
+/** Formats a time without milliseconds, as in PayPal's documentation. */
 const inSeconds = (at: EpochMs): string => toIso(at).replace(/\.\d+Z$/, 'Z');

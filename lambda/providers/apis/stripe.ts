@@ -3,23 +3,25 @@ import type { ProviderApi } from '../engine/provider-api.ts';
 import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
 import { textAt, valueAt } from '../engine/read-location.ts';
 
-/** Most types that one request may name (documented). */
+/** The maximum number of event types in one list request (documented). */
 const MAX_TYPES = 20;
 
 /**
- * Stripe's list of events, and the request with which its command line has one sent again.
+ * Stripe's API for listing events, and the request that the Stripe CLI uses to resend one.
  *
- * - `GET /v1/events` goes back 30 days, 100 events a page at most, the newest first; `created` limits it to a period,
- *   `types` to 20 types (documented). Bodies are in the account's API version, which may not be the endpoint's
- *   (stripe/stripe-cli#306). `pending_webhooks` counts all endpoints (documented), and 0 does not prove delivery.
- * - `GET /v1/webhook_endpoints` has each endpoint's URL, types, when it was created and whether it is enabled (types read in the official SDK,
- *   stripe 23.1.0). The events of thin event destinations and of connected accounts are in neither list.
- * - `POST /v1/events/<id>/retry` with `webhook_endpoint` is what `stripe events resend` sends (read in its source). It is
- *   in no reference and in no SDK, so it may end without a word. Only an endpoint that was subscribed to the type when the
- *   event happened gets it again (an open issue there says so). An event that Stripe has no more is answered with the code
- *   `resource_missing` (seen in another issue there).
- * - A restricted key needs a right for each kind of request; the answer 403 names the missing one, such as `webhook_read`
- *   (seen in issues). Which one `retry` needs is not published: as a POST, one to write (second-hand).
+ * - `GET /v1/events` goes back 30 days, newest first, with at most 100 events per page. `created` filters by period,
+ *   and `types` by up to 20 types (documented). Bodies use the account's API version, which may differ from the
+ *   endpoint's (stripe/stripe-cli#306). `pending_webhooks` counts all endpoints (documented), and 0 does not prove
+ *   delivery.
+ * - `GET /v1/webhook_endpoints` returns each endpoint's URL, types, creation time and status (from the types of stripe
+ *   23.1.0). Neither list covers thin event destinations or connected accounts.
+ * - `POST /v1/events/<id>/retry` with `webhook_endpoint` is the request that `stripe events resend` sends (from its
+ *   source). It is not in the API reference or any SDK, so it could be removed without notice. It works only for an
+ *   endpoint that was subscribed to the type when the event occurred, and an expired event gets the error code
+ *   `resource_missing` (both from the CLI's issues).
+ * - A restricted key needs a permission for each kind of request. A 403 response names the missing one, such as
+ *   `webhook_read` (from issues). The permission for `retry` is not published; as a POST, it reportedly needs write
+ *   access.
  *
  * @see https://docs.stripe.com/api/events/list
  * @see https://docs.stripe.com/webhooks/process-undelivered-events

@@ -1,14 +1,11 @@
-/**
- * Takes the events out of a body that carries several. Receiver and command line both split with this
- * file.
- */
+/** Splits a batch body into its events. The receiver and the CLI share this code, so that they find the same events. */
 import { isRecord } from './body-path.ts';
 import type { ProviderPreset } from './preset.ts';
 import { valueAt } from './read-location.ts';
 
 type Path = readonly string[];
 
-/** Most events of one delivery: each becomes a message and an invocation. */
+/** The maximum number of events in one delivery. Each becomes a queue message and an invocation. */
 export const MAX_EVENTS = 5000;
 
 /** The preset fields that decide how a body is split. */
@@ -31,7 +28,7 @@ export function eventsAt(preset: Batching, body: unknown): readonly unknown[] | 
   return explode === undefined ? events : events.flatMap((event) => exploded(event, explode));
 }
 
-/** After a `*`, a single value counts as an array of one. */
+/** Returns the batch entries at a path. After a `*`, a single value counts as an array of one. */
 function entriesAt(body: unknown, path: Path): readonly unknown[] | undefined {
   const star = path.indexOf('*');
   const list = valueAt(body, star < 0 ? path : path.slice(0, star));
@@ -44,11 +41,13 @@ function entriesAt(body: unknown, path: Path): readonly unknown[] | undefined {
   return [...found.filter((entry) => entry !== undefined), ...found.filter((entry) => entry === undefined)];
 }
 
-/** A value as an array: itself if it is one. */
+/** Wraps a single value in an array. An array or `undefined` is returned unchanged. */
 export const listed = (value: unknown): readonly unknown[] | undefined =>
   value === undefined || Array.isArray(value) ? value : [value];
 
-/** One copy of the entry for each element of its arrays; the entry itself where they are all empty or absent. */
+/**
+ * Returns one copy of the entry for each element of its arrays, or the entry itself if they are all empty or absent.
+ */
 function exploded(entry: unknown, arrays: readonly Path[]): readonly unknown[] {
   const bare = arrays.reduce((copy, path) => withArray(copy, path, []), entry);
   const copies = arrays.flatMap((path) => {
@@ -58,7 +57,7 @@ function exploded(entry: unknown, arrays: readonly Path[]): readonly unknown[] {
   return copies.length === 0 ? [entry] : copies;
 }
 
-/** A copy in which the array at `path`, where there is one, is another. */
+/** Returns a copy of `value` with the array at the path replaced. If there is no array there, nothing changes. */
 function withArray(value: unknown, [name, ...rest]: Path, array: readonly unknown[]): unknown {
   if (name === undefined) return Array.isArray(value) ? array : value;
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, name)) return value;

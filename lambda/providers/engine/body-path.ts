@@ -1,4 +1,4 @@
-/** Writes a value at a path and makes the objects on the way to it. */
+/** Sets a value at a path, creating the intermediate objects. */
 export function setAt(target: Record<string, unknown>, path: readonly string[], value: unknown): void {
   const [name, ...rest] = path;
   if (name === undefined) return;
@@ -13,7 +13,7 @@ export function setAt(target: Record<string, unknown>, path: readonly string[], 
   });
 }
 
-/** Whether it is an object as JSON has them. */
+/** Whether the value is a JSON object, as opposed to an array, `null` or a primitive. */
 export const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 

@@ -1,7 +1,9 @@
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import type { EpochMs } from '../../core/time.ts';
 
-/** The RSA key of a certificate that is valid now; `undefined` for anything else. The first of a chain counts. */
+/**
+ * Returns the RSA key of a currently valid certificate, or `undefined`. In a chain, only the first certificate is read.
+ */
 export function certificateKey(pem: string, now: EpochMs): KeyObject | undefined {
   try {
     const certificate = new X509Certificate(pem);
@@ -13,10 +15,11 @@ export function certificateKey(pem: string, now: EpochMs): KeyObject | undefined
 }
 
 /**
- * The address of a document, written anew from what was read of it, so that what is asked for is what
- * was judged.
+ * Validates a document's URL and rebuilds it from its parsed parts, so that the URL that is fetched is the one that was
+ * checked.
  *
- * @returns `undefined` unless it is `https` on exactly this host with a path of this shape, and nothing more.
+ * @returns `undefined` unless the URL is `https` on exactly this host, with a matching path and no query, fragment or
+ * credentials.
  */
 export function pinnedUrl(text: string, host: string, path: RegExp): string | undefined {
   if (!URL.canParse(text)) return undefined;

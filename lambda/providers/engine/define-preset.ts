@@ -1,5 +1,6 @@
 /**
- * What presets are made with. Each says what is particular about its provider, and what is usual is said here.
+ * Helpers for defining presets. They supply the common defaults, so that a preset states only what is specific to its
+ * provider.
  */
 import { type OptionRules, type OptionValues, readOptions } from '../../core/options.ts';
 import { hours, seconds } from '../../core/time.ts';
@@ -52,7 +53,7 @@ function freezeDeeply(value: unknown): void {
   for (const inner of Object.values(value)) freezeDeeply(inner);
 }
 
-/** The options of the preset of this name. @throws UserError that names all options that are unknown, missing or wrong. */
+/** Validates a preset's options. @throws UserError that lists every unknown, missing or invalid option. */
 export function optionsOf<Options extends object, const Rules extends OptionRules<Options>>(
   preset: string,
   options: Options,
@@ -67,14 +68,14 @@ export const refusalOf = (preset: string, problems: readonly string[]): UserErro
   new UserError(problems.map((problem) => `${preset}() ${problem}`).join('; '));
 
 /**
- * Text that the provider makes. There is no key of less than 16 bytes among them, so a shorter one was cut off when it was
- * copied.
+ * A text secret that the provider generates. Such secrets have at least 16 bytes, so a shorter one was truncated when
+ * it was copied.
  */
 export const MADE_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
 
 /**
- * Text that people choose themselves, of 112 bits and more: below that NIST disallows keys for making an HMAC. Whoever sees
- * one delivery can guess at the secret offline, as fast as they like.
+ * A text secret that the user chooses. It needs at least 112 bits, NIST's minimum for HMAC keys, because anyone who
+ * captures one delivery can guess the secret offline at full speed.
  *
  * @see https://doi.org/10.6028/NIST.SP.800-131Ar2 section 10
  */

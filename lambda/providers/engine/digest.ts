@@ -2,30 +2,30 @@ import { createHash, createHmac, type Hash, type Hmac } from 'node:crypto';
 import { assertNever } from '../../core/assert-never.ts';
 import type { HmacScheme, SecretHashScheme, SignatureScheme, SignedPart } from './scheme.ts';
 
-/** What one delivery puts into the signed bytes. */
+/** The values of one delivery that can be part of the signed bytes. */
 export interface SignedValues {
-  /** As in the header. */
+  /** The message ID, exactly as in the header. */
   readonly id: string | undefined;
-  /** As in the header; never a number that was formatted again. */
+  /** The timestamp's text, exactly as in the header. It is never parsed and reformatted. */
   readonly timestamp: string | undefined;
-  /** Fed to the hash as it is: neither decoded nor copied. */
+  /** The raw body, which is hashed without being decoded or copied. */
   readonly body: Uint8Array;
   readonly method?: string | undefined;
-  /** As configured at the provider. */
+  /** The webhook URL as configured at the provider. */
   readonly url?: string | undefined;
   /** The text at a path of the body, for schemes that sign single fields. */
   readonly fieldAt?: ((path: readonly string[]) => string | undefined) | undefined;
 }
 
-/** A scheme whose signature anybody computes who has the secret. */
+/** A symmetric scheme: anyone who has the secret can compute the signature. */
 export type DigestScheme = HmacScheme | SecretHashScheme;
 
 const DIGEST_BYTES = { sha1: 20, sha256: 32, sha512: 64 } as const;
 
 /**
- * The signature of one delivery in the scheme's encoding, without prefix or version.
+ * Computes the signature of one delivery in the scheme's encoding, without prefix or version.
  *
- * @throws RangeError when the scheme signs an id, a timestamp, a URL or a field and there is none.
+ * @throws RangeError if the scheme signs an ID, timestamp, URL or field that is missing.
  */
 export function computeSignature(scheme: DigestScheme, key: Uint8Array, values: SignedValues): string {
   const digest = beginDigest(scheme, key);
@@ -34,14 +34,14 @@ export function computeSignature(scheme: DigestScheme, key: Uint8Array, values: 
 }
 
 /**
- * What is signed of a delivery, in pieces. Text goes into the signed bytes as UTF-8.
+ * Returns the signed parts of a delivery, in order. Strings are signed as UTF-8.
  *
- * @throws RangeError when the scheme signs an id, a timestamp, a URL or a field and there is none.
+ * @throws RangeError if the scheme signs an ID, timestamp, URL or field that is missing.
  */
 export const signedBytes = ({ signed }: SignatureScheme, values: SignedValues): readonly (string | Uint8Array)[] =>
   signed.map((part) => bytesOf(part, values));
 
-/** Characters of every signature of this scheme. */
+/** The length of this scheme's signatures, in characters. */
 export function signatureLength(scheme: DigestScheme): number {
   const bytes = DIGEST_BYTES[scheme.hash];
   return scheme.encoding === 'hex' ? bytes * 2 : Math.ceil(bytes / 3) * 4;

@@ -29,7 +29,7 @@ function firstId(locations: readonly IdLocation[], body: unknown, read: Read, re
   return undefined;
 }
 
-/** The header with the id or the type that came twice: API Gateway joins the values of a repeated one with a comma. */
+/** Returns the name of an ID or type header that was sent twice. API Gateway joins repeated headers with a comma. */
 export function repeatedHeader(
   { id, type, commasInHeaders }: Pick<ProviderPreset, 'id' | 'type' | 'commasInHeaders'>,
   headers: Headers,
@@ -45,7 +45,7 @@ export function repeatedHeader(
 
 type SingleLocation = Exclude<IdLocation, readonly Location[]>;
 
-/** Whether several values name an event together. */
+/** Whether the ID is made of several joined values. */
 export const isJoined = (location: IdLocation): location is readonly Location[] => Array.isArray(location);
 
 function singleAt(location: SingleLocation, body: unknown, read: Read): string | undefined {
@@ -57,29 +57,34 @@ function singleAt(location: SingleLocation, body: unknown, read: Read): string |
   return read(location);
 }
 
-/** What joins the parts of an id. */
+/** The separator between the parts of an ID. */
 const JOINT = '|';
 
-/** What an id begins with that has these parts and more: a provider shows the first one alone. */
+/** Returns the prefix of all IDs that start with these parts and have more. A provider displays only the first part. */
 export const withNextPart = (parts: string): string => parts + JOINT;
 
 /** Whether an ID contains these whole parts. A provider shows only one of them, not always the first. */
 export const hasIdPart = (id: string, part: string): boolean =>
   [part, joinId([part])].some((each) => `${JOINT}${id}${JOINT}`.includes(`${JOINT}${each}${JOINT}`));
 
-/** The joint is escaped where a part contains it, so that no two lists of parts give one id. */
+/**
+ * Joins the parts of an ID. The separator is escaped within parts, so that different parts never produce the same ID.
+ */
 function joinId(parts: readonly (string | undefined)[]): string | undefined {
   if (parts.includes(undefined)) return undefined;
   return parts.map((part = '') => part.replaceAll('%', '%25').replaceAll(JOINT, '%7C')).join(JOINT);
 }
 
-/** Yes or no tells two states apart beside other values; alone it names nothing. */
+/** Reads one part of a joined ID. A boolean is allowed here, although it cannot identify an event by itself. */
 function partAt(location: Location, headers: Headers, body: unknown): string | undefined {
   const value = 'json' in location ? valueAt(body, location.json) : undefined;
   return typeof value === 'boolean' ? String(value) : givenAt(location, headers, body);
 }
 
-/** What a program writes where it had no value. As an id it would make all that its sender sends one event. */
+/**
+ * Placeholders that programs write for a missing value. Used as an ID, one would make all of a sender's events
+ * duplicates.
+ */
 const NO_VALUE: readonly string[] = ['undefined', 'null', 'NaN', '[object Object]', 'None'];
 
 /** Whether a part of the ID is such a placeholder. */

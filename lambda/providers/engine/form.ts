@@ -13,7 +13,7 @@ export const formFields = (text: string): readonly (readonly [string, string])[]
       return [decode(field.slice(0, at)), decode(field.slice(at + 1))];
     });
 
-/** A percent sign that starts no escape stands for itself. */
+/** A percent sign that does not start an escape is kept as it is. */
 const decode = (text: string): string =>
   decodeURIComponent(text.replaceAll('+', ' ').replace(/%(?![0-9a-f]{2})/gi, '%25'));
 
@@ -28,5 +28,5 @@ export function formObject(text: string): Readonly<Record<string, string | reado
   return Object.fromEntries([...form].map(([name, values]) => [name, values.length === 1 ? values[0] : values]));
 }
 
-/** Whether a text begins as a JSON object or array does. No form does that: its brackets are encoded. */
+/** Whether the text starts like a JSON object or array. A form never does, because its brackets are percent-encoded. */
 export const looksLikeJson = (text: string): boolean => /^\s*[[{]/.test(text);

@@ -1,4 +1,4 @@
-/** The options that the presets for many senders share. */
+/** Options shared by the generic presets, which serve many providers. */
 import { type OptionRule, type OptionValues, oneOf, optional, textOf } from '../../core/options.ts';
 import { refusalOf } from './define-preset.ts';
 import type { Handshake } from './handshake.ts';
@@ -31,7 +31,7 @@ export interface GenericOptions {
 
 export const DEFAULT_TYPE = 'event';
 
-/** Handlers may log or store the headers they see, so they never see these. */
+/** Headers that carry credentials. Handlers never see them, because they may log or store their headers. */
 const AUTHENTICATING = ['authorization', 'proxy-authorization', 'cookie', 'set-cookie', 'x-api-key'];
 
 export const locationRule = (): OptionRule<Location> =>
@@ -108,7 +108,7 @@ export function listOf<Value>(rule: OptionRule<Value>, what: string): OptionRule
   };
 }
 
-/** A list that is not empty, or its only entry. */
+/** Accepts a non-empty list, or a single value as a list of one. */
 function oneOrMore<Value>(rule: OptionRule<Value>, what: string): OptionRule<readonly Value[]> {
   const list = listOf(rule, what);
   return {

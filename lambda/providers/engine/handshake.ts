@@ -13,11 +13,11 @@ export interface HandshakeMark {
 export type Handshake =
   /** An unsigned request with this method, which gets an empty 200. Every source treats `HEAD` this way. */
   | { readonly kind: 'probe'; readonly method: 'GET' | 'OPTIONS' }
-  /** The same for a posted form that has the first of these fields, and no unlisted one. */
+  /** An unsigned form POST that has the first of these fields and no unlisted one. It gets an empty 200. */
   | { readonly kind: 'probe'; readonly method: 'POST'; readonly fields: readonly [string, ...string[]] }
   /**
-   * An unsigned request with a query parameter that is sent back as text. `where` has further
-   * parameters and their values; `token` names one whose value's SHA-256, in hex, is known.
+   * An unsigned request with a query parameter that is echoed as text. `where` lists other required parameters and
+   * their values. `token` names a parameter whose value must have the given SHA-256, in hex.
    */
   | {
       readonly kind: 'echo-query';
@@ -26,11 +26,12 @@ export type Handshake =
       readonly where?: Readonly<Record<string, string>>;
       readonly token?: { readonly parameter: string; readonly sha256: string };
     }
-  /** Signed; a field of the body is sent back as text. */
+  /** A signed request with a body field that is echoed as text. */
   | { readonly kind: 'echo-field'; readonly mark: HandshakeMark; readonly field: readonly string[] }
   /**
-   * Signed; a field of the body is sent back in JSON, beside its HMAC-SHA256 in hex with the secret that verified. It has
-   * the characters of base64 and base64url alone, so that nothing a provider signs can be proved in its place.
+   * A signed request with a token in its body. The JSON response has the token and its HMAC-SHA256 in hex, computed
+   * with the secret that verified the request. The token may contain only base64 and base64url characters, so that this
+   * response cannot be used to sign a forged delivery.
    */
   | {
       readonly kind: 'prove-secret';
@@ -40,9 +41,12 @@ export type Handshake =
       readonly plain: string;
       readonly proof: string;
     }
-  /** Signed; gets a fixed response. */
+  /** A signed request that gets a fixed response. */
   | { readonly kind: 'fixed'; readonly mark: HandshakeMark; readonly status: 200 | 204; readonly json?: unknown }
-  /** Signed; the provider is asked to confirm. @returns `undefined` when the body names nothing to confirm. */
+  /**
+   * A signed request that is confirmed by a call to the provider. `request` returns `undefined` if the body has nothing
+   * to confirm.
+   */
   | {
       readonly kind: 'confirm';
       readonly mark: HandshakeMark;

@@ -2,12 +2,12 @@
 export type Location = { readonly header: string } | { readonly json: readonly string[] };
 
 /**
- * A {@link Location} as people write it: `header:x-event-id`, or `$.data.id` for a field of the
- * body. A path has field names only, no array positions and no wildcards.
+ * The text form of a {@link Location}: `header:x-event-id`, or `$.data.id` for a field of the body. A path has field
+ * names only, with no array indexes or wildcards.
  */
 export type LocationText = `header:${string}` | `$.${string}`;
 
-/** @returns `undefined` for a text that is no location. */
+/** Parses a {@link LocationText}, or returns `undefined` if it is invalid. */
 export function parseLocation(text: string): Location | undefined {
   if (text.startsWith('header:')) {
     const header = parseHeaderName(text.slice('header:'.length));
@@ -17,13 +17,13 @@ export function parseLocation(text: string): Location | undefined {
   return json === undefined ? undefined : { json };
 }
 
-/** Reads `$` as the body itself and `$.a.b` as a field of it. @returns `undefined` for anything else. */
+/** Parses `$` (the body itself) or a path such as `$.a.b`. Returns `undefined` for anything else. */
 export function parsePath(text: string): readonly string[] | undefined {
   const [root, ...names] = text.split('.');
   return root === '$' && names.every((name) => FIELD_NAME.test(name)) ? names : undefined;
 }
 
-/** @returns the name in lower case, `undefined` for what no HTTP header can be called. */
+/** Returns the header name in lower case, or `undefined` if it is not a valid HTTP header name. */
 export const parseHeaderName = (text: string): string | undefined =>
   HEADER_NAME.test(text) ? text.toLowerCase() : undefined;
 

@@ -3,9 +3,10 @@ import type { RejectionReason, SecretFormat, Verification } from './scheme.ts';
 import { keysOf } from './secret-key.ts';
 
 /**
- * Asks every secret, match or not, so that the time of the answer does not tell which one matched.
+ * Finds the secret that matches. It tries every secret, even after a match, so that the response time does not reveal
+ * which one matched.
  *
- * @param mismatch The reason when none does.
+ * @param mismatch The rejection reason if none matches.
  */
 export function matchSecrets(
   format: SecretFormat,
@@ -19,10 +20,13 @@ export function matchSecrets(
   return secretIndex < 0 ? rejected(mismatch) : { kind: 'verified', secretIndex };
 }
 
-/** A verdict against a request. */
+/** Creates a failed verification with the given reason. */
 export const rejected = (reason: RejectionReason) => ({ kind: 'rejected', reason }) as const;
 
-/** Compares in a time that tells nothing, not even how long the expected text is. */
+/**
+ * Compares two strings in constant time. They are hashed first, so that the time does not reveal the expected length
+ * either.
+ */
 export const isSameText = (expected: string, given: string): boolean =>
   timingSafeEqual(hashOf(expected), hashOf(given));
 

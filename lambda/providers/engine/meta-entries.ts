@@ -10,7 +10,10 @@ const CHANNELS = ['messaging', 'standby'];
 /** Fields that any messaging event may have. The remaining object names its kind. */
 const COMMON_FIELDS = ['sender', 'recipient', 'prior_message'];
 
-/** All `changes` come first: queued messages of earlier releases count positions among those alone. */
+/**
+ * Splits Meta's entries into events. All `changes` come first, because messages queued by earlier releases count
+ * positions among changes only.
+ */
 export const splitEntries = (entries: readonly unknown[]): readonly unknown[] => [
   ...entries.flatMap((entry) => (listed(valueAt(entry, ['changes'])) ?? []).map((change) => withEntry(change, entry))),
   ...entries.flatMap(otherEvents),
@@ -32,7 +35,7 @@ function otherEvents(entry: unknown): readonly unknown[] {
 const withEntry = (change: unknown, entry: unknown): unknown =>
   isRecord(change) && isRecord(entry) ? { ...change, entry: pick(entry, ['id', 'time']) } : change;
 
-/** A change as earlier releases passed it on. */
+/** Removes `entry` from a change, restoring the body that earlier releases passed to handlers. */
 export const withoutEntry = (change: unknown): unknown =>
   isRecord(change) ? Object.fromEntries(Object.entries(change).filter(([name]) => name !== 'entry')) : change;
 

@@ -52,7 +52,7 @@ export interface EarlierIdRule extends Partial<Pick<ProviderPreset, 'id' | 'type
   readonly retryCounter?: string;
   /** Whether a whole batch was one event. */
   readonly unsplit?: boolean;
-  /** Restores the body that a source's `id` function received then. */
+  /** Restores the body that a source's `id` function received under this rule. */
   readonly body?: (body: unknown) => unknown;
 }
 
@@ -95,7 +95,10 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   readonly defaultType?: string | undefined;
   /** Types of control messages, such as pings and revocations. A wildcard handler never gets them; an exact key in `on` does. */
   readonly controlTypes?: readonly string[];
-  /** Those of `controlTypes` that an application acts on, such as revocations. A wildcard that forwards passes them on. */
+  /**
+   * The subset of `controlTypes` that applications act on, such as revocations. A wildcard `forward` handler receives
+   * them.
+   */
   readonly forwardedControlTypes?: readonly string[];
   /**
    * Body paths of the default history tags, such as customer and order IDs. `*` is every member of an array or object. The
@@ -144,13 +147,15 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   readonly redelivers: boolean;
   /** The provider's URL checks. A matching request gets its response and is not an event. */
   readonly handshake?: readonly Handshake[] | undefined;
-  /** A flag in the body that must have this value if present. Other events are rejected with the reason `otherwise`. */
+  /**
+   * A boolean in the body that must have this value if present. Other events are rejected with the reason `otherwise`.
+   */
   readonly only?:
     | {
         readonly json: readonly string[];
         readonly is: boolean;
         readonly otherwise: string;
-        /** Acknowledges and ignores them instead, unless they are batch entries. */
+        /** Acknowledges and ignores non-matching events instead of rejecting them, unless they are batch entries. */
         readonly ignore?: boolean;
       }
     | undefined;

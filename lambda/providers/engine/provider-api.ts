@@ -9,7 +9,7 @@ export interface ProviderApi {
   readonly title: string;
   /** Base URLs without a trailing slash. `test` is for presets in test mode. */
   readonly url: { readonly live: string; readonly test: string };
-  /** Lower-case names. */
+  /** Headers to send with every request, with lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
   /** The OAuth path that exchanges `<client id>:<secret>` for a token. Without it, the key is the bearer token. */
   readonly tokenPath?: string;
@@ -72,7 +72,7 @@ export interface Endpoint {
   readonly apiVersion?: string | undefined;
 }
 
-/** In whole seconds; `to` is exclusive. */
+/** A time range in whole seconds. `to` is exclusive. */
 export interface Period {
   readonly from: EpochMs;
   readonly to: EpochMs;

@@ -4,7 +4,10 @@ import { readPublicKey } from './public-key.ts';
 import type { PublicKeyKind, PublicKeyScheme } from './scheme.ts';
 import { decodeExactly } from './secret-key.ts';
 
-/** Whether it is bytes at all in the scheme's encoding, and for Ed25519 64 of them. DER has no one length. */
+/**
+ * Whether the signature is valid in the scheme's encoding and, for Ed25519, has 64 bytes. DER signatures vary in
+ * length.
+ */
 export function isPublicKeySignature({ encoding, secret }: PublicKeyScheme, signature: string): boolean {
   const bytes = decodeExactly(signature, encoding);
   return bytes !== undefined && (secret.publicKey !== 'ed25519' || bytes.byteLength === ED25519_SIGNATURE_BYTES);
@@ -13,7 +16,7 @@ export function isPublicKeySignature({ encoding, secret }: PublicKeyScheme, sign
 /** @see https://www.rfc-editor.org/rfc/rfc8032#section-5.1.6 */
 const ED25519_SIGNATURE_BYTES = 64;
 
-/** Whether one of the signatures is the sender's. Nothing here is secret, so the time it takes may tell which. */
+/** Whether any of the signatures is valid. It can stop at the first match, because a public key is not secret. */
 export function verifiesAny(
   scheme: PublicKeyScheme,
   keyBytes: Uint8Array,
@@ -28,7 +31,7 @@ export function verifiesAny(
   );
 }
 
-/** Ed25519 has its hash built in. */
+/** Ed25519 takes no hash argument, because its hash function is built in. */
 const HASHES = { ed25519: undefined, 'ecdsa-p256': 'sha256' } as const satisfies Record<
   PublicKeyKind,
   string | undefined

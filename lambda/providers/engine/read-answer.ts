@@ -2,21 +2,21 @@ import { type EpochMs, epochMs } from '../../core/time.ts';
 import { UserError } from '../../core/user-error.ts';
 import { textAt, valueAt } from './read-location.ts';
 
-/** The list at a path of an API's answer. @throws UserError when there is none: then it is no answer that we know. */
+/** Returns the array at a path of an API response. @throws UserError if it is missing. */
 export function listAt(body: unknown, ...path: readonly string[]): readonly unknown[] {
   const list = valueAt(body, path);
   if (Array.isArray(list)) return list;
   throw strange(path.length === 0 ? 'list' : `list in ${path.join('.')}`);
 }
 
-/** The text or whole number at a path. @throws UserError when there is none. */
+/** Returns the string or integer at a path, as text. @throws UserError if it is missing. */
 export function nameAt(body: unknown, ...path: readonly string[]): string {
   const text = textAt({ json: path }, {}, body);
   if (text !== undefined) return text;
   throw strange(path.join('.'));
 }
 
-/** The moment at a path, of an ISO 8601 date or of whole seconds. @throws UserError when there is none. */
+/** Returns the time at a path, given in ISO 8601 or epoch seconds. @throws UserError if it is missing. */
 export function momentAt(body: unknown, ...path: readonly string[]): EpochMs {
   const text = nameAt(body, ...path);
   const at = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text);

@@ -1,12 +1,12 @@
 /**
- * Reads in a delivery what a preset's locations point at. Receiver and command line both read with
- * this file, so that what `oncehook send` announces is what the receiver sees.
+ * Reads the values at a preset's locations in a delivery. The receiver and the CLI share this code, so that
+ * `oncehook send` prints the values that the receiver will see.
  */
 import type { Location, ProviderPreset } from './preset.ts';
 
 type Headers = Readonly<Record<string, string>>;
 
-/** The value at a path of own properties: a body must not reach what every object inherits. */
+/** Returns the value at a path. Only own properties are followed, so that a path never reaches the object prototype. */
 export function valueAt(body: unknown, path: readonly string[]): unknown {
   return path.reduce<unknown>(
     (value, name) =>
@@ -15,14 +15,14 @@ export function valueAt(body: unknown, path: readonly string[]): unknown {
   );
 }
 
-/** A text or whole number at a location; blank and everything else count as absent. */
+/** Returns the string or integer at a location, as text. Blank strings and other types count as absent. */
 export function textAt(location: Location, headers: Headers, body: unknown): string | undefined {
   const value = 'header' in location ? headers[location.header] : valueAt(body, location.json);
   if (typeof value === 'bigint' || (typeof value === 'number' && Number.isSafeInteger(value))) return String(value);
   return typeof value === 'string' && value.trim() !== '' ? value : undefined;
 }
 
-/** The first text that one of the locations has. */
+/** Returns the text at the first location that has a value. */
 export function firstTextAt(locations: readonly Location[], headers: Headers, body: unknown): string | undefined {
   for (const location of locations) {
     const text = textAt(location, headers, body);

@@ -1,19 +1,19 @@
 import type { EpochMs } from '../../core/time.ts';
 import type { AnyPreset } from './preset.ts';
 
-/** What a sample is made for. */
+/** The event for which a sample body is built. */
 export interface SampleEvent {
   readonly id: string;
   readonly type: string;
   readonly now: EpochMs;
-  /** The same in ISO 8601. */
+  /** `now` in ISO 8601. */
   readonly iso: string;
 }
 
 /**
- * Builds the body of one event, before it is written. Invented data throughout.
+ * Builds the body of one sample event, before serialization. All of its data is invented.
  *
- * @param preset Of the source, with the options it was given.
+ * @param preset The source's preset, with its options applied.
  */
 export type BuildSample = (
   event: SampleEvent,
@@ -23,13 +23,13 @@ export type BuildSample = (
 /** The samples of one provider. */
 export interface ProviderSamples {
   readonly types: Readonly<Record<string, BuildSample>>;
-  /** For every other type, where a body without particulars makes sense. */
+  /** Builds a minimal body for any other type, if the provider's format allows one. */
   readonly generic?: BuildSample;
-  /** Whether bodies are written as a form, of which every value is a text. @default false, as JSON */
+  /** Whether bodies are sent as a form, in which every value is a string. @default false, for JSON */
   readonly form?: boolean;
-  /** An id of the form this provider gives, of a fresh UUID. @default the UUID */
+  /** Turns a new UUID into an event ID in the provider's format. @default the UUID itself */
   readonly newId?: (uuid: string, type: string) => string;
 }
 
-/** Whole seconds that have begun, as providers count them. */
+/** Converts to epoch seconds, rounding down as providers do. */
 export const toSeconds = (now: EpochMs): number => Math.floor(now / 1000);

@@ -1,6 +1,6 @@
 /** How the signature values are found in the signature header. */
 export type SignatureFormat =
-  /** The whole value is one signature; a comma means that the header came twice. */
+  /** The whole value is one signature. A comma means that the header was sent twice. */
   | { readonly kind: 'bare' }
   /** One signature after a fixed prefix, such as `sha256=`. */
   | { readonly kind: 'prefixed'; readonly prefix: string }
@@ -16,14 +16,14 @@ export type SignatureFormat =
 
 /** Where the signed timestamp is, how it is written and how far it may be from now. */
 export interface SignedTimestamp {
-  /** A path is into the body; `signature` is a pair of the signature header. */
+  /** A header, a path in the body, or `signature` for a key-value pair in the signature header. */
   readonly from: { readonly header: string } | { readonly json: readonly string[] } | 'signature';
   readonly unit: 's' | 'ms' | 'iso8601';
   /** The greatest accepted difference from the current time. Without it, any timestamp is accepted. */
   readonly toleranceSeconds?: number | { readonly past: number; readonly future: number };
 }
 
-/** One piece of the signed bytes. `url` is the source's `publicUrl`; a path is into the body. */
+/** One part of the signed bytes. `url` is the source's `publicUrl`, and `json` is a path in the body. */
 export type SignedPart =
   | 'body'
   | 'timestamp'
@@ -65,7 +65,10 @@ interface SchemeFields {
   readonly secret: SecretFormat;
 }
 
-/** Where the signature is: in a header (lower case), or at a path of the body, which is then no part of what is signed. */
+/**
+ * Where the signature is: in a header (lower case), or at a path in the body. In the latter case only individual fields
+ * are signed.
+ */
 export type SignaturePlace =
   | { readonly header: string; readonly field?: undefined }
   | { readonly header?: undefined; readonly field: readonly string[] };
@@ -115,39 +118,39 @@ export type RejectionReason =
   | 'missing_header'
   | 'missing_id'
   | 'missing_timestamp'
-  /** A header or a field that is due once came twice. */
+  /** A header or field that must occur once was repeated. */
   | 'repeated_header'
   | 'header_too_long'
   | 'too_many_signatures'
   /** A signed field of the body is absent or blank. */
   | 'missing_field'
-  /** The scheme reads the body, and it is no JSON. */
+  /** The scheme needs to parse the body, but the body is not in the expected format. */
   | 'unreadable_body'
-  /** Not written as the scheme writes it: not digits only, too many of them, no date and time. */
+  /** The timestamp is not in the scheme's format: it has non-digits or too many digits, or is not a date and time. */
   | 'bad_timestamp'
-  /** The id contains the text that separates it from the next signed part, or has not the provider's shape. */
+  /** The ID contains the separator of the signed parts, or is not in the provider's format. */
   | 'bad_id'
-  /** A signed field contains the text that separates it from the next, so the same bytes are signed for other fields. */
+  /** A signed field contains the field separator, so different values could have the same signature. */
   | 'ambiguous_field'
   /** The header holds no signature of the scheme's version or prefix. */
   | 'no_signature_for_version'
-  /** No signature is as long as this digest in this encoding: another hash, hex for base64, or cut off. */
+  /** No signature has the expected length. The hash function or encoding differs, or the signature was truncated. */
   | 'malformed_signature'
   /** Every configured secret is empty or cannot be decoded: the configuration is wrong, not the request. */
   | 'no_usable_secret'
-  /** Of JWTs and certificates: an algorithm that the provider does not sign with, such as none. */
+  /** The request names an algorithm that the provider does not use, such as `none` in a JWT. */
   | 'bad_algorithm'
-  /** The certificate's address is not one of the provider's. */
+  /** The certificate URL does not belong to the provider. */
   | 'cert_url_not_allowed'
   /** The provider has no such key or certificate, or it is not valid now. */
   | 'key_not_found'
   /** An item of a batch lacks its signature, or there is no item. */
   | 'missing_item_signature'
-  /** A field that events are named by is not among the signed ones, or not there. */
+  /** A field that identifies the event is missing or unsigned. */
   | 'uncovered_field'
-  /** Meant for another topic, application or environment. */
+  /** The request is for another topic, application or environment. */
   | 'unexpected_topic'
-  /** What is signed is the hash of another body. */
+  /** The signed body hash does not match the body. */
   | 'body_hash_mismatch'
   | 'signature_mismatch'
   /** Authentic, but older than the tolerance. */
@@ -158,7 +161,7 @@ export type RejectionReason =
 export type Verification =
   | {
       readonly kind: 'verified';
-      /** From 0, in the configured order: which secret matched, never the secret. */
+      /** The zero-based position of the matching secret in the configured list. */
       readonly secretIndex: number;
       /** The signed text, if different bodies can share it. Its hash identifies an event without an ID. */
       readonly signedText?: string;

@@ -2,18 +2,19 @@ import { assertNever } from '../../core/assert-never.ts';
 import { readPublicKey } from './public-key.ts';
 import type { SecretFormat } from './scheme.ts';
 
-/** What is wrong with a secret, or `usable`. Safe to print: it says nothing of the secret. */
+/**
+ * Whether a secret is usable, and if not, why. It is safe to print, because it reveals nothing about the secret's
+ * value.
+ */
 export type SecretVerdict = 'usable' | 'empty' | 'undecodable' | 'too_short';
 
 /**
- * Turns a configured secret into key bytes, strictly: base64 must be the canonical standard
- * alphabet with its padding, hex an even number of digits, text well-formed Unicode.
- * A lenient decoder would drop what it does not know, and two different secrets, or
- * a secret and a typing slip, would become one key.
+ * Decodes a configured secret into key bytes. Decoding is strict: base64 must be canonical and padded, hex must have an
+ * even number of digits, and text must be well-formed Unicode. A lenient decoder would drop unknown characters, so two
+ * different secrets, or a secret and a mistyped one, could become the same key.
  *
- * A public key must be one of the kind that the format asks for.
- *
- * The length of the key is not judged here, see {@link examineSecret}.
+ * A public key must be of the kind that the format specifies. The key's length is checked by {@link examineSecret}, not
+ * here.
  *
  * @returns `undefined` for an empty, blank or undecodable secret, which must never verify anything.
  */
@@ -33,7 +34,7 @@ export function keysOf(format: SecretFormat, secret: string): readonly Uint8Arra
   return base64 === undefined ? [key] : [key, Buffer.from(base64, 'base64')];
 }
 
-/** Judges a secret before it is stored; unlike verification it also asks for the format's shortest key. */
+/** Validates a secret before it is stored. Unlike verification, it also enforces the format's minimum key length. */
 export function examineSecret(format: SecretFormat, secret: string): SecretVerdict {
   if (withoutPrefix(format, secret).trim() === '') return 'empty';
   const key = decodeSecret(format, secret);
@@ -60,7 +61,9 @@ function decodeText(encoding: SecretFormat['encoding'], text: string): Uint8Arra
   }
 }
 
-/** Node's decoders skip what they cannot read, so only a text that comes back unchanged was decoded whole. */
+/**
+ * Decodes strictly. Node's decoders skip invalid characters, so the text is valid only if re-encoding reproduces it.
+ */
 export function decodeExactly(text: string, encoding: 'base64' | 'hex'): Uint8Array | undefined {
   const key = Buffer.from(text, encoding);
   return key.toString(encoding) === text ? key : undefined;

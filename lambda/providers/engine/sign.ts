@@ -6,33 +6,32 @@ import type { Scheme, SignatureFormat, SignedTimestamp } from './scheme.ts';
 import { decodeSecret } from './secret-key.ts';
 import { readSignedBody } from './unproven-body.ts';
 
-/** What a provider signs when it sends. */
+/** The parts of a delivery that a provider may sign. */
 export interface UnsignedDelivery {
-  /** The message id; goes into a header only where the scheme signs it. */
+  /** The message ID. It is sent in a header only if the scheme signs it. */
   readonly id: string;
   readonly timestamp: EpochSeconds;
-  /** The bytes that {@link Scheme.signs} names. */
+  /** The body, before or after compression as {@link Scheme.signs} specifies. */
   readonly body: Uint8Array;
   /** @default 'POST' */
   readonly method?: string;
-  /** For schemes that sign it. */
+  /** The webhook URL, for schemes that sign it. */
   readonly url?: string | undefined;
 }
 
-/** Why nobody but the provider can sign for this scheme; `undefined` where the secret is enough. */
+/** Explains why only the provider can sign for this scheme, or returns `undefined` if the secret is enough. */
 export const whyUnsignable = (scheme: Scheme): string | undefined =>
   scheme.kind === 'public-key'
     ? 'the provider signs with a private key that only it has; the secret here is its public key'
     : undefined;
 
 /**
- * The headers that prove a delivery, as its provider would send them: for the sender and for
- * tests. The receiver never signs, so nothing that verifies imports this. Where the proof is in the
- * body, {@link signBody} has to put it there, and no header is needed.
+ * Returns the signature headers that the provider would send, for `oncehook send` and for tests. Verification code
+ * never imports this. For a scheme whose signature is in the body, use {@link signBody}; no header is needed then.
  *
- * @returns lower-case names; only what the scheme checks, no content type and no event name.
- * @throws UserError for a secret that is empty or cannot be decoded, and for a
- * scheme for which nobody can sign who has the secret, see {@link whyUnsignable}.
+ * @returns Only the headers that the scheme verifies, with lower-case names. There is no content type or event type.
+ * @throws UserError if the secret is empty or cannot be decoded, or if the scheme needs a private key (see
+ * {@link whyUnsignable}).
  */
 export function signDelivery(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Record<string, string> {
   const key = keyOf(scheme, secret);
@@ -54,8 +53,8 @@ export interface BodyStamp {
 }
 
 /**
- * What a scheme wants inside the body: the time of sending, and the signature where it is not in a
- * header. Empty for most.
+ * Returns the values that a scheme needs inside the body: the timestamp, and the signature if it is not in a header.
+ * Most schemes need none.
  *
  * @throws UserError as {@link signDelivery} does.
  */
@@ -65,7 +64,7 @@ export function signBody(scheme: Scheme, secret: string, delivery: UnsignedDeliv
   refuseUnsignable(scheme);
   const { timestamp, signature } = proofOf(scheme, key, delivery);
   const from = scheme.timestamp?.from;
-  // Text beside a signature that is text itself, as Mailgun writes both; a number where it stands alone.
+  // Mailgun, whose signature is also in the body, writes the time as a string. Other providers write a number.
   const time = scheme.field === undefined ? Number(timestamp) : timestamp;
   return [
     ...(typeof from === 'object' && 'json' in from ? [{ path: from.json, value: time }] : []),
@@ -84,7 +83,7 @@ function refuseUnsignable(scheme: Scheme): asserts scheme is DigestScheme {
   if (why !== undefined) throw new UserError(why);
 }
 
-/** Time and signature as the provider writes them. */
+/** Returns the timestamp and signature in the provider's format. */
 function proofOf(scheme: DigestScheme, key: Uint8Array, delivery: UnsignedDelivery) {
   const timestamp = writeTimestamp(scheme.timestamp, delivery.timestamp);
   const fieldAt = scheme.field === undefined ? undefined : readSignedBody(delivery.body);
@@ -92,7 +91,7 @@ function proofOf(scheme: DigestScheme, key: Uint8Array, delivery: UnsignedDelive
   return { timestamp, signature: writeSignature(scheme.format, signature, timestamp) };
 }
 
-/** A time in the scheme's unit. */
+/** Formats a time in the scheme's unit. */
 export function writeTimestamp(timestamp: SignedTimestamp | undefined, at: EpochSeconds): string {
   switch (timestamp?.unit) {
     case 'iso8601':

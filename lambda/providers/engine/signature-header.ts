@@ -2,21 +2,20 @@ import { assertNever } from '../../core/assert-never.ts';
 import type { RejectionReason, SignatureFormat } from './scheme.ts';
 
 /**
- * The most signatures one header may hold. Senders sign once per active secret, so
- * two during a rotation; 32 leaves room for any of them. More are refused as a whole: trying
- * only the first few would let the order decide.
+ * The maximum number of signatures in one header. Senders sign once per active secret, so two during a rotation, and 32
+ * is ample. A header with more is rejected, because trying only the first few would make the result depend on their
+ * order.
  */
 export const MAX_SIGNATURES = 32;
 
-/** What the signature header says, before any of it is believed. */
+/** The parsed, not yet verified, content of the signature header. */
 export type SignatureHeader =
   | { readonly kind: 'read'; readonly signatures: readonly string[]; readonly timestamp: string | undefined }
   | { readonly kind: 'rejected'; readonly reason: RejectionReason };
 
 /**
- * Takes the signatures out of the header's value. The value is read as one text: API Gateway
- * joins repeated headers with commas, and some schemes use commas themselves, so each
- * format knows by itself what a second copy of the header would look like, and refuses it.
+ * Parses the signatures in the header's value. API Gateway joins repeated headers with commas, and some formats use
+ * commas themselves, so each format has its own way to detect and reject a repeated header.
  */
 export function readSignatureHeader(format: SignatureFormat, value: string): SignatureHeader {
   switch (format.kind) {
@@ -55,7 +54,7 @@ function readPairs(format: Extract<SignatureFormat, { kind: 'pairs' }>, value: s
 
 function readVersionedList(version: string, value: string): SignatureHeader {
   const entries = value.split(' ').map(splitAt(','));
-  // Within a list every entry has one comma; where two lists were joined, one entry has two.
+  // Each entry of a list has one comma. If a repeated header was joined, one entry has two.
   if (entries.some((entry) => entry.value.includes(','))) return REPEATED;
   return read(
     entries.filter((entry) => entry.key === version).map((entry) => entry.value),
@@ -63,7 +62,9 @@ function readVersionedList(version: string, value: string): SignatureHeader {
   );
 }
 
-/** Splits at the first separator; a text without one has a key that no scheme uses. */
+/**
+ * Splits a key from its value at the first separator. Text without a separator gets an empty key, which no scheme uses.
+ */
 const splitAt = (separator: string) => (text: string) => {
   const at = text.indexOf(separator);
   return at < 0 ? { key: '', value: '' } : { key: text.slice(0, at), value: text.slice(at + 1) };

@@ -1,47 +1,39 @@
 /**
- * Is this request from the provider? One interpreter answers for every scheme, so that a
- * new provider is data, and no preset has its own way to be wrong.
+ * Verifies that a request comes from the provider. One interpreter handles every declarative scheme, so a new provider
+ * is only data and cannot introduce its own verification bugs.
  *
- * What is signed. A sender and we share a secret. The sender computes an HMAC over some
- * bytes: the body and, depending on the scheme, a timestamp, an id, the URL and fixed text
- * between them. Nothing else is authentic: not the path, not the other headers. We compute the
- * same HMAC over the bytes as they came. The body is never turned into text, parsed or copied
- * for it, because text has no room for every byte and JSON has many spellings of one value; the
- * timestamp and the id go in as the text of the header, never as a number formatted again. The
- * URL is the one that the provider was given, from the configuration: what the request says
- * of itself passed through proxies and is whatever its sender likes.
+ * The sender and the receiver share a secret. The sender computes an HMAC of the body and, depending on the scheme, a
+ * timestamp, an ID, the URL and fixed separators. Nothing else is authenticated: not the path, and not the other
+ * headers. The receiver computes the same HMAC over the bytes as they arrived. The body is never decoded, parsed or
+ * copied first, because not every byte sequence is valid text and JSON has many spellings of one value. The timestamp
+ * and the ID are used as the header's text, never as a reformatted number. The URL comes from the configuration,
+ * because the request's own URL has passed through proxies and is under the sender's control.
  *
- * Three kinds of scheme differ from that in one point each. With a public key there is no
- * digest to compare, the platform verifies, and the sender alone can sign. A plain hash
- * of secret and bytes stands where older schemes have no HMAC. A token is the secret itself
- * in a header: it tells who sends and nothing about what.
+ * Three kinds of scheme differ from this. A public-key scheme has no digest to compare: Node's crypto module verifies
+ * the signature, and only the sender can sign. Some older schemes use a plain hash of the secret and the bytes instead
+ * of an HMAC. A token scheme sends the secret itself in a header, which authenticates the sender but not the content.
  *
- * The order of the checks, and what each one stops:
+ * The checks run in this order:
  *
- * 1. Headers that are absent, blank, too long or too many, timestamps that are not digits:
- *    refused before any hashing, so that garbage costs next to nothing.
- * 2. A header that came twice. API Gateway joins repeated headers with commas. If two
- *    timestamps or two ids arrive, one part of the receiver may believe the first and
- *    another the second; with one of them signed, that is a forgery. A list is accepted only
- *    where the scheme has one.
- * 3. An id that contains the text which separates it from the next part. `a` + `.` + `1.2`
- *    and `a.1` + `.` + `2` are the same signed bytes: without this check somebody could move
- *    the border, and one signed event would have several ids.
- * 4. Signatures of the wrong length. The length of a digest is no secret; this is where
- *    SHA-1 for SHA-256, hex for base64 and truncation end, still without hashing.
- * 5. The comparison, in constant time, of every signature with every secret's digest. It
- *    does not stop at the first match, so the answer time tells neither which secret
- *    matched nor how near a guess was. Several secrets make rotation possible without a gap.
- *    A secret that is empty or cannot be decoded is no key at all: an HMAC with an empty
- *    key is one that anybody can compute.
- * 6. Freshness, only after a match; where the signed body holds the time, it is parsed no
- *    sooner. Before it the timestamp is anybody's claim, and the reason "too old" in a log
- *    would not mean that a genuine request was replayed. A captured request can be replayed
- *    only within the tolerance, where the inbox knows its id. Too far in the future is
- *    refused too: such a request could be kept back and replayed until its time comes.
+ * 1. Missing, blank or oversized headers, too many signatures and malformed timestamps are rejected before any hashing,
+ *    so that junk requests cost almost nothing.
+ * 2. Repeated headers are rejected. API Gateway joins them with commas. With two timestamps or two IDs, one part of the
+ *    receiver could use the signed one and another part the forged one. A list is accepted only where the scheme
+ *    defines one.
+ * 3. An ID that contains the separator of the signed parts is rejected. `a` + `.` + `1.2` and `a.1` + `.` + `2` are the
+ *    same bytes, so an attacker could otherwise move the boundary and give one signed event several IDs.
+ * 4. Signatures of the wrong length are rejected, still without hashing. A digest's length is not secret. This catches
+ *    SHA-1 instead of SHA-256, hex instead of base64, and truncation.
+ * 5. Every signature is compared with every secret's digest in constant time. The comparison does not stop at the first
+ *    match, so the response time reveals neither which secret matched nor how close a guess was. Several secrets allow
+ *    rotation without downtime. An empty or undecodable secret is never used, because anyone can compute an HMAC with
+ *    an empty key.
+ * 6. Freshness is checked only after a match, and a timestamp in the signed body is parsed only then. An unverified
+ *    timestamp proves nothing, so this order ensures that "too old" in a log means that a genuine request was replayed.
+ *    A captured request can be replayed only within the tolerance, while the inbox still knows its ID. A timestamp too
+ *    far in the future is rejected too, because such a request could be held back and replayed later.
  *
- * Every ending but a match is a rejection with a reason for operators. Nothing here throws
- * for anything a sender can send.
+ * Every failure is a rejection with a reason for operators. No input from a sender makes this module throw.
  */
 import { timingSafeEqual } from 'node:crypto';
 import { assertNever } from '../../core/assert-never.ts';
@@ -58,7 +50,7 @@ import { readSignedBody } from './unproven-body.ts';
 export interface SignedRequest {
   /** Lower-case names; repeated headers joined with commas. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The exact bytes that {@link Scheme.signs} names. */
+  /** The exact body, before or after decompression as {@link Scheme.signs} specifies. */
   readonly body: Uint8Array;
   /** Upper case; for schemes that sign it. @default 'POST' */
   readonly method?: string;
@@ -67,12 +59,13 @@ export interface SignedRequest {
 }
 
 /**
- * Checks one request against one scheme.
+ * Verifies one request against one scheme.
  *
- * @param secrets As configured, in order of preference.
- * @param toleranceSeconds How far a signed timestamp may be from `nowMs` in both directions,
- * instead of the scheme's own limits. Schemes without a timestamp ignore it.
- * @throws RangeError for a scheme that signs the URL when there is none, which is no sender's doing.
+ * @param secrets The source's secrets, in order of preference.
+ * @param toleranceSeconds How far a signed timestamp may be from `nowMs` in either direction. It overrides the scheme's
+ * limits, and schemes without a timestamp ignore it.
+ * @throws RangeError if the scheme signs the URL and none is given. That is a configuration error, which a sender
+ * cannot cause.
  */
 export function verifySignature(
   scheme: Scheme,
@@ -97,7 +90,7 @@ export function verifySignature(
   return staleness === undefined ? matched : rejected(staleness);
 }
 
-/** Compares the token as a whole, so that one that came twice is another token. */
+/** Compares the whole header value, so a repeated header never matches. */
 function verifyToken({ header, secret }: TokenScheme, headers: SignedRequest['headers'], secrets: readonly string[]) {
   const token = headers[header];
   if (token === undefined || token.trim() === '') return rejected('missing_header');
@@ -130,8 +123,8 @@ function isSignedWith(
 }
 
 /**
- * Goes through all of them, match or not. As bytes, because `timingSafeEqual` throws when lengths differ and a
- * letter may take several bytes.
+ * Compares every candidate, even after a match. Lengths are compared in bytes, because `timingSafeEqual` throws if they
+ * differ and one character may take several bytes.
  */
 const matchesAny = (expected: string, candidates: readonly string[]): boolean =>
   candidates.map((candidate) => isSameDigest(expected, candidate)).includes(true);
@@ -141,7 +134,11 @@ function isSameDigest(expected: string, candidate: string): boolean {
   return left.byteLength === right.byteLength && timingSafeEqual(left, right);
 }
 
-/** @param read Absent where the scheme has none, or has it in a body that nobody had a reason to parse before. */
+/**
+ * Checks the signed timestamp against the tolerance.
+ *
+ * @param read The timestamp, or `undefined` if the scheme has none or it is in a body that has not been parsed yet.
+ */
 function judgeFreshness(
   scheme: SignatureScheme,
   read: ReadTimestamp | undefined,

@@ -5,28 +5,27 @@ import { parseTimestamp } from './signed-timestamp.ts';
 import { readSignedBody } from './unproven-body.ts';
 
 /**
- * Characters of one header that takes part in verification. API Gateway lets all header
- * values of a request together have 10,240 bytes; a signature header of three
- * rotating secrets has about 300.
+ * The maximum length of a header used in verification. API Gateway limits all of a request's headers to 10,240 bytes
+ * together, and a signature header for three secrets has about 300.
  *
  * @see https://docs.aws.amazon.com/apigateway/latest/developerguide/http-api-quotas.html
  */
 export const MAX_HEADER_LENGTH = 8192;
 
-/** The text is what was signed; the value is in the scheme's unit. */
+/** A parsed timestamp. `text` is the form that was signed, and `value` is in the scheme's unit. */
 export interface ReadTimestamp {
   readonly text: string;
   readonly value: number;
 }
 
-/** What a delivery claims, well-formed but not yet authentic. */
+/** A delivery's signature values, which are well-formed but not yet verified. */
 export type SignedHeaders =
   | {
       readonly kind: 'read';
       readonly signatures: readonly string[];
       readonly timestamp: ReadTimestamp | undefined;
       readonly id: string | undefined;
-      /** Only where the signature itself is in the body. */
+      /** Reads body fields. It is set only if the signature itself is in the body. */
       readonly fieldAt: FieldReader | undefined;
     }
   | { readonly kind: 'rejected'; readonly reason: RejectionReason };
@@ -35,8 +34,8 @@ type FieldReader = (path: readonly string[]) => string | undefined;
 type Headers = Readonly<Record<string, string>>;
 
 /**
- * Reads everything that the scheme needs before it can compare; cheap, and the only place that looks at
- * its shape. The body is parsed only where the signature is in it.
+ * Reads and validates every value that the scheme needs before comparing signatures. It does no hashing, and parses the
+ * body only if the signature is in it.
  */
 export function readSignedHeaders(scheme: SignatureScheme, headers: Headers, body: Uint8Array): SignedHeaders {
   const fieldAt = scheme.field === undefined ? undefined : readSignedBody(body);
@@ -63,7 +62,12 @@ type Reading<T> =
   | { readonly kind: 'read'; readonly value: T | undefined }
   | { readonly kind: 'rejected'; readonly reason: RejectionReason };
 
-/** @param fieldAt Absent where the body is not to be read yet; a timestamp in it is then read after the match. */
+/**
+ * Reads the signed timestamp.
+ *
+ * @param fieldAt `undefined` while the body must not be parsed. A timestamp in the body is then read after the
+ * signature matches.
+ */
 export function readTimestamp(
   timestamp: SignedTimestamp | undefined,
   headers: Headers,

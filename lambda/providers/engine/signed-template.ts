@@ -7,10 +7,11 @@ const PLACEHOLDERS: ReadonlyMap<string, 'body' | 'timestamp' | 'id'> = new Map([
 ]);
 
 /**
- * Reads what a sender signs, such as `v0:{timestamp}:{body}`: the placeholders, each once at most, and everything else as it
- * stands.
+ * Parses a template of the signed content, such as `v0:{timestamp}:{body}`. Each placeholder may occur once, and all
+ * other text is literal.
  *
- * @returns `undefined` where another thing is in braces, and without `{body}`: a body that is not signed proves nothing.
+ * @returns `undefined` for an unknown or repeated placeholder, or without `{body}`, because the body would be
+ * unauthenticated.
  */
 export function parseSignedTemplate(template: string): readonly SignedPart[] | undefined {
   const pieces = template.split(/(\{[^{}]*\})/).filter((piece) => piece !== '');

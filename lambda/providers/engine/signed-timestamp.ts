@@ -5,26 +5,26 @@ import type { RejectionReason, SignedTimestamp } from './scheme.ts';
 const MAX_TIMESTAMP_DIGITS = 15;
 
 /**
- * Reads a timestamp strictly: ASCII digits only, no sign, blank, fraction or exponent, or a whole ISO 8601
- * date and time with its zone. `parseInt` would read `1614265330abc` as a number that nobody signed.
+ * Parses a timestamp strictly: either ASCII digits with no sign, space, fraction or exponent, or a complete ISO 8601
+ * date and time with its zone. `parseInt` would accept `1614265330abc` and return a number that was never signed.
  *
- * @returns the number in the timestamp's own unit, milliseconds for ISO 8601, or `undefined`.
+ * @returns The value in the timestamp's own unit (milliseconds for ISO 8601), or `undefined` if it is invalid.
  */
 export function parseTimestamp(unit: SignedTimestamp['unit'], text: string): number | undefined {
   if (unit === 'iso8601') return ISO_TIME.test(text) && !Number.isNaN(Date.parse(text)) ? Date.parse(text) : undefined;
   return text.length <= MAX_TIMESTAMP_DIGITS && /^[0-9]+$/.test(text) ? Number(text) : undefined;
 }
 
-/** Neither end can give a character to what is signed beside it, or take one. */
+/** Both ends have a fixed form, so no character can be moved between the timestamp and an adjacent signed part. */
 const ISO_TIME = /^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]{1,9})?(Z|[+-][0-9]{2}:[0-9]{2})$/;
 
 /**
- * Compares an authentic timestamp with the clock; both limits are inclusive. A timestamp in
- * seconds is compared with whole seconds, as the senders count them.
+ * Compares a verified timestamp with the clock. Both limits are inclusive. A timestamp in seconds is compared with the
+ * current whole second, as senders count it.
  *
- * @param value In the unit of `timestamp`.
- * @param toleranceSeconds Replaces the limits of the scheme; 0 is a tolerance of no seconds.
- * @returns why it is stale, or `undefined` when it is fresh.
+ * @param value The timestamp, in its own unit.
+ * @param toleranceSeconds Overrides the scheme's limits. 0 means no tolerance.
+ * @returns The reason why the timestamp is stale, or `undefined` if it is fresh.
  */
 export function findStaleness(
   timestamp: Pick<SignedTimestamp, 'unit' | 'toleranceSeconds'>,
@@ -38,7 +38,7 @@ export function findStaleness(
   const limit = toleranceSeconds ?? timestamp.toleranceSeconds ?? Infinity;
   const past = (typeof limit === 'number' ? limit : limit.past) * perSecond;
   const future = (typeof limit === 'number' ? limit : limit.future) * perSecond;
-  // Asked this way round, a limit or a clock that is not a number refuses.
+  // The comparisons are negated, so that a limit or clock that is `NaN` rejects the request.
   if (!(age <= past)) return 'timestamp_too_old';
   if (!(-age <= future)) return 'timestamp_too_new';
   return undefined;

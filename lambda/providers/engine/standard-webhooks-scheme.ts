@@ -1,8 +1,7 @@
 import type { HmacScheme, SecretFormat } from './scheme.ts';
 
 /**
- * What Standard Webhooks 1.0.0 and its relatives sign and how they write it; they differ in the names of
- * their headers.
+ * The signature scheme of Standard Webhooks 1.0.0 and of Svix, which differ only in their header names.
  *
  * @see https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
  */

@@ -1,23 +1,24 @@
 /**
- * Reads bodies that nobody has proven yet. Some providers put their proof into the body, and then whoever knows the URL can
- * make us read one. So the receiver gives a scheme that looks inside no more than {@link MAX_UNPROVEN_BYTES}; JSON is read
- * without keeping large integers, which would take ten times as long; and the fields of a form are counted before one is read.
+ * Parses bodies that have not been verified yet. Some providers put the signature in the body, so anyone who knows the
+ * URL can make the receiver parse one. Three limits keep that cheap: such a scheme gets at most
+ * {@link MAX_UNPROVEN_BYTES}, JSON is parsed without preserving large integers (which would take ten times as long),
+ * and a form's fields are counted before any is decoded.
  */
 
 import { formFields } from './form.ts';
 import { textAt } from './read-location.ts';
 
 /**
- * Bytes of a body that may be read before it is proven. Of the providers that have their proof in it, SNS alone names a size:
- * 256 KiB of text over HTTPS, which JSON may write three times as long. One event of the others has some KB.
+ * The largest body that may be parsed before verification. Among the providers that put the signature in the body, only
+ * SNS documents a size: 256 KiB of text over HTTPS, which JSON escaping can triple. The others send a few KB per event.
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/large-message-payloads.html
  */
 export const MAX_UNPROVEN_BYTES = 1024 * 1024;
 
 /**
- * `undefined` for what is no JSON in UTF-8. Integers beyond 2^53 are rounded here and not where the event is read, so nothing
- * may be proven of a number that is not safe.
+ * Parses UTF-8 JSON, or returns `undefined`. Integers beyond 2^53 are rounded here but preserved when the event is
+ * parsed, so a verifier must not rely on an unsafe integer.
  */
 export function unprovenJson(bytes: Uint8Array): unknown {
   try {
@@ -27,7 +28,7 @@ export function unprovenJson(bytes: Uint8Array): unknown {
   }
 }
 
-/** The fields of a form in the order they came; `undefined` for more than `most`, or escapes that are not UTF-8. */
+/** Returns a form's fields in order, or `undefined` if there are more than `most` or its escapes are not UTF-8. */
 export function unprovenForm(text: string, most: number): readonly (readonly [string, string])[] | undefined {
   try {
     return text.split('&', most + 1).length > most ? undefined : formFields(text);
@@ -37,10 +38,10 @@ export function unprovenForm(text: string, most: number): readonly (readonly [st
 }
 
 /**
- * Reads single fields of a body that is part of a proof.
+ * Returns a reader for the individual body fields that a signature covers.
  *
- * @returns `undefined` for a body that is no JSON. A field that is blank, or neither text nor a safe integer, is absent, so
- * that nothing is proven about another value than the one that is used.
+ * @returns `undefined` if the body is not JSON. The reader treats a blank field, or one that is neither a string nor a
+ * safe integer, as absent, so that the verified value is always the one that handlers see.
  */
 export function readSignedBody(body: Uint8Array): ((path: readonly string[]) => string | undefined) | undefined {
   const parsed = unprovenJson(body);

@@ -1,6 +1,6 @@
 import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
 
-/** Signatures are put in when the body is signed. */
+/** An Adyen delivery with one item. Its signature is added when the body is signed. */
 const delivery = (id: string, type: string, iso: string, particulars: Readonly<Record<string, unknown>>) => ({
   live: 'false',
   notificationItems: [
@@ -25,7 +25,7 @@ const delivery = (id: string, type: string, iso: string, particulars: Readonly<R
 const authorisation: BuildSample = ({ id, type, iso }) =>
   delivery(id, type, iso, { operations: ['CANCEL', 'CAPTURE', 'REFUND'], reason: '012345:1111:03/2030' });
 
-/** Of a payment that was authorised before. */
+/** A modification of a payment that was authorised earlier. */
 const modification: BuildSample = ({ id, type, iso }) =>
   delivery(id, type, iso, { originalReference: 'SAMPLE0000000001' });
 

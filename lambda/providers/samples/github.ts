@@ -75,7 +75,7 @@ const issueOpened: BuildSample = ({ iso }) => ({
   sender: SENDER,
 });
 
-/** The delivery id is a header, so no body holds it. */
+/** The delivery ID is sent in a header, so the bodies do not contain it. */
 export const samples: ProviderSamples = {
   types: { push, ping, 'issues.opened': issueOpened },
 };

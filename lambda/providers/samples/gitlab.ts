@@ -20,7 +20,7 @@ const push: BuildSample = ({ iso }) => ({
   total_commits_count: 1,
 });
 
-/** `merge_request.open` is a kind and an action. */
+/** A minimal body for any other type. A type such as `merge_request.open` is split into a kind and an action. */
 const other: BuildSample = ({ type }) => {
   const [kind, action] = type.split('.');
   return { object_kind: kind, project, ...(action === undefined ? {} : { object_attributes: { action } }) };

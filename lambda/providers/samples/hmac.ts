@@ -4,14 +4,13 @@ import type { AnyPreset } from '../engine/preset.ts';
 import type { ProviderSamples } from '../engine/sample.ts';
 
 /**
- * The least body that a sender described by `hmac({…})` can send: id, type and time where the options
- * say they are, and nothing else. It shows that the description fits the receiver; for a handler to do
- * something, send a real body.
+ * The minimal body for a provider described by `hmac({…})`: only the ID, type and time, at the configured locations. It
+ * shows that the options work with the receiver. To exercise a handler, send a real body.
  */
 export const samples: ProviderSamples = {
   types: {},
   generic: ({ id, type, now }, preset) => {
-    // Makes the bodies of two runs differ where the body itself is the event's name.
+    // Makes the bodies of two runs differ, in case the event ID is the body hash.
     const event: Record<string, unknown> = { sample: id };
     const first = preset.id[0];
     if (first !== undefined && 'json' in first) setAt(event, first.json, id);
@@ -29,7 +28,10 @@ export const samples: ProviderSamples = {
   newId: (uuid) => `evt_${uuid.replaceAll('-', '').slice(0, 24)}`,
 };
 
-/** Into the first entry of which every part gets a piece of the type; headers are set later, from what the body lacks. */
+/**
+ * Writes the type into the first configured entry for which it has enough dot-separated parts. Header parts are set
+ * later.
+ */
 function writeType(preset: AnyPreset, event: Record<string, unknown>, type: string): void {
   const pieces = type.split('.');
   const entry = preset.type.find((parts) => parts.length <= pieces.length);

@@ -1,6 +1,6 @@
 import type { BuildSample, ProviderSamples, SampleEvent } from '../engine/sample.ts';
 
-/** The time of sending is put in when the body is signed. */
+/** The fields common to all samples. `webhookTimestamp` is replaced when the body is signed. */
 const event = ({ type, now, iso }: SampleEvent) => {
   const [entity = '', action = 'update'] = type.split('.');
   return {

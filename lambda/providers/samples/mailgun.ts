@@ -1,6 +1,6 @@
 import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
 
-/** Time and signature are put in when the body is signed; the token is the event's id. */
+/** The timestamp and signature are added when the body is signed. The token is the event ID. */
 const event: BuildSample = ({ id, type, now }) => ({
   signature: { timestamp: '', token: id, signature: '' },
   'event-data': {

@@ -1,7 +1,7 @@
 import { type EpochMs, hours, plus, toIso } from '../../core/time.ts';
 import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
 
-/** The `clientState` is put in when the body is signed. */
+/** `clientState` is filled in when the body is signed. */
 const notification = (now: EpochMs, particulars: Readonly<Record<string, unknown>>) => ({
   value: [
     {
@@ -26,7 +26,7 @@ const change: BuildSample = ({ id, type, now }) =>
     },
   });
 
-/** Microsoft Graph names none of these. */
+/** Lifecycle notifications have no event ID. */
 const lifecycle: BuildSample = ({ type, now }) => notification(now, { lifecycleEvent: type });
 
 export const samples: ProviderSamples = {

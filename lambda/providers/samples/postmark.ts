@@ -11,7 +11,7 @@ const record = ({ id, type }: SampleEvent) => ({
 
 const RECIPIENT = 'lighthouse@harbour-tools.example';
 
-/** What became of a mail, with its time in the field `when`. */
+/** An event about a sent email, with its time in the field named by `when`. */
 const event =
   (when: string, particulars: Readonly<Record<string, unknown>>): BuildSample =>
   (sample) => ({ ...record(sample), Recipient: RECIPIENT, [when]: toSecond(sample.iso), ...particulars });
@@ -36,7 +36,7 @@ const bounce =
 const HARD_BOUNCE = 1;
 const SPAM_COMPLAINT = 100_001;
 
-/** Inbound mail says no `RecordType`, so the body names it. */
+/** Inbound mail has no `RecordType`, so it gets the default type and is identified by its body hash. */
 const inbound: BuildSample = ({ id, now }) => ({
   FromName: 'Wren K.',
   From: 'wren@harbour-tools.example',
@@ -53,7 +53,7 @@ const inbound: BuildSample = ({ id, now }) => ({
   Attachments: [],
 });
 
-/** As Postmark writes times, without milliseconds. */
+/** Drops the milliseconds, which Postmark's times do not have. */
 const toSecond = (iso: string): string => iso.replace(/\.\d+Z$/, 'Z');
 
 const delivery = event('DeliveredAt', { Details: 'sample delivery' });

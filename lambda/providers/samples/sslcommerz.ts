@@ -1,6 +1,6 @@
 import type { BuildSample, ProviderSamples, SampleEvent } from '../engine/sample.ts';
 
-/** What is signed, and how, is put in when the body is signed. */
+/** The fields common to all samples. `verify_key` and `verify_sign` are added when the body is signed. */
 const payment = ({ type, iso }: SampleEvent) => ({
   status: type,
   tran_date: iso.slice(0, 19).replace('T', ' '),
@@ -16,7 +16,7 @@ const payment = ({ type, iso }: SampleEvent) => ({
 
 const paid: BuildSample = (event) => ({ tran_id: 'cart-sample', val_id: event.id, ...payment(event) });
 
-/** Nothing was validated, so there is no `val_id`. */
+/** A failed or cancelled payment, which has no `val_id`. */
 const unpaid: BuildSample = (event) => ({
   tran_id: event.id,
   ...payment(event),

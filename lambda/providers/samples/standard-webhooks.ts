@@ -6,14 +6,14 @@ const slipCredited: BuildSample = ({ type, now, iso }) => ({
   data: { account: 'stall-17', amount: 1250, slip: `S-${Math.floor(now / 1000)}` },
 });
 
-// The clock as sequence: a later run is a later change of the account.
+// The sequence is the current time, so a later run counts as a later change of the account.
 const accountUpdated: BuildSample = ({ type, now, iso }) => ({
   type,
   timestamp: iso,
   data: { account: 'stall-17', plan: 'weekly', sequence: now },
 });
 
-/** The two of the example's `bazaar`; the id is a header, so no body holds it. */
+/** The two event types of the `bazaar` example. The event ID is sent in a header, so the bodies do not contain it. */
 export const samples: ProviderSamples = {
   types: { 'slip.credited': slipCredited, 'account.updated': accountUpdated },
   generic: ({ type, iso }) => ({ type, timestamp: iso, data: {} }),
