@@ -151,7 +151,7 @@ const withoutUnused: Plugin = {
 const STAND_INS = {
   'uuid/v4': 'lambda/adapters/sdk-uuid.ts',
   configLoader: 'lambda/adapters/environment-config.ts',
-  'secrets-manager.ts': 'lambda/adapters/secrets/secrets-manager-at-once.ts',
+  'secrets-manager.ts': 'lambda/adapters/secrets/secrets-manager-static.ts',
 };
 
 const standIns: Plugin = {

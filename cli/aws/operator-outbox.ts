@@ -1,5 +1,5 @@
 import { GetCommand, UpdateCommand } from '@aws-sdk/lib-dynamodb';
-import { buildNextSending, scanOutbox } from '../../lambda/adapters/dynamodb/outbox-store.ts';
+import { buildNextSend, scanOutbox } from '../../lambda/adapters/dynamodb/outbox-store.ts';
 import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { decodeOutboxDocument, type OutboxRow, type PendingMessage } from '../../lambda/core/outbox/outbox-row.ts';
 import { explainError } from './explain-error.ts';
@@ -29,7 +29,7 @@ export function createOperatorOutbox(place: DynamoTable) {
       ask('UpdateItem', async () => {
         try {
           const anew = { state: 'retry', attempts: 0, dueAt: message.createdAt } as const;
-          await client.send(new UpdateCommand(buildNextSending(table, message, anew)));
+          await client.send(new UpdateCommand(buildNextSend(table, message, anew)));
           return 'due';
         } catch (error) {
           if (isConditionFailed(error)) return 'changed';

@@ -1,5 +1,5 @@
 import { adviceFor } from '../../lambda/core/event-warning.ts';
-import type { HistoryRecord, OperatorDecision } from '../../lambda/core/history/history-record.ts';
+import type { HistoryRecord, OperatorNote } from '../../lambda/core/history/history-record.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
@@ -187,5 +187,5 @@ function lastFailureOf(inbox: InboxRecord | undefined): EventDetail['failures'] 
   return [{ at, attempt: inbox.row.attempts, error }];
 }
 
-const actionOf = (action: OperatorAction['action'], decision: OperatorDecision | undefined): OperatorAction[] =>
+const actionOf = (action: OperatorAction['action'], decision: OperatorNote | undefined): OperatorAction[] =>
   decision === undefined ? [] : [{ action, at: toIso(decision.at), by: decision.by, reason: decision.reason }];

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { chooseApi, knownApis, longestRetention } from '../../lambda/reconcile/choose-api.ts';
-import type { FateName } from '../../lambda/reconcile/fate.ts';
+import type { ReconcileStatus } from '../../lambda/reconcile/event-status.ts';
 import { periodUntil } from '../../lambda/reconcile/period.ts';
 import { openProvider } from '../../lambda/reconcile/provider-client.ts';
 import { type Reconciled, reconcile } from '../../lambda/reconcile/reconcile.ts';
@@ -125,10 +125,10 @@ const PROGRESS_EVERY = 1000;
 /** Events this recent may still arrive. */
 const IN_FLIGHT = seconds(60);
 
-const SETTLED: readonly FateName[] = ['applied', 'superseded', 'ignored', 'discarded'];
+const SETTLED: readonly ReconcileStatus[] = ['applied', 'superseded', 'ignored', 'discarded'];
 
 const isSettled = ({ counts, gaps }: Reconciled): boolean =>
-  gaps.length === 0 && [...counts.keys()].every((fate) => SETTLED.includes(fate));
+  gaps.length === 0 && [...counts.keys()].every((status) => SETTLED.includes(status));
 
 function* adviceOf({ counts, backfillable }: Reconciled, includeUnconfirmed: boolean): Iterable<string> {
   if (backfillable > 0)

@@ -1,6 +1,6 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
-import type { OtherPlaces } from '../../lambda/reconcile/fate.ts';
+import type { OtherPlaces } from '../../lambda/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Context } from '../context.ts';
 import { listDeadLetters } from '../dlq/choose.ts';

@@ -1,6 +1,6 @@
 import { days, hours, toIso } from '../../lambda/core/time.ts';
 import type { Period } from '../../lambda/providers/engine/provider-api.ts';
-import { FATES } from '../../lambda/reconcile/fate.ts';
+import { RECONCILE_STATUSES } from '../../lambda/reconcile/event-status.ts';
 import type { Reconciled, Unapplied } from '../../lambda/reconcile/reconcile.ts';
 import { printable, shellWord } from '../printable.ts';
 
@@ -21,9 +21,9 @@ export function reconciledAsText(
   { sent, counts, unapplied, ignored, gaps }: Reconciled,
 ): readonly string[] {
   const { source, period, sender } = subject;
-  const parts = FATES.flatMap((fate) => {
-    const count = counts.get(fate) ?? 0;
-    return count > 0 || fate === 'applied' || fate === 'missing' ? [`${number(count)} ${fate}`] : [];
+  const parts = RECONCILE_STATUSES.flatMap((status) => {
+    const count = counts.get(status) ?? 0;
+    return count > 0 || status === 'applied' || status === 'missing' ? [`${number(count)} ${status}`] : [];
   });
   const left = unapplied.length - MAX_LINES;
   return [
@@ -36,8 +36,8 @@ export function reconciledAsText(
   ];
 }
 
-const asLine = ({ eventId, type, sentAt, fate }: Unapplied): string =>
-  printable(`${fate.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${type}): ${fate.why}`);
+const asLine = ({ eventId, type, sentAt, outcome }: Unapplied): string =>
+  printable(`${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${type}): ${outcome.why}`);
 
 /** For scripts: an object for each event that is not applied, for each type without a handler, and the sum. */
 export function reconciledAsJson(
@@ -45,12 +45,12 @@ export function reconciledAsJson(
   { sent, counts, unapplied, ignored, gaps }: Reconciled,
 ): readonly string[] {
   return [
-    ...unapplied.map(({ eventId, type, sentAt, fate }) => ({
-      kind: fate.is,
+    ...unapplied.map(({ eventId, type, sentAt, outcome }) => ({
+      kind: outcome.is,
       eventId,
       type,
       sentAt: toIso(sentAt),
-      why: fate.why,
+      why: outcome.why,
     })),
     ...[...ignored].map(([type, count]) => ({ kind: 'ignored', type, count })),
     {
@@ -60,7 +60,7 @@ export function reconciledAsJson(
       from: toIso(period.from),
       to: toIso(period.to),
       sent,
-      ...Object.fromEntries(FATES.map((fate) => [fate, counts.get(fate) ?? 0])),
+      ...Object.fromEntries(RECONCILE_STATUSES.map((status) => [status, counts.get(status) ?? 0])),
       gaps,
     },
   ].map((line) => JSON.stringify(line));

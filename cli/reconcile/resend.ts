@@ -23,7 +23,9 @@ export interface ResendDeps {
 /** The events to resend, oldest first. */
 export const selectForResend = (unapplied: readonly Unapplied[], includeUnconfirmed: boolean): readonly Unapplied[] =>
   unapplied
-    .filter(({ fate: { is } }) => is === 'missing' || is === 'cleared' || (includeUnconfirmed && is === 'unconfirmed'))
+    .filter(
+      ({ outcome: { is } }) => is === 'missing' || is === 'cleared' || (includeUnconfirmed && is === 'unconfirmed'),
+    )
     // Providers list the newest event first. Reversing that list orders events that have the same timestamp.
     .toReversed()
     .toSorted((a, b) => a.sentAt - b.sentAt);
@@ -41,7 +43,7 @@ export async function resend(
 ): Promise<void> {
   const { terminal } = context;
   const { title } = deps.api;
-  const unconfirmed = events.filter(({ fate }) => fate.is === 'unconfirmed').length;
+  const unconfirmed = events.filter(({ outcome }) => outcome.is === 'unconfirmed').length;
   if (unconfirmed > 0)
     terminal.note(`warning: ${plural(unconfirmed, 'unconfirmed event')} may be applied a second time.`);
   await confirm(terminal, `Ask ${title} to resend ${plural(events.length, 'event')}?`, isConfirmed);

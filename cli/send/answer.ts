@@ -1,5 +1,5 @@
 import { OUTCOME_HEADER } from '../../lambda/contract.ts';
-import type { HttpAnswer } from '../../lambda/core/http.ts';
+import type { HttpResult } from '../../lambda/core/http.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { printable } from '../printable.ts';
@@ -22,7 +22,7 @@ export interface Answer {
 /** Parses an untrusted response into fields that are safe to print. */
 export function readAnswer(
   n: number,
-  answered: Extract<HttpAnswer, { kind: 'answered' }>,
+  answered: Extract<HttpResult, { kind: 'answered' }>,
   durationMs: DurationMs,
 ): Answer {
   const body = jsonBody(Buffer.from(answered.text));

@@ -28,7 +28,7 @@ const OPTIONS = {
   url: {
     ...textOf('a URL', (text) => (URL.canParse(text) ? text : undefined)),
     isPrivate: true,
-    objectionTo: objectionToUrl,
+    problemWith: problemWithUrl,
   },
   topics: optional(anyThat('a list of names; leave it out for all topics', isListOfTopics)),
   /** The limit is low, because an unresponsive target blocks the function for the whole timeout. */
@@ -52,7 +52,7 @@ export function readTargets(given: Readonly<Record<string, unknown>>): ReadTarge
 }
 
 /** Returns the problem with a target's URL, as far as it can be found without a DNS lookup. */
-function objectionToUrl(text: string): string | undefined {
+function problemWithUrl(text: string): string | undefined {
   const url = new URL(text);
   if (url.protocol !== 'https:') return 'needs url to begin with https:';
   if (url.username !== '' || url.password !== '') return 'has a user or a password in its url';

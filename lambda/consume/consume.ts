@@ -23,14 +23,14 @@ import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Chance, Clock, ConsumerTelemetry, Invocation } from '../core/ports.ts';
-import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, days, milliseconds, plus } from '../core/time.ts';
 import { LEASE_MARGIN } from '../process/claim.ts';
 import type { EventContext } from '../process/event-context.ts';
 import { reportOutcomes } from '../process/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
-import { type BatchResponse, workThrough } from '../work/work-through.ts';
+import { type BatchResponse, processBatch } from '../work/process-batch.ts';
 import { messageRule } from './message-rule.ts';
 import { type ReadMessage, readMessage } from './read-message.ts';
 
@@ -62,13 +62,13 @@ export const consumeBatch = (
   messages: readonly QueueMessage[],
   invocation: Invocation,
 ): Promise<BatchResponse> =>
-  workThrough(
+  processBatch(
     messages,
     (message) => consume(deps, message, invocation),
     (message) => deps.visibility.hide(message, milliseconds(0)),
   );
 
-async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Invocation): Promise<MessageFate> {
+async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Invocation): Promise<MessageOutcome> {
   const read = readMessage(message);
   if (read.kind === 'unreadable') {
     deps.telemetry.warn('a message of the outbox queue cannot be read', {
@@ -93,7 +93,7 @@ async function consume(deps: ConsumeDeps, message: QueueMessage, invocation: Inv
 }
 
 /** Moves a message to the dead-letter queue, as SQS would at its receive limit, without changing the inbox. */
-async function deadLetter(deps: ConsumeDeps, message: QueueMessage): Promise<MessageFate> {
+async function deadLetter(deps: ConsumeDeps, message: QueueMessage): Promise<MessageOutcome> {
   try {
     await deps.deadLetters.send(message, 'receives');
     return 'done';
@@ -114,7 +114,7 @@ const contextOf = (
   olderThanWindow: force ? 'process' : 'park',
   // A message cannot be changed to record when it was first postponed, so its first receive is used as a lower bound.
   postponedSince: message.firstReceivedAt,
-  copy:
+  message:
     message.sentAt === undefined || message.attributes['reason'] === undefined
       ? undefined
       : { sentAt: message.sentAt, isRedrive: true },

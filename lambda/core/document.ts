@@ -14,7 +14,7 @@ export interface DocumentRequest {
   readonly name: string;
 }
 
-export type DocumentAnswer =
+export type DocumentResult =
   | { readonly kind: 'found'; readonly text: string }
   /** The provider says that there is no such document. */
   | { readonly kind: 'absent' }

@@ -6,7 +6,7 @@ export interface HttpRequest {
   readonly body: Uint8Array;
 }
 
-export type HttpAnswer =
+export type HttpResult =
   | {
       readonly kind: 'answered';
       readonly status: number;
@@ -18,7 +18,7 @@ export type HttpAnswer =
   | { readonly kind: 'unreachable'; readonly reason: string };
 
 /** Sends one POST and follows no redirect. */
-export type Post = (request: HttpRequest) => Promise<HttpAnswer>;
+export type Post = (request: HttpRequest) => Promise<HttpResult>;
 
 /** Sends one GET and follows no redirect. */
-export type Get = (request: Omit<HttpRequest, 'body'>) => Promise<HttpAnswer>;
+export type Get = (request: Omit<HttpRequest, 'body'>) => Promise<HttpResult>;

@@ -17,7 +17,7 @@ export interface OptionRule<Value> {
   /** Whether an invalid value may contain a secret, in which case the error does not quote it. */
   readonly isPrivate?: boolean;
   /** Checks a parsed value further. Returns a problem in the form of {@link ReadOptions.problems}, if there is one. */
-  objectionTo?(value: Value): string | undefined;
+  problemWith?(value: Value): string | undefined;
   /** The default value. Without one, the option is required. */
   readonly otherwise?: { readonly value: Value };
 }
@@ -54,14 +54,14 @@ export function readOptions<Rules extends Readonly<Record<string, OptionRule<unk
     const given: unknown = Reflect.get(options, name);
     if (given === undefined && rule.otherwise !== undefined) return [name, rule.otherwise.value];
     const value = rule.read(given);
-    const problem = value === undefined ? misfit(name, rule, given) : rule.objectionTo?.(value);
+    const problem = value === undefined ? describeInvalid(name, rule, given) : rule.problemWith?.(value);
     if (problem !== undefined) problems.push(problem);
     return [name, value];
   });
   return problems.length > 0 ? { problems } : { problems, values: Object.fromEntries(values) };
 }
 
-function misfit(name: string, { what, isPrivate }: OptionRule<unknown>, given: unknown): string {
+function describeInvalid(name: string, { what, isPrivate }: OptionRule<unknown>, given: unknown): string {
   if (given === undefined) return `needs ${name}: ${what}`;
   return `needs ${name} to be ${what}${isPrivate ? '' : `, got ${shown(given)}`}`;
 }

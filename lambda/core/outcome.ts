@@ -134,7 +134,7 @@ export type Rejection =
   | { readonly kind: 'key-unavailable'; readonly reason: string };
 
 /** The response to a provider's check of the endpoint. Nothing was stored. */
-export interface HandshakeAnswer {
+export interface HandshakeResponse {
   readonly kind: 'handshake';
   readonly status: 200 | 204;
   readonly contentType: 'text/plain; charset=utf-8' | 'application/json';
@@ -143,18 +143,18 @@ export interface HandshakeAnswer {
 }
 
 /** An event's ID and its outcome. */
-export interface EventEnding {
+export interface EntryOutcome {
   readonly eventId: string;
   readonly outcome: EventOutcome;
 }
 
 export type DeliveryOutcome =
   | { readonly kind: 'rejected'; readonly rejection: Rejection; readonly isEmpty?: boolean }
-  | HandshakeAnswer
+  | HandshakeResponse
   /** `events` is empty for an empty batch. `isBatch` distinguishes a batch of one from a single event. */
   | {
       readonly kind: 'handled';
-      readonly events: readonly EventEnding[];
+      readonly events: readonly EntryOutcome[];
       readonly isBatch: boolean;
       readonly successStatus: number;
       /** The response body that the provider requires, such as empty TwiML. */

@@ -116,7 +116,7 @@ export interface PostRequest {
   readonly signal: AbortSignal;
 }
 
-export type PostAnswer =
+export type PostResult =
   | {
       readonly kind: 'answered';
       readonly status: number;
@@ -132,7 +132,7 @@ export type PostAnswer =
   | { readonly kind: 'no-answer'; readonly reason: string; readonly isUnsent?: true; readonly duration?: DurationMs };
 
 /** Sends one HTTP request without following redirects. It never throws. */
-export type HttpPost = (request: PostRequest) => Promise<PostAnswer>;
+export type HttpPost = (request: PostRequest) => Promise<PostResult>;
 
 /** One request to one target. */
 export interface DeliveryAttempt {
@@ -141,7 +141,7 @@ export interface DeliveryAttempt {
   readonly target: string;
   /** Counts from 1. */
   readonly attempt: number;
-  readonly answer: PostAnswer;
+  readonly result: PostResult;
   readonly duration: DurationMs;
 }
 
@@ -151,8 +151,8 @@ export interface DeliverTelemetry extends Pick<Telemetry, 'warn'> {
   unwanted(message: OutboxMessage): void;
 }
 
-export const isDelivered = (answer: PostAnswer): boolean =>
-  answer.kind === 'answered' && answer.status >= 200 && answer.status <= 299;
+export const isDelivered = (result: PostResult): boolean =>
+  result.kind === 'answered' && result.status >= 200 && result.status <= 299;
 
 /** A point in an attempt. `after-step` precedes a step's record, and `before-mark` follows a commit outside DynamoDB. */
 export type Checkpoint = 'after-step' | 'before-transaction' | 'before-commit' | 'before-mark' | 'after-commit';

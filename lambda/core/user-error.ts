@@ -12,8 +12,8 @@ export class UserError extends Error {
     super(message);
     // An uncaught error, as in a CDK app, prints its stack. It is rewritten to show the problems first, and then the
     // stack frames.
-    const [, places = ''] = /^((?: {4}at .*(?:\n|$))+)/m.exec(this.stack ?? '') ?? [];
-    this.stack = `${message.replaceAll(/^/gm, 'oncehook: ')}\n${places}`;
+    const [, frames = ''] = /^((?: {4}at .*(?:\n|$))+)/m.exec(this.stack ?? '') ?? [];
+    this.stack = `${message.replaceAll(/^/gm, 'oncehook: ')}\n${frames}`;
   }
 }
 

@@ -12,13 +12,13 @@
 import { createCircuitBreaker } from '../core/circuit-breaker.ts';
 import type { OutboxMessage } from '../core/outbox/outbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
-import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { milliseconds } from '../core/time.ts';
 import type { DeliverDeps } from './deps.ts';
 import { postMessage } from './post-message.ts';
 import { splitMessage } from './split-message.ts';
 
-export type Deliver = (message: QueueMessage, invocation: Invocation) => Promise<MessageFate>;
+export type Deliver = (message: QueueMessage, invocation: Invocation) => Promise<MessageOutcome>;
 
 /** An unresponsive target is skipped for this many timeouts, so it takes at most a quarter of an instance's time. */
 const SKIPPED_TIMEOUTS = 3;

@@ -7,13 +7,13 @@ const FIRST_WAIT = seconds(10);
 const LONGEST_WAIT = hours(1);
 
 /** The longest `Retry-After` that is honored, because SQS cannot hide a message for longer. */
-const LONGEST_ASKED = hours(12);
+const MAX_RETRY_AFTER = hours(12);
 
 /**
  * The number of attempts for which a `Retry-After` above {@link LONGEST_WAIT} is honored. Without this limit, a target
  * could delay a message until SQS deleted it after 14 days.
  */
-const PATIENT_ATTEMPTS = 6;
+const LONG_DELAY_ATTEMPTS = 6;
 
 /**
  * Returns the delay after a failed attempt: exponential backoff with full jitter, capped at an hour, but not less than
@@ -26,8 +26,8 @@ const PATIENT_ATTEMPTS = 6;
 export function waitBeforeNext(attempt: number, asked: DurationMs | undefined, random: number): DurationMs {
   const backOff = fullJitter(attempt - 1, FIRST_WAIT, LONGEST_WAIT, random);
   if (asked === undefined) return backOff;
-  const heard = Math.min(asked, attempt <= PATIENT_ATTEMPTS ? LONGEST_ASKED : LONGEST_WAIT);
-  return milliseconds(Math.max(backOff, heard));
+  const honored = Math.min(asked, attempt <= LONG_DELAY_ATTEMPTS ? MAX_RETRY_AFTER : LONGEST_WAIT);
+  return milliseconds(Math.max(backOff, honored));
 }
 
 /**

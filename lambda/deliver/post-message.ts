@@ -1,10 +1,10 @@
-import type { SecretAnswer } from '../adapters/secrets/signing-secrets.ts';
+import type { SecretResult } from '../adapters/secrets/signing-secrets.ts';
 import type { AddressedMessage } from '../adapters/sqs/deliveries-queue.ts';
 import { MAX_RECEIVES } from '../contract.ts';
 import type { CircuitBreaker } from '../core/circuit-breaker.ts';
 import { secretNameOf } from '../core/outbox/target.ts';
 import { isDelivered } from '../core/ports.ts';
-import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, type DurationMs } from '../core/time.ts';
 import type { DeliverDeps } from './deps.ts';
 import { readRetryAfter, waitBeforeNext } from './next-attempt.ts';
@@ -21,10 +21,10 @@ export async function postMessage(
   received: QueueMessage,
   signal: AbortSignal,
   breaker: CircuitBreaker<string> | undefined,
-): Promise<MessageFate> {
+): Promise<MessageOutcome> {
   const { clock, telemetry } = deps;
   const { id, topic, target: name } = message;
-  const keep = async (asked?: DurationMs): Promise<MessageFate> => {
+  const keep = async (asked?: DurationMs): Promise<MessageOutcome> => {
     await deps.visibility.hide(received, waitBeforeNext(received.receives, asked, deps.chance.random()));
     return 'keep';
   };
@@ -43,36 +43,36 @@ export async function postMessage(
     });
     return keep(skip.remaining);
   }
-  const answered = usable(await secretsOf(deps, name));
-  if (answered.kind === 'none') {
+  const signing = usable(await secretsOf(deps, name));
+  if (signing.kind === 'none') {
     telemetry.warn('a message waits, because it cannot be signed', {
       messageId: id,
       target: name,
-      reason: answered.reason,
+      reason: signing.reason,
     });
     return keep();
   }
 
   const begun = clock.now();
   const body = new TextEncoder().encode(message.payload);
-  const headers = signRequest(id, body, answered.secrets, begun);
-  const answer = await deps.post({ url: target.url, headers, body, timeout: target.timeout, signal });
+  const headers = signRequest(id, body, signing.secrets, begun);
+  const result = await deps.post({ url: target.url, headers, body, timeout: target.timeout, signal });
   const now = clock.now();
   telemetry.attempted({
     messageId: id,
     topic,
     target: name,
     attempt: received.receives,
-    answer,
+    result,
     duration: between(begun, now),
   });
-  if (answer.kind === 'no-answer') breaker?.trip(now, answer.reason);
-  if (isDelivered(answer)) return 'done';
-  return keep(answer.kind === 'answered' ? readRetryAfter(answer.retryAfter, now) : undefined);
+  if (result.kind === 'no-answer') breaker?.trip(now, result.reason);
+  if (isDelivered(result)) return 'done';
+  return keep(result.kind === 'answered' ? readRetryAfter(result.retryAfter, now) : undefined);
 }
 
 /** Reads a target's secrets, and refreshes the cache if it has none: the secret may have just been set. */
-async function secretsOf({ secrets }: DeliverDeps, target: string): Promise<SecretAnswer> {
+async function secretsOf({ secrets }: DeliverDeps, target: string): Promise<SecretResult> {
   const name = secretNameOf(target);
   const known = await secrets.secretsOf(name, 'start');
   return known.kind === 'found' ? known : secrets.secretsOf(name, 'mismatch');
@@ -82,7 +82,7 @@ async function secretsOf({ secrets }: DeliverDeps, target: string): Promise<Secr
  * One invalid secret stops signing. If it were skipped, a target that knows only that secret would reject every
  * request, with no visible cause.
  */
-function usable(answer: SecretAnswer): SecretAnswer {
-  if (answer.kind === 'none' || answer.secrets.every(isSigningSecret)) return answer;
+function usable(result: SecretResult): SecretResult {
+  if (result.kind === 'none' || result.secrets.every(isSigningSecret)) return result;
   return { kind: 'none', reason: 'a secret is not whsec_ and base64' };
 }

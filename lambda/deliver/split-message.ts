@@ -1,5 +1,5 @@
 import type { OutboxMessage } from '../core/outbox/outbox-row.ts';
-import type { MessageFate } from '../core/queue/queue-message.ts';
+import type { MessageOutcome } from '../core/queue/queue-message.ts';
 import type { DeliverDeps } from './deps.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { DeliverDeps } from './deps.ts';
 export async function splitMessage(
   { targets, deliveries, telemetry }: DeliverDeps,
   message: OutboxMessage,
-): Promise<MessageFate> {
+): Promise<MessageOutcome> {
   const wanting = targets.filter(({ topics }) => topics === undefined || topics.includes(message.topic));
   if (wanting.length === 0) {
     telemetry.unwanted(message);

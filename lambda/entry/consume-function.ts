@@ -4,8 +4,8 @@ import { createSendRetries } from '../adapters/sqs/send-retries.ts';
 import { consumeBatch, MAX_ATTEMPTS, RETRY_AFTER_SECONDS } from '../consume/consume.ts';
 import type { Environment } from '../environment.ts';
 import type { ConsumeParts, Serve } from '../function-parts.ts';
+import type { BatchResponse } from '../work/process-batch.ts';
 import { readMessages } from '../work/read-messages.ts';
-import type { BatchResponse } from '../work/work-through.ts';
 import { createApply } from './apply.ts';
 
 /**

@@ -16,8 +16,8 @@ import { readTargets } from '../authoring/read-targets.ts';
 import { UserError } from '../core/user-error.ts';
 import { createDeliver } from '../deliver/deliver.ts';
 import { readEnvironment } from '../environment.ts';
+import { processBatch } from '../work/process-batch.ts';
 import { readMessages } from '../work/read-messages.ts';
-import { workThrough } from '../work/work-through.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
@@ -44,7 +44,7 @@ const deliver = createDeliver({
 });
 
 export const handler = serve(
-  withSelfTest((event, invocation) => workThrough(readMessages(event), (message) => deliver(message, invocation)), {
+  withSelfTest((event, invocation) => processBatch(readMessages(event), (message) => deliver(message, invocation)), {
     name: 'deliver',
   }),
   telemetry,

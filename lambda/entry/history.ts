@@ -11,7 +11,7 @@ import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import { summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
-import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { seconds } from '../core/time.ts';
 import type { Environment } from '../environment.ts';
 import type { HistoryParts } from '../function-parts.ts';
@@ -24,7 +24,7 @@ import { createWriteChange } from '../history/write-change.ts';
 
 export interface History extends Recorder {
   /** Performs the writes in a message of the history queue. */
-  writeQueued(message: QueueMessage): Promise<MessageFate>;
+  writeQueued(message: QueueMessage): Promise<MessageOutcome>;
   omitDiscarded(entries: readonly InboundEvent[]): Promise<readonly InboundEvent[]>;
   load(key: string): Promise<Envelope | undefined>;
   cleanUp(invocation: Invocation): Promise<void>;

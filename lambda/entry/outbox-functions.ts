@@ -8,8 +8,8 @@ import type { Serve } from '../function-parts.ts';
 import { dispatchBatch } from '../outbox/dispatch-batch.ts';
 import { readRecords } from '../outbox/read-records.ts';
 import type { SendDeps } from '../outbox/send-pending.ts';
-import { type Swept, sweep } from '../outbox/sweep.ts';
-import type { BatchResponse } from '../work/work-through.ts';
+import { type SweepResult, sweep } from '../outbox/sweep.ts';
+import type { BatchResponse } from '../work/process-batch.ts';
 
 export interface OutboxParts extends Pick<SendDeps, 'clock' | 'telemetry'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
@@ -34,7 +34,7 @@ export function createDispatchFunction(config: Environment<'dispatch'>, parts: O
 }
 
 /** Creates the function that runs every minute and sends the outbox messages that the stream missed. */
-export function createSweepFunction(config: Environment<'sweep'>, parts: OutboxParts): Serve<Swept> {
+export function createSweepFunction(config: Environment<'sweep'>, parts: OutboxParts): Serve<SweepResult> {
   const deps = { ...createSendDeps(config, parts), after: seconds(config.sweepAfterSeconds) };
   return (_event, invocation) => sweep(deps, invocation);
 }

@@ -1,6 +1,6 @@
 import { GetItemCommand } from '@aws-sdk/client-dynamodb';
 import type { GetSecretValueCommand } from '@aws-sdk/client-secrets-manager';
-import { createKeptDocuments } from '../adapters/provider-keys/kept-documents.ts';
+import { createDocumentCache } from '../adapters/provider-keys/document-cache.ts';
 import { createProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import { createSigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
@@ -13,11 +13,11 @@ import type { ReceiveParts, Serve } from '../function-parts.ts';
 import { echo } from '../receive/echo.ts';
 import { createReceive } from '../receive/receive.ts';
 import { readRequest } from '../receive/request.ts';
-import { type HttpAnswer, notARequest, respond } from '../receive/respond.ts';
+import { type HttpResponse, notARequest, respond } from '../receive/respond.ts';
 import { createApply } from './apply.ts';
 import { createHistory } from './history.ts';
 
-export interface ReceiveFunction extends Serve<HttpAnswer> {
+export interface ReceiveFunction extends Serve<HttpResponse> {
   /**
    * Reads the signing secrets and opens a connection to DynamoDB, whose first call takes ten times as long as the next.
    * It never fails and waits only briefly: the first delivery retries whatever is missing.
@@ -51,24 +51,24 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     events: createEventsQueue(retries.sqs, config.eventsQueueUrl, retries.bodies(bodies)),
     deadLetters: createDeadLetters(retries.sqs, config.eventsDlqUrl, retries.bodies(bodies)),
     secrets,
-    documents: createProviderDocuments(parts.exchange, createKeptDocuments(config.bodiesBucket, bodies), clock),
+    documents: createProviderDocuments(parts.exchange, createDocumentCache(config.bodiesBucket, bodies), clock),
     processEvent: history?.wrap(apply) ?? apply,
-    onEndings: history?.onEndings,
+    recordOutcomes: history?.recordOutcomes,
   });
-  const answer: Serve<HttpAnswer> = async (event, invocation) => {
+  const handleRequest: Serve<HttpResponse> = async (event, invocation) => {
     const request = readRequest(event, clock.now());
     if (request?.headers[ECHO_HEADER] !== undefined) return echo(request);
     if (request !== undefined) return respond(await receive(request, invocation));
     telemetry.warn('not a request of an HTTP API in payload format 2.0', {});
     return notARequest();
   };
-  return Object.assign(retries.during(answer), {
+  return Object.assign(retries.during(handleRequest), {
     async makeReady() {
       const all = [...sources.values()];
-      const nobodys = new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } });
+      const warmUpRead = new GetItemCommand({ TableName: config.inboxTable, Key: { id: { S: 'nobody' } } });
       const warmUp = Promise.allSettled([
         ...all.slice(0, 1).map(({ name }) => secrets.secretsOf(name, 'start')),
-        ...(all.some(({ process }) => process === 'inline') ? [dynamodb.send(nobodys)] : []),
+        ...(all.some(({ process }) => process === 'inline') ? [dynamodb.send(warmUpRead)] : []),
       ]);
       await withTimeout(warmUp, WARM_UP_TIMEOUT).catch(() => telemetry.warn('warm-up timed out', {}));
     },

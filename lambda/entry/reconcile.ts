@@ -17,7 +17,7 @@ import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
 /** The timeout for one request to a provider's API, such as a page of its event list. */
-const ANSWER_TIMEOUT = seconds(30);
+const RESPONSE_TIMEOUT = seconds(30);
 
 const config = readEnvironment('reconcile', process.env);
 const telemetry = createReconcileTelemetry(config.metricNamespace);
@@ -25,8 +25,8 @@ const reconcile = createReconcileFunction(config, {
   sources,
   telemetry,
   clock: systemClock,
-  get: createGet(ANSWER_TIMEOUT),
-  post: createPost(ANSWER_TIMEOUT),
+  get: createGet(RESPONSE_TIMEOUT),
+  post: createPost(RESPONSE_TIMEOUT),
   dynamodb: createDynamoClient(),
   historyTable: readHistoryConfig(process.env)?.table,
   sqs: createSqsClient(),

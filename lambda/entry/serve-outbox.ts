@@ -10,10 +10,10 @@ import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 
 /** Creates the Lambda handler of the dispatch or sweep function. */
-export function serveOutbox<Config extends Environment<'dispatch'>, Answer>(
+export function serveOutbox<Config extends Environment<'dispatch'>, Result>(
   name: 'dispatch' | 'sweep',
   config: Config,
-  create: (config: Config, parts: OutboxParts) => Serve<Answer>,
+  create: (config: Config, parts: OutboxParts) => Serve<Result>,
 ) {
   const telemetry = createOutboxTelemetry(config.metricNamespace);
   const dynamodb = createDocumentClient(createDynamoClient({ cacheMiddleware: false }));

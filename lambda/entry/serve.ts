@@ -10,16 +10,16 @@ import type { Serve } from '../function-parts.ts';
  * and a later invocation would resume it. For a queue or stream, it would also acknowledge unprocessed records.
  * Instead, Lambda kills the handler and its lease expires.
  */
-export const serve = <Answer>(
-  answer: Serve<Answer>,
+export const serve = <Result>(
+  handle: Serve<Result>,
   telemetry: { readonly setRequestId: (requestId: string) => void },
 ) =>
   middy({ timeoutEarlyInMillis: 0 })
     .before(({ context }) => telemetry.setRequestId(context.awsRequestId))
-    .handler(async (event: unknown, context: Context): Promise<Answer> => {
+    .handler(async (event: unknown, context: Context): Promise<Result> => {
       const invocation = startInvocation(context.getRemainingTimeInMillis());
       try {
-        return await answer(event, invocation);
+        return await handle(event, invocation);
       } finally {
         invocation.end();
       }

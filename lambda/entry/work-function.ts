@@ -10,9 +10,9 @@ import type { Environment } from '../environment.ts';
 import type { Serve, WorkParts } from '../function-parts.ts';
 import { createExtraAttempt } from '../work/extra-attempt.ts';
 import { createOpenEnvelope } from '../work/open-envelope.ts';
+import { type BatchResponse, processBatch } from '../work/process-batch.ts';
 import { readMessages } from '../work/read-messages.ts';
 import { createWork, type WorkDeps } from '../work/work.ts';
-import { type BatchResponse, workThrough } from '../work/work-through.ts';
 import { createApply } from './apply.ts';
 import { createHistory } from './history.ts';
 
@@ -36,7 +36,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
     processEvent: history?.wrap(apply) ?? apply,
     omitDiscarded: history?.omitDiscarded,
-    ...(history !== undefined && { onEndings: history.onEndings, onUnclaimed: history.onUnclaimed }),
+    ...(history !== undefined && { recordOutcomes: history.recordOutcomes, onUnclaimed: history.onUnclaimed }),
   };
   const work = createWork(deps);
   // An event from history has its body inline, which may be too large for a dead letter.
@@ -47,7 +47,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
       await history.cleanUp(invocation);
       return { batchItemFailures: [] };
     }
-    return workThrough(readMessages(event), (message) =>
+    return processBatch(readMessages(event), (message) =>
       history !== undefined && isHistoryMessage(message.body)
         ? history.writeQueued(message)
         : (isRetryMessage(message.body) ? extraAttempt : work)(message, invocation),

@@ -1,7 +1,7 @@
 import { hashQuery } from '../core/forward/query-hash.ts';
 import { isReplay, RECORD_LIFE } from '../core/forward/record-life.ts';
 import { decodeRouteWarnings, ROUTE_ROLLBACK_HEADER, ROUTE_WARNINGS_HEADER } from '../core/forward/route-warnings.ts';
-import type { PostAnswer } from '../core/ports.ts';
+import type { PostResult } from '../core/ports.ts';
 import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
 import { retrySoon } from '../process/verdict.ts';
@@ -79,7 +79,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
 }
 
 /** The warnings of a response that finished its event. */
-function warningsOf(response: PostAnswer, state: RouteState): readonly string[] {
+function warningsOf(response: PostResult, state: RouteState): readonly string[] {
   if (response.kind === 'answered' && markOf(response) !== undefined)
     return decodeRouteWarnings(response.headers?.[ROUTE_WARNINGS_HEADER]);
   return state.hasSentMark() ? ['mark-missing'] : [];

@@ -2,7 +2,7 @@
  * The part of `doctor --deep` that probes a forwarding URL. It sends no event, and does not change the route's cached
  * state.
  */
-import { isDelivered, type PostAnswer } from '../core/ports.ts';
+import { isDelivered, type PostResult } from '../core/ports.ts';
 import type { RouteCheckResult } from '../core/self-test.ts';
 import { type DurationMs, milliseconds, seconds } from '../core/time.ts';
 import { oneLine } from '../core/user-error.ts';
@@ -12,7 +12,7 @@ import { firewallOf, markOf } from './response-origin.ts';
 import { type ForwardDeps, type ResolvedTarget, resolveTarget, type Target } from './target.ts';
 
 /** Probes in progress, so that rules which share a route send one request. */
-const probes = new Map<string, Promise<PostAnswer>>();
+const probes = new Map<string, Promise<PostResult>>();
 
 /** Never rejects. Without `exactlyOnce`, a problem is only a warning, because a plain route need not understand a probe. */
 export async function checkRoute(
@@ -39,7 +39,7 @@ export async function checkRoute(
   return describePlain(response, names) ?? { verdict: 'warn', detail: failure.message };
 }
 
-function describeWrapped(response: PostAnswer, { host }: RouteNames, exactlyOnce: boolean): RouteCheckResult {
+function describeWrapped(response: PostResult, { host }: RouteNames, exactlyOnce: boolean): RouteCheckResult {
   const kind = markOf(response)?.kind;
   const tables =
     kind === 'ready'
@@ -53,7 +53,7 @@ function describeWrapped(response: PostAnswer, { host }: RouteNames, exactlyOnce
 }
 
 /** Describes an unmarked response that a plain route may have sent. */
-function describePlain(response: PostAnswer, { host }: RouteNames): RouteCheckResult | undefined {
+function describePlain(response: PostResult, { host }: RouteNames): RouteCheckResult | undefined {
   if (response.kind === 'no-answer' || markOf(response) !== undefined || firewallOf(response) !== undefined)
     return undefined;
   const { status, headers } = response;

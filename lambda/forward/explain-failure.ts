@@ -3,7 +3,7 @@
  * row keeps 300 characters, so the likeliest cause comes first.
  */
 import type { RouteMark } from '../core/forward/route-mark.ts';
-import { isDelivered, type PostAnswer } from '../core/ports.ts';
+import { isDelivered, type PostResult } from '../core/ports.ts';
 import { firewallOf, markOf } from './response-origin.ts';
 
 /** The details of a route that an error message may include. */
@@ -22,7 +22,7 @@ export const forwardFailed = (message: string): Error =>
   Object.assign(new Error(message), { name: 'ForwardFailed', stack: '' });
 
 /** Says what happened to an event's request, and what to check. */
-export function explainFailure(response: PostAnswer, names: RouteNames): string {
+export function explainFailure(response: PostResult, names: RouteNames): string {
   const { host } = names;
   if (response.kind === 'no-answer')
     return `No response from ${host} (${response.reason}). ${adviceForCode(response.reason)}`;
@@ -30,7 +30,7 @@ export function explainFailure(response: PostAnswer, names: RouteNames): string 
 }
 
 /** Says why a probe did not find a working `db.route`. */
-export function explainProbeFailure(response: PostAnswer, names: RouteNames): string {
+export function explainProbeFailure(response: PostResult, names: RouteNames): string {
   const { host } = names;
   if (response.kind === 'no-answer')
     return `No response from ${host} to the probe (${response.reason}). ${adviceForCode(response.reason)}`;
@@ -63,7 +63,7 @@ const checkSecret = ({ secret, secretMistake }: RouteNames): string =>
 const pastedUrl = ({ isUrlSuspect }: RouteNames): string =>
   isUrlSuspect === true ? ' The URL has a space, quote, invisible character or final punctuation mark.' : '';
 
-function adviceForOrigin(response: PostAnswer, names: RouteNames): string | undefined {
+function adviceForOrigin(response: PostResult, names: RouteNames): string | undefined {
   const mark = markOf(response);
   if (mark !== undefined) return adviceForMark(mark, response, names);
   const firewall = firewallOf(response);
@@ -123,7 +123,7 @@ function adviceForStatus(status: number, names: RouteNames): string {
   }
 }
 
-function adviceForMark(mark: RouteMark, response: PostAnswer, names: RouteNames): string {
+function adviceForMark(mark: RouteMark, response: PostResult, names: RouteNames): string {
   const word = 'reason' in mark ? mark.reason : mark.kind;
   if (word === 'wrong-secret') return `db.route rejected the signature. ${checkSecret(names)}`;
   // The route's own rejection has the same causes with and without db.route, apart from the firewall.

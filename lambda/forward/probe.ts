@@ -1,7 +1,7 @@
 /** The probe: a request without an event or a provider's signature, which asks whether a URL has a working `db.route`. */
 import { FORWARD_HEADER, probeAttempt, signForwardHeader } from '../core/forward/forward-header.ts';
 import { DATABASE_UNAVAILABLE } from '../core/handler/sql-handler.ts';
-import type { PostAnswer } from '../core/ports.ts';
+import type { PostResult } from '../core/ports.ts';
 import { type DurationMs, plus, seconds } from '../core/time.ts';
 import { asBytes } from './build-request.ts';
 import { explainProbeFailure, forwardFailed, type RouteNames } from './explain-failure.ts';
@@ -17,7 +17,7 @@ export function sendProbe(
   { href, route }: ResolvedTarget,
   timeout: DurationMs,
   signal: AbortSignal,
-): Promise<PostAnswer> {
+): Promise<PostResult> {
   const body = Buffer.from(BODY);
   const attempt = probeAttempt(plus(deps.wallClock.now(), timeout));
   const headers = {
@@ -41,7 +41,7 @@ export function sendProbe(
  * Why events must not be sent after this response to a probe, or `undefined` if they may. `db.route` verifies the
  * secret before it reports `busy`, or, in release 0.2, rejects the probe as expired.
  */
-export function probeFailureOf(response: PostAnswer, names: RouteNames): Error | undefined {
+export function probeFailureOf(response: PostResult, names: RouteNames): Error | undefined {
   const mark = markOf(response);
   if (mark?.kind === 'ready' || mark?.kind === 'busy') return undefined;
   if (mark?.kind === 'rejected' && mark.reason === 'expired') return undefined;

@@ -1,9 +1,9 @@
 /** Uses a response's headers to determine whether the route or a firewall sent it. */
 import { decodeRouteMark, ROUTE_MARK_HEADER, type RouteMark } from '../core/forward/route-mark.ts';
-import type { PostAnswer } from '../core/ports.ts';
+import type { PostResult } from '../core/ports.ts';
 
 /** The mark of `db.route`, if it sent the response. */
-export const markOf = (response: PostAnswer): RouteMark | undefined =>
+export const markOf = (response: PostResult): RouteMark | undefined =>
   response.kind === 'answered' ? decodeRouteMark(response.headers?.[ROUTE_MARK_HEADER]) : undefined;
 
 /** A firewall that sets a header when it responds in place of the application. */
@@ -38,7 +38,7 @@ const FIREWALLS: readonly Firewall[] = [
 ];
 
 /** The firewall that stopped the request before it reached the route, if the response says so. */
-export function firewallOf(response: PostAnswer): Firewall | undefined {
+export function firewallOf(response: PostResult): Firewall | undefined {
   if (response.kind === 'no-answer' || markOf(response) !== undefined) return undefined;
   return FIREWALLS.find(({ header, values }) => values.includes(response.headers?.[header] ?? ''));
 }

@@ -1,6 +1,6 @@
 import { ROUTE_MARK_HEADER } from '../core/forward/route-mark.ts';
 import { DATABASE_UNAVAILABLE, POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
-import { isDelivered, type PostAnswer } from '../core/ports.ts';
+import { isDelivered, type PostResult } from '../core/ports.ts';
 import { type EpochMs, hours, milliseconds, seconds } from '../core/time.ts';
 import { readRetryAfter } from '../deliver/next-attempt.ts';
 import { encodeResult } from '../process/unit-of-work.ts';
@@ -13,7 +13,7 @@ const BUSY_SECONDS = 3;
 
 /** Decides what the route's response, or its absence, means for the event. */
 export function verdictOf(
-  response: PostAnswer,
+  response: PostResult,
   call: RouteNames & { readonly exactlyOnce: boolean; readonly now: EpochMs; readonly random: number },
 ): Verdict | Rerun {
   if (response.kind === 'no-answer') {
@@ -58,7 +58,7 @@ const SLOW_RESPONSE = seconds(1);
  * Whether the route may still be running: the request got no response, or a gateway timed out. Most gateways then
  * respond with 504, Cloudflare with 524, and others, such as Heroku's router, with 502 or 503.
  */
-export function mayStillRun(response: PostAnswer): boolean {
+export function mayStillRun(response: PostResult): boolean {
   if (response.kind === 'no-answer') return response.isUnsent !== true;
   const { status, headers, duration = 0 } = response;
   const isTimeout = [504, 524].includes(status) || ([502, 503].includes(status) && duration >= SLOW_RESPONSE);

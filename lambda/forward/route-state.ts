@@ -6,7 +6,7 @@
  * and when a page replaces the route, only the events that were already in flight become unconfirmed.
  */
 import { type CircuitBreaker, createCircuitBreaker } from '../core/circuit-breaker.ts';
-import type { PostAnswer } from '../core/ports.ts';
+import type { PostResult } from '../core/ports.ts';
 import { type EpochMs, seconds } from '../core/time.ts';
 import { markOf } from './response-origin.ts';
 
@@ -23,7 +23,7 @@ export interface RouteState {
   /** Whether the route has ever sent this instance a mark. */
   hasSentMark(): boolean;
   /** Records a response, or its absence. */
-  observe(response: PostAnswer, now: EpochMs): void;
+  observe(response: PostResult, now: EpochMs): void;
   /** Returns why no event may be sent, or `undefined` once the route is proven. Concurrent callers share one probe. */
   prove(now: () => EpochMs, probe: () => Promise<Error | undefined>): Promise<Error | undefined>;
 }

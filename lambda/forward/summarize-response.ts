@@ -1,6 +1,6 @@
 import { cutText } from '../core/encoding/cut-text.ts';
 import type { RouteResponse } from '../core/history/route-response.ts';
-import type { PostAnswer } from '../core/ports.ts';
+import type { PostResult } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
 
 /** The application's own ID comes first, then its host's, then that of a proxy in front of it. */
@@ -23,7 +23,7 @@ const REQUEST_ID_HEADERS = [
 const MAX_HEADER_CHARACTERS = 100;
 
 /** The part of a route's response that history keeps. Other headers are left out, because they may hold secrets. */
-export function summarizeResponse(response: PostAnswer): RouteResponse {
+export function summarizeResponse(response: PostResult): RouteResponse {
   const { duration = milliseconds(0) } = response;
   if (response.kind === 'no-answer') return { duration, bodyBase64: '' };
   const { status, headers = {}, bodyStart = [] } = response;

@@ -34,7 +34,7 @@ export interface RecorderDeps {
   readonly telemetry: Pick<Telemetry, 'warn'>;
 }
 
-interface Ending {
+interface RecordedOutcome {
   readonly event: InboundEvent;
   readonly outcome: EventOutcome;
 }
@@ -44,7 +44,7 @@ export interface Recorder {
   /** Adds the recording of claims, failed attempts, parking and completion. */
   wrap(processEvent: ProcessEvent): ProcessEvent;
   /** Records the events of a delivery that were queued, ignored or dropped. */
-  onEndings(source: Source, endings: readonly Ending[]): Promise<void>;
+  recordOutcomes(source: Source, outcomes: readonly RecordedOutcome[]): Promise<void>;
   /** Records a message that ended without a claim: parked for `parkReason`, or else split into its events. */
   onUnclaimed(envelope: Envelope, parkReason: ParkReason | undefined): Promise<void>;
 }
@@ -107,9 +107,9 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       return outcome;
     },
 
-    async onEndings(source, endings) {
+    async recordOutcomes(source, outcomes) {
       if (source.history === false) return;
-      const changes = endings.flatMap(({ event, outcome }): HistoryChange[] => {
+      const changes = outcomes.flatMap(({ event, outcome }): HistoryChange[] => {
         const { kind } = outcome;
         if (kind !== 'queued' && kind !== 'ignored' && kind !== 'expired') return [];
         const change = changeOf(source, event, kind, outcome);

@@ -11,7 +11,7 @@
 import type { OutboxRow, PendingMessage } from '../core/outbox/outbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
 import { plus } from '../core/time.ts';
-import type { BatchResponse } from '../work/work-through.ts';
+import type { BatchResponse } from '../work/process-batch.ts';
 import { type SendDeps, sendPending } from './send-pending.ts';
 
 /** A decoded stream record. */
@@ -21,7 +21,7 @@ export interface StreamRecord {
 }
 
 /** With less time left, the remaining records are returned to Lambda. A timeout would retry the whole batch. */
-const TIME_TO_ANSWER_MS = 3000;
+const TIME_TO_RESPOND_MS = 3000;
 
 export async function dispatchBatch(
   deps: SendDeps,
@@ -31,7 +31,7 @@ export async function dispatchBatch(
   /** The messages that are not settled yet, in stream order, with their sequence numbers. */
   const pending = new Map(records.flatMap((record) => readable(deps, record)));
   try {
-    for await (const settled of sendPending(deps, [...pending.keys()], plus(invocation.endsAt, -TIME_TO_ANSWER_MS))) {
+    for await (const settled of sendPending(deps, [...pending.keys()], plus(invocation.endsAt, -TIME_TO_RESPOND_MS))) {
       for (const message of settled) pending.delete(message);
     }
   } catch (error) {

@@ -20,23 +20,23 @@ export interface SweepDeps extends SendDeps {
 const TIME_TO_END_MS = 5000;
 
 /** The 1 MB pages that a run holds at once: more messages than it has time to send, and a small part of its memory. */
-const PAGES_IN_HAND = 16;
+const PAGES_PER_GROUP = 16;
 
-export interface Swept {
+export interface SweepResult {
   /** The number of due messages that were sent, postponed or marked as stuck. */
   readonly due: number;
   /** `false` when time ran out before the last row. */
   readonly complete: boolean;
 }
 
-export async function sweep(deps: SweepDeps, invocation: Pick<Invocation, 'endsAt'>): Promise<Swept> {
+export async function sweep(deps: SweepDeps, invocation: Pick<Invocation, 'endsAt'>): Promise<SweepResult> {
   const now = deps.clock.now();
   let oldest = 0;
   let stuck = 0;
   let due = 0;
   let complete = true;
   const until = plus(invocation.endsAt, -TIME_TO_END_MS);
-  for await (const rows of handfuls(deps.store.pages())) {
+  for await (const rows of groupPages(deps.store.pages())) {
     const messages: PendingMessage[] = [];
     for (const row of rows) {
       if (row.kind === 'unreadable' && !row.isStuck) await setAside(deps, row);
@@ -57,17 +57,17 @@ export async function sweep(deps: SweepDeps, invocation: Pick<Invocation, 'endsA
 }
 
 /** Groups pages, because a scan is unordered and messages can be sorted only among those that were read together. */
-async function* handfuls(
+async function* groupPages(
   pages: AsyncIterable<readonly OutboxRow[]>,
 ): AsyncGenerator<readonly OutboxRow[], void, undefined> {
-  let inHand: (readonly OutboxRow[])[] = [];
+  let buffered: (readonly OutboxRow[])[] = [];
   for await (const page of pages) {
-    inHand.push(page);
-    if (inHand.length < PAGES_IN_HAND) continue;
-    yield inHand.flat();
-    inHand = [];
+    buffered.push(page);
+    if (buffered.length < PAGES_PER_GROUP) continue;
+    yield buffered.flat();
+    buffered = [];
   }
-  yield inHand.flat();
+  yield buffered.flat();
 }
 
 const isDue = (message: PendingMessage, now: EpochMs, after: DurationMs): boolean => message.dueAt + after <= now;

@@ -20,7 +20,7 @@ import { dynamoDbStore } from './dynamodb-store.ts';
 import { errorOutcome } from './error-outcome.ts';
 import { readInput } from './handler-input.ts';
 import { lockBusy, takeLock } from './lock.ts';
-import { usedUp } from './release.ts';
+import { exhaustedAttempts } from './release.ts';
 import { hasAttemptLeft } from './retry-limit.ts';
 import { RETRY_BASE } from './retry-write.ts';
 import { settle } from './settle.ts';
@@ -137,7 +137,7 @@ async function check(store: Store, attempt: Attempt): Promise<Verdict | undefine
   if (earlier !== undefined) return earlier;
   if (ambiguity !== undefined) return { kind: 'park', reason: 'ambiguous-id', error: ambiguity };
   if (hasAttemptLeft(claim, attempt.context, deps.maxAttempts)) return undefined;
-  const [reason, error] = usedUp(claim);
+  const [reason, error] = exhaustedAttempts(claim);
   return { kind: 'park', reason, error };
 }
 

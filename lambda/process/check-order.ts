@@ -33,7 +33,7 @@ export interface OrderedChange {
   readonly isEarly?: boolean | undefined;
 }
 
-export type OrderDecision =
+export type OrderVerdict =
   | OutOfOrder
   /** Commit with this order, which may waive a tie or the default scope. */
   | { readonly kind: 'in-order'; readonly order: EventOrder }
@@ -45,7 +45,7 @@ export async function decideOrder(
   attempt: Attempt,
   { order, alsoOnce, isEarly }: OrderedChange,
   read: (key: string) => Promise<StoredSequence | undefined>,
-): Promise<OrderDecision> {
+): Promise<OrderVerdict> {
   const { deps, rule, claim, invocation } = attempt;
   const { event } = claim;
   const conflictOf = (entry: SequenceEntry, last: StoredSequence | undefined): SequenceConflict[] =>
@@ -114,5 +114,5 @@ async function isHeldByClearedTwin(
 }
 
 /** Returns the result of the order check if it stops the event, and otherwise `undefined`. */
-export const stopOf = (decision: OrderDecision): OutOfOrder | undefined =>
+export const stopOf = (decision: OrderVerdict): OutOfOrder | undefined =>
   decision.kind === 'stale' || decision.kind === 'contested' ? decision : undefined;

@@ -19,11 +19,11 @@
  * previous holder. A claim request that was applied but got no response looks like a crash to the next worker.
  */
 
-import type { InboxStore, WriteAnswer } from '../adapters/dynamodb/inbox-store.ts';
+import type { InboxStore, WriteResult } from '../adapters/dynamodb/inbox-store.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { AttemptCounts, Claim, WantedClaim } from '../core/inbox/claim.ts';
-import { allowsExtraAttempt, type ClaimDecision, decideClaim, type QueuedCopy } from '../core/inbox/claim-decision.ts';
+import { allowsExtraAttempt, type ClaimVerdict, decideClaim, type MessageInfo } from '../core/inbox/claim-verdict.ts';
 import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import { generationOf } from '../core/inbox/generation.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
@@ -60,12 +60,12 @@ export const LEASE_MARGIN = milliseconds(1000);
 /** How many times a claim is retried when the row keeps changing. After that, the result is `claim-lost`. */
 const MAX_ROUNDS = 3;
 
-export interface ClaimWishes {
+export interface ClaimOptions {
   /** Claims the event even if it is older than the dedup window, because the source or an operator allows it. */
   readonly ignoreAge: boolean;
   /** The name of a store other than DynamoDB. Its unfinished row never expires, because it holds the generation. */
   readonly store?: string | undefined;
-  readonly copy: QueuedCopy | undefined;
+  readonly message: MessageInfo | undefined;
   /** Whether this is the extra attempt of `events retry`. Any row but a failed one gives `claim-lost`. */
   readonly isExtra?: boolean;
   /** Whether the delivery is queued if the inbox is unavailable, so that the claim need not wait long. */
@@ -82,7 +82,7 @@ export async function claim(
   deps: ClaimDeps,
   event: InboundEvent,
   invocation: Invocation,
-  wishes: ClaimWishes,
+  options: ClaimOptions,
 ): Promise<ClaimResult> {
   const now = deps.clock.now();
   if (between(now, invocation.endsAt) < MIN_TIME_TO_CLAIM) return { kind: 'too-little-time' };
@@ -91,29 +91,29 @@ export async function claim(
     event,
     token: deps.chance.token(),
     leaseUntil: plus(invocation.endsAt, LEASE_MARGIN),
-    expiresAt: wishes.store === undefined ? expiryOf(now, deps.window) : undefined,
-    generation: wishes.store === undefined ? undefined : now,
-    store: wishes.store,
-    isExtra: wishes.isExtra,
-    redrivenAt: wishes.copy?.isRedrive === true ? wishes.copy.sentAt : undefined,
-    resendsUnconfirmed: wishes.copy?.resendsUnconfirmed,
+    expiresAt: options.store === undefined ? expiryOf(now, deps.window) : undefined,
+    generation: options.store === undefined ? undefined : now,
+    store: options.store,
+    isExtra: options.isExtra,
+    redrivenAt: options.message?.isRedrive === true ? options.message.sentAt : undefined,
+    resendsUnconfirmed: options.message?.resendsUnconfirmed,
   };
-  const unproven = !wishes.ignoreAge && mayBeForgotten(event, now, deps.window);
+  const unproven = !options.ignoreAge && mayBeForgotten(event, now, deps.window);
   const giveUpAt = Math.min(
     invocation.endsAt - MIN_TIME_TO_CLAIM,
-    now + (wishes.canQueue === true ? SHORT_WAIT : Number.POSITIVE_INFINITY),
-    now + (wishes.deadline ?? Number.POSITIVE_INFINITY) / 3,
+    now + (options.canQueue === true ? SHORT_WAIT : Number.POSITIVE_INFINITY),
+    now + (options.deadline ?? Number.POSITIVE_INFINITY) / 3,
   );
   const send: Send = (write) => retryWrite(deps, { endsAt: epochMs(giveUpAt) }, write);
-  let seen = unproven || wishes.isExtra === true ? await deps.inbox.read(event.key) : undefined;
+  let seen = unproven || options.isExtra === true ? await deps.inbox.read(event.key) : undefined;
   for (let round = 0; round <= MAX_ROUNDS; round += 1) {
-    if (wishes.isExtra === true && !allowsExtraAttempt(seen, wanted.token)) break;
+    if (options.isExtra === true && !allowsExtraAttempt(seen, wanted.token)) break;
     // The event is so old that its row would have expired, so the missing row does not prove that it is new.
     if (seen === undefined && unproven) return { kind: 'expired' };
 
-    const decision = decide(seen, wanted, deps.clock.now(), wishes.copy);
+    const decision = decide(seen, wanted, deps.clock.now(), options.message);
     if (decision.kind === 'take-over' && seen?.status === 'claimed') {
-      await wishes.beforeLapsed(decision, between(deps.clock.now(), wanted.leaseUntil));
+      await options.beforeLapsed(decision, between(deps.clock.now(), wanted.leaseUntil));
     }
     const step = await act(deps.inbox, send, wanted, seen, decision, unproven);
     if (step.kind !== 'look-again') return step;
@@ -128,24 +128,24 @@ function decide(
   seen: InboxRow | undefined,
   { event, token }: WantedClaim,
   now: EpochMs,
-  copy: QueuedCopy | undefined,
-): ClaimDecision | typeof ABSENT {
+  message: MessageInfo | undefined,
+): ClaimVerdict | typeof ABSENT {
   if (seen === undefined) return ABSENT;
   // One event's earlier ID can be another's current ID. A marker stops only events identified by an earlier rule.
   if (seen.markerOf !== undefined && event.idRule !== undefined) return { kind: 'forgotten' };
-  return decideClaim(seen, token, now, copy);
+  return decideClaim(seen, token, now, message);
 }
 
 type Step = ClaimResult | { readonly kind: 'look-again'; readonly row: InboxRow | undefined };
 
-type Send = (write: () => Promise<WriteAnswer>) => Promise<WriteAnswer>;
+type Send = (write: () => Promise<WriteResult>) => Promise<WriteResult>;
 
 async function act(
   inbox: InboxStore,
   send: Send,
   wanted: WantedClaim,
   seen: InboxRow | undefined,
-  decision: ClaimDecision | typeof ABSENT,
+  decision: ClaimVerdict | typeof ABSENT,
   unproven: boolean,
 ): Promise<Step> {
   if (decision.kind === 'absent' || seen === undefined) {
@@ -177,18 +177,18 @@ async function act(
 /** `unsent` is an existing row whose event has never been sent to its route. */
 type RowOrigin = 'new' | 'existing' | 'unsent' | 'lapsed';
 
-function afterWrite(wanted: WantedClaim, answer: WriteAnswer, origin: RowOrigin): Step {
-  switch (answer.kind) {
+function afterWrite(wanted: WantedClaim, result: WriteResult, origin: RowOrigin): Step {
+  switch (result.kind) {
     case 'written':
-      return claimedBy(wanted, answer.row, origin);
+      return claimedBy(wanted, result.row, origin);
     case 'exists':
-      return { kind: 'look-again', row: answer.row };
+      return { kind: 'look-again', row: result.row };
     case 'gone':
       return { kind: 'look-again', row: undefined };
     case 'committing':
       return { kind: 'in-progress', leaseUntil: undefined };
     default:
-      return assertNever(answer);
+      return assertNever(result);
   }
 }
 

@@ -11,7 +11,7 @@
  * rerun in that case. Instead the claim is released under the same token condition: if the release succeeds, the commit
  * can never happen.
  */
-import type { CommitAnswer, SendCommit } from '../adapters/dynamodb/send-commit.ts';
+import type { CommitResult, SendCommit } from '../adapters/dynamodb/send-commit.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { fullJitter } from '../core/backoff.ts';
 import { isOncehookError, OncehookError } from '../core/errors.ts';
@@ -59,12 +59,12 @@ export async function commit(run: Run, work: FinishedWork): Promise<RunResult> {
   const requestToken = previous === undefined && work.isResent !== true ? claim.token : deps.chance.token();
   try {
     const sent = await send(run, { result, order, alsoOnce, writes, messages, requestToken, lock: claim.lock });
-    const verdict = toVerdict(sent.answer, work, deps.chance);
+    const verdict = toVerdict(sent.response, work, deps.chance);
     return {
       verdict: verdict.kind === 'rerun' && !sent.isDefinite ? verdict.otherwise : verdict,
       leavesLock: verdict.kind === 'committed',
       commit: sent.commit,
-      conflicts: sent.conflicts + (sent.answer.kind === 'read-conflict' ? 1 : 0),
+      conflicts: sent.conflicts + (sent.response.kind === 'read-conflict' ? 1 : 0),
     };
   } catch (error) {
     if (isOncehookError(error) && error.code === 'INVALID_WORK') return { verdict: toFailure(error) };
@@ -72,22 +72,22 @@ export async function commit(run: Run, work: FinishedWork): Promise<RunResult> {
   }
 }
 
-function toVerdict(answer: CommitAnswer, { steps }: FinishedWork, chance: Chance): FinalVerdict | Rerun {
+function toVerdict(response: CommitResult, { steps }: FinishedWork, chance: Chance): FinalVerdict | Rerun {
   const conflict = (): Rerun => ({
     kind: 'rerun',
     steps: steps.recorded(),
     otherwise: retrySoon('ReadConflict', 'another writer changed an item read with work.get'),
   });
-  switch (answer.kind) {
+  switch (response.kind) {
     case 'committed':
     case 'duplicate':
     case 'claim-lost':
     case 'applied-as':
-      return answer;
+      return response;
     case 'superseded':
       return { kind: 'stale', conflicts: [] };
     case 'condition-failed': {
-      const { table, key, item } = answer.refused;
+      const { table, key, item } = response.refused;
       return { ...conflict(), isOwnCondition: true, otherwise: toFailure(new ConditionFailed(table, key, item)) };
     }
     case 'read-conflict':
@@ -97,13 +97,13 @@ function toVerdict(answer: CommitAnswer, { steps }: FinishedWork, chance: Chance
     case 'earlier-id-taken':
       return retrySoon('EarlierIdTaken', "an earlier release claimed the event's previous ID");
     case 'invalid':
-      return { kind: 'permanent', error: commitError(answer.message) };
+      return { kind: 'permanent', error: commitError(response.message) };
     case 'busy':
-      return commitBusy(busyError(answer.reason), chance.random());
+      return commitBusy(busyError(response.reason), chance.random());
     case 'unknown':
-      return { kind: 'unanswered', error: commitError(`the commit got no response: ${answer.message}`) };
+      return { kind: 'unanswered', error: commitError(`the commit got no response: ${response.message}`) };
     default:
-      return assertNever(answer);
+      return assertNever(response);
   }
 }
 
@@ -114,14 +114,14 @@ export async function commitOutput(
   requestToken: string = attempt.claim.token,
 ): Promise<RunResult & { readonly verdict: FinalVerdict }> {
   try {
-    const { answer, commit, conflicts } = await send(attempt, {
+    const { response, commit, conflicts } = await send(attempt, {
       ...output,
       order: undefined,
       writes: [],
       isApplied: true,
       requestToken,
     });
-    const { kind } = answer;
+    const { kind } = response;
     if (kind === 'earlier-id-taken') {
       const { deps, claim } = attempt;
       const { source, eventId } = claim.event;
@@ -130,7 +130,7 @@ export async function commitOutput(
     }
     if (kind === 'committed' || kind === 'duplicate' || kind === 'claim-lost')
       return { verdict: { kind }, commit, conflicts };
-    if (kind === 'busy' && answer.reason === 'throttled') throw busyError(answer.reason);
+    if (kind === 'busy' && response.reason === 'throttled') throw busyError(response.reason);
     throw commitError(`The event was applied, but is not yet recorded in DynamoDB (${kind}).`);
   } catch (error) {
     return { verdict: { kind: 'unavailable', error } };
@@ -145,7 +145,7 @@ const busyError = (reason: string): Error =>
 const commitError = (message: string): Error => Object.assign(new Error(message), { name: 'CommitFailed' });
 
 interface Sent {
-  readonly answer: CommitAnswer;
+  readonly response: CommitResult;
   /** Requests that were rejected for a conflict or throttling. */
   readonly conflicts: number;
   /** False if a request went unanswered and may still be applied. */
@@ -165,25 +165,25 @@ async function send(
   // A worker keeps trying to mark an applied event, because giving up would call a forwarded route again.
   const mustWait = caller.kind === 'provider' || (work.isApplied === true && caller.kind !== 'receiver');
   const queueAt = mustWait ? undefined : plus(committedAt, SHORT_WAIT);
-  const sent = await sendUntilAnswered(deps, deps.inbox.prepareCommit(request), invocation, queueAt);
+  const sent = await sendWithRetries(deps, deps.inbox.prepareCommit(request), invocation, queueAt);
   return { ...sent, commit: between(committedAt, deps.clock.now()) };
 }
 
 /** Sends a commit until DynamoDB accepts or rejects it, or time runs out. A busy commit is not resent after `queueAt`. */
-export async function sendUntilAnswered(
+export async function sendWithRetries(
   deps: { readonly clock: Clock; readonly chance: Chance },
   send: SendCommit,
   invocation: Invocation,
   queueAt?: EpochMs,
 ): Promise<Sent> {
-  const unanswered: CommitAnswer[] = [];
+  const unanswered: CommitResult[] = [];
   let conflicts = 0;
   for (let tries = 0; ; tries += 1) {
-    const answer = await send();
-    if (answer.kind === 'unknown') unanswered.push(answer);
-    if (answer.kind === 'busy') conflicts += 1;
-    if (answer.kind !== 'busy' && answer.kind !== 'unknown')
-      return { answer, conflicts, isDefinite: unanswered.length === 0 };
+    const response = await send();
+    if (response.kind === 'unknown') unanswered.push(response);
+    if (response.kind === 'busy') conflicts += 1;
+    if (response.kind !== 'busy' && response.kind !== 'unknown')
+      return { response, conflicts, isDefinite: unanswered.length === 0 };
 
     const rest = between(deps.clock.now(), invocation.endsAt) - TIME_TO_RELEASE;
     const limit = milliseconds(Math.min(LONGEST_WAIT, rest / PARTS_OF_THE_REST));
@@ -192,7 +192,7 @@ export async function sendUntilAnswered(
     const wait = mayQueue ? busyWait(tries, random) : fullJitter(2 * tries, RETRY_BASE, limit, random);
     const isLate = mayQueue ? wait > Math.min(rest, between(deps.clock.now(), queueAt)) : limit < RETRY_BASE;
     if (isLate || unanswered.length >= MAX_UNKNOWN) {
-      return { answer: unanswered.at(-1) ?? answer, conflicts, isDefinite: unanswered.length === 0 };
+      return { response: unanswered.at(-1) ?? response, conflicts, isDefinite: unanswered.length === 0 };
     }
     await deps.clock.sleep(wait);
   }

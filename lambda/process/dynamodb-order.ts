@@ -1,14 +1,14 @@
 /** Applies the decisions of `check-order.ts` to DynamoDB handlers. */
-import { MAX_ITEMS_PER_COMMIT, placesOf } from '../core/inbox/commit-places.ts';
+import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../core/inbox/commit-positions.ts';
 import { sequencesOf } from '../core/inbox/sequence.ts';
-import { decideOrder, type OrderDecision, type OrderedChange, stopOf } from './check-order.ts';
+import { decideOrder, type OrderedChange, type OrderVerdict, stopOf } from './check-order.ts';
 import { commit, type FinishedWork } from './commit.ts';
 import { guardWrites } from './reads.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Run, RunResult } from './store.ts';
 import { type OutOfOrder, retrySoon } from './verdict.ts';
 
-const decide = (run: Run, change: OrderedChange): Promise<OrderDecision> =>
+const decide = (run: Run, change: OrderedChange): Promise<OrderVerdict> =>
   decideOrder(run, change, (key) => retryWrite(run.deps, run.invocation, () => run.deps.inbox.readSequence(key)));
 
 /** Returns a verdict if the stored sequences stop the event. */
@@ -23,7 +23,8 @@ export async function commitInOrder(run: Run, work: FinishedWork): Promise<RunRe
   const { alsoOnce, writes, guards, messages } = work.unit;
   if (work.order === undefined) return commit(run, work);
   const change = { order: work.order, alsoOnce };
-  const items = placesOf({ ...change, lock: claim.lock }).writes + guardWrites(writes, guards).length + messages.length;
+  const items =
+    positionsOf({ ...change, lock: claim.lock }).writes + guardWrites(writes, guards).length + messages.length;
   const isFull = items > MAX_ITEMS_PER_COMMIT;
   const first = isFull ? undefined : await commit(run, work);
   if (first !== undefined && first.verdict.kind !== 'stale') return first;

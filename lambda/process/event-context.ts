@@ -1,7 +1,7 @@
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { RouteResponse } from '../core/history/route-response.ts';
 import type { Claim } from '../core/inbox/claim.ts';
-import type { QueuedCopy } from '../core/inbox/claim-decision.ts';
+import type { MessageInfo } from '../core/inbox/claim-verdict.ts';
 import type { FailureSummary, ParkReason } from '../core/outcome.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import type { DurationMs, EpochMs } from '../core/time.ts';
@@ -12,7 +12,7 @@ export type OlderThanWindow = 'park' | 'process' | 'drop';
 /** The function that runs the attempt, which determines how an unfinished event is retried. */
 export type Caller =
   /** The receive function, which sends an unfinished event to the events queue. */
-  | { readonly kind: 'receiver'; readonly queue: QueueCopy }
+  | { readonly kind: 'receiver'; readonly queue: Enqueue }
   /**
    * The receive function under `ask-provider`. The provider may not retry for hours, so the function waits for
    * contention to end.
@@ -26,7 +26,7 @@ export type Caller =
   | { readonly kind: 'consumer'; readonly receives: number; readonly leaseUntil: EpochMs };
 
 /** Sends the event to the events queue. @throws OncehookError `QUEUE_UNAVAILABLE` */
-export type QueueCopy = (delay: DurationMs, wait?: QueueWait) => Promise<void>;
+export type Enqueue = (delay: DurationMs, wait?: QueueWait) => Promise<void>;
 
 /** The settings and callbacks for processing one event, which depend on its source and on the caller. */
 export interface EventContext {
@@ -43,7 +43,7 @@ export interface EventContext {
   /** Receives the result of each request that forwards the event. Absent without history. */
   readonly onResponse?: ((response: RouteResponse, attempt: number) => void) | undefined;
   /** Describes the queue message that carries the event. Absent for an event that comes directly from a delivery. */
-  readonly copy: QueuedCopy | undefined;
+  readonly message: MessageInfo | undefined;
   /** When the event was first postponed, for example by `RetryLater`. */
   readonly postponedSince: EpochMs | undefined;
   /**

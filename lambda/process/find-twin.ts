@@ -9,7 +9,7 @@
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import type { ChangeName } from '../core/inbox/change-name.ts';
 import type { Claim } from '../core/inbox/claim.ts';
-import { decideClaim } from '../core/inbox/claim-decision.ts';
+import { decideClaim } from '../core/inbox/claim-verdict.ts';
 import { OUTBOX_SOURCE } from '../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import type { FailureSummary } from '../core/outcome.ts';

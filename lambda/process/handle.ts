@@ -33,9 +33,9 @@ export async function handle<Body>(
   }
   // Running steps are awaited after a failure too. Otherwise the next attempt would repeat a step that is still
   // running.
-  const [forgotten] = await unit.close();
-  return handled.kind === 'done' && forgotten !== undefined
-    ? toFailure(invalidWork(`step ${forgotten} was still running when the handler returned; await it`))
+  const [unawaited] = await unit.close();
+  return handled.kind === 'done' && unawaited !== undefined
+    ? toFailure(invalidWork(`step ${unawaited} was still running when the handler returned; await it`))
     : handled;
 }
 

@@ -38,7 +38,7 @@ const TIME_LIMIT = seconds(1);
 /** Reserved at the end of the invocation for the response. */
 const TIME_TO_RESPOND = milliseconds(300);
 
-interface Ending {
+interface ReportedOutcome {
   readonly event: Pick<InboundEvent, 'source' | 'eventId' | 'types'>;
   readonly outcome: EventOutcome;
 }
@@ -47,11 +47,11 @@ interface Ending {
 export async function reportOutcomes(
   deps: { readonly clock: Pick<Clock, 'now'>; readonly telemetry: Pick<Telemetry, 'warn'> },
   onOutcome: Hooks['onOutcome'],
-  endings: readonly Ending[],
+  outcomes: readonly ReportedOutcome[],
   invocation: Pick<Invocation, 'endsAt'>,
 ): Promise<void> {
   if (onOutcome === undefined) return;
-  const calls = endings.map(async ({ event: { source, eventId, types }, outcome }) => {
+  const calls = outcomes.map(async ({ event: { source, eventId, types }, outcome }) => {
     try {
       await onOutcome({ source, id: eventId, type: types[0] }, toPublic(outcome));
     } catch (error) {

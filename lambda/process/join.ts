@@ -10,7 +10,7 @@ import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { AttemptCounts } from '../core/inbox/claim.ts';
-import { decideClaim } from '../core/inbox/claim-decision.ts';
+import { decideClaim } from '../core/inbox/claim-verdict.ts';
 import { type InboxRow, isFinished } from '../core/inbox/inbox-row.ts';
 import type { Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, milliseconds, plus } from '../core/time.ts';
@@ -36,7 +36,7 @@ const FIRST_WAIT = milliseconds(50);
 const LONGEST_WAIT = milliseconds(400);
 
 /** Reserved for the response, so that the wait cannot cause a timeout. */
-const TIME_TO_ANSWER = milliseconds(1000);
+const TIME_TO_RESPOND = milliseconds(1000);
 
 /** Claims the event, or waits for its running attempt. If that attempt fails or lapses, tries once more to claim it. */
 export async function claimOrJoin(
@@ -46,10 +46,10 @@ export async function claimOrJoin(
   invocation: Invocation,
 ): Promise<ClaimResult> {
   const { caller } = context;
-  const wishes = {
+  const options = {
     ignoreAge: context.olderThanWindow === 'process',
     store: context.rule === undefined ? undefined : storeOf(context.rule.handle)?.name,
-    copy: context.copy,
+    message: context.message,
     isExtra: caller.kind === 'extra',
     canQueue: caller.kind === 'receiver',
     deadline: context.deadline,
@@ -59,7 +59,7 @@ export async function claimOrJoin(
       if (caller.kind === 'receiver' && hasAttemptLeft(counts, context, deps.maxAttempts)) await caller.queue(lease);
     },
   };
-  const first = await claim(deps, event, invocation, wishes);
+  const first = await claim(deps, event, invocation, options);
   if (first.kind !== 'in-progress') return first;
 
   const joined = await join(deps, event, budgetOf(milliseconds(deps.joinMs), context.deadline), invocation);
@@ -69,7 +69,7 @@ export async function claimOrJoin(
     case 'running':
       return { kind: 'in-progress', leaseUntil: joined.leaseUntil ?? first.leaseUntil };
     case 'ended':
-      return claim(deps, event, invocation, wishes);
+      return claim(deps, event, invocation, options);
     default:
       return assertNever(joined);
   }
@@ -82,7 +82,7 @@ async function join(
   budget: DurationMs,
   invocation: Invocation,
 ): Promise<JoinResult> {
-  const giveUpAt = Math.min(plus(deps.clock.now(), budget), plus(invocation.endsAt, -TIME_TO_ANSWER));
+  const giveUpAt = Math.min(plus(deps.clock.now(), budget), plus(invocation.endsAt, -TIME_TO_RESPOND));
   let leaseUntil: EpochMs | undefined;
   for (let wait = FIRST_WAIT; ; wait = milliseconds(Math.min(wait * 2, LONGEST_WAIT))) {
     const left = giveUpAt - deps.clock.now();

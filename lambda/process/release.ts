@@ -12,7 +12,7 @@
  * The claim's holder updates the counts on the row. A crashed attempt is counted in `attempts` but not in `failures`.
  */
 
-import type { FencedAnswer } from '../adapters/dynamodb/inbox-store.ts';
+import type { FencedResult } from '../adapters/dynamodb/inbox-store.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { describeFailure, type MapStack } from '../core/failure.ts';
@@ -43,9 +43,9 @@ export async function releaseClaim(
   claim: Claim,
   context: EventContext,
   invocation: Invocation,
-  wished: Failure,
+  requested: Failure,
 ): Promise<EventOutcome> {
-  const failure = withBackoff(deps, context, wished);
+  const failure = withBackoff(deps, context, requested);
   const error = describeFailure(failure.error, failure.kind === 'retry-later' ? undefined : deps.mapStack);
   const { parkReason: reason, counts } = decideRetry(claim, context, failure, deps.clock.now(), deps.maxAttempts);
   if (reason !== undefined) return park(deps, claim, context, invocation, reason, error);
@@ -55,18 +55,18 @@ export async function releaseClaim(
   const isQueued = await queue(deps, claim, context, waiting, delay);
   const hasMessage = context.caller.kind === 'worker' || context.caller.kind === 'consumer';
   const stored = isQueued || hasMessage ? { ...counts, nextAttemptAt: plus(deps.clock.now(), delay) } : counts;
-  let answer: FencedAnswer;
+  let result: FencedResult;
   try {
-    answer = await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, stored));
+    result = await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, stored));
   } catch (lost) {
     // The lease will end the claim. The attempt's error was not stored, so it is logged.
     warnOfLoss(deps, claim, error, 'the claim could not be released after a failed attempt');
     if (!isQueued) throw lost;
-    answer = 'written';
+    result = 'written';
   }
-  if (answer === 'committed') return { kind: 'processed', attempt: claim.attempts };
+  if (result === 'committed') return { kind: 'processed', attempt: claim.attempts };
   if (isQueued) return { kind: 'queued', because: waiting.kind, attempt: claim.attempts, error };
-  if (answer === 'claim-lost') return { kind: 'claim-lost' };
+  if (result === 'claim-lost') return { kind: 'claim-lost' };
   return hasMessage && waiting.kind === 'failed' ? { ...waiting, delay } : waiting;
 }
 
@@ -114,8 +114,8 @@ export async function park(
     await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, counts));
     return { kind: 'failed', attempt: claim.attempts, error };
   }
-  const answer = await retryWrite(deps, invocation, () => deps.inbox.park(claim, deps.clock.now(), error, counts));
-  switch (answer) {
+  const result = await retryWrite(deps, invocation, () => deps.inbox.park(claim, deps.clock.now(), error, counts));
+  switch (result) {
     case 'written':
       return { kind: 'parked', reason, attempt: claim.attempts, error };
     case 'committed':
@@ -123,7 +123,7 @@ export async function park(
     case 'claim-lost':
       return { kind: 'claim-lost' };
     default:
-      return assertNever(answer);
+      return assertNever(result);
   }
 }
 
@@ -143,7 +143,7 @@ export async function withdraw(deps: ReleaseDeps, claim: Claim, invocation: Invo
 }
 
 /** The park reason and error of an event that had no attempt left when it was claimed. */
-export function usedUp(claim: Claim): readonly [ParkReason, FailureSummary] {
+export function exhaustedAttempts(claim: Claim): readonly [ParkReason, FailureSummary] {
   const made = claim.attempts - 1;
   const crashed = made - claim.failures;
   return crashed > 0

@@ -15,7 +15,7 @@ import type { Failure } from './verdict.ts';
 type Context = Pick<EventContext, 'rule' | 'postponedSince' | 'caller'>;
 
 /** The consequences of one failure. */
-export interface RetryDecision {
+export interface RetryVerdict {
   /** `undefined` if the event is retried. */
   readonly parkReason: ParkReason | undefined;
   readonly counts: AttemptCounts;
@@ -52,7 +52,7 @@ export function decideRetry(
   failure: Failure,
   now: EpochMs,
   maxAttempts: number,
-): RetryDecision {
+): RetryVerdict {
   // An extra attempt does not count toward the limits. Only scheduled attempts do.
   if (context.caller.kind === 'extra' && failure.kind !== 'permanent')
     return { counts: uncounted(claim), parkReason: undefined };

@@ -11,7 +11,7 @@ const RETRY_CAP = milliseconds(640);
 const MAX_TRIES = 5;
 
 /** Reserved at the end of the invocation for the response. */
-const TIME_TO_ANSWER = milliseconds(300);
+const TIME_TO_RESPOND = milliseconds(300);
 
 /**
  * Retries a single request with full jitter after throttling, a conflict or a timeout. Retrying a write is safe because
@@ -29,7 +29,7 @@ export async function retryWrite<T>(
       return await write();
     } catch (error) {
       const wait = fullJitter(tries, RETRY_BASE, RETRY_CAP, deps.chance.random());
-      const inTime = deps.clock.now() + wait + TIME_TO_ANSWER < endsAt;
+      const inTime = deps.clock.now() + wait + TIME_TO_RESPOND < endsAt;
       if (!isOncehookError(error) || !error.retryable || tries + 1 >= MAX_TRIES || !inTime) throw error;
       await deps.clock.sleep(wait);
     }

@@ -95,10 +95,10 @@ async function supersede(
 ): Promise<EventOutcome> {
   const at = deps.clock.now();
   const expiresAt = expiryOf(at, deps.window);
-  const answer = await retryWrite(deps, invocation, () =>
+  const result = await retryWrite(deps, invocation, () =>
     deps.inbox.supersede(claim, at, expiresAt, appliedAs, conflicts),
   );
-  if (answer === 'claim-lost') return { kind: 'claim-lost' };
+  if (result === 'claim-lost') return { kind: 'claim-lost' };
   return appliedAs === undefined
     ? { kind: 'superseded', attempt: claim.attempts }
     : { kind: 'duplicate', bodyMismatch: false };

@@ -7,7 +7,7 @@ import { encodeStoredValue } from '../core/encoding/stored-value.ts';
 import type { StepOptions, Work } from '../core/handler/handler.ts';
 import { type ChangeName, changeNamed, messageNamed } from '../core/inbox/change-name.ts';
 import type { Claim } from '../core/inbox/claim.ts';
-import { MAX_ITEMS_PER_COMMIT, placesOf } from '../core/inbox/commit-places.ts';
+import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../core/inbox/commit-positions.ts';
 import type { EncodedWrite } from '../core/inbox/commit-request.ts';
 import { OUTBOX_SOURCE, outboxId, sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { EventOrder } from '../core/inbox/order.ts';
@@ -83,7 +83,7 @@ export function createUnitOfWork(
     checkOpen(doing);
     // The default scope takes an item only if there is room.
     const order = options.order && { ...options.order, skipsDefaultScope: true };
-    const ownItems = placesOf({ order, lock: claim.lock, alsoOnce: more.alsoOnce ?? alsoOnce }).writes;
+    const ownItems = positionsOf({ order, lock: claim.lock, alsoOnce: more.alsoOnce ?? alsoOnce }).writes;
     const items = guardWrites([...writes.items, ...(more.writes ?? [])], [...guards, ...(more.guards ?? [])]);
     const wanted = ownItems + items.length + messages.length + (more.messages ?? 0);
     if (wanted > MAX_ITEMS_PER_COMMIT) {

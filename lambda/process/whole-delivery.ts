@@ -9,7 +9,7 @@
 
 import type { EventRule } from '../core/handler/handler.ts';
 import { Permanent } from '../core/handler/handler-errors.ts';
-import type { QueuedCopy } from '../core/inbox/claim-decision.ts';
+import type { MessageInfo } from '../core/inbox/claim-verdict.ts';
 import { days, type EpochMs, plus } from '../core/time.ts';
 
 /** Fails permanently while the batch has unusable entries, and otherwise succeeds. */
@@ -27,7 +27,7 @@ const DEAD_LETTERS_KEPT = days(14);
  * Describes a redelivered batch as a message that was sent before the batch was parked, so that it is not parked twice.
  * Once the dead letter may have expired, the batch is parked again.
  */
-export const redeliveredCopy = (receivedAt: EpochMs): QueuedCopy => ({
+export const redeliveryInfo = (receivedAt: EpochMs): MessageInfo => ({
   sentAt: plus(receivedAt, -DEAD_LETTERS_KEPT),
   isRedrive: false,
 });

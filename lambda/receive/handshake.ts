@@ -15,7 +15,7 @@ import type { SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundRequest } from '../core/event.ts';
-import type { HandshakeAnswer, Rejection } from '../core/outcome.ts';
+import type { HandshakeResponse, Rejection } from '../core/outcome.ts';
 import type { Handshake, HandshakeMark } from '../providers/engine/handshake.ts';
 import { textAt, valueAt } from '../providers/engine/read-location.ts';
 import { decodeSecret } from '../providers/engine/secret-key.ts';
@@ -26,13 +26,13 @@ import { decodeSecret } from '../providers/engine/secret-key.ts';
  */
 export const MAX_CHALLENGE_CHARACTERS = 1024;
 
-export type HandshakeEnding = HandshakeAnswer | { readonly kind: 'rejected'; readonly rejection: Rejection };
+export type HandshakeOutcome = HandshakeResponse | { readonly kind: 'rejected'; readonly rejection: Rejection };
 
 type Unsigned = Extract<Handshake, { kind: 'echo-query' }>;
 type Signed = Extract<Handshake, { mark: HandshakeMark }>;
 
 /** Responds to an unsigned handshake. @returns `undefined` if the request is not one of the source's handshakes. */
-export function answerUnsigned(source: Source, request: InboundRequest): HandshakeEnding | undefined {
+export function respondToUnsigned(source: Source, request: InboundRequest): HandshakeOutcome | undefined {
   const query = new URLSearchParams(request.query);
   const handshake = (source.provider.handshake ?? []).find(
     (one): one is Unsigned => one.kind === 'echo-query' && fitsQuery(one, request.method, query),
@@ -66,13 +66,13 @@ export interface HandshakeDeps {
  *
  * @param secretIndex The index of the secret that verified the delivery.
  */
-export async function answerSigned(
+export async function respondToSigned(
   deps: HandshakeDeps,
   source: Source,
   request: InboundRequest,
   body: unknown,
   secretIndex: number,
-): Promise<HandshakeEnding | undefined> {
+): Promise<HandshakeOutcome | undefined> {
   const handshake = (source.provider.handshake ?? []).find(
     (one): one is Signed => 'mark' in one && isMarked(one.mark, request, body),
   );
@@ -111,39 +111,39 @@ async function confirm(
   handshake: Extract<Handshake, { kind: 'confirm' }>,
   body: unknown,
   secretIndex: number,
-): Promise<HandshakeEnding> {
+): Promise<HandshakeOutcome> {
   const secret = await secretAt(deps, source, secretIndex);
   const request = secret === undefined ? undefined : handshake.request(body, secret);
   if (request === undefined)
     return rejected({ kind: 'malformed', reason: 'the subscription confirmation has no valid token' });
-  const answer = await deps.documents.call(request);
-  switch (answer.kind) {
+  const result = await deps.documents.call(request);
+  switch (result.kind) {
     case 'found':
       return json(200, { outcome: 'handshake' });
     case 'absent':
       return rejected({ kind: 'malformed', reason: 'the provider rejected the subscription confirmation' });
     case 'unavailable':
-      return rejected({ kind: 'key-unavailable', reason: `not confirmed: ${answer.reason}` });
+      return rejected({ kind: 'key-unavailable', reason: `not confirmed: ${result.reason}` });
     default:
-      return assertNever(answer);
+      return assertNever(result);
   }
 }
 
 async function secretAt({ secrets }: HandshakeDeps, source: Source, index: number): Promise<string | undefined> {
-  const answer = await secrets.secretsOf(source.name, 'start');
-  return answer.kind === 'found' ? answer.secrets[index] : undefined;
+  const result = await secrets.secretsOf(source.name, 'start');
+  return result.kind === 'found' ? result.secrets[index] : undefined;
 }
 
 function withChallenge(
   body: unknown,
   field: readonly string[],
-  answer: (challenge: string) => HandshakeEnding,
-): HandshakeEnding {
+  respond: (challenge: string) => HandshakeOutcome,
+): HandshakeOutcome {
   const challenge = valueAt(body, field);
   if (typeof challenge !== 'string' || challenge === '') {
     return rejected({ kind: 'malformed', reason: `the body has no ${field.join('.')}` });
   }
-  return challenge.length > MAX_CHALLENGE_CHARACTERS ? rejected({ kind: 'too-large' }) : answer(challenge);
+  return challenge.length > MAX_CHALLENGE_CHARACTERS ? rejected({ kind: 'too-large' }) : respond(challenge);
 }
 
 const isMarked = ({ at, is, without }: HandshakeMark, { headers }: InboundRequest, body: unknown): boolean =>
@@ -170,18 +170,18 @@ const VISIBLE = new RegExp(`^[\\x20-\\x3b\\x3d\\x3f-\\x7e]{1,${MAX_CHALLENGE_CHA
  */
 const PROVABLE = /^[A-Za-z0-9+/=_-]+$/;
 
-const echo = (challenge: string): HandshakeAnswer => ({
+const echo = (challenge: string): HandshakeResponse => ({
   kind: 'handshake',
   status: 200,
   contentType: 'text/plain; charset=utf-8',
   body: challenge,
 });
 
-const json = (status: 200 | 204, value: unknown): HandshakeAnswer => ({
+const json = (status: 200 | 204, value: unknown): HandshakeResponse => ({
   kind: 'handshake',
   status,
   contentType: 'application/json',
   body: JSON.stringify(value),
 });
 
-const rejected = (rejection: Rejection): HandshakeEnding => ({ kind: 'rejected', rejection });
+const rejected = (rejection: Rejection): HandshakeOutcome => ({ kind: 'rejected', rejection });

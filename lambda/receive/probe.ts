@@ -1,6 +1,6 @@
 /** Probes: unsigned requests by which a provider checks that the URL responds. Nothing is read, written or echoed. */
 import type { InboundRequest } from '../core/event.ts';
-import type { HandshakeAnswer } from '../core/outcome.ts';
+import type { HandshakeResponse } from '../core/outcome.ts';
 import type { Handshake } from '../providers/engine/handshake.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { unprovenForm } from '../providers/engine/unproven-body.ts';
@@ -11,10 +11,10 @@ const MAX_PROBE_BYTES = 1024;
 /** @see https://github.com/cloudevents/spec/blob/main/cloudevents/http-webhook.md#4-abuse-protection */
 const CLOUDEVENTS_CONSENT = { allow: 'POST', 'webhook-allowed-origin': '*', 'webhook-allowed-rate': '*' };
 
-const EMPTY: HandshakeAnswer = { kind: 'handshake', status: 200, contentType: 'text/plain; charset=utf-8', body: '' };
+const EMPTY: HandshakeResponse = { kind: 'handshake', status: 200, contentType: 'text/plain; charset=utf-8', body: '' };
 
 /** @returns `undefined` if the request is not a probe of this provider. */
-export function respondToProbe({ handshake = [] }: AnyPreset, request: InboundRequest): HandshakeAnswer | undefined {
+export function respondToProbe({ handshake = [] }: AnyPreset, request: InboundRequest): HandshakeResponse | undefined {
   if (request.method !== 'HEAD' && !handshake.some((one) => isProbe(one, request))) return undefined;
   return request.method === 'OPTIONS' ? { ...EMPTY, headers: CLOUDEVENTS_CONSENT } : EMPTY;
 }

@@ -23,7 +23,7 @@ import type { EventContext } from '../process/event-context.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryDelayDeps, retryDelay } from '../process/retry-delay.ts';
 import { isKeptWithoutRule, isWanted, ruleFor } from '../process/rule-for.ts';
-import { redeliveredCopy } from '../process/whole-delivery.ts';
+import { redeliveryInfo } from '../process/whole-delivery.ts';
 import type { IdentifiedDelivery } from './identify.ts';
 import { repeatedEntry } from './repeated-entry.ts';
 
@@ -36,7 +36,7 @@ export interface ReceiveEventsDeps extends Pick<RetryDelayDeps, 'chance' | 'retr
 }
 
 /** An event's outcome, and how long it took to reach. */
-export interface TimedEnding {
+export interface TimedOutcome {
   readonly event: InboundEvent;
   readonly outcome: EventOutcome;
   readonly duration: DurationMs;
@@ -45,13 +45,16 @@ export interface TimedEnding {
 }
 
 /** Reports the outcomes of a delivery's events to the history. Never rejects. */
-export type OnEndings = (source: Source, endings: readonly Pick<TimedEnding, 'event' | 'outcome'>[]) => Promise<void>;
+export type RecordOutcomes = (
+  source: Source,
+  outcomes: readonly Pick<TimedOutcome, 'event' | 'outcome'>[],
+) => Promise<void>;
 
 /**
  * Reports each outcome as soon as it is known, so that the cost of reporting counts against the time left for later
  * events.
  */
-type Tell = (ending: TimedEnding) => void;
+type ReportOutcome = (timed: TimedOutcome) => void;
 
 /**
  * The most events that are queued as individual messages, which takes ten SQS requests. A larger batch is queued as one
@@ -67,17 +70,17 @@ export async function receiveEvents(
   source: Source,
   { items, whole }: Pick<IdentifiedDelivery, 'items' | 'whole'>,
   invocation: Invocation,
-  tell: Tell,
+  report: ReportOutcome,
 ): Promise<void> {
   const usable = items.flatMap((item) => (item.kind === 'event' ? [item.event] : []));
   const events = whole.body === undefined ? usable : [...usable, whole];
-  if (source.process === 'queued') return queueEvents(deps, source, events, whole, queued('by-choice'), tell);
+  if (source.process === 'queued') return queueEvents(deps, source, events, whole, queued('by-choice'), report);
 
   const { kept = [], others = [] } = Object.groupBy(events, (event) =>
     isKeptWithoutRule(source, event) ? 'kept' : 'others',
   );
-  if (kept.length > 0) await queueEvents(deps, source, kept, whole, queued('no-handler'), tell);
-  return workOnEvents(deps, source, others, whole, invocation, tell);
+  if (kept.length > 0) await queueEvents(deps, source, kept, whole, queued('no-handler'), report);
+  return workOnEvents(deps, source, others, whole, invocation, report);
 }
 
 /** Processes the events sequentially, because two events of one delivery may write the same item and conflict. */
@@ -87,14 +90,14 @@ async function workOnEvents(
   events: readonly InboundEvent[],
   whole: InboundEvent,
   invocation: Invocation,
-  tell: Tell,
+  report: ReportOutcome,
 ): Promise<void> {
   for (const [n, event] of events.entries()) {
     const begun = deps.clock.now();
     const outcome = await workOn(deps, source, event, invocation);
     const deferred = source.onFailure === 'own-retry' ? deferralAfter(outcome) : undefined;
-    if (deferred !== undefined) return queueEvents(deps, source, events.slice(n), whole, deferred, tell);
-    tell({ event, outcome, duration: between(begun, deps.clock.now()), count: 1 });
+    if (deferred !== undefined) return queueEvents(deps, source, events.slice(n), whole, deferred, report);
+    report({ event, outcome, duration: between(begun, deps.clock.now()), count: 1 });
   }
 }
 
@@ -121,7 +124,7 @@ async function queueEvents(
   events: readonly InboundEvent[],
   whole: InboundEvent,
   whenQueued: EventOutcome,
-  tell: Tell,
+  report: ReportOutcome,
 ): Promise<void> {
   const begun = deps.clock.now();
   const wanted = events.filter((event) => isWanted(source, event));
@@ -134,7 +137,7 @@ async function queueEvents(
   const outcomes = new Map(sent.map((event, n) => [event, accepted[n] === true ? whenQueued : NOT_QUEUED]));
   for (const event of isWhole ? sent : events) {
     const outcome = outcomes.get(event) ?? { kind: 'ignored' };
-    tell({ event, outcome, duration, count: isWhole ? events.length : 1 });
+    report({ event, outcome, duration, count: isWhole ? events.length : 1 });
   }
 }
 
@@ -147,16 +150,16 @@ async function workOn(
   const context = contextOf(deps, source, event);
   const outcome = await deps.processEvent(event, context, invocation);
   const repeated = repeatedEntry(source, event, outcome);
-  if (repeated !== undefined) return queueCopy(deps, repeated, NOT_QUEUED, 'by-choice', seconds(0));
+  if (repeated !== undefined) return queueEvent(deps, repeated, NOT_QUEUED, 'by-choice', seconds(0));
   switch (outcome.kind) {
     case 'in-progress':
     case 'claim-lost':
-      return queueCopy(deps, event, outcome, outcome.kind, retryDelay(deps, context, outcome));
+      return queueEvent(deps, event, outcome, outcome.kind, retryDelay(deps, context, outcome));
     case 'failed':
       // If an attempt ran, it has already queued the event or failed to queue it.
       return source.onFailure === 'ask-provider' || outcome.attempt > 0
         ? outcome
-        : queueCopy(deps, event, outcome, 'failed', retryDelay(deps, context, outcome));
+        : queueEvent(deps, event, outcome, 'failed', retryDelay(deps, context, outcome));
     case 'processed':
     case 'duplicate':
     case 'superseded':
@@ -179,7 +182,7 @@ const contextOf = (deps: ReceiveEventsDeps, source: Source, event: InboundEvent)
   deadline: source.provider.deadline,
   olderThanWindow: source.olderThanWindow,
   postponedSince: undefined,
-  copy: event.itemIndex === 'all' ? redeliveredCopy(event.receivedAt) : undefined,
+  message: event.itemIndex === 'all' ? redeliveryInfo(event.receivedAt) : undefined,
   caller:
     source.onFailure === 'ask-provider'
       ? { kind: 'provider' }
@@ -188,7 +191,7 @@ const contextOf = (deps: ReceiveEventsDeps, source: Source, event: InboundEvent)
 });
 
 /** @returns `otherwise`, which makes the sender retry, if the event could not be queued. */
-async function queueCopy(
+async function queueEvent(
   deps: ReceiveEventsDeps,
   event: InboundEvent,
   otherwise: EventOutcome,

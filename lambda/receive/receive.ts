@@ -12,19 +12,19 @@ import type { Invocation } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
 import { reportOutcomes } from '../process/hooks.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';
-import { answerSigned, answerUnsigned, type HandshakeDeps, hasSignedHandshake } from './handshake.ts';
+import { type HandshakeDeps, hasSignedHandshake, respondToSigned, respondToUnsigned } from './handshake.ts';
 import { identify } from './identify.ts';
 import { inflate, isKnownEncoding } from './inflate.ts';
 import { encodePayload, readBody } from './parse-body.ts';
 import { respondToProbe } from './probe.ts';
-import { type OnEndings, type ReceiveEventsDeps, receiveEvents, type TimedEnding } from './receive-events.ts';
+import { type ReceiveEventsDeps, type RecordOutcomes, receiveEvents, type TimedOutcome } from './receive-events.ts';
 import { verify } from './verify.ts';
 
 export interface ReceiveDeps extends ReceiveEventsDeps, HandshakeDeps {
   readonly sources: Sources;
   /** The size limit for a body. It applies after base64 decoding, and again after decompression. */
   readonly maxBodyBytes: number;
-  readonly onEndings?: OnEndings | undefined;
+  readonly recordOutcomes?: RecordOutcomes | undefined;
 }
 
 export type Receive = (request: InboundRequest, invocation: Invocation) => Promise<DeliveryOutcome>;
@@ -38,7 +38,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
     };
 
     if (source === undefined) return reject({ kind: 'unknown-source' });
-    const unsigned = answerUnsigned(source, request) ?? respondToProbe(source.provider, request);
+    const unsigned = respondToUnsigned(source, request) ?? respondToProbe(source.provider, request);
     if (unsigned !== undefined) return unsigned.kind === 'rejected' ? reject(unsigned.rejection) : unsigned;
     if (request.method !== 'POST') return reject({ kind: 'wrong-method' });
     if (request.body.length > deps.maxBodyBytes) return reject({ kind: 'too-large' });
@@ -65,7 +65,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
 
     if (hasSignedHandshake(source)) {
       const body = verified.payload ?? readBody(source.provider, inflated.bytes)?.value;
-      const handshake = await answerSigned(deps, source, request, body, verified.secretIndex);
+      const handshake = await respondToSigned(deps, source, request, body, verified.secretIndex);
       if (handshake !== undefined) return handshake.kind === 'rejected' ? reject(handshake.rejection) : handshake;
     }
 
@@ -90,23 +90,23 @@ export function createReceive(deps: ReceiveDeps): Receive {
       return { ...handled, events: [{ eventId: first.ignored.eventId, outcome }] };
     }
 
-    const endings: TimedEnding[] = [];
-    await receiveEvents(deps, source, identified, invocation, (ending) => {
-      const { event, outcome, duration, count } = ending;
+    const outcomes: TimedOutcome[] = [];
+    await receiveEvents(deps, source, identified, invocation, (timed) => {
+      const { event, outcome, duration, count } = timed;
       const { eventId, types } = event;
       deps.telemetry.eventEnded({ ...delivery, eventId, type: types[0], count }, outcome, duration);
-      endings.push(ending);
+      outcomes.push(timed);
     });
-    if (deps.onEndings !== undefined) await deps.onEndings(source, endings);
-    await reportOutcomes(deps, source.onOutcome, endings, invocation);
+    if (deps.recordOutcomes !== undefined) await deps.recordOutcomes(source, outcomes);
+    await reportOutcomes(deps, source.onOutcome, outcomes, invocation);
     return {
       ...handled,
-      events: endings
-        .toSorted((one, other) => placeOf(one.event) - placeOf(other.event))
+      events: outcomes
+        .toSorted((one, other) => positionOf(one.event) - positionOf(other.event))
         .map(({ event, outcome }) => ({ eventId: event.eventId, outcome })),
     };
   };
 }
 
 /** An event's position in the response. The result for a batch's unusable entries comes last. */
-const placeOf = ({ itemIndex = 0 }: InboundEvent): number => (itemIndex === 'all' ? MAX_EVENTS : itemIndex);
+const positionOf = ({ itemIndex = 0 }: InboundEvent): number => (itemIndex === 'all' ? MAX_EVENTS : itemIndex);

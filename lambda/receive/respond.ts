@@ -6,10 +6,10 @@
 
 import { OUTCOME_HEADER } from '../contract.ts';
 import { assertNever } from '../core/assert-never.ts';
-import type { DeliveryOutcome, EventOutcome, HandshakeAnswer, Rejection } from '../core/outcome.ts';
+import type { DeliveryOutcome, EventOutcome, HandshakeResponse, Rejection } from '../core/outcome.ts';
 
 /** A Lambda response for API Gateway, in payload format 2.0. */
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
@@ -26,28 +26,29 @@ interface Reply {
 const SOON = 5;
 
 /** The response to an unexpected error. */
-export const unexpected = (): HttpAnswer => toAnswer({ status: 500, outcome: 'failed' }, { outcome: 'failed' });
+export const unexpected = (): HttpResponse => toResponse({ status: 500, outcome: 'failed' }, { outcome: 'failed' });
 
 /** The response to an invocation that is not an HTTP request. */
-export const notARequest = (): HttpAnswer => toAnswer({ status: 400, outcome: 'malformed' }, { outcome: 'malformed' });
+export const notARequest = (): HttpResponse =>
+  toResponse({ status: 400, outcome: 'malformed' }, { outcome: 'malformed' });
 
-export function respond(delivery: DeliveryOutcome): HttpAnswer {
-  if (delivery.kind === 'handshake') return answerHandshake(delivery);
-  const answer = delivery.kind === 'rejected' ? answerRejection(delivery.rejection) : answerEvents(delivery);
-  return delivery.isEmpty === true ? { ...answer, body: '' } : answer;
+export function respond(delivery: DeliveryOutcome): HttpResponse {
+  if (delivery.kind === 'handshake') return handshakeResponse(delivery);
+  const response = delivery.kind === 'rejected' ? rejectionResponse(delivery.rejection) : eventsResponse(delivery);
+  return delivery.isEmpty === true ? { ...response, body: '' } : response;
 }
 
-function answerRejection(rejection: Rejection): HttpAnswer {
+function rejectionResponse(rejection: Rejection): HttpResponse {
   const reply = replyToRejection(rejection);
-  return toAnswer(reply, { outcome: reply.outcome });
+  return toResponse(reply, { outcome: reply.outcome });
 }
 
-function answerEvents(delivery: Extract<DeliveryOutcome, { readonly kind: 'handled' }>): HttpAnswer {
+function eventsResponse(delivery: Extract<DeliveryOutcome, { readonly kind: 'handled' }>): HttpResponse {
   const replies = delivery.events.map(({ outcome }) => replyToEvent(outcome, delivery.successStatus));
   const [first = { status: delivery.successStatus, outcome: 'ignored' }] = replies;
   const worst = replies.reduce((one, other) => (rank(other) > rank(one) ? other : one), first);
   const entries = delivery.events.map(({ eventId }, index) => ({ outcome: replies[index]?.outcome, eventId }));
-  const response = toAnswer(worst, delivery.isBatch ? { outcome: worst.outcome, events: entries } : entries[0]);
+  const response = toResponse(worst, delivery.isBatch ? { outcome: worst.outcome, events: entries } : entries[0]);
   const { successBody } = delivery;
   if (successBody === undefined || worst.status !== 200) return response;
   return {
@@ -57,7 +58,7 @@ function answerEvents(delivery: Extract<DeliveryOutcome, { readonly kind: 'handl
   };
 }
 
-const answerHandshake = ({ status, contentType, headers, body }: HandshakeAnswer): HttpAnswer => ({
+const handshakeResponse = ({ status, contentType, headers, body }: HandshakeResponse): HttpResponse => ({
   statusCode: status,
   headers: {
     ...headers,
@@ -122,7 +123,7 @@ function replyToRejection(rejection: Rejection): Reply {
 const rank = (reply: Reply): number =>
   reply.status === 500 ? 1_000_000 : reply.status >= 500 ? 1000 + (reply.retryAfterSeconds ?? 0) : reply.status;
 
-function toAnswer(reply: Reply, body: unknown): HttpAnswer {
+function toResponse(reply: Reply, body: unknown): HttpResponse {
   return {
     statusCode: reply.status,
     headers: {

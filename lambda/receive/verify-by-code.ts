@@ -1,7 +1,7 @@
 /** Verifies a delivery with a code scheme. A synchronous scheme names the certificate or key it needs, and runs again with it. */
 import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import type { Source } from '../authoring/define-sources.ts';
-import type { DocumentAnswer, DocumentRequest } from '../core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../core/document.ts';
 import type { InboundRequest } from '../core/event.ts';
 import type { Invocation } from '../core/ports.ts';
 import type { CodeScheme } from '../providers/engine/code-scheme.ts';
@@ -19,7 +19,7 @@ export async function verifyByCode(
   secrets: readonly string[],
   invocation: Pick<Invocation, 'signal'> = new AbortController(),
 ): Promise<CodeVerdict> {
-  const answers = new Map<string, DocumentAnswer>();
+  const fetched = new Map<string, DocumentResult>();
   let last: DocumentRequest | undefined;
   const [base = ''] = (source.publicUrl ?? '').split('?');
   const url = request.query === '' ? base : `${base}?${request.query}`;
@@ -31,15 +31,15 @@ export async function verifyByCode(
   };
   if (scheme.verifyAsync !== undefined)
     return runAsyncVerifier(scheme.verifyAsync, { ...input, signal: invocation.signal });
-  while (answers.size < MOST_DOCUMENTS) {
-    const verdict = scheme.verify({ ...input, documentOf: ({ name }) => answers.get(name) });
+  while (fetched.size < MOST_DOCUMENTS) {
+    const verdict = scheme.verify({ ...input, documentOf: ({ name }) => fetched.get(name) });
     if (verdict.kind === 'verified' && last !== undefined) await documents.keep(last);
     if (verdict.kind !== 'document-needed') return verdict;
 
     last = verdict.document;
-    const answer = await documents.read(last, request.sender);
-    if (answer.kind === 'unavailable') return { kind: 'key-unavailable', reason: answer.reason };
-    answers.set(last.name, answer);
+    const result = await documents.read(last, request.sender);
+    if (result.kind === 'unavailable') return { kind: 'key-unavailable', reason: result.reason };
+    fetched.set(last.name, result);
   }
   return { kind: 'key-unavailable', reason: 'the scheme asks for too many documents' };
 }

@@ -6,7 +6,7 @@
  * overload Secrets Manager.
  */
 import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
-import type { SecretAnswer, SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
+import type { SecretResult, SigningSecrets } from '../adapters/secrets/signing-secrets.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundRequest } from '../core/event.ts';
 import type { Invocation } from '../core/ports.ts';
@@ -97,7 +97,7 @@ const MAY_PASS: readonly RejectionReason[] = ['signature_mismatch', 'unexpected_
 const mayPassWithOtherSecrets = (verified: Verified): boolean =>
   verified.kind === 'no-secret' || (verified.kind === 'unauthenticated' && MAY_PASS.includes(verified.reason));
 
-const isSame = (one: SecretAnswer, other: SecretAnswer): boolean =>
+const isSame = (one: SecretResult, other: SecretResult): boolean =>
   one.kind === 'found' &&
   other.kind === 'found' &&
   one.secrets.length === other.secrets.length &&

@@ -3,7 +3,7 @@
  *
  * Reads are retried after any transient failure. A resend is retried only after a rate limit, since otherwise it may have succeeded.
  */
-import type { Get, HttpAnswer, Post } from '../core/http.ts';
+import type { Get, HttpResult, Post } from '../core/http.ts';
 import type { Clock } from '../core/ports.ts';
 import { type DurationMs, epochMs, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
@@ -14,10 +14,10 @@ export interface ProviderClient {
   /** @throws UserError when the request fails or is denied. */
   get(path: string): Promise<ApiPage>;
   /** @throws UserError if the API key lacks the permission, or the API does not recognize the request. */
-  resend(request: ResendRequest): Promise<ResendEnding>;
+  resend(request: ResendRequest): Promise<ResendResult>;
 }
 
-export type ResendEnding =
+export type ResendResult =
   | { readonly kind: 'accepted' }
   /** The provider does not have the event any more. */
   | { readonly kind: 'gone' }
@@ -45,7 +45,7 @@ const MAX_TRIES = 5;
 /** A longer rate limit fails the run instead. */
 const LONGEST_WAIT = seconds(120);
 
-type Answered = Extract<HttpAnswer, { kind: 'answered' }>;
+type HttpResponse = Extract<HttpResult, { kind: 'answered' }>;
 
 /** @throws UserError if the API key has invalid characters, or cannot be exchanged for a token. */
 export async function openProvider(
@@ -63,7 +63,7 @@ export async function openProvider(
   const authorization = api.tokenPath === undefined ? `Bearer ${key}` : `Bearer ${await exchange(api.tokenPath)}`;
 
   async function exchange(path: string): Promise<string> {
-    const answer = await withRetries(() =>
+    const response = await withRetries(() =>
       post({
         url: `${url}${path}`,
         headers: {
@@ -74,31 +74,31 @@ export async function openProvider(
         body: Buffer.from('grant_type=client_credentials'),
       }),
     );
-    return nameAt(answer.body, 'access_token');
+    return nameAt(response.body, 'access_token');
   }
 
   /** Only for idempotent requests. */
-  async function withRetries(send: () => Promise<HttpAnswer>): Promise<Answered & { readonly body: unknown }> {
+  async function withRetries(send: () => Promise<HttpResult>): Promise<HttpResponse & { readonly body: unknown }> {
     let reason = '';
     for (let n = 1; n <= MAX_TRIES; n += 1) {
-      const answer = await withinRateLimit(send);
-      if (answer.kind === 'answered' && answer.status < 500) {
-        if (!isSuccess(answer)) throw errorOf(api, answer);
-        const body = readJson(answer.text);
-        if (body !== undefined) return { ...answer, body };
+      const response = await withinRateLimit(send);
+      if (response.kind === 'answered' && response.status < 500) {
+        if (!isSuccess(response)) throw errorOf(api, response);
+        const body = readJson(response.text);
+        if (body !== undefined) return { ...response, body };
         reason = 'incomplete response';
-      } else reason = answer.kind === 'answered' ? `HTTP ${answer.status}` : answer.reason;
+      } else reason = response.kind === 'answered' ? `HTTP ${response.status}` : response.reason;
       if (n < MAX_TRIES) await clock.sleep(seconds(2 ** (n - 1)));
     }
     throw new UserError(`The ${api.title} API is unavailable: ${reason}. Try again later.`);
   }
 
   /** Waits and retries after a rate limit. @throws UserError if the wait is too long. */
-  async function withinRateLimit(send: () => Promise<HttpAnswer>): Promise<HttpAnswer> {
+  async function withinRateLimit(send: () => Promise<HttpResult>): Promise<HttpResult> {
     for (let n = 1; ; n += 1) {
-      const answer = await send();
-      const wait = answer.kind === 'answered' ? waitOf(answer, clock, n) : undefined;
-      if (wait === undefined) return answer;
+      const response = await send();
+      const wait = response.kind === 'answered' ? waitOf(response, clock, n) : undefined;
+      if (wait === undefined) return response;
       if (n === MAX_TRIES || wait > LONGEST_WAIT) {
         throw new UserError(`${api.title} rate limit reached. Try again in ${Math.ceil(wait / 1000)} s.`);
       }
@@ -109,25 +109,25 @@ export async function openProvider(
   let hasResent = false;
   return {
     async get(path) {
-      const answer = await withRetries(() => get({ url: `${url}${path}`, headers: { ...headers, authorization } }));
-      return { path, body: answer.body, headers: answer.headers };
+      const response = await withRetries(() => get({ url: `${url}${path}`, headers: { ...headers, authorization } }));
+      return { path, body: response.body, headers: response.headers };
     },
     async resend({ path, contentType, body }) {
       if (hasResent && api.resendInterval !== undefined) await clock.sleep(api.resendInterval);
       hasResent = true;
-      const answer = await withinRateLimit(() =>
+      const response = await withinRateLimit(() =>
         post({
           url: `${url}${path}`,
           headers: { ...headers, authorization, 'content-type': contentType },
           body: Buffer.from(body),
         }),
       );
-      if (answer.kind === 'unreachable') return { kind: 'unclear', reason: answer.reason };
-      if (answer.status >= 500) return { kind: 'unclear', reason: `HTTP ${answer.status}` };
-      if (isSuccess(answer)) return { kind: 'accepted' };
-      if (api.isGone(answer.status, readJson(answer.text))) return { kind: 'gone' };
-      if ([400, 409, 410, 422].includes(answer.status)) return { kind: 'rejected', status: answer.status };
-      throw errorOf(api, answer);
+      if (response.kind === 'unreachable') return { kind: 'unclear', reason: response.reason };
+      if (response.status >= 500) return { kind: 'unclear', reason: `HTTP ${response.status}` };
+      if (isSuccess(response)) return { kind: 'accepted' };
+      if (api.isGone(response.status, readJson(response.text))) return { kind: 'gone' };
+      if ([400, 409, 410, 422].includes(response.status)) return { kind: 'rejected', status: response.status };
+      throw errorOf(api, response);
     },
   };
 }
@@ -137,13 +137,13 @@ const MAX_REDIRECTS = 3;
 
 /** Follows redirects within the same origin, keeping the method. */
 const followingRedirects =
-  <Request extends { readonly url: string }>(send: (request: Request) => Promise<HttpAnswer>) =>
-  async (request: Request): Promise<HttpAnswer> => {
+  <Request extends { readonly url: string }>(send: (request: Request) => Promise<HttpResult>) =>
+  async (request: Request): Promise<HttpResult> => {
     let { url } = request;
     for (let redirects = 0; ; redirects += 1) {
-      const answer = await send({ ...request, url });
-      if (answer.kind !== 'answered' || ![301, 302, 307, 308].includes(answer.status)) return answer;
-      const { location } = answer.headers;
+      const response = await send({ ...request, url });
+      if (response.kind !== 'answered' || ![301, 302, 307, 308].includes(response.status)) return response;
+      const { location } = response.headers;
       const target = location !== undefined && URL.canParse(location, url) ? new URL(location, url) : undefined;
       if (target?.origin !== new URL(url).origin || redirects === MAX_REDIRECTS) {
         throw new UserError("The provider's API redirected to another origin, or too often. Check the API URL.");
@@ -152,7 +152,7 @@ const followingRedirects =
     }
   };
 
-const isSuccess = ({ status }: Answered): boolean => status >= 200 && status <= 299;
+const isSuccess = ({ status }: HttpResponse): boolean => status >= 200 && status <= 299;
 
 /** Matches a JSON string, or an integer that JavaScript would round. */
 const TEXT_OR_LARGE_INTEGER = /"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+])-?\d{16,}(?![\d.eE])/g;
@@ -178,7 +178,7 @@ function readJson(text: string): unknown {
  * @see https://docs.github.com/en/rest/using-the-rest-api/rate-limits-for-the-rest-api
  * @see https://docs.stripe.com/rate-limits
  */
-function waitOf({ status, headers, text }: Answered, clock: Pick<Clock, 'now'>, n: number): DurationMs | undefined {
+function waitOf({ status, headers, text }: HttpResponse, clock: Pick<Clock, 'now'>, n: number): DurationMs | undefined {
   if (status !== 429 && status !== 403) return undefined;
   const { 'retry-after': after = '', 'x-ratelimit-remaining': left, 'x-ratelimit-reset': reset = '' } = headers;
   if (/^\d{1,6}$/.test(after)) return seconds(Number(after));
@@ -189,14 +189,14 @@ function waitOf({ status, headers, text }: Answered, clock: Pick<Clock, 'now'>, 
   return status === 429 ? seconds(2 ** n) : undefined;
 }
 
-function errorOf({ title, permissions }: ProviderApi, { status, text }: Answered): UserError {
+function errorOf({ title, permissions }: ProviderApi, { status, text }: HttpResponse): UserError {
   switch (status) {
     case 401:
       return new UserError(`${title} rejected the API key (401). Check that it is complete and has not expired.`);
     case 403: {
       // Stripe's error names the missing permission: https://github.com/stripe/stripe-cli/pull/2017
-      const [, right] = /'([a-z_]{1,60}_(?:read|write))'/.exec(text) ?? [];
-      const missing = right === undefined ? '' : `: ${right}`;
+      const [, permission] = /'([a-z_]{1,60}_(?:read|write))'/.exec(text) ?? [];
+      const missing = permission === undefined ? '' : `: ${permission}`;
       return new UserError(`The ${title} API key lacks a permission (403)${missing}. It needs ${permissions}.`);
     }
     case 404:

@@ -14,7 +14,7 @@ import { between, hours } from '../core/time.ts';
 import { oneLine, UserError } from '../core/user-error.ts';
 import { isKeptWithoutRule } from '../process/rule-for.ts';
 import { chooseApi, lookBackOf } from './choose-api.ts';
-import type { OtherPlaces } from './fate.ts';
+import type { OtherPlaces } from './event-status.ts';
 import { periodUntil } from './period.ts';
 import { openProvider, type ProviderTransport } from './provider-client.ts';
 import { type ReconcileDeps, type Reconciled, reconcile } from './reconcile.ts';
@@ -42,7 +42,7 @@ export const createReconcileSource =
     const startedAt = clock.now();
     try {
       const { sent, counts, unapplied, gaps } = await compare(deps, name, signal);
-      const missing = unapplied.filter(({ fate }) => fate.is === 'missing').map(({ eventId }) => eventId);
+      const missing = unapplied.filter(({ outcome }) => outcome.is === 'missing').map(({ eventId }) => eventId);
       telemetry.compared({ source: name, sent, counts, missing, gaps, duration: between(startedAt, clock.now()) });
     } catch (error) {
       if (!(error instanceof UserError || isOncehookError(error))) throw error;

@@ -14,7 +14,14 @@ import type { Period, ProviderApi, SentEvent } from '../providers/engine/provide
 import { identify } from '../receive/identify.ts';
 import { type Coverage, coverageOf } from './coverage.ts';
 import type { Endpoints } from './endpoint.ts';
-import { DISCARDED, type Fate, type FateName, fateOfRow, fateWithoutRow, type OtherPlaces } from './fate.ts';
+import {
+  DISCARDED,
+  type OtherPlaces,
+  outcomeOfRow,
+  outcomeWithoutRow,
+  type ReconcileOutcome,
+  type ReconcileStatus,
+} from './event-status.ts';
 import { type ListedEvent, listEvents } from './list-events.ts';
 import type { ProviderClient } from './provider-client.ts';
 import { type Evidence, reasonForDoubt, recordedSinceMs } from './resend-safety.ts';
@@ -26,12 +33,12 @@ export interface Unapplied extends Pick<ListedEvent, 'sentAt' | 'handle' | 'endp
   readonly type: string;
   /** Whether the receiver acknowledges it before it has an inbox record. */
   readonly isQueuedFirst: boolean;
-  readonly fate: Fate;
+  readonly outcome: ReconcileOutcome;
 }
 
 export interface Reconciled extends Coverage {
   readonly sent: number;
-  readonly counts: ReadonlyMap<FateName, number>;
+  readonly counts: ReadonlyMap<ReconcileStatus, number>;
   /** In the provider's order. */
   readonly unapplied: readonly Unapplied[];
   /** The number of ignored events by type. */
@@ -67,21 +74,21 @@ export interface ReconcileDeps {
 export async function reconcile(deps: ReconcileDeps, period: Period): Promise<Reconciled | undefined> {
   const { source, api, endpoints, places, createdAt, clock, interruption, onProgress } = deps;
   const coverage = coverageOf(source, api, endpoints.own);
-  const counts = new Map<FateName, number>();
+  const counts = new Map<ReconcileStatus, number>();
   const ignored = new Map<string, number>();
   const provisional: Unapplied[] = [];
   let sent = 0;
   let backfillable = 0;
   let sinceMs = Number.POSITIVE_INFINITY;
   for await (const batch of inBatches(listEvents({ ...deps, ...coverage, ...endpoints }, period), MAX_KEYS_AT_ONCE)) {
-    for await (const { event, row, fate, sentAt, handle, endpoint, delivery } of lookUp(deps, batch)) {
+    for await (const { event, row, outcome, sentAt, handle, endpoint, delivery } of lookUp(deps, batch)) {
       const type = event?.types[0] ?? 'of no type';
       sinceMs = Math.min(sinceMs, recordedSinceMs(row, clock.now()));
-      if (fate.is === 'ignored') {
+      if (outcome.is === 'ignored') {
         addOne(ignored, type);
         if (event !== undefined && isWanted(source, event)) backfillable += 1;
       }
-      if (fate.is === 'applied' || fate.is === 'ignored') addOne(counts, fate.is);
+      if (outcome.is === 'applied' || outcome.is === 'ignored') addOne(counts, outcome.is);
       else {
         const isQueuedFirst = source.process === 'queued' || (event !== undefined && isKeptWithoutRule(source, event));
         provisional.push({
@@ -92,7 +99,7 @@ export async function reconcile(deps: ReconcileDeps, period: Period): Promise<Re
           endpoint,
           delivery,
           isQueuedFirst,
-          fate,
+          outcome,
         });
       }
     }
@@ -103,11 +110,11 @@ export async function reconcile(deps: ReconcileDeps, period: Period): Promise<Re
   }
   const evidence = { source, now: clock.now(), window: places.window, createdAt, recordedSinceMs: sinceMs };
   const unapplied = markUnconfirmed(markQueued(provisional, places.queued), evidence);
-  for (const { fate } of unapplied) addOne(counts, fate.is);
+  for (const { outcome } of unapplied) addOne(counts, outcome.is);
   return { ...coverage, sent, counts, unapplied, ignored, backfillable };
 }
 
-type LookedUp = ListedEvent & Named & { readonly row?: ListedRow | undefined; readonly fate: Fate };
+type LookedUp = ListedEvent & Named & { readonly row?: ListedRow | undefined; readonly outcome: ReconcileOutcome };
 
 async function* lookUp(
   { source, inbox, history, places, clock }: ReconcileDeps,
@@ -120,14 +127,14 @@ async function* lookUp(
   const records = open.length === 0 ? undefined : await history?.readMany([...new Set(open.map(({ key }) => key))]);
   for (const each of named) {
     if (each.event === undefined) {
-      yield { ...each, fate: { is: 'refused', why: each.problem } };
+      yield { ...each, outcome: { is: 'refused', why: each.problem } };
       continue;
     }
     const row = rows.get(each.event.key);
     const recorded = records?.get(each.event.key)?.state;
     if (row === undefined)
-      yield { ...each, fate: await fateWithoutRow(source, each.event, recorded, clock.now(), places) };
-    else yield { ...each, row, fate: recorded === 'discarded' ? DISCARDED : fateOfRow(row, clock.now()) };
+      yield { ...each, outcome: await outcomeWithoutRow(source, each.event, recorded, clock.now(), places) };
+    else yield { ...each, row, outcome: recorded === 'discarded' ? DISCARDED : outcomeOfRow(row, clock.now()) };
   }
 }
 
@@ -136,23 +143,23 @@ const isAbsentOrParked = (listed: ListedRow | undefined): boolean =>
 
 /** The queue explains acknowledged events without a record only if it is deep enough to hold all of them. */
 function markQueued(events: readonly Unapplied[], depth: number): readonly Unapplied[] {
-  const mayWait = ({ fate, delivery, isQueuedFirst }: Unapplied): boolean =>
-    fate.is === 'missing' && delivery === 'acknowledged' && isQueuedFirst;
+  const mayWait = ({ outcome, delivery, isQueuedFirst }: Unapplied): boolean =>
+    outcome.is === 'missing' && delivery === 'acknowledged' && isQueuedFirst;
   if (events.filter(mayWait).length > depth) return events;
-  const fate: Fate = { is: 'queued', why: `it may be among the ${depth} in the events queue` };
-  return events.map((event) => (mayWait(event) ? { ...event, fate } : event));
+  const outcome: ReconcileOutcome = { is: 'queued', why: `it may be among the ${depth} in the events queue` };
+  return events.map((event) => (mayWait(event) ? { ...event, outcome } : event));
 }
 
 /** Events with one ID are one change, so doubt about any of them applies to all. */
 function markUnconfirmed(events: readonly Unapplied[], evidence: Evidence): readonly Unapplied[] {
   const doubts = new Map<string, string>();
   for (const event of events) {
-    const doubt = event.fate.is === 'missing' ? reasonForDoubt(event, evidence) : event.fate.why;
+    const doubt = event.outcome.is === 'missing' ? reasonForDoubt(event, evidence) : event.outcome.why;
     if (doubt !== undefined) doubts.set(event.eventId, doubt);
   }
   return events.map((event) => {
-    const why = event.fate.is === 'missing' ? doubts.get(event.eventId) : undefined;
-    return why === undefined ? event : { ...event, fate: { is: 'unconfirmed', why } };
+    const why = event.outcome.is === 'missing' ? doubts.get(event.eventId) : undefined;
+    return why === undefined ? event : { ...event, outcome: { is: 'unconfirmed', why } };
   });
 }
 

@@ -11,7 +11,7 @@
 import { type EventOutcome, summarise } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
-import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { decodeRetryMessage } from '../core/queue/retry-message.ts';
 import { between } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
@@ -63,7 +63,7 @@ async function attempt(
     deadline: undefined,
     // A failed row proves that the event was not applied, whatever its age.
     olderThanWindow: 'process',
-    copy: undefined,
+    message: undefined,
     postponedSince: undefined,
     park: (reason, lastError) => deps.deadLetters.send({ ...envelope, parked: { reason, lastError } }),
   };
@@ -88,7 +88,7 @@ async function endMessage(
   deps: ExtraAttemptDeps,
   message: QueueMessage,
   obstacle: RetryCause | undefined,
-): Promise<MessageFate> {
+): Promise<MessageOutcome> {
   if (obstacle === undefined || message.receives >= MAX_RECEIVES) return 'done';
   await deps.visibility.hide(message, retryDelay(deps, { rule: undefined, caller: { kind: 'extra' } }, obstacle));
   return 'keep';

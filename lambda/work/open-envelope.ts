@@ -92,9 +92,9 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
     if (itemIndex === 'all') return identifyAgain(source, envelope, delivery);
 
     delivery.events ??= eventsIn(source, delivery);
-    const place = itemIndex ?? 0;
-    if (!(place in delivery.events)) return { kind: 'malformed' };
-    const body = copyOf(delivery.events[place]) ?? eventsIn(source, delivery)[place];
+    const index = itemIndex ?? 0;
+    if (!(index in delivery.events)) return { kind: 'malformed' };
+    const body = tryClone(delivery.events[index]) ?? eventsIn(source, delivery)[index];
     // The preset may have changed how it splits batches, in which case this index points to a different entry.
     const isAnother =
       itemIndex !== undefined && typesAt(source.provider, envelope.headers, body)[0] !== envelope.types[0];
@@ -109,7 +109,7 @@ export function createOpenEnvelope(bodies: Pick<BodyStore, 'get'>): OpenEnvelope
  *
  * @returns `undefined` if the entry is nested too deeply to clone. The caller then parses it again.
  */
-function copyOf(item: unknown): unknown {
+function tryClone(item: unknown): unknown {
   try {
     return structuredClone(item);
   } catch {

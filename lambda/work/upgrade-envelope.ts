@@ -30,7 +30,7 @@ export function upgradeEnvelope(
 ): Envelope {
   if (isBatch && envelope.itemIndex === undefined) {
     if (source.provider.optionalBatch !== true) return envelope;
-    // The batch was queued as one event. It keeps that type, which tells `takeApart` that it had a handler.
+    // The batch was queued as one event. It keeps that type, which tells `splitBatch` that it had a handler.
     return { ...envelope, eventId: whole.eventId, itemIndex: 'all' };
   }
   const item = items[Number(envelope.itemIndex ?? 0)];

@@ -23,7 +23,7 @@ import type { EventOutcome, ParkReason } from '../core/outcome.ts';
 import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { asReceived, type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
-import type { MessageFate, QueueMessage } from '../core/queue/queue-message.ts';
+import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { between, type DurationMs, hours, plus, seconds } from '../core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
@@ -32,14 +32,14 @@ import { reportOutcomes } from '../process/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { ruleFor } from '../process/rule-for.ts';
-import { redeliveredCopy } from '../process/whole-delivery.ts';
+import { redeliveryInfo } from '../process/whole-delivery.ts';
 import { repeatedEntry } from '../receive/repeated-entry.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
-import { isFromExpiredBatch, type TakeApartDeps, takeApart } from './take-apart.ts';
+import { isFromExpiredBatch, type SplitBatchDeps, splitBatch } from './split-batch.ts';
 
 export interface WorkDeps
-  extends Partial<Pick<Recorder, 'onEndings' | 'onUnclaimed'>>,
-    Pick<TakeApartDeps, 'window' | 'omitDiscarded'> {
+  extends Partial<Pick<Recorder, 'recordOutcomes' | 'onUnclaimed'>>,
+    Pick<SplitBatchDeps, 'window' | 'omitDiscarded'> {
   readonly sources: Sources;
   readonly processEvent: ProcessEvent;
   readonly events: EventsQueue;
@@ -58,7 +58,7 @@ export interface WorkDeps
  */
 const UNREADABLE_WAIT = hours(1);
 
-export type Work = (message: QueueMessage, invocation: Invocation) => Promise<MessageFate>;
+export type Work = (message: QueueMessage, invocation: Invocation) => Promise<MessageOutcome>;
 
 export function createWork(deps: WorkDeps): Work {
   return async (message, invocation) => {
@@ -82,7 +82,7 @@ export function createWork(deps: WorkDeps): Work {
 }
 
 /** Leaves the message in the queue, hidden for `wait`. */
-async function keep(deps: WorkDeps, message: QueueMessage, wait: DurationMs): Promise<MessageFate> {
+async function keep(deps: WorkDeps, message: QueueMessage, wait: DurationMs): Promise<MessageOutcome> {
   await deps.visibility.hide(message, wait);
   return 'keep';
 }
@@ -147,7 +147,7 @@ async function workOn(
       return outcome;
     }
     case 'identified':
-      if (!(await takeApart(deps, source, envelope, opened))) return NOT_QUEUED;
+      if (!(await splitBatch(deps, source, envelope, opened))) return NOT_QUEUED;
       // A batch has its own inbox row only if it has, or once had, unusable entries. A redrive must finish that row.
       if (opened.whole.body === undefined && envelope.parked === undefined) {
         await deps.onUnclaimed?.(envelope, undefined);
@@ -180,15 +180,18 @@ const contextOf = (deps: WorkDeps, source: Source, envelope: Envelope, message: 
   deadline: undefined,
   olderThanWindow: envelope.force ? 'process' : olderThanWindow(source, envelope),
   force: envelope.force,
-  copy: copyOf(envelope, message),
+  message: messageInfoOf(envelope, message),
   postponedSince: envelope.postponedSince,
   caller: { kind: 'worker', receives: message.receives },
   park: (reason, lastError) => park(deps, envelope, reason, lastError),
 });
 
-function copyOf({ parked, force, itemIndex, receivedAt }: Envelope, { sentAt }: QueueMessage): EventContext['copy'] {
+function messageInfoOf(
+  { parked, force, itemIndex, receivedAt }: Envelope,
+  { sentAt }: QueueMessage,
+): EventContext['message'] {
   const isRedrive = parked !== undefined;
-  if (itemIndex === 'all' && !isRedrive) return redeliveredCopy(receivedAt);
+  if (itemIndex === 'all' && !isRedrive) return redeliveryInfo(receivedAt);
   const resendsUnconfirmed = force === true && parked?.reason === 'unconfirmed';
   return sentAt === undefined ? undefined : { sentAt, isRedrive, receivedAt, resendsUnconfirmed };
 }
@@ -211,7 +214,7 @@ async function endMessage(
   message: QueueMessage,
   envelope: Envelope,
   outcome: EventOutcome,
-): Promise<MessageFate> {
+): Promise<MessageOutcome> {
   const source = deps.sources.get(envelope.source);
   const rule = source === undefined ? undefined : ruleFor(source, envelope);
   const delayAfter = (cause: RetryCause): DurationMs =>

@@ -124,7 +124,7 @@ async function createOncehookSide(
     rule: { handle, ...options },
     olderThanWindow: 'park',
     deadline: undefined,
-    copy: undefined,
+    message: undefined,
     postponedSince: undefined,
     caller: { kind: 'worker', receives: 1 },
     park: async () => {},

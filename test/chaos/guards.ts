@@ -40,7 +40,7 @@ export const PLACES: Readonly<Record<Guard, Place>> = {
   },
   // Without it, a crashed worker's claim never expires.
   lease: {
-    file: 'lambda/core/inbox/claim-decision.ts',
+    file: 'lambda/core/inbox/claim-verdict.ts',
     code: 'row.leaseUntil !== undefined && row.leaseUntil > now',
     instead: 'row.leaseUntil !== undefined',
   },

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { Plugin } from 'esbuild';
-import type { DocumentAnswer, DocumentRequest } from '../../lambda/core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../../lambda/core/document.ts';
 import { selfSigned } from '../support/self-signed.ts';
 
 /** A local HTTPS server that stands in for the hosts where providers publish certificates and keys. */
@@ -23,7 +23,7 @@ export interface ProviderHosts {
 /** @param publish Returns the document for a request. */
 export async function startProviderHosts(
   names: readonly string[],
-  publish: (request: DocumentRequest) => DocumentAnswer,
+  publish: (request: DocumentRequest) => DocumentResult,
 ): Promise<ProviderHosts> {
   const [from, to] = [new Date(Date.now() - DAY), new Date(Date.now() + DAY)];
   const contexts = new Map<string, SecureContext>();

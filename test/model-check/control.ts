@@ -15,8 +15,8 @@ import { createApply } from '../../lambda/entry/apply.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import { createExtraAttempt } from '../../lambda/work/extra-attempt.ts';
 import { createOpenEnvelope } from '../../lambda/work/open-envelope.ts';
+import { processBatch } from '../../lambda/work/process-batch.ts';
 import { readMessages } from '../../lambda/work/read-messages.ts';
-import { workThrough } from '../../lambda/work/work-through.ts';
 import { T0 } from '../support/manual-clock.ts';
 import type { Hands, Role } from './actor.ts';
 import {
@@ -86,7 +86,7 @@ export function waitingEvent(type: string) {
       open: createOpenEnvelope(parts.bodies),
       load: history.load,
     });
-    return workThrough(messages, (message) => extraAttempt(message, invocation));
+    return processBatch(messages, (message) => extraAttempt(message, invocation));
   }
 
   const work: Role = {

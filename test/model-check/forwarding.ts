@@ -3,7 +3,7 @@
 import { FORWARD_HEADER } from '../../lambda/core/forward/forward-header.ts';
 import { ROUTE_MARK_HEADER } from '../../lambda/core/forward/route-mark.ts';
 import { storeOf } from '../../lambda/core/handler/store-of.ts';
-import type { HttpPost, PostAnswer, PostRequest } from '../../lambda/core/ports.ts';
+import type { HttpPost, PostRequest, PostResult } from '../../lambda/core/ports.ts';
 import { advanceOrder } from '../../lambda/forward/advance-order.ts';
 import { createForwardHandler } from '../../lambda/forward/handler.ts';
 import { readForwardOptions } from '../../lambda/forward/options.ts';
@@ -19,16 +19,16 @@ const receivedIn = ({ headers }: PostRequest): Received =>
   JSON.parse(Buffer.from(headers[FORWARD_HEADER]?.split('.')[1] ?? '', 'base64url').toString());
 
 /** Saves every request's state. */
-function plainRoute(world: World, received: Received): PostAnswer {
+function plainRoute(world: World, received: Received): PostResult {
   change(world, { saved: [...world.state.saved, received] });
   return { kind: 'answered', status: 200, retryAfter: undefined };
 }
 
 /** Like `db.route`, it skips an event that it has recorded, and rejects a lock epoch that is not the highest. */
-function wrappedRoute(world: World, received: Received): PostAnswer {
+function wrappedRoute(world: World, received: Received): PostResult {
   const { saved } = world.state;
   const epoch = saved.at(-1)?.epoch ?? 0;
-  const marked = (status: number, mark: string): PostAnswer => ({
+  const marked = (status: number, mark: string): PostResult => ({
     kind: 'answered',
     status,
     retryAfter: undefined,

@@ -74,7 +74,7 @@ describe('the metrics of an outbound webhook attempt', () => {
         topic: 'receipt.requested',
         target: 'billing',
         attempt: 1,
-        answer: { kind: 'answered', status, retryAfter: undefined },
+        result: { kind: 'answered', status, retryAfter: undefined },
         duration: milliseconds(40),
       });
     }

@@ -1,6 +1,6 @@
 import { createHash, createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import type { DocumentAnswer, DocumentRequest } from '../../lambda/core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../../lambda/core/document.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { adyen } from '../../lambda/providers/adyen.ts';
 import { awsSns } from '../../lambda/providers/aws-sns.ts';
@@ -31,7 +31,7 @@ export interface CodeSender {
   /** Creates a valid delivery of one event, identified by `id`. */
   readonly send: (id: string, secret: string, at: EpochMs) => Sent;
   /** Returns the certificate or key that the provider publishes. */
-  readonly publish?: (request: DocumentRequest) => DocumentAnswer;
+  readonly publish?: (request: DocumentRequest) => DocumentResult;
   /**
    * Returns the ID under which the inbox stores the event.
    *
@@ -49,7 +49,7 @@ const KEY_ID = 'bfbd5111-8e33-4643-8ced-b2e642a72f3c';
 
 const publishCertificate =
   (url: string) =>
-  (request: DocumentRequest): DocumentAnswer =>
+  (request: DocumentRequest): DocumentResult =>
     request.url === url && request.json === undefined ? { kind: 'found', text: rsa.certificate } : { kind: 'absent' };
 
 export const TWILIO_URL = 'https://hooks.example/webhooks/twilio';

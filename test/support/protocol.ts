@@ -1,12 +1,12 @@
 import { createInboxStore, type InboxStore } from '../../lambda/adapters/dynamodb/inbox-store.ts';
 import type { InboundEvent } from '../../lambda/core/event.ts';
 import type { EventRule, Handler } from '../../lambda/core/handler/handler.ts';
-import type { QueuedCopy } from '../../lambda/core/inbox/claim-decision.ts';
+import type { MessageInfo } from '../../lambda/core/inbox/claim-verdict.ts';
 import type { EventOutcome, FailureSummary, ParkReason } from '../../lambda/core/outcome.ts';
 import type { AttemptMeasures, Invocation } from '../../lambda/core/ports.ts';
 import { type DurationMs, type EpochMs, plus } from '../../lambda/core/time.ts';
 import { createApply } from '../../lambda/entry/apply.ts';
-import type { Caller, EventContext, QueueCopy } from '../../lambda/process/event-context.ts';
+import type { Caller, Enqueue, EventContext } from '../../lambda/process/event-context.ts';
 import { CONFIG, TABLES } from './config.ts';
 import type { DynamoStage } from './dynamodb-stage.ts';
 import { anEvent } from './events.ts';
@@ -47,13 +47,13 @@ export interface ProcessOptions {
   /** @default `receiver` with `queue`, and otherwise `provider` */
   readonly caller?: Caller;
   readonly postponedSince?: EpochMs;
-  readonly copy?: QueuedCopy;
+  readonly message?: MessageInfo;
   /**
    * Queues a retry message for the event.
    *
    * @default nothing is queued, and the provider must redeliver
    */
-  readonly queue?: QueueCopy;
+  readonly queue?: Enqueue;
   /** @default records the event in {@link Protocol.parked} */
   readonly park?: EventContext['park'];
 }
@@ -118,7 +118,7 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
         deadline,
         olderThanWindow: 'park',
         postponedSince: undefined,
-        copy: undefined,
+        message: undefined,
         caller: queue === undefined ? { kind: 'provider' } : { kind: 'receiver', queue },
         park: async (reason, error) => void parked.push({ event, reason, error }),
         ...wishes,

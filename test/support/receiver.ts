@@ -8,12 +8,12 @@ import type { EventOutcome, Rejection } from '../../lambda/core/outcome.ts';
 import type { EndedEvent, Telemetry } from '../../lambda/core/ports.ts';
 import type { Envelope } from '../../lambda/core/queue/envelope.ts';
 import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
-import type { MessageFate } from '../../lambda/core/queue/queue-message.ts';
+import type { MessageOutcome } from '../../lambda/core/queue/queue-message.ts';
 import { epochMs, plus } from '../../lambda/core/time.ts';
 import { createReceiveFunction } from '../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import type { HistoryParts } from '../../lambda/function-parts.ts';
-import type { HttpAnswer } from '../../lambda/receive/respond.ts';
+import type { HttpResponse } from '../../lambda/receive/respond.ts';
 import type { Message } from '../model-check/state.ts';
 import { type Delivery, toApiEvent } from './api-event.ts';
 import { CONFIG } from './config.ts';
@@ -37,7 +37,7 @@ export interface Receiver {
   readonly queued: () => readonly Envelope[];
   readonly parked: () => readonly Envelope[];
   /** Gives the worker the next visible message. */
-  work(queue?: string): Promise<MessageFate | 'nothing'>;
+  work(queue?: string): Promise<MessageOutcome | 'nothing'>;
   /** Gives the worker every visible message. */
   workAll(queue?: string): Promise<void>;
   /** Runs the scheduled history cleanup. */
@@ -60,12 +60,12 @@ export interface Receiver {
   readonly ended: readonly EndedEvent[];
   readonly rejections: readonly Rejection[];
   /** Sends a delivery without signing it. */
-  send(source: string, delivery: Delivery): Promise<HttpAnswer>;
+  send(source: string, delivery: Delivery): Promise<HttpResponse>;
   /** Signs a delivery at the current time, as the source's provider would, and sends it. */
   sendSigned(
     source: string,
     delivery: Delivery & { readonly id?: string; readonly secret?: string },
-  ): Promise<HttpAnswer>;
+  ): Promise<HttpResponse>;
 }
 
 export async function createReceiver(

@@ -1,4 +1,4 @@
-import type { DocumentAnswer, DocumentRequest } from '../../lambda/core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../../lambda/core/document.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import type { CodeScheme } from '../../lambda/providers/engine/code-scheme.ts';
 import type { Scheme, Verification } from '../../lambda/providers/engine/scheme.ts';
@@ -15,7 +15,7 @@ export interface VerdictCase {
   readonly at?: EpochMs;
   readonly toleranceSeconds?: number;
   /** Returns the certificate or key that the provider publishes. */
-  readonly publish?: ((request: DocumentRequest) => DocumentAnswer) | undefined;
+  readonly publish?: ((request: DocumentRequest) => DocumentResult) | undefined;
 }
 
 /** Verifies a request as the receiver does, and returns the verdict and the documents that were requested. */
@@ -27,7 +27,7 @@ export function verdictOf(
   const asked: DocumentRequest[] = [];
   if (scheme.kind !== 'code')
     return { verdict: verifySignature(scheme, request, secrets, at, toleranceSeconds), asked };
-  const answers = new Map<string, DocumentAnswer>();
+  const answers = new Map<string, DocumentResult>();
   for (let rounds = 0; rounds < 5; rounds += 1) {
     const verdict = scheme.verify({
       request,

@@ -3,14 +3,14 @@
  *
  * Item 0 updates the inbox row, and its condition protects all the others. The outbox puts therefore need no condition
  * of their own. Next come the sequence row, if the event is ordered, and the `alsoOnce` row, if the handler named the
- * change. `core/inbox/commit-places.ts` defines the positions.
+ * change. `core/inbox/commit-positions.ts` defines the positions.
  */
 
 import type { Put, TransactWriteItem as RawWrite, TransactWriteItemsCommandInput } from '@aws-sdk/client-dynamodb';
 import { encodeItem } from '../../core/encoding/attribute-value.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
-import { MAX_ITEMS_PER_COMMIT, placesOf } from '../../core/inbox/commit-places.ts';
+import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../../core/inbox/commit-positions.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { withGuards } from '../../core/inbox/read-guard.ts';
 import { sequencesOf } from '../../core/inbox/sequence.ts';
@@ -29,14 +29,14 @@ export interface TableNames {
 }
 
 /** The position of the first marker. Markers come last, because they are written only if there is room. */
-export const placeOfMarkers = (request: CommitRequest): number =>
-  placesOf(request).writes + request.writes.length + request.messages.length;
+export const positionOfMarkers = (request: CommitRequest): number =>
+  positionsOf(request).writes + request.writes.length + request.messages.length;
 
 const markersOf = (request: CommitRequest): readonly ChangeName[] =>
-  (request.claim.markers ?? []).slice(0, MAX_ITEMS_PER_COMMIT - placeOfMarkers(request));
+  (request.claim.markers ?? []).slice(0, MAX_ITEMS_PER_COMMIT - positionOfMarkers(request));
 
 export const hasOnlyInboxRow = (request: CommitRequest): boolean =>
-  placeOfMarkers(request) === 1 && markersOf(request).length === 0;
+  positionOfMarkers(request) === 1 && markersOf(request).length === 0;
 
 /**
  * @throws OncehookError `INVALID_WORK` if the commit needs the outbox or sequences table, and this function has none.

@@ -6,7 +6,7 @@
 import type { PutItemCommandInput, Update, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { type AttributeValue, encodeItem } from '../../core/encoding/attribute-value.ts';
 import type { AttemptCounts, Claim, WantedClaim } from '../../core/inbox/claim.ts';
-import { isNewRedrive } from '../../core/inbox/claim-decision.ts';
+import { isNewRedrive } from '../../core/inbox/claim-verdict.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { isPossiblyApplied } from '../../core/inbox/generation.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';

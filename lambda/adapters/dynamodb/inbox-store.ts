@@ -33,7 +33,7 @@ import { buildAddRelated, buildAdvanceSequence, decodeSequence, relatedKey } fro
 import { isConditionFailed, isTransactionConflict, nameOf, translateError } from './translate-error.ts';
 import type { WireItem } from './wire-item.ts';
 
-export type WriteAnswer =
+export type WriteResult =
   | { readonly kind: 'written'; readonly row: InboxRow }
   | { readonly kind: 'exists'; readonly row: InboxRow }
   /** The row no longer exists. */
@@ -45,7 +45,7 @@ export type WriteAnswer =
  * The result of a write that is conditional on the claim token. If it was rejected, the row shows whether this claim
  * committed or was lost.
  */
-export type FencedAnswer = 'written' | 'committed' | 'claim-lost';
+export type FencedResult = 'written' | 'committed' | 'claim-lost';
 
 export type InboxStore = ReturnType<typeof createInboxStore>;
 
@@ -72,7 +72,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
   };
 
   /** Interprets a rejected claim write, and returns the current row if there is one. */
-  const refused = async (error: unknown, key: string, doing: string): Promise<WriteAnswer> => {
+  const refused = async (error: unknown, key: string, doing: string): Promise<WriteResult> => {
     if (isTransactionConflict(error)) return { kind: 'committing' };
     // Oncehook builds the whole request, so the table's keys or its encryption key are wrong.
     if (nameOf(error) === 'ValidationException') {
@@ -91,7 +91,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
     input: PutItemCommandInput & { readonly Item: WireItem },
     key: string,
     doing: string,
-  ): Promise<WriteAnswer> => {
+  ): Promise<WriteResult> => {
     try {
       await client.send(new PutItemCommand(input));
     } catch (error) {
@@ -105,7 +105,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
     claim: Claim,
     doing: string,
     done: InboxRow['status'],
-  ): Promise<FencedAnswer> => {
+  ): Promise<FencedResult> => {
     try {
       await client.send(new UpdateItemCommand(input));
       return 'written';
@@ -156,7 +156,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
      * Claims an existing row, unless it has changed since it was read. The recorded steps and the time of receipt are
      * kept.
      */
-    async takeOver(wanted: WantedClaim, seen: InboxRow, counts: AttemptCounts): Promise<WriteAnswer> {
+    async takeOver(wanted: WantedClaim, seen: InboxRow, counts: AttemptCounts): Promise<WriteResult> {
       try {
         const { Attributes: item } = await client.send(
           new UpdateItemCommand(buildTakeOver(tables.inbox, wanted, seen, counts)),

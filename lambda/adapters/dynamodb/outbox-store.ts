@@ -4,10 +4,10 @@ import { decodeOutboxDocument, type OutboxRow, type PendingMessage } from '../..
 import type { DocumentClient } from './document-client.ts';
 import { isConditionFailed, translateError } from './translate-error.ts';
 
-type NextSending = Pick<PendingMessage, 'state' | 'attempts' | 'dueAt'>;
+type NextSend = Pick<PendingMessage, 'state' | 'attempts' | 'dueAt'>;
 
 /** Updates a message's state and next send time. The condition fails if the row has been deleted or replaced. */
-export const buildNextSending = (table: string, message: PendingMessage, next: NextSending): UpdateCommandInput => ({
+export const buildNextSend = (table: string, message: PendingMessage, next: NextSend): UpdateCommandInput => ({
   TableName: table,
   Key: { id: message.id },
   UpdateExpression: 'SET #state = :state, attempts = :attempts, dueAtMs = :dueAt',
@@ -51,8 +51,8 @@ export function createOutboxStore(client: DocumentClient, table: string) {
         ),
       ),
     /** Records a failed send, unless the row has since been replaced. */
-    postpone: (message: PendingMessage, next: NextSending) =>
-      unlessChanged('postpone a message', () => client.send(new UpdateCommand(buildNextSending(table, message, next)))),
+    postpone: (message: PendingMessage, next: NextSend) =>
+      unlessChanged('postpone a message', () => client.send(new UpdateCommand(buildNextSend(table, message, next)))),
     /** Marks an unreadable row as `stuck`, so that the sweep no longer tries to send it. */
     setAside: (id: string) =>
       unlessChanged('set a row aside', () =>

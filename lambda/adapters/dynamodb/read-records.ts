@@ -28,12 +28,12 @@ export const createReadRecords =
     for (let round = 0; left.length > 0; round += 1) {
       // Unprocessed keys mean that the table is throttled.
       if (round > 0) await clock.sleep(fullJitter(round - 1, milliseconds(50), seconds(2), random()));
-      const answer = await client.send(
+      const response = await client.send(
         new BatchGetItemCommand({ RequestItems: { [table]: { Keys: left, ConsistentRead: true } } }),
       );
-      for (const item of answer.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', decodeListed(item));
+      for (const item of response.Responses?.[table] ?? []) rows.set(item['id']?.S ?? '', decodeListed(item));
       // The loop terminates, because DynamoDB throws if it can read none of the keys.
-      left = answer.UnprocessedKeys?.[table]?.Keys ?? [];
+      left = response.UnprocessedKeys?.[table]?.Keys ?? [];
     }
     return rows;
   };

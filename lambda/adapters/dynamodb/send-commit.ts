@@ -13,12 +13,12 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { decodeItem } from '../../core/encoding/attribute-value.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
-import { placesOf } from '../../core/inbox/commit-places.ts';
+import { positionsOf } from '../../core/inbox/commit-positions.ts';
 import type { CommitRequest, EncodedWrite } from '../../core/inbox/commit-request.ts';
 import { type CommitVerdict, readCancellation, readInboxRow } from '../../core/inbox/commit-verdict.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import { holdsFor } from '../../core/inbox/read-guard.ts';
-import { placeOfMarkers } from './build-commit.ts';
+import { positionOfMarkers } from './build-commit.ts';
 import { decodeRow } from './inbox-item.ts';
 import {
   isConditionFailed,
@@ -31,23 +31,23 @@ import {
 import { fromWire, type WireItem } from './wire-item.ts';
 
 /** The write whose condition failed, with the item's current state. */
-export interface RefusedWrite {
+export interface FailedWrite {
   readonly table: string;
   /** The item's key. For a `Put`, it is the whole item that was to be written. */
   readonly key: Readonly<Record<string, unknown>>;
   readonly item: Readonly<Record<string, unknown>> | undefined;
 }
 
-export type CommitAnswer =
+export type CommitResult =
   | Exclude<CommitVerdict, { readonly kind: 'condition-failed' }>
   /** A row appeared under one of the event's earlier IDs. */
   | { readonly kind: 'earlier-id-taken' }
   /** An item changed after `work.get` read it. */
   | { readonly kind: 'read-conflict' }
-  | { readonly kind: 'condition-failed'; readonly refused: RefusedWrite };
+  | { readonly kind: 'condition-failed'; readonly refused: FailedWrite };
 
 /** Sends the commit. Every call sends the same bytes, so a repeated commit is applied only once. */
-export type SendCommit = () => Promise<CommitAnswer>;
+export type SendCommit = () => Promise<CommitResult>;
 
 type Sender = Pick<DynamoDBClient, 'send'>;
 
@@ -59,7 +59,7 @@ export async function sendTransaction(
   input: TransactWriteItemsCommandInput,
   request: CommitRequest,
   readRow: ReadRow,
-): Promise<CommitAnswer> {
+): Promise<CommitResult> {
   try {
     await client.send(new TransactWriteItemsCommand(input));
     return { kind: 'committed' };
@@ -67,7 +67,7 @@ export async function sendTransaction(
     const reasons = reasonsOf(error);
     if (reasons === undefined) return readFailure(error);
 
-    const places = placesOf(request);
+    const positions = positionsOf(request);
     const refusedRow = async (index: number | undefined, name: ChangeName | undefined) => {
       const reason = index === undefined ? undefined : reasons[index];
       if (name === undefined || reason?.Code !== 'ConditionalCheckFailed') return undefined;
@@ -77,20 +77,20 @@ export async function sendTransaction(
       reasons.map((reason) => ({ code: reason.Code ?? 'None', message: reason.Message })),
       {
         token: request.claim.token,
-        places,
+        positions,
         inboxRow: await refusedRow(0, request.claim.event),
-        nameRow: await refusedRow(places.alsoOnce, request.alsoOnce),
+        nameRow: await refusedRow(positions.alsoOnce, request.alsoOnce),
       },
     );
     if (verdict.kind !== 'condition-failed') return verdict;
-    if (reasons.slice(placeOfMarkers(request)).some(({ Code }) => Code === 'ConditionalCheckFailed'))
+    if (reasons.slice(positionOfMarkers(request)).some(({ Code }) => Code === 'ConditionalCheckFailed'))
       return { kind: 'earlier-id-taken' };
     // Read guards are checked before the handler's own conditions, which it may have built from stale data.
-    if (request.writes.some((write, n) => hasFailedGuard(write, reasons[places.writes + n])))
+    if (request.writes.some((write, n) => hasFailedGuard(write, reasons[positions.writes + n])))
       return { kind: 'read-conflict' };
     return {
       kind: 'condition-failed',
-      refused: refusedWrite(request, verdict.index, reasons[verdict.index + places.writes]?.Item),
+      refused: failedWrite(request, verdict.index, reasons[verdict.index + positions.writes]?.Item),
     };
   }
 }
@@ -108,7 +108,7 @@ export async function sendUpdate(
   input: UpdateItemCommandInput,
   request: CommitRequest,
   readRow: ReadRow,
-): Promise<CommitAnswer> {
+): Promise<CommitResult> {
   try {
     await client.send(new UpdateItemCommand(input));
     return { kind: 'committed' };
@@ -118,7 +118,7 @@ export async function sendUpdate(
   }
 }
 
-function readFailure(error: unknown): CommitAnswer {
+function readFailure(error: unknown): CommitResult {
   if (isMisconfigured(error)) throw translateError(error, 'commit');
   if (isThrottled(error)) return { kind: 'busy', reason: 'throttled' };
   if (isTransactionConflict(error)) return { kind: 'busy', reason: 'conflict' };
@@ -145,7 +145,7 @@ export const reasonsOf = (error: unknown): readonly RawReason[] | undefined =>
     ? (error.CancellationReasons as readonly RawReason[] | undefined)
     : undefined;
 
-function refusedWrite(request: CommitRequest, index: number, item: WireItem | undefined): RefusedWrite {
+function failedWrite(request: CommitRequest, index: number, item: WireItem | undefined): FailedWrite {
   const write = request.writes[index];
   return {
     table: write?.table ?? 'unknown',

@@ -2,12 +2,12 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import { deferred } from '../../core/deferred.ts';
-import type { HttpPost, PostAnswer, PostRequest } from '../../core/ports.ts';
+import type { HttpPost, PostRequest, PostResult } from '../../core/ports.ts';
 import { type DurationMs, milliseconds } from '../../core/time.ts';
 import { ADDRESS_REFUSED, createCheckedLookup } from './checked-lookup.ts';
 
 /** This much of a body is read before the connection is closed, so that a server with a short reply sees no error. */
-const MAX_ANSWER_BYTES = 64 * 1024;
+const MAX_RESPONSE_BYTES = 64 * 1024;
 
 /** Enough for an error message or the title of a page. */
 const BODY_START_BYTES = 1024;
@@ -41,7 +41,7 @@ export function createHttpPost({ isAllowed, open = request }: HttpPostOptions): 
     let isConnected = false;
     const startedAt = performance.now();
     const elapsed = () => milliseconds(Math.round(performance.now() - startedAt));
-    const failure = (reason: string): PostAnswer => ({
+    const failure = (reason: string): PostResult => ({
       kind: 'no-answer',
       reason,
       ...(wanted.connectTimeout !== undefined && !isConnected && { isUnsent: true }),
@@ -65,10 +65,10 @@ function send(
   lookup: LookupFunction,
   elapsed: () => DurationMs,
   onConnect: () => void,
-): Promise<PostAnswer> {
+): Promise<PostResult> {
   const { headers, body, timeout, connectTimeout, wantsDetails, signal } = wanted;
-  const { promise, resolve, reject } = deferred<PostAnswer>();
-  let answer: (() => PostAnswer) | undefined;
+  const { promise, resolve, reject } = deferred<PostResult>();
+  let resultSoFar: (() => PostResult) | undefined;
 
   const sent = open(
     url,
@@ -83,7 +83,7 @@ function send(
     (response) => {
       const duration = elapsed();
       const chunks: Buffer[] = [];
-      const heard = (): PostAnswer => ({
+      const toResult = (): PostResult => ({
         kind: 'answered',
         status: response.statusCode ?? 0,
         retryAfter: response.headers['retry-after'],
@@ -93,19 +93,19 @@ function send(
           duration,
         }),
       });
-      answer = heard;
+      resultSoFar = toResult;
       let readBytes = 0;
       response.on('data', (chunk: Buffer) => {
         if (readBytes < BODY_START_BYTES) chunks.push(chunk);
         readBytes += chunk.byteLength;
-        if (readBytes > MAX_ANSWER_BYTES) response.destroy();
+        if (readBytes > MAX_RESPONSE_BYTES) response.destroy();
       });
       response.on('error', () => {});
-      response.on('close', () => resolve(heard()));
+      response.on('close', () => resolve(toResult()));
     },
   );
   // The status counts even if the body is cut off.
-  sent.on('error', (error) => (answer === undefined ? reject(error) : resolve(answer())));
+  sent.on('error', (error) => (resultSoFar === undefined ? reject(error) : resolve(resultSoFar())));
 
   const stop = (code: string) => sent.destroy(Object.assign(new Error('the request was ended'), { code }));
   const timer = setTimeout(() => stop('TIMEOUT'), timeout);

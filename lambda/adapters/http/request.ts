@@ -1,4 +1,4 @@
-import type { Get, HttpAnswer, Post } from '../../core/http.ts';
+import type { Get, HttpResult, Post } from '../../core/http.ts';
 import type { DurationMs } from '../../core/time.ts';
 
 /** @param timeout Covers the whole request, including reading the response body. */
@@ -13,7 +13,7 @@ export const createGet =
   ({ url, headers }) =>
     send(url, { headers }, timeout);
 
-async function send(url: string, request: RequestInit, timeout: DurationMs): Promise<HttpAnswer> {
+async function send(url: string, request: RequestInit, timeout: DurationMs): Promise<HttpResult> {
   if (!URL.canParse(url)) return { kind: 'unreachable', reason: `${url} is not a valid URL` };
   const { host } = new URL(url);
   try {

@@ -1,5 +1,5 @@
 import { request as httpsRequest } from 'node:https';
-import type { DocumentAnswer, DocumentRequest } from '../../core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../../core/document.ts';
 
 /** The size limit for a document. A certificate chain has about 6 KB, and a key less than 1 KB. */
 export const MAX_DOCUMENT_BYTES = 32 * 1024;
@@ -11,7 +11,7 @@ export const MAX_DOCUMENT_BYTES = 32 * 1024;
 export const MAX_DOCUMENT_MS = 2000;
 
 /** Options for tests. An incoming request cannot influence them. */
-export interface HttpsSurroundings {
+export interface HttpsOptions {
   readonly ca?: string;
   /** Connects here instead of to port 443 of the host. The certificate must still match the original host name. */
   readonly connectTo?: { readonly host: string; readonly port: number };
@@ -19,19 +19,19 @@ export interface HttpsSurroundings {
 }
 
 /** Sends one request to a provider. */
-export type Exchange = (request: DocumentRequest) => Promise<DocumentAnswer>;
+export type Exchange = (request: DocumentRequest) => Promise<DocumentResult>;
 
 /**
  * Creates an HTTPS client that calls only the hosts in the request's allowlist, and follows no redirects. A response
  * that is too large or too slow is reported as `unavailable`. It never rejects.
  */
 export const createHttpsExchange =
-  (surroundings: HttpsSurroundings = {}): Exchange =>
+  (options: HttpsOptions = {}): Exchange =>
   async (document) => {
     const url = URL.canParse(document.url) ? new URL(document.url) : undefined;
     if (url === undefined || !isPinned(url, document.hosts)) return unavailable('the address is not one to ask');
-    const { timeoutMs = MAX_DOCUMENT_MS, ca, connectTo } = surroundings;
-    const { promise, resolve } = Promise.withResolvers<DocumentAnswer>();
+    const { timeoutMs = MAX_DOCUMENT_MS, ca, connectTo } = options;
+    const { promise, resolve } = Promise.withResolvers<DocumentResult>();
     const { json } = document;
     const outgoing = httpsRequest(
       {
@@ -62,7 +62,7 @@ export const createHttpsExchange =
           if (bytes > MAX_DOCUMENT_BYTES) outgoing.destroy(new Error('too large'));
           else chunks.push(chunk);
         });
-        response.on('end', () => resolve(answerOf(response.statusCode ?? 0, Buffer.concat(chunks).toString('utf8'))));
+        response.on('end', () => resolve(resultOf(response.statusCode ?? 0, Buffer.concat(chunks).toString('utf8'))));
         response.on('error', () => resolve(unavailable(bytes > MAX_DOCUMENT_BYTES ? 'too large' : 'cut off')));
       },
     );
@@ -77,13 +77,13 @@ function isPinned(url: URL, hosts: readonly string[]): boolean {
 }
 
 /** A 4xx status means that the document does not exist, except for 408 and 429, which are transient. */
-function answerOf(status: number, text: string): DocumentAnswer {
+function resultOf(status: number, text: string): DocumentResult {
   if (status === 200) return { kind: 'found', text };
   const isRefusal = status >= 400 && status < 500 && status !== 408 && status !== 429;
   return isRefusal ? { kind: 'absent' } : unavailable(`status ${status}`);
 }
 
-const unavailable = (reason: string): DocumentAnswer => ({ kind: 'unavailable', reason });
+const unavailable = (reason: string): DocumentResult => ({ kind: 'unavailable', reason });
 
 /** Returns the error's code or name. The message is not used, because it may contain the URL. */
 const reasonOf = (error: Error): string =>

@@ -13,13 +13,13 @@
  * Missing documents are cached too. A flood from many addresses can only delay a new document: the deliveries that need
  * it get a 503 response, and the provider retries them.
  */
-import type { DocumentAnswer, DocumentRequest } from '../../core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../../core/document.ts';
 import type { Clock } from '../../core/ports.ts';
 import { between, type DurationMs, type EpochMs, hours, seconds } from '../../core/time.ts';
-import { createBudget } from '../budget.ts';
-import { createAllowance } from './allowance.ts';
+import { createTokenBucket } from '../token-bucket.ts';
+import type { DocumentCache } from './document-cache.ts';
 import type { Exchange } from './https-request.ts';
-import type { KeptDocuments } from './kept-documents.ts';
+import { createRateLimits } from './rate-limits.ts';
 
 /** How long a document is cached, and so how long a revoked key is normally still accepted. */
 const FRESH_FOR = hours(1);
@@ -31,14 +31,14 @@ const USABLE_FOR = hours(24);
 const ABSENT_FOR = seconds(300);
 
 /** How often an instance reads the shared cache. */
-const LOOK_EVERY = seconds(60);
+const RELOAD_EVERY = seconds(60);
 
 /** The size of the in-memory LRU cache. There are only a few genuine documents. */
 const MAX_REMEMBERED = 32;
 
 interface Remembered {
   readonly at: EpochMs;
-  readonly answer: DocumentAnswer;
+  readonly result: DocumentResult;
   /** Whether the document is in the shared cache. */
   readonly isKept?: boolean;
 }
@@ -46,38 +46,38 @@ interface Remembered {
 export type ProviderDocuments = ReturnType<typeof createProviderDocuments>;
 
 /** Creates the cached, rate-limited source of providers' documents. */
-export function createProviderDocuments(exchange: Exchange, kept: KeptDocuments, clock: Clock) {
+export function createProviderDocuments(exchange: Exchange, kept: DocumentCache, clock: Clock) {
   /** Ordered from least to most recently used. */
   const found = new Map<string, Remembered>();
   const absent = new Map<string, Remembered>();
-  const running = new Map<string, Promise<DocumentAnswer>>();
-  const allowance = createAllowance(clock);
-  const looks = createBudget(1, LOOK_EVERY, clock);
+  const running = new Map<string, Promise<DocumentResult>>();
+  const limits = createRateLimits(clock);
+  const looks = createTokenBucket(1, RELOAD_EVERY, clock);
   let looking: Promise<void> = Promise.resolve();
 
-  async function lookForKept(): Promise<void> {
+  async function loadSharedCache(): Promise<void> {
     for (const { name, text, readAt } of await kept.load()) {
       const isNewer = readAt > (found.get(name)?.at ?? 0);
-      if (isNewer) remember(found, name, { at: readAt, answer: { kind: 'found', text }, isKept: true });
+      if (isNewer) remember(found, name, { at: readAt, result: { kind: 'found', text }, isKept: true });
     }
   }
 
-  async function ask(request: DocumentRequest, sender: string): Promise<DocumentAnswer> {
-    if (looks.spend()) looking = lookForKept();
+  async function ask(request: DocumentRequest, sender: string): Promise<DocumentResult> {
+    if (looks.spend()) looking = loadSharedCache();
     await looking;
     const known = found.get(request.name);
-    if (known !== undefined && isWithin(known, FRESH_FOR, clock.now())) return known.answer;
+    if (known !== undefined && isWithin(known, FRESH_FOR, clock.now())) return known.result;
 
-    const mayAsk = known === undefined ? allowance.unknown(request, sender) : allowance.known(request);
-    const answer = mayAsk ? await exchange(request) : USED_UP;
+    const mayAsk = known === undefined ? limits.unknown(request, sender) : limits.known(request);
+    const result = mayAsk ? await exchange(request) : USED_UP;
     const now = clock.now();
-    if (answer.kind === 'found') remember(found, request.name, { at: now, answer });
-    if (answer.kind === 'absent') {
+    if (result.kind === 'found') remember(found, request.name, { at: now, result });
+    if (result.kind === 'absent') {
       found.delete(request.name);
-      remember(absent, request.name, { at: now, answer });
+      remember(absent, request.name, { at: now, result });
     }
     const stillCounts = known !== undefined && isWithin(known, USABLE_FOR, now);
-    return answer.kind === 'unavailable' && stillCounts ? known.answer : answer;
+    return result.kind === 'unavailable' && stillCounts ? known.result : result;
   }
 
   return {
@@ -86,14 +86,14 @@ export function createProviderDocuments(exchange: Exchange, kept: KeptDocuments,
      *
      * @param sender The IP address of the delivery that needs the document.
      */
-    async read(request: DocumentRequest, sender: string): Promise<DocumentAnswer> {
+    async read(request: DocumentRequest, sender: string): Promise<DocumentResult> {
       const { name } = request;
       const now = clock.now();
       const known = found.get(name);
       if (known !== undefined) remember(found, name, known);
-      if (known !== undefined && isWithin(known, FRESH_FOR, now)) return known.answer;
+      if (known !== undefined && isWithin(known, FRESH_FOR, now)) return known.result;
       const missing = absent.get(name);
-      if (missing !== undefined && isWithin(missing, ABSENT_FOR, now)) return missing.answer;
+      if (missing !== undefined && isWithin(missing, ABSENT_FOR, now)) return missing.result;
 
       const asking = running.get(name) ?? ask(request, sender).finally(() => running.delete(name));
       running.set(name, asking);
@@ -102,19 +102,19 @@ export function createProviderDocuments(exchange: Exchange, kept: KeptDocuments,
     /** Adds a document to the shared cache, after it has verified a delivery. */
     async keep({ name }: DocumentRequest): Promise<void> {
       const proven = found.get(name);
-      if (proven?.answer.kind !== 'found' || proven.isKept === true) return;
+      if (proven?.result.kind !== 'found' || proven.isKept === true) return;
       remember(found, name, { ...proven, isKept: true });
       const others = (await kept.load()).filter(
         (other) => other.name !== name && between(other.readAt, clock.now()) < USABLE_FOR,
       );
-      await kept.save([...others, { name, text: proven.answer.text, readAt: proven.at }]);
+      await kept.save([...others, { name, text: proven.result.text, readAt: proven.at }]);
     },
     /** Sends an uncached request that has a side effect, such as a subscription confirmation. */
-    call: async (request: DocumentRequest) => (allowance.known(request) ? await exchange(request) : USED_UP),
+    call: async (request: DocumentRequest) => (limits.known(request) ? await exchange(request) : USED_UP),
   };
 }
 
-const USED_UP: DocumentAnswer = { kind: 'unavailable', reason: 'providers are asked no more often' };
+const USED_UP: DocumentResult = { kind: 'unavailable', reason: 'providers are asked no more often' };
 
 const isWithin = ({ at }: Remembered, duration: DurationMs, now: EpochMs): boolean => between(at, now) < duration;
 

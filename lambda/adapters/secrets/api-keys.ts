@@ -14,8 +14,8 @@ export const createApiKeys = (client: Pick<SecretsManagerClient, 'send'>, secret
   /** Reads the key without caching. @throws UserError if the key is missing or cannot be read. */
   async keyOf(source: string): Promise<string> {
     const name = apiKeyNameOf(source);
-    const answer = decodeSecrets(await readValue(client, secretId))(name);
-    if (answer.kind === 'found' && answer.secrets[0] !== undefined) return answer.secrets[0];
+    const result = decodeSecrets(await readValue(client, secretId))(name);
+    if (result.kind === 'found' && result.secrets[0] !== undefined) return result.secrets[0];
     throw new UserError(`it has no API key: oncehook secret set ${name}`);
   },
 });

@@ -3,7 +3,7 @@ import { GetSecretValueCommand, type SecretsManagerClient } from '@aws-sdk/clien
 import { isOncehookError } from '../../core/errors.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type EpochMs, seconds } from '../../core/time.ts';
-import { createBudget } from '../budget.ts';
+import { createTokenBucket } from '../token-bucket.ts';
 import { isOutage } from './is-outage.ts';
 
 /** How long the secrets are cached, and so how long a removed secret is normally still accepted. */
@@ -22,11 +22,11 @@ const READS_GROW_EVERY = seconds(1);
 
 interface Known {
   readonly at: EpochMs;
-  readonly answer: (source: string) => SecretAnswer;
+  readonly lookUp: (source: string) => SecretResult;
 }
 
 /** A source's signing secrets. */
-export type SecretAnswer =
+export type SecretResult =
   | { readonly kind: 'found'; readonly secrets: readonly string[] }
   /** `reason` describes the problem for an operator, and never contains a secret. */
   | { readonly kind: 'none'; readonly reason: string };
@@ -35,19 +35,19 @@ export type SigningSecrets = ReturnType<typeof createSigningSecrets>;
 
 export function createSigningSecrets(client: Pick<SecretsManagerClient, 'send'>, secretId: string, clock: Clock) {
   let known: Known | undefined;
-  const budget = createBudget(READS, READS_GROW_EVERY, clock);
+  const budget = createTokenBucket(READS, READS_GROW_EVERY, clock);
   let reading: Promise<void> | undefined;
 
   const readOnce = async (): Promise<void> => {
     const now = clock.now();
     try {
       const { SecretString: text } = await client.send(new GetSecretValueCommand({ SecretId: secretId }));
-      known = { at: now, answer: decodeSecrets(text) };
+      known = { at: now, lookUp: decodeSecrets(text) };
     } catch (error) {
       // Only an outage keeps the cached value. Deleting the secret or removing the permission to read it revokes it.
       if (known !== undefined && now - known.at < USABLE_FOR && isOutage(error)) return;
       const reason = `the signing secret could not be read: ${reasonOf(error)}`;
-      known = { at: now, answer: () => ({ kind: 'none', reason }) };
+      known = { at: now, lookUp: () => ({ kind: 'none', reason }) };
     }
   };
 
@@ -57,7 +57,7 @@ export function createSigningSecrets(client: Pick<SecretsManagerClient, 'send'>,
      *
      * @param after `mismatch` requests a fresh read because no secret matched. Such reads are rate-limited.
      */
-    async secretsOf(source: string, after: 'start' | 'mismatch'): Promise<SecretAnswer> {
+    async secretsOf(source: string, after: 'start' | 'mismatch'): Promise<SecretResult> {
       const now = clock.now();
       const stale = known === undefined || now - known.at >= FRESH_FOR || after === 'mismatch';
       if (reading !== undefined || (stale && budget.spend())) {
@@ -67,7 +67,7 @@ export function createSigningSecrets(client: Pick<SecretsManagerClient, 'send'>,
         });
         await reading;
       }
-      return known?.answer(source) ?? { kind: 'none', reason: 'the signing secret was not read yet' };
+      return known?.lookUp(source) ?? { kind: 'none', reason: 'the signing secret was not read yet' };
     },
   };
 }
@@ -76,7 +76,7 @@ const reasonOf = (error: unknown): string =>
   isOncehookError(error) ? error.code : error instanceof Error ? error.name : 'no answer';
 
 /** `{ "<source>": ["current", "previous"] }`; anything else fails closed. */
-export function decodeSecrets(text: string | undefined): (source: string) => SecretAnswer {
+export function decodeSecrets(text: string | undefined): (source: string) => SecretResult {
   let all: unknown;
   try {
     all = JSON.parse(text ?? '');

@@ -21,7 +21,7 @@ export type SendResult =
  * The error codes that mean the message itself is invalid. `SenderFault` cannot be used for this, because SQS also sets
  * it for throttling and misconfiguration.
  */
-const REFUSALS = ['BatchRequestTooLong', 'InvalidMessageContents'];
+const INVALID_MESSAGE_CODES = ['BatchRequestTooLong', 'InvalidMessageContents'];
 
 /**
  * Sends one batch of at most ten messages, and returns their results in order. A message that the response does not
@@ -42,12 +42,12 @@ export async function sendBatch(
       const failure = failed.find((entry) => entry.Id === id);
       if (failure === undefined) return { kind: 'not-sent', reason: 'not mentioned in the answer' };
       const reason = failure.Code ?? 'unknown';
-      return { kind: REFUSALS.includes(reason) ? 'refused' : 'not-sent', reason };
+      return { kind: INVALID_MESSAGE_CODES.includes(reason) ? 'refused' : 'not-sent', reason };
     });
   } catch (error) {
     const name = error instanceof Error ? error.name : 'unknown';
     // The error applies to the whole request, so it identifies the invalid message only if the batch has just one.
-    const kind = REFUSALS.includes(name) && messages.length === 1 ? 'refused' : 'not-sent';
+    const kind = INVALID_MESSAGE_CODES.includes(name) && messages.length === 1 ? 'refused' : 'not-sent';
     return messages.map((): SendResult => ({ kind, reason: name }));
   }
 }

@@ -12,13 +12,13 @@ export function createDeliverTelemetry(
 ): DeliverTelemetry & { readonly setRequestId: (requestId: string) => void } {
   const log = createLog(namespace);
   return {
-    attempted({ messageId, topic, target, attempt, answer, duration }) {
-      const delivered = isDelivered(answer);
+    attempted({ messageId, topic, target, attempt, result, duration }) {
+      const delivered = isDelivered(result);
       const fields = {
         messageId,
         topic,
         target,
-        ...(answer.kind === 'answered' ? { status: answer.status } : { [LOG_FIELDS.reason]: answer.reason }),
+        ...(result.kind === 'answered' ? { status: result.status } : { [LOG_FIELDS.reason]: result.reason }),
         [LOG_FIELDS.attempt]: attempt,
         [LOG_FIELDS.durationMs]: duration,
       };

@@ -23,7 +23,7 @@ export interface FailedAttempt {
   readonly error: FailureSummary;
 }
 
-export interface OperatorDecision {
+export interface OperatorNote {
   readonly at: EpochMs;
   readonly by: string;
   readonly reason: string;
@@ -62,8 +62,8 @@ export interface HistoryRecord {
   readonly responses?: readonly RecordedResponse[] | undefined;
   /** When other deliveries of the event were received, oldest first. Only those that caused a write are known. */
   readonly redeliveredAt?: readonly EpochMs[] | undefined;
-  readonly discarded?: OperatorDecision | undefined;
-  readonly erased?: OperatorDecision | undefined;
+  readonly discarded?: OperatorNote | undefined;
+  readonly erased?: OperatorNote | undefined;
 }
 
 /** A tombstone outlives every message that could bring the event back: 14 days in a queue, then 14 in its DLQ. */

@@ -55,7 +55,7 @@ export interface WantedClaim {
   readonly expiresAt: EpochSeconds | undefined;
   /** For a redrive: when its message was sent. */
   readonly redrivenAt: EpochMs | undefined;
-  /** See `QueuedCopy.resendsUnconfirmed`. */
+  /** See `MessageInfo.resendsUnconfirmed`. */
   readonly resendsUnconfirmed?: boolean | undefined;
   /** Whether the claim is for the extra attempt of `events retry`. */
   readonly isExtra?: boolean | undefined;

@@ -6,7 +6,7 @@
  * nothing else matters once the claim has ended. The `alsoOnce` row is next: if a twin was applied, its writes may be
  * the only reason why the sequence and the handler's conditions failed.
  */
-import type { CommitPlaces } from './commit-places.ts';
+import type { CommitPositions } from './commit-positions.ts';
 import { type InboxRow, isFinished } from './inbox-row.ts';
 
 /** One entry of `CancellationReasons`. `code` is DynamoDB's. */
@@ -66,7 +66,7 @@ export function busyReasonOf(reasons: readonly CancellationReason[]): 'conflict'
 
 export interface CancelledCommit {
   readonly token: string;
-  readonly places: CommitPlaces;
+  readonly positions: CommitPositions;
   /** The existing inbox row, if its condition failed. */
   readonly inboxRow: InboxRow | undefined;
   /** The existing `alsoOnce` row, if its condition failed. */
@@ -75,22 +75,22 @@ export interface CancelledCommit {
 
 export function readCancellation(
   reasons: readonly CancellationReason[],
-  { token, places, inboxRow, nameRow }: CancelledCommit,
+  { token, positions, inboxRow, nameRow }: CancelledCommit,
 ): CommitVerdict {
   const failed = (index: number | undefined): boolean =>
     index !== undefined && reasons[index]?.code === 'ConditionalCheckFailed';
   if (failed(0)) return readInboxRow(inboxRow, token);
-  if (failed(places.alsoOnce)) {
+  if (failed(positions.alsoOnce)) {
     // If the row has since been deleted, the name is free and the commit can be retried.
     return nameRow?.appliedAs === undefined
       ? { kind: 'busy', reason: 'conflict' }
       : { kind: 'applied-as', key: nameRow.appliedAs };
   }
-  if (failed(places.order) || failed(places.sharedOrder)) return { kind: 'superseded' };
-  if (failed(places.lock)) return { kind: 'lock-lost' };
+  if (failed(positions.order) || failed(positions.sharedOrder)) return { kind: 'superseded' };
+  if (failed(positions.lock)) return { kind: 'lock-lost' };
 
-  const condition = reasons.findIndex((_reason, index) => index >= places.writes && failed(index));
-  if (condition >= 0) return { kind: 'condition-failed', index: condition - places.writes };
+  const condition = reasons.findIndex((_reason, index) => index >= positions.writes && failed(index));
+  if (condition >= 0) return { kind: 'condition-failed', index: condition - positions.writes };
 
   const causes = reasons.filter((reason) => reason.code !== 'None');
   if (causes.length === 0) return { kind: 'unknown', message: 'the transaction was cancelled without a reason' };

@@ -62,7 +62,7 @@ export function decodeEnvelope(text: string): Envelope {
     occurredAt: optional(fields, 'eventTimeMs', timeIn),
     contentEncoding: optional(fields, 'contentEncoding', textIn),
     queryHash: optional(fields, 'queryHash', textIn),
-    itemIndex: optional(fields, 'itemIndex', placeIn),
+    itemIndex: optional(fields, 'itemIndex', itemIndexIn),
     headers: headersIn(fields),
     body: bodyIn(fields),
     ...(fields['v'] === DECODED_VERSION && { decodedOffset: countIn(fields, 'decodedOffset') }),
@@ -90,7 +90,7 @@ function recordOf(value: unknown, problem: string): Fields {
  * A release that does not know `all` rejects it as not a number, and leaves the message in the queue for a later
  * release.
  */
-const placeIn = (fields: Fields, name: string): number | 'all' =>
+const itemIndexIn = (fields: Fields, name: string): number | 'all' =>
   fields[name] === 'all' ? 'all' : countIn(fields, name);
 
 function textsIn(fields: Fields, name: string): readonly string[] {

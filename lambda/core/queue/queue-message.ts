@@ -18,4 +18,4 @@ export interface QueueMessage {
 }
 
 /** Whether a received message is deleted (`done`) or left in the queue for redelivery (`keep`). */
-export type MessageFate = 'done' | 'keep';
+export type MessageOutcome = 'done' | 'keep';

@@ -3,7 +3,7 @@
  * transaction ends. Where SQL has no sequence or name, DynamoDB's counts, so a rule can switch to `db.handler`.
  */
 import type { ChangeName } from '../../core/inbox/change-name.ts';
-import { decideClaim } from '../../core/inbox/claim-decision.ts';
+import { decideClaim } from '../../core/inbox/claim-verdict.ts';
 import { expiryOf, mayBeForgotten } from '../../core/inbox/dedup-window.ts';
 import type { EventOrder } from '../../core/inbox/order.ts';
 import type { EpochMs } from '../../core/time.ts';

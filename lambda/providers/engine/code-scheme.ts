@@ -1,4 +1,4 @@
-import type { DocumentAnswer, DocumentRequest } from '../../core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../../core/document.ts';
 import type { EpochMs } from '../../core/time.ts';
 import type { SecretFormat, Verification } from './scheme.ts';
 
@@ -22,7 +22,7 @@ export interface CodeInput {
   /** The source's override of the timestamp tolerance. */
   readonly toleranceSeconds: number | undefined;
   /** A fetched certificate or key, or `undefined` if it has not been requested yet. */
-  readonly documentOf: (request: DocumentRequest) => DocumentAnswer | undefined;
+  readonly documentOf: (request: DocumentRequest) => DocumentResult | undefined;
 }
 
 export type CodeVerification =

@@ -13,7 +13,7 @@ import { createDispatchFunction } from '../../../lambda/entry/outbox-functions.t
 import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts';
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
 import type { Serve } from '../../../lambda/function-parts.ts';
-import type { HttpAnswer } from '../../../lambda/receive/respond.ts';
+import type { HttpResponse } from '../../../lambda/receive/respond.ts';
 import { createStore, type Store } from '../dynamodb/embedded/store.ts';
 import type { TestReceiverOptions } from './api.ts';
 import type { TestClock } from './clock.ts';
@@ -33,7 +33,7 @@ export interface PipelineDeps {
 
 export interface Pipeline {
   readonly store: Store;
-  receive(request: object, telemetry: Recorder): Promise<HttpAnswer>;
+  receive(request: object, telemetry: Recorder): Promise<HttpResponse>;
   /** Processes queued messages, one at a time, until none is due by `untilMs`. */
   runQueues(untilMs: number, telemetry: Recorder): Promise<void>;
 }

@@ -1,4 +1,4 @@
-import type { DocumentAnswer } from '../../../lambda/core/document.ts';
+import type { DocumentResult } from '../../../lambda/core/document.ts';
 import type * as Oncehook from '../../../lambda/oncehook.ts';
 import type { Delivery } from '../../support/api-event.ts';
 
@@ -23,7 +23,7 @@ export interface Recording extends SourceSpec {
   readonly name: string;
   readonly secret: string;
   /** The certificate or key that verified the request. */
-  readonly document?: DocumentAnswer | undefined;
+  readonly document?: DocumentResult | undefined;
   readonly request: Delivery;
   /** A second request that had the same ID under some release's rule. */
   readonly similar?: Delivery | undefined;

@@ -9,7 +9,7 @@ const ATTEMPT: DeliveryAttempt = {
   topic: 'receipt.requested',
   target: 'billing',
   attempt: 2,
-  answer: { kind: 'answered', status: 204, retryAfter: '5' },
+  result: { kind: 'answered', status: 204, retryAfter: '5' },
   duration: milliseconds(40),
 };
 
@@ -43,8 +43,8 @@ describe('the log line of an outbound webhook attempt', () => {
   it.each([
     [{ kind: 'answered', status: 503, retryAfter: undefined } as const, { status: 503 }],
     [{ kind: 'no-answer', reason: 'TIMEOUT' } as const, { reason: 'TIMEOUT' }],
-  ])('is a warning for the failure %j', (answer, fields) => {
-    const line = say({ answer });
+  ])('is a warning for the failure %j', (result, fields) => {
+    const line = say({ result });
 
     expect(line).toMatchObject({ level: 'WARN', message: 'delivery attempt failed', ...fields });
     expect(line).toMatchObject({ DeliveryFailed: 1, source: 'shop' });

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   createHttpsExchange,
-  type HttpsSurroundings,
+  type HttpsOptions,
   MAX_DOCUMENT_BYTES,
 } from '../../../lambda/adapters/provider-keys/https-request.ts';
 import type { DocumentRequest } from '../../../lambda/core/document.ts';
@@ -15,7 +15,7 @@ const DAY = 86_400_000;
 
 let answer: RequestListener;
 let seen: { method: string | undefined; url: string | undefined; host: string | undefined; body: string }[] = [];
-let surroundings: HttpsSurroundings;
+let surroundings: HttpsOptions;
 const { certificate, privateKey } = await selfSigned(HOST, new Date(Date.now() - DAY), new Date(Date.now() + DAY));
 const server = createServer(
   { cert: certificate, key: privateKey.export({ type: 'pkcs8', format: 'pem' }) },
@@ -44,7 +44,7 @@ afterAll(() => {
   server.close();
 });
 
-const ask = (request: Partial<DocumentRequest> = {}, changes: HttpsSurroundings = {}) =>
+const ask = (request: Partial<DocumentRequest> = {}, changes: HttpsOptions = {}) =>
   createHttpsExchange({ ...surroundings, ...changes })({
     url: `https://${HOST}/key`,
     hosts: [HOST],

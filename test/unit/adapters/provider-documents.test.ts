@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { KNOWN, UNKNOWN, UNKNOWN_OF_SENDER } from '../../../lambda/adapters/provider-keys/allowance.ts';
+import { createDocumentCache } from '../../../lambda/adapters/provider-keys/document-cache.ts';
 import type { Exchange } from '../../../lambda/adapters/provider-keys/https-request.ts';
-import { createKeptDocuments } from '../../../lambda/adapters/provider-keys/kept-documents.ts';
 import { createProviderDocuments } from '../../../lambda/adapters/provider-keys/provider-documents.ts';
-import type { DocumentAnswer } from '../../../lambda/core/document.ts';
+import { KNOWN, UNKNOWN, UNKNOWN_OF_SENDER } from '../../../lambda/adapters/provider-keys/rate-limits.ts';
+import type { DocumentResult } from '../../../lambda/core/document.ts';
 import { hours, seconds } from '../../../lambda/core/time.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
 
-const found = (text: string): DocumentAnswer => ({ kind: 'found', text });
-const ABSENT: DocumentAnswer = { kind: 'absent' };
+const found = (text: string): DocumentResult => ({ kind: 'found', text });
+const ABSENT: DocumentResult = { kind: 'absent' };
 const SENDER = '192.0.2.1';
-const DOWN: DocumentAnswer = { kind: 'unavailable', reason: 'down' };
+const DOWN: DocumentResult = { kind: 'unavailable', reason: 'down' };
 
 /** Simulates one Lambda instance. Instances that share `objects` and `clock` belong to the same function. */
 function make(
-  answer: (name: string) => DocumentAnswer | Promise<DocumentAnswer> = found,
+  answer: (name: string) => DocumentResult | Promise<DocumentResult> = found,
   { bodies: objects } = createMemoryBodies(),
   clock = createManualClock(),
 ) {
@@ -25,7 +25,7 @@ function make(
     asked.push(name);
     return provider.answer(name);
   };
-  const documents = createProviderDocuments(exchange, createKeptDocuments('bodies', objects), clock);
+  const documents = createProviderDocuments(exchange, createDocumentCache('bodies', objects), clock);
   const request = (name: string, host = 'keys.example') => ({ url: `https://${host}/${name}`, hosts: [host], name });
   return {
     clock,
@@ -198,7 +198,7 @@ describe('a document that has verified a delivery', () => {
     const first = make(found, objects);
     await first.read('genuine');
     await first.keep('genuine');
-    const readBy = async (provider: () => DocumentAnswer) => {
+    const readBy = async (provider: () => DocumentResult) => {
       const instance = make(provider, objects, first.clock);
       return [await instance.read('genuine'), instance.asked.length];
     };

@@ -1,7 +1,7 @@
 import type { Context, Terminal } from '../../../cli/context.ts';
 import { run } from '../../../cli/run.ts';
 import { readBody } from '../../../cli/terminal/files.ts';
-import type { HttpAnswer, HttpRequest, Post } from '../../../lambda/core/http.ts';
+import type { HttpRequest, HttpResult, Post } from '../../../lambda/core/http.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import type { Receiver } from '../../support/receiver.ts';
 import { sources } from '../../support/three-sources.ts';
@@ -73,11 +73,11 @@ const refuse = (name: string) => async () => {
 };
 
 /** Records what is sent and answers each in turn; the last answer repeats. */
-export function createPostman(...answers: readonly HttpAnswer[]) {
+export function createPostman(...answers: readonly HttpResult[]) {
   const sent: HttpRequest[] = [];
   return {
     sent,
-    post: async (request: HttpRequest): Promise<HttpAnswer> => {
+    post: async (request: HttpRequest): Promise<HttpResult> => {
       sent.push(request);
       return answers[Math.min(sent.length, answers.length) - 1] ?? answered(200, 'processed');
     },
@@ -88,7 +88,7 @@ export const answered = (
   status: number,
   outcome?: string,
   headers: Readonly<Record<string, string>> = {},
-): HttpAnswer => ({
+): HttpResult => ({
   kind: 'answered',
   status,
   headers: { ...headers, ...(outcome !== undefined && { 'x-oncehook-outcome': outcome }) },

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decideClaim } from '../../../lambda/core/inbox/claim-decision.ts';
+import { decideClaim } from '../../../lambda/core/inbox/claim-verdict.ts';
 import type { InboxRow, InboxStatus } from '../../../lambda/core/inbox/inbox-row.ts';
 import { type EpochSeconds, epochMs, plus } from '../../../lambda/core/time.ts';
 import { T0 } from '../../support/manual-clock.ts';

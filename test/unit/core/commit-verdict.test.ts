@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { placesOf } from '../../../lambda/core/inbox/commit-places.ts';
+import { positionsOf } from '../../../lambda/core/inbox/commit-positions.ts';
 import { type CancellationReason, readCancellation, readInboxRow } from '../../../lambda/core/inbox/commit-verdict.ts';
 import type { InboxRow, InboxStatus } from '../../../lambda/core/inbox/inbox-row.ts';
 import { T0 } from '../../support/manual-clock.ts';
@@ -52,7 +52,7 @@ describe('a cancelled commit', () => {
   const read = (codes: readonly CancellationReason[], hasOrder = true, nameRow?: InboxRow) =>
     readCancellation(codes, {
       token: 'mine',
-      places: placesOf({ order: hasOrder ? {} : undefined, alsoOnce: nameRow?.eventId }),
+      positions: positionsOf({ order: hasOrder ? {} : undefined, alsoOnce: nameRow?.eventId }),
       inboxRow: row('processed', 'other'),
       nameRow,
     });
@@ -96,10 +96,10 @@ describe('a cancelled commit', () => {
   );
 
   it('is treated as a transient conflict if its work.alsoOnce name has become free', () => {
-    const places = placesOf({ order: undefined, alsoOnce: 'a' });
+    const positions = positionsOf({ order: undefined, alsoOnce: 'a' });
 
     expect(
-      readCancellation(reasons('None', CHECK), { token: 'mine', places, inboxRow: undefined, nameRow: undefined }),
+      readCancellation(reasons('None', CHECK), { token: 'mine', positions, inboxRow: undefined, nameRow: undefined }),
     ).toEqual({ kind: 'busy', reason: 'conflict' });
   });
 

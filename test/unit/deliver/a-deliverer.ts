@@ -1,8 +1,8 @@
-import type { SecretAnswer } from '../../../lambda/adapters/secrets/signing-secrets.ts';
+import type { SecretResult } from '../../../lambda/adapters/secrets/signing-secrets.ts';
 import type { AddressedMessage } from '../../../lambda/adapters/sqs/deliveries-queue.ts';
 import type { SendResult } from '../../../lambda/adapters/sqs/send-batch.ts';
 import type { Target } from '../../../lambda/core/outbox/target.ts';
-import type { Invocation, PostAnswer, PostRequest } from '../../../lambda/core/ports.ts';
+import type { Invocation, PostRequest, PostResult } from '../../../lambda/core/ports.ts';
 import type { QueueMessage } from '../../../lambda/core/queue/queue-message.ts';
 import { plus, seconds } from '../../../lambda/core/time.ts';
 import { createDeliver } from '../../../lambda/deliver/deliver.ts';
@@ -49,8 +49,8 @@ export function aDeliverer(targets: readonly Target[] = [aTarget()]) {
   const asked: string[] = [];
   const controls: {
     send: (messages: readonly AddressedMessage[]) => readonly SendResult[];
-    answer: PostAnswer;
-    secrets: (name: string, after: 'start' | 'mismatch') => SecretAnswer;
+    answer: PostResult;
+    secrets: (name: string, after: 'start' | 'mismatch') => SecretResult;
     random: number;
   } = {
     send: (messages) => messages.map(() => ({ kind: 'sent' })),

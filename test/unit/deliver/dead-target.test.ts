@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { PostAnswer } from '../../../lambda/core/ports.ts';
+import type { PostResult } from '../../../lambda/core/ports.ts';
 import { epochMs, hours, seconds } from '../../../lambda/core/time.ts';
 import { createDeliver } from '../../../lambda/deliver/deliver.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
@@ -7,10 +7,10 @@ import { seededRandom } from '../../support/simulated-time.ts';
 import { aDeliverer, aMessage, anInvocation, aTarget } from './a-deliverer.ts';
 
 const TARGETS = ['dead', 'healthy'].map((name) => aTarget({ name, url: `https://${name}.example.com` }));
-const TIMEOUT: PostAnswer = { kind: 'no-answer', reason: 'TIMEOUT' };
-const OK: PostAnswer = { kind: 'answered', status: 200, retryAfter: undefined };
+const TIMEOUT: PostResult = { kind: 'no-answer', reason: 'TIMEOUT' };
+const OK: PostResult = { kind: 'answered', status: 200, retryAfter: undefined };
 
-async function afterOne(answer: PostAnswer) {
+async function afterOne(answer: PostResult) {
   const deliverer = aDeliverer(TARGETS);
   const send = (target: string, receives = 1) => deliverer.deliver(aMessage({ target }, { receives }), anInvocation());
   deliverer.controls.answer = answer;

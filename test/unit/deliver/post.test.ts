@@ -1,7 +1,7 @@
 import { Webhook } from 'standardwebhooks';
 import { describe, expect, it } from 'vitest';
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
-import type { PostAnswer } from '../../../lambda/core/ports.ts';
+import type { PostResult } from '../../../lambda/core/ports.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import { aDeliverer, aMessage, anInvocation, aTarget, SECRET } from './a-deliverer.ts';
 
@@ -10,7 +10,7 @@ const OLD_SECRET = `whsec_${Buffer.alloc(32, 0x41).toString('base64')}`;
 const toBilling = (attributes: Readonly<Record<string, string>> = {}, receives = 1) =>
   aMessage({ target: 'billing', ...attributes }, { receives });
 
-const answered = (status: number, retryAfter?: string): PostAnswer => ({ kind: 'answered', status, retryAfter });
+const answered = (status: number, retryAfter?: string): PostResult => ({ kind: 'answered', status, retryAfter });
 
 describe('a message for a target', () => {
   it("is posted unchanged to the target's URL, and deleted after a 200", async () => {

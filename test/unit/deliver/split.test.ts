@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { workThrough } from '../../../lambda/work/work-through.ts';
+import { processBatch } from '../../../lambda/work/process-batch.ts';
 import { aDeliverer, aMessage, anInvocation, aTarget } from './a-deliverer.ts';
 
 const everything = aTarget({ name: 'audit' });
@@ -63,7 +63,7 @@ describe('a message of the outbox queue', () => {
       message?.id === 'shop#e2#1' ? [{ kind: 'not-sent', reason: 'InternalError' }] : [{ kind: 'sent' }];
     const batch = [1, 2, 3].map((n) => aMessage({ id: `shop#e${n}#1` }, { messageId: `m-${n}` }));
 
-    const answer = await workThrough(batch, (message) => deliver(message, anInvocation()));
+    const answer = await processBatch(batch, (message) => deliver(message, anInvocation()));
 
     expect(answer).toEqual({ batchItemFailures: [{ itemIdentifier: 'm-2' }] });
   });
@@ -73,7 +73,7 @@ describe('a message of the outbox queue', () => {
     controls.send = () => [{ kind: 'not-sent', reason: 'InternalError' }];
     const batch = [1, 2].map((n) => aMessage({ id: `shop#e${n}#1` }, { messageId: `m-${n}`, groupId: 'g' }));
 
-    const answer = await workThrough(batch, (message) => deliver(message, anInvocation()));
+    const answer = await processBatch(batch, (message) => deliver(message, anInvocation()));
 
     expect(answer.batchItemFailures).toHaveLength(2);
     expect(sent).toHaveLength(1);

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../lambda/adapters/system.ts';
 import { storeOf } from '../../../lambda/core/handler/store-of.ts';
-import type { PostAnswer } from '../../../lambda/core/ports.ts';
+import type { PostResult } from '../../../lambda/core/ports.ts';
 import { seconds } from '../../../lambda/core/time.ts';
 import { createForwardHandler } from '../../../lambda/forward/handler.ts';
 import { readForwardOptions } from '../../../lambda/forward/options.ts';
 import { defineSources, stripe } from '../../../lambda/oncehook.ts';
 import type { Store } from '../../../lambda/process/store.ts';
 
-async function check(response: PostAnswer, exactlyOnce: boolean, secret = 'whsec_1') {
+async function check(response: PostResult, exactlyOnce: boolean, secret = 'whsec_1') {
   const deps = { post: async () => response, secret: async () => secret, wallClock: systemClock };
   const settings = readForwardOptions({ secret: 'app', exactlyOnce });
   const on = { '*': createForwardHandler(deps, 'https://app.example.com/hook?token=t0', settings) };
@@ -18,7 +18,7 @@ async function check(response: PostAnswer, exactlyOnce: boolean, secret = 'whsec
   return rule && storeOf<Store>(rule.handle)?.checkRoute?.(seconds(5), new AbortController().signal);
 }
 
-const answered = (status: number, headers = {}): PostAnswer => ({
+const answered = (status: number, headers = {}): PostResult => ({
   kind: 'answered',
   status,
   retryAfter: undefined,
@@ -26,7 +26,7 @@ const answered = (status: number, headers = {}): PostAnswer => ({
 });
 const marked = (status: number, mark: string) => answered(status, { 'oncehook-route': `v1 ${mark}` });
 
-it.each<[string, PostAnswer, string, string, string]>([
+it.each<[string, PostResult, string, string, string]>([
   ['db.route', marked(200, 'ready'), 'ok', 'warn', 'tables are writable'],
   ['an earlier db.route', marked(401, 'rejected expired'), 'ok', 'warn', 'tables were not checked'],
   ['a busy db.route', marked(503, 'busy'), 'ok', 'warn', 'tables were not checked'],

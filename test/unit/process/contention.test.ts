@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { CommitAnswer, SendCommit } from '../../../lambda/adapters/dynamodb/send-commit.ts';
+import type { CommitResult, SendCommit } from '../../../lambda/adapters/dynamodb/send-commit.ts';
 import { milliseconds, plus } from '../../../lambda/core/time.ts';
-import { sendUntilAnswered } from '../../../lambda/process/commit.ts';
+import { sendWithRetries } from '../../../lambda/process/commit.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { createSimulatedTime, seededRandom } from '../../support/simulated-time.ts';
 
@@ -17,7 +17,7 @@ async function compete(events: number) {
   const random = seededRandom(1);
   let isHeld = false;
   let sent = 0;
-  const send: SendCommit = async (): Promise<CommitAnswer> => {
+  const send: SendCommit = async (): Promise<CommitResult> => {
     sent += 1;
     if (isHeld) {
       await clock.sleep(milliseconds(REFUSAL_MS));
@@ -32,11 +32,11 @@ async function compete(events: number) {
   const deps = { clock, chance: { random, token: () => '' } };
 
   const endings = await clock.run(
-    Promise.all(Array.from({ length: events }, () => sendUntilAnswered(deps, send, invocation))),
+    Promise.all(Array.from({ length: events }, () => sendWithRetries(deps, send, invocation))),
   );
 
   return {
-    committed: endings.filter(({ answer }) => answer.kind === 'committed').length,
+    committed: endings.filter(({ response }) => response.kind === 'committed').length,
     sentEach: sent / events,
     tookMs: clock.now() - T0,
   };

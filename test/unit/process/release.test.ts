@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { OncehookError } from '../../../lambda/core/errors.ts';
 import { Permanent, RetryLater } from '../../../lambda/core/handler/handler-errors.ts';
 import { hours, plus } from '../../../lambda/core/time.ts';
-import type { EventContext, QueueCopy } from '../../../lambda/process/event-context.ts';
+import type { Enqueue, EventContext } from '../../../lambda/process/event-context.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { T0 } from '../../support/manual-clock.ts';
@@ -21,7 +21,7 @@ const refuse: EventContext['park'] = () => Promise.reject(down);
 /** A fake events queue that records each send, with the status of the inbox row at that moment. */
 function aQueue(protocol: Made) {
   const asked: { delay: number; wait: unknown; status: unknown }[] = [];
-  const queue: QueueCopy = async (delay, wait) => {
+  const queue: Enqueue = async (delay, wait) => {
     const [row] = await protocol.stage.items('inbox');
     asked.push({ delay, wait, status: row?.['status'] });
   };
@@ -301,7 +301,7 @@ describe('an attempt that crashes', () => {
       for (let n = 0; n < MAX_ATTEMPTS - throws; n += 1) await crash(protocol);
       await protocol.process(anEvent(), throwing(new Error('boom')));
       expect(protocol.parked).toMatchObject([{ reason }]);
-      const copy = { sentAt: protocol.clock.now(), isRedrive: false };
+      const message = { sentAt: protocol.clock.now(), isRedrive: false };
       let begun = 0;
       const again = (): Promise<unknown> =>
         protocol.process(
@@ -310,7 +310,7 @@ describe('an attempt that crashes', () => {
             begun += 1;
             throw new Error('boom');
           },
-          { copy },
+          { message },
         );
 
       protocol.clock.advance(10_001);

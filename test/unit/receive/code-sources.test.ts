@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { UNKNOWN_OF_SENDER } from '../../../lambda/adapters/provider-keys/allowance.ts';
 import type { Exchange } from '../../../lambda/adapters/provider-keys/https-request.ts';
+import { UNKNOWN_OF_SENDER } from '../../../lambda/adapters/provider-keys/rate-limits.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import type { DocumentRequest } from '../../../lambda/core/document.ts';
 import { epochMs, seconds } from '../../../lambda/core/time.ts';

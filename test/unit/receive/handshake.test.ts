@@ -2,7 +2,7 @@ import { createHash, createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { Exchange } from '../../../lambda/adapters/provider-keys/https-request.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
-import type { DocumentAnswer, DocumentRequest } from '../../../lambda/core/document.ts';
+import type { DocumentRequest, DocumentResult } from '../../../lambda/core/document.ts';
 import { epochMs } from '../../../lambda/core/time.ts';
 import {
   awsSns,
@@ -373,7 +373,7 @@ describe('the confirmation of an SNS subscription', () => {
       },
       unsigned,
     );
-  const sns = async (answer: DocumentAnswer = { kind: 'found', text: '<ConfirmSubscriptionResponse/>' }) => {
+  const sns = async (answer: DocumentResult = { kind: 'found', text: '<ConfirmSubscriptionResponse/>' }) => {
     const asked: DocumentRequest[] = [];
     const receiver = await make(async (request) => {
       asked.push(request);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { processBatch } from '../../../lambda/work/process-batch.ts';
 import { readMessages } from '../../../lambda/work/read-messages.ts';
-import { workThrough } from '../../../lambda/work/work-through.ts';
 
 const recordsOf = (queueName: string) => ({
   Records: ['1', '2'].map((messageId) => ({
@@ -16,7 +16,7 @@ it.each([
 ])('workThrough: a message %s', async (_what, queueName, settled) => {
   const seen: string[] = [];
 
-  const { batchItemFailures } = await workThrough(readMessages(recordsOf(queueName)), async ({ messageId }) => {
+  const { batchItemFailures } = await processBatch(readMessages(recordsOf(queueName)), async ({ messageId }) => {
     seen.push(messageId);
     return 'keep';
   });

@@ -1,5 +1,5 @@
 import { decodeLocalState } from '../../../../cli/local-state.ts';
-import type { HttpAnswer } from '../../../../lambda/core/http.ts';
+import type { HttpResult } from '../../../../lambda/core/http.ts';
 import { anOperator, createPostman } from '../an-operator.ts';
 import { createStateFile } from '../state-file.ts';
 
@@ -10,7 +10,7 @@ LOCAL.remove();
 export const readLocalState = () => decodeLocalState(JSON.stringify(LOCAL.content));
 
 /** Somebody beside a local AWS that gives these answers. */
-export function atLocalAws(...answers: readonly HttpAnswer[]) {
+export function atLocalAws(...answers: readonly HttpResult[]) {
   const { sent, post } = createPostman(...answers);
   return { sent, ...anOperator({ post, readLocalState }) };
 }

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { decodeLocalState } from '../../../../cli/local-state.ts';
 import { requireUsable } from '../../../../cli/secret/new-secret.ts';
 import type { Source } from '../../../../lambda/authoring/define-sources.ts';
-import type { HttpAnswer, HttpRequest, Post } from '../../../../lambda/core/http.ts';
+import type { HttpRequest, HttpResult, Post } from '../../../../lambda/core/http.ts';
 import { adyen, defineSources, microsoftGraph, postmark, sslcommerz, twilio } from '../../../../lambda/oncehook.ts';
 import { generateSecret } from '../../../../packages/local/secrets/generate-secret.ts';
 import { createReceiver, type Receiver } from '../../../support/receiver.ts';
@@ -40,7 +40,7 @@ beforeEach(async () => {
 });
 
 /** The real receiver behind the URL of local AWS. */
-const post: Post = async (request): Promise<HttpAnswer> => {
+const post: Post = async (request): Promise<HttpResult> => {
   sent.push(request);
   const { pathname, search } = new URL(request.url);
   const event = { rawQueryString: search.slice(1) };

@@ -2,13 +2,13 @@ import type { Clock } from '../core/ports.ts';
 import { between, type DurationMs, plus } from '../core/time.ts';
 
 /** A token bucket that limits how often a request is made. */
-export interface Budget {
+export interface TokenBucket {
   /** Takes one token. Returns false if none is left. */
   spend(): boolean;
 }
 
 /** Creates a bucket that starts with `most` tokens, and regains one after each `growsEvery`. */
-export function createBudget(most: number, growsEvery: DurationMs, clock: Pick<Clock, 'now'>): Budget {
+export function createTokenBucket(most: number, growsEvery: DurationMs, clock: Pick<Clock, 'now'>): TokenBucket {
   let left = most;
   let countedAt = clock.now();
   return {

@@ -8,13 +8,13 @@ import { epochMs, milliseconds } from '../core/time.ts';
 import { reportOutcomes } from '../process/hooks.ts';
 import { isWanted } from '../process/rule-for.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
-import type { OnEndings } from '../receive/receive-events.ts';
+import type { RecordOutcomes } from '../receive/receive-events.ts';
 
-export interface TakeApartDeps {
+export interface SplitBatchDeps {
   readonly events: Pick<EventsQueue, 'sendAll'>;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
-  readonly onEndings?: OnEndings | undefined;
+  readonly recordOutcomes?: RecordOutcomes | undefined;
   readonly window: DedupWindow;
   /** Absent when history is off. @throws OncehookError if history is unreadable. */
   readonly omitDiscarded?: ((entries: readonly InboundEvent[]) => Promise<readonly InboundEvent[]>) | undefined;
@@ -38,8 +38,8 @@ export const isFromExpiredBatch = ({ parked }: Envelope): boolean =>
  *
  * @returns Whether all events were queued. If not, or after a crash, SQS redelivers the batch's message.
  */
-export async function takeApart(
-  { events, clock, telemetry, onEndings, window, omitDiscarded }: TakeApartDeps,
+export async function splitBatch(
+  { events, clock, telemetry, recordOutcomes, window, omitDiscarded }: SplitBatchDeps,
   source: Source,
   { body, parked, receivedAt, types: queuedAs }: Envelope,
   { items, whole }: IdentifiedDelivery,
@@ -53,10 +53,10 @@ export async function takeApart(
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
     wasOneEvent || isWanted(source, event) ? 'wanted' : 'ignored',
   );
-  const ignoredEndings = ignored.map((event) => ({ event, outcome: { kind: 'ignored' } as const }));
-  await onEndings?.(source, [
+  const ignoredOutcomes = ignored.map((event) => ({ event, outcome: { kind: 'ignored' } as const }));
+  await recordOutcomes?.(source, [
     ...wanted.map((event) => ({ event, outcome: { kind: 'queued', because: 'by-choice', attempt: 0 } as const })),
-    ...ignoredEndings,
+    ...ignoredOutcomes,
   ]);
   const accepted = await events.sendAll(wanted.map((event) => ({ ...toEnvelope(event), body, parked: mark })));
   if (accepted.includes(false)) return false;
@@ -64,6 +64,6 @@ export async function takeApart(
     const named = { source: source.name, eventId, type: types[0], secretIndex: undefined };
     telemetry.eventEnded(named, { kind: 'ignored' }, milliseconds(0));
   }
-  await reportOutcomes({ clock, telemetry }, source.onOutcome, ignoredEndings, { endsAt: epochMs(Infinity) });
+  await reportOutcomes({ clock, telemetry }, source.onOutcome, ignoredOutcomes, { endsAt: epochMs(Infinity) });
   return true;
 }

@@ -6,7 +6,7 @@ import { isIPv6 } from 'node:net';
 import type { DocumentRequest } from '../../core/document.ts';
 import type { Clock } from '../../core/ports.ts';
 import { type DurationMs, seconds } from '../../core/time.ts';
-import { type Budget, createBudget } from '../budget.ts';
+import { createTokenBucket, type TokenBucket } from '../token-bucket.ts';
 
 /** A token bucket: `most` is the burst size, and one token is added after each `every`. */
 interface Rate {
@@ -30,19 +30,19 @@ export const UNKNOWN_OF_SENDER: Rate = { most: 3, every: seconds(30) };
 const MAX_SENDERS = 1000;
 
 /** Each method returns whether a request to the provider is allowed now, and counts it if so. */
-export interface Allowance {
+export interface RateLimits {
   known(request: DocumentRequest): boolean;
   /** @param sender The IP address of the delivery that needs the document. */
   unknown(request: DocumentRequest, sender: string): boolean;
 }
 
-export function createAllowance(clock: Pick<Clock, 'now'>): Allowance {
+export function createRateLimits(clock: Pick<Clock, 'now'>): RateLimits {
   /** This map is bounded, because its keys come from the presets' host lists. */
-  const providers = new Map<string, Budget>();
-  const senders = new Map<string, Budget>();
+  const providers = new Map<string, TokenBucket>();
+  const senders = new Map<string, TokenBucket>();
 
-  function spend(budgets: Map<string, Budget>, name: string, { most, every }: Rate): boolean {
-    const budget = budgets.get(name) ?? createBudget(most, every, clock);
+  function spend(budgets: Map<string, TokenBucket>, name: string, { most, every }: Rate): boolean {
+    const budget = budgets.get(name) ?? createTokenBucket(most, every, clock);
     budgets.set(name, budget);
     return budget.spend();
   }

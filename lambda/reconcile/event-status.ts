@@ -10,7 +10,7 @@ import { type EpochMs, toIso } from '../core/time.ts';
 import { isWanted } from '../process/rule-for.ts';
 
 /** In the order of the summary line. */
-export const FATES = [
+export const RECONCILE_STATUSES = [
   'applied',
   'superseded',
   'running',
@@ -27,15 +27,15 @@ export const FATES = [
   'missing',
 ] as const;
 
-export type FateName = (typeof FATES)[number];
+export type ReconcileStatus = (typeof RECONCILE_STATUSES)[number];
 
-export interface Fate {
-  readonly is: FateName;
+export interface ReconcileOutcome {
+  readonly is: ReconcileStatus;
   /** An explanation for the operator. */
   readonly why: string;
 }
 
-export function fateOfRow(listed: ListedRow, now: EpochMs): Fate {
+export function outcomeOfRow(listed: ListedRow, now: EpochMs): ReconcileOutcome {
   if (listed.kind === 'unreadable') return { is: 'failed', why: `its record is unreadable: ${listed.reason}` };
   const { row, lastError, history } = listed.record;
   const error = lastError === undefined ? '' : `${lastError.name}: ${lastError.message}`;
@@ -76,13 +76,13 @@ export interface OtherPlaces {
  *
  * @param recorded The event's state in the event history, if it is there.
  */
-export async function fateWithoutRow(
+export async function outcomeWithoutRow(
   source: Source,
   event: InboundEvent,
   recorded: string | undefined,
   now: EpochMs,
   { window, reasonInDlq }: OtherPlaces,
-): Promise<Fate> {
+): Promise<ReconcileOutcome> {
   if (!isWanted(source, event) || recorded === 'ignored') return { is: 'ignored', why: '' };
   if (recorded === 'discarded') return DISCARDED;
   const reason = await reasonInDlq(event);
@@ -96,4 +96,4 @@ export async function fateWithoutRow(
   return { is: 'missing', why: 'not received' };
 }
 
-export const DISCARDED: Fate = { is: 'discarded', why: 'by an operator' };
+export const DISCARDED: ReconcileOutcome = { is: 'discarded', why: 'by an operator' };

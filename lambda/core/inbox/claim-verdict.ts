@@ -9,7 +9,7 @@ import { assertNever } from '../assert-never.ts';
 import { type EpochMs, seconds } from '../time.ts';
 import { type InboxRow, isExpired } from './inbox-row.ts';
 
-export type ClaimDecision =
+export type ClaimVerdict =
   /** This worker's put succeeded, but its response was lost. */
   | { readonly kind: 'mine' }
   | { readonly kind: 'in-progress'; readonly leaseUntil: EpochMs }
@@ -21,7 +21,7 @@ export type ClaimDecision =
   | { readonly kind: 'take-over'; readonly attempts: number; readonly failures: number };
 
 /** Describes the queue message that carries an event. */
-export interface QueuedCopy {
+export interface MessageInfo {
   /** When the message was sent, by the SQS clock. */
   readonly sentAt: EpochMs;
   /** Whether an operator redrove the event after it was parked, which the message itself records. */
@@ -32,39 +32,39 @@ export interface QueuedCopy {
   readonly resendsUnconfirmed?: boolean;
 }
 
-/** @param copy Absent if the event comes directly from a delivery. */
-export function decideClaim(row: InboxRow, token: string, now: EpochMs, copy?: QueuedCopy): ClaimDecision {
+/** @param message Absent if the event comes directly from a delivery. */
+export function decideClaim(row: InboxRow, token: string, now: EpochMs, message?: MessageInfo): ClaimVerdict {
   switch (row.status) {
     case 'claimed':
       if (row.claimToken === token) return { kind: 'mine' };
       if (row.leaseUntil !== undefined && row.leaseUntil > now)
         return { kind: 'in-progress', leaseUntil: row.leaseUntil };
-      return nextAttempt(row, copy);
+      return nextAttempt(row, message);
     case 'processed':
     case 'superseded':
       return isExpired(row, now) ? { kind: 'forgotten' } : { kind: 'duplicate' };
     case 'failed':
-      return nextAttempt(row, copy);
+      return nextAttempt(row, message);
     case 'parked':
-      return decideParked(row, copy);
+      return decideParked(row, message);
     case 'cleared':
-      return ANEW;
+      return RESTART;
     default:
       return assertNever(row.status);
   }
 }
 
 /** Restarts the attempt count, because the cause of the failure may have been fixed. */
-const ANEW = { kind: 'take-over', attempts: 1, failures: 0 } as const;
+const RESTART = { kind: 'take-over', attempts: 1, failures: 0 } as const;
 
 /**
  * A dead letter is sent before its row is marked as parked, so a redrive can find a row that is still claimed, or
  * failed with no attempts left. The redrive restarts the attempt count anyway, but only once: SQS redelivers its
  * message after a failure, and by then the row records that message's sent time. Both times come from the SQS clock.
  */
-const nextAttempt = (row: InboxRow, copy: QueuedCopy | undefined): ClaimDecision =>
-  copy?.isRedrive === true && isNewRedrive(row, copy.sentAt)
-    ? ANEW
+const nextAttempt = (row: InboxRow, message: MessageInfo | undefined): ClaimVerdict =>
+  message?.isRedrive === true && isNewRedrive(row, message.sentAt)
+    ? RESTART
     : { kind: 'take-over', attempts: row.attempts + 1, failures: row.failures };
 
 /** Whether a redrive sent at `redrivenAt` is newer than every redrive that has already been attempted. */
@@ -79,13 +79,13 @@ const CLOCK_DIFFERENCE = seconds(10);
  * that was before the event was parked, it belongs to the automatic attempts that have ended. If it was afterwards, it
  * comes from a new delivery. If the times are too close to tell, the last attempt is repeated once.
  */
-function decideParked(row: InboxRow, copy: QueuedCopy | undefined): ClaimDecision {
-  if (copy !== undefined && row.operatorPark?.isCurrent === true)
-    return liftsOperatorPark(row, row.operatorPark.at, copy) ? ANEW : { kind: 'already-parked' };
-  if (copy === undefined || copy.isRedrive || row.failedAt === undefined) return ANEW;
-  const later = copy.sentAt - row.failedAt;
+function decideParked(row: InboxRow, message: MessageInfo | undefined): ClaimVerdict {
+  if (message !== undefined && row.operatorPark?.isCurrent === true)
+    return liftsOperatorPark(row, row.operatorPark.at, message) ? RESTART : { kind: 'already-parked' };
+  if (message === undefined || message.isRedrive || row.failedAt === undefined) return RESTART;
+  const later = message.sentAt - row.failedAt;
   if (later < -CLOCK_DIFFERENCE) return { kind: 'already-parked' };
-  if (later > CLOCK_DIFFERENCE) return ANEW;
+  if (later > CLOCK_DIFFERENCE) return RESTART;
   return { kind: 'take-over', attempts: row.attempts, failures: Math.min(row.failures, row.attempts - 1) };
 }
 
@@ -93,8 +93,8 @@ function decideParked(row: InboxRow, copy: QueuedCopy | undefined): ClaimDecisio
  * The message that holds an event's schedule is still queued when an operator parks it, and may be an earlier redrive. A
  * redrive without an attempt so far always counts, because it may have consumed the operator's dead letter.
  */
-const liftsOperatorPark = (row: InboxRow, parkedAt: EpochMs, copy: QueuedCopy): boolean =>
-  copy.isRedrive ? isNewRedrive(row, copy.sentAt) : (copy.receivedAt ?? 0) > parkedAt;
+const liftsOperatorPark = (row: InboxRow, parkedAt: EpochMs, message: MessageInfo): boolean =>
+  message.isRedrive ? isNewRedrive(row, message.sentAt) : (message.receivedAt ?? 0) > parkedAt;
 
 /** An extra attempt claims only a failed row, so it cannot repeat an applied event or restart a parked one. */
 export const allowsExtraAttempt = (row: InboxRow | undefined, token: string): boolean =>

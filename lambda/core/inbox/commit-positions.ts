@@ -5,7 +5,7 @@ import type { EventOrder } from './order.ts';
  * position, so the code that builds the transaction, interprets its cancellation and counts its free items all use
  * these.
  */
-export interface CommitPlaces {
+export interface CommitPositions {
   /** The position of the sequence row, if the event is ordered. The inbox row is always at 0. */
   readonly order: number | undefined;
   /** The position of the `alsoOnce` row, if the handler named the change. */
@@ -18,19 +18,19 @@ export interface CommitPlaces {
   readonly writes: number;
 }
 
-export function placesOf(commit: {
+export function positionsOf(commit: {
   readonly order: Pick<EventOrder, 'scope' | 'skipsDefaultScope'> | undefined;
   readonly alsoOnce: unknown;
   readonly lock?: unknown;
-}): CommitPlaces {
+}): CommitPositions {
   let next = 1;
-  const place = (part: unknown): number | undefined => (part === undefined ? undefined : next++);
+  const assign = (part: unknown): number | undefined => (part === undefined ? undefined : next++);
   const name = commit.order?.skipsDefaultScope === true ? undefined : commit.alsoOnce;
   return {
-    order: place(commit.order),
-    alsoOnce: place(commit.alsoOnce),
-    sharedOrder: place(commit.order === undefined ? undefined : (commit.order.scope ?? name)),
-    lock: place(commit.lock),
+    order: assign(commit.order),
+    alsoOnce: assign(commit.alsoOnce),
+    sharedOrder: assign(commit.order === undefined ? undefined : (commit.order.scope ?? name)),
+    lock: assign(commit.lock),
     writes: next,
   };
 }
