@@ -20,7 +20,7 @@ describe('an SDK client setting', () => {
 
   it.each([
     ['a value', 3],
-    ['what a function finds', async () => 3],
+    ['a function', async () => 3],
   ])('falls back to a default that is %s', async (_case, otherwise) => {
     vi.stubEnv('AWS_MAX_ATTEMPTS', undefined);
 

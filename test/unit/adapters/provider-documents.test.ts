@@ -95,7 +95,7 @@ describe("the cache of providers' keys and certificates", () => {
     expect(await read('a')).toEqual(DOWN);
   });
 
-  it(`are asked for ${UNKNOWN_OF_SENDER.most} times at most by a sender that names another a thousand times`, async () => {
+  it(`makes at most ${UNKNOWN_OF_SENDER.most} fetches for one IP address that requests 1,000 unknown documents`, async () => {
     const { read, asked } = make(() => ABSENT);
 
     const answers = await Promise.all(Array.from({ length: 1000 }, (_, n) => read(`forged-${n}`)));
@@ -104,7 +104,7 @@ describe("the cache of providers' keys and certificates", () => {
     expect(answers.filter(({ kind }) => kind === 'unavailable')).toHaveLength(1000 - UNKNOWN_OF_SENDER.most);
   });
 
-  it(`are asked for ${UNKNOWN.most} times at most by a thousand senders, and then once for every few seconds`, async () => {
+  it(`makes at most ${UNKNOWN.most} fetches for 1,000 IP addresses, and then one every few seconds`, async () => {
     const { read, asked, clock } = make(() => ABSENT);
     let n = 0;
     const flood = async () => {

@@ -48,11 +48,11 @@ describe('defineSources', () => {
   });
 
   it.each([
-    ['sends again', {}, 'inline'],
-    ['never sends again', { redelivers: false }, 'queued'],
+    ['redelivers', {}, 'inline'],
+    ['never redelivers', { redelivers: false }, 'queued'],
     ['sends batches', { batch: '$' as const }, 'queued'],
-    ['waits five seconds for an answer', { deadlineSeconds: 5 }, 'queued'],
-    ['waits six', { deadlineSeconds: 6 }, 'inline'],
+    ['waits five seconds for a response', { deadlineSeconds: 5 }, 'queued'],
+    ['waits six seconds for a response', { deadlineSeconds: 6 }, 'inline'],
   ])('chooses the default processing mode for a provider that %s', (_case, options, process) => {
     const provider = hmac({ header: 'x-sig', id: '$.id', type: '$.type', redelivers: true, ...options });
 
@@ -70,26 +70,26 @@ describe('defineSources', () => {
   it.each<[string, string, object, RegExp]>([
     ['a name of 41 characters', 'a'.repeat(41), source, /1 to 40 of a-z, 0-9 and -/],
     ['a name with a capital', 'Stripe', source, /1 to 40 of a-z/],
-    ['a name with the separator of keys', 'a#b', source, /1 to 40 of a-z/],
-    ['what stands for the source of a given name', ALSO_SOURCE, source, /1 to 40 of a-z/],
+    ['a name with the key separator', 'a#b', source, /1 to 40 of a-z/],
+    ['the source name reserved for work.alsoOnce', ALSO_SOURCE, source, /1 to 40 of a-z/],
     ['an empty name', '', source, /1 to 40 of a-z/],
     ['no provider', 's', { on: source.on }, /needs provider: what a preset returns/],
     ['no event type', 's', { ...source, on: {} }, /needs on to be event types, each with its handler/],
     [
-      'an option nobody knows',
+      'an unknown option',
       's',
       { ...source, tolerance: 3 },
       /does not know the option "tolerance"; it takes provider, on, /,
     ],
     [
-      'a tolerance of nothing',
+      'a tolerance of zero',
       's',
       { ...source, toleranceSeconds: 0 },
       /needs toleranceSeconds to be a whole number of at least 1, got 0/,
     ],
     ['a type without a handler', 's', { ...source, on: { a: {} } }, /"a": needs handle: a function/],
     [
-      'a rule option nobody knows',
+      'an unknown rule option',
       's',
       { ...source, on: { a: { handle: handler, ordre: {} } } },
       /"a": does not know the option "ordre"/,
@@ -101,45 +101,45 @@ describe('defineSources', () => {
       /needs provider to be what a preset returns: stripe\(\), not stripe/,
     ],
     [
-      'a way to work that nobody knows',
+      'an unknown process mode',
       's',
       { ...source, process: 'later' },
       /needs process to be 'inline' or 'queued', got "later"/,
     ],
     [
-      'an answer to failures that nobody knows',
+      'an unknown onFailure value',
       's',
       { ...source, onFailure: 'drop' },
       /needs onFailure to be 'own-retry' or 'ask-provider', got "drop"/,
     ],
     [
-      'a fate of old events that nobody knows',
+      'an unknown olderThanWindow value',
       's',
       { ...source, olderThanWindow: 'keep' },
       /needs olderThanWindow to be 'park' or 'process' or 'drop', got "keep"/,
     ],
     [
-      'inline work for a provider that never sends again',
+      'inline processing for a provider that never redelivers',
       's',
       { provider: github(), on: { push: handler }, process: 'inline' },
       /process 'inline' would lose events: github does not retry/,
     ],
     [
-      'asking a provider that was answered already',
+      'ask-provider on a queued source',
       's',
       { ...source, process: 'queued', onFailure: 'ask-provider' },
       /onFailure 'ask-provider' needs process 'inline'/,
     ],
     [
-      'asking a provider that is queued by default',
+      'ask-provider on a source that is queued by default',
       's',
       { provider: github(), on: { push: handler }, onFailure: 'ask-provider' },
       /onFailure 'ask-provider' needs process 'inline'/,
     ],
-    ['an id that is no function', 's', { ...source, id: '$.id' }, /needs id to be a function of the event/],
+    ['an id that is not a function', 's', { ...source, id: '$.id' }, /needs id to be a function of the event/],
     ['a list of handlers', 's', { ...source, on: { a: [handler] } }, /needs a handler/],
     ...[
-      ['an order that is no object', { order: 'sequence' }, /"a": order: takes an object of options, got string/],
+      ['an order that is not an object', { order: 'sequence' }, /"a": order: takes an object of options, got string/],
       ['an order without a resource', { order: { sequence } }, /order: needs resource: a function/],
       ['an order without a sequence', { order: { resource } }, /order: needs sequence: a function/],
       ['a path for a resource', { order: { resource: '$.a', sequence } }, /order: needs resource to be a function/],
@@ -156,18 +156,22 @@ describe('defineSources', () => {
         /order: needs scope to be 1 to 64/,
       ],
       [
-        'a tie nobody knows',
+        'an unknown tie value',
         { order: { resource, sequence, tie: 'keep' } },
         /order: needs tie to be 'drop' or 'apply'/,
       ],
       [
-        'an order option nobody knows',
+        'an unknown order option',
         { order: { resource, sequence, ties: 'drop' } },
         /order: does not know the option "ties"/,
       ],
-      ['a schema of no standard', { schema: { parse: () => ({}) } }, /needs schema to be a Standard Schema/],
+      [
+        'a schema that is not a Standard Schema',
+        { schema: { parse: () => ({}) } },
+        /needs schema to be a Standard Schema/,
+      ],
       ['a schema that cannot validate', { schema: { '~standard': {} } }, /needs schema to be a Standard Schema/],
-      ['a schema that is nothing', { schema: null }, /needs schema to be a Standard Schema/],
+      ['a null schema', { schema: null }, /needs schema to be a Standard Schema/],
     ].map(([what, rule, message]): [string, string, object, RegExp] => [
       what as string,
       's',
@@ -181,7 +185,7 @@ describe('defineSources', () => {
   it.each<[string, object]>([
     ['an order', { order: { resource, sequence } }],
     ['a scope of 64 characters', { order: { resource, sequence, scope: 'a'.repeat(64) } }],
-    ['an order that says what to do with a tie', { order: { resource, sequence, tie: 'apply' } }],
+    ['an order with a tie option', { order: { resource, sequence, tie: 'apply' } }],
     ['a schema', { schema: { '~standard': { version: 1, vendor: 'x', validate: () => ({ value: {} }) } } }],
     [
       'a schema without a prototype',
@@ -211,7 +215,7 @@ describe('defineSources', () => {
         provider,
         on: {
           counted: async (event, work) => {
-            // @ts-expect-error Nobody has said what the body is.
+            // @ts-expect-error the body is unknown, because no type was declared for it
             const id: number = event.body;
             work.emit('counted', { id });
           },
@@ -303,7 +307,7 @@ describe('the event types that a preset suggests', () => {
   });
 
   it('still require a handler as their value', () => {
-    // @ts-expect-error the compiler must refuse a number as a handler too: the types that an editor offers ask for nothing
+    // @ts-expect-error a number is not a handler, even for an event type that the preset suggests
     expect(() => defineSources({ stripe: { provider: stripe(), on: { 'invoice.paid': 5 } } })).toThrow(
       /needs a handler/,
     );

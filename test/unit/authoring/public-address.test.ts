@@ -46,9 +46,9 @@ describe('isPublicAddress', () => {
     ['a private address in a 6to4 tunnel', '2002:a00:1::1'],
     ['a link-local address with a zone', 'fe80::1%eth0'],
     ['multicast', 'ff02::1'],
-    ['a name', 'example.com'],
+    ['a host name', 'example.com'],
     ['a short IPv4 address', '127.1'],
-    ['nothing', ''],
+    ['an empty string', ''],
   ])('rejects %s: %s', (_what, address) => {
     expect(isPublicAddress(address)).toBe(false);
   });

@@ -64,35 +64,43 @@ describe('the audit of a fault-injection run', () => {
   });
 
   it.each<[string, Partial<Totals>, object]>([
-    ['a credit too many', { accounts: [{ ...account, balance: 17, entries: 3 }] }, { doubleCredits: 1 }],
-    ['a credit too few', { accounts: [{ ...account, balance: 5, entries: 1 }] }, { lostCredits: 1 }],
-    ['one twice and one never', { accounts: [{ ...account, balance: 10 }] }, { doubleCredits: 0, lostCredits: 0 }],
+    ['an extra credit', { accounts: [{ ...account, balance: 17, entries: 3 }] }, { doubleCredits: 1 }],
+    ['a missing credit', { accounts: [{ ...account, balance: 5, entries: 1 }] }, { lostCredits: 1 }],
     [
-      'an account that nobody owes anything',
+      'one credit applied twice and another never',
+      { accounts: [{ ...account, balance: 10 }] },
+      { doubleCredits: 0, lostCredits: 0 },
+    ],
+    [
+      'a credit to an account that has no events',
       { accounts: [account, { accountId: 'x', balance: 1, entries: 1 }] },
       { doubleCredits: 1 },
     ],
-    ['a receipt too many', { accounts: [{ ...account, receipts: 3 }] }, { doubleConsumed: 1 }],
-    ['a receipt too few', { accounts: [{ ...account, receipts: 1 }] }, { doubleConsumed: 0, lostMessages: 0 }],
+    ['an extra receipt', { accounts: [{ ...account, receipts: 3 }] }, { doubleConsumed: 1 }],
+    ['a missing receipt', { accounts: [{ ...account, receipts: 1 }] }, { doubleConsumed: 0, lostMessages: 0 }],
     ['an event that was never sent', { parked: new Map([...right.parked, ['stripe#evt_9', 1]]) }, { parked: 1 }],
     [
-      'a parked event whose row says otherwise',
+      'a parked event whose row is not marked as parked',
       { inbox: [...inboxWithout('stripe#evt_3'), { id: 'stripe#evt_3', status: 'failed' }] },
       { parked: 1 },
     ],
     [
-      'a message of no event',
+      'a message that belongs to no event',
       { sent: new Map([...right.sent, ['stripe#evt_9#1', bodyOf(1)]]) },
       { emitted: 2, consumed: 2 },
     ],
     [
-      'a message with another content',
+      'a message with the wrong payload',
       { sent: new Map([...right.sent, ['stripe#evt_1#1', bodyOf(6)]]) },
       { emitted: 2, consumed: 2 },
     ],
     ['a message that was consumed and never sent', { sent: new Map([['stripe#evt_1#1', bodyOf(5)]]) }, { consumed: 2 }],
-    ['a message that is still owed', { outbox: [{ id: 'stripe#evt_1#1', state: 'stuck' }] }, { lostMessages: 0 }],
-    ['a call to the outside that no event made', { outsideCalls: new Map([['key', 1]]) }, {}],
+    [
+      'a message that is still in the outbox',
+      { outbox: [{ id: 'stripe#evt_1#1', state: 'stuck' }] },
+      { lostMessages: 0 },
+    ],
+    ['an external call that belongs to no event', { outsideCalls: new Map([['key', 1]]) }, {}],
   ])('reports %s', (_case, wrong, expected) => {
     const found = audit(events, { ...right, ...wrong });
 

@@ -31,7 +31,7 @@ describe('the fault injector', () => {
   it('kills a failed attempt before it queues its event, but not a duplicate that is being queued', () => {
     const { source, crashes } = faultsOf({ crash: 'after a failure, before queueing', failures: 1 });
 
-    expect(source(call('SendMessage', { MessageBody }, 'a copy'))).toBeUndefined();
+    expect(source(call('SendMessage', { MessageBody }, 'a duplicate'))).toBeUndefined();
     expect(source(step)).toBeUndefined();
     expect(source(call('SendMessage', { MessageBody }))).toEqual({ kind: 'kill-before' });
     expect(source(call('SendMessage', { MessageBody }))).toBeUndefined();

@@ -296,7 +296,7 @@ describe('a message that cannot be read', () => {
   it.each([
     ['without an id', '{}', { topic: 't' }],
     ['without a topic', '{}', { id: ID }],
-    ['that is no JSON', 'secret-of-theirs', { id: ID, topic: 't' }],
+    ['that is not JSON', 'secret-of-theirs', { id: ID, topic: 't' }],
   ])('%s is logged without its payload, and dead-lettered after five receives', async (_what, payload, attributes) => {
     const { put, round, queue, clock, warnings, rows } = await aConsumer(addAmount);
     put({ payload, attributes });

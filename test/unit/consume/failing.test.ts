@@ -111,8 +111,8 @@ describe('a message that fails', () => {
   });
 
   it.each([
-    ['the DLQ', 'SendMessageCommand'],
-    ['the parking', 'UpdateItemCommand'],
+    ['it is sent to the DLQ', 'SendMessageCommand'],
+    ['its row is marked as parked', 'UpdateItemCommand'],
   ])('permanently is not lost if the process crashes before %s', async (_before, dying) => {
     let isBroken = true;
     const { put, queue, stage, clock, round, rows, balance, consume } = await aConsumer(async (message, work) => {

@@ -28,7 +28,7 @@ const row = (changes: Partial<InboxRow>): InboxRow => ({
 
 describe('a claim on an existing inbox row', () => {
   it.each<[string, Partial<InboxRow>, object]>([
-    ['claimed with my token', { claimToken: 'mine', leaseUntil: plus(T0, 1) }, { kind: 'mine' }],
+    ['claimed with the same token', { claimToken: 'mine', leaseUntil: plus(T0, 1) }, { kind: 'mine' }],
     ['claimed, lease ends in a millisecond', { leaseUntil: plus(T0, 1) }, { kind: 'in-progress', leaseUntil: T0 + 1 }],
     ['claimed, lease ends now', { leaseUntil: T0 }, { kind: 'take-over', attempts: 4, failures: 2 }],
     ['claimed without a lease', {}, { kind: 'take-over', attempts: 4, failures: 2 }],
@@ -44,7 +44,7 @@ describe('a claim on an existing inbox row', () => {
     ['processed, expires now', { status: 'processed', expiresAt: (T0 / 1000) as EpochSeconds }, { kind: 'forgotten' }],
     ['superseded', { status: 'superseded' }, { kind: 'duplicate' }],
     ['superseded, expired', { status: 'superseded', expiresAt: 1 as EpochSeconds }, { kind: 'forgotten' }],
-    ['processed with my token', { status: 'processed', claimToken: 'mine' }, { kind: 'duplicate' }],
+    ['processed with the same token', { status: 'processed', claimToken: 'mine' }, { kind: 'duplicate' }],
   ])('gets the expected verdict if the row is %s', (_case, changes, expected) => {
     expect(decideClaim(row(changes), 'mine', T0)).toEqual(expected);
   });
@@ -52,7 +52,7 @@ describe('a claim on an existing inbox row', () => {
   it.each([
     ['ten seconds', 10_000, 'take-over'],
     ['more than ten seconds', 10_001, 'already-parked'],
-  ])('that was parked %s after the message was sent, allowing for clock skew, is %j', (_case, after, kind) => {
+  ])('that was parked %s after the message was sent gets the verdict %j', (_case, after, kind) => {
     const parked = row({ status: 'parked', failedAt: plus(T0, after) });
 
     const copy = { sentAt: T0, isRedrive: false };
@@ -62,9 +62,9 @@ describe('a claim on an existing inbox row', () => {
   });
 
   it.each([
-    ['at the moment of', 'its last attempt once more', 0, { attempts: 3, failures: 2 }],
-    ['ten seconds after', 'its last attempt once more', 10_000, { attempts: 3, failures: 2 }],
-    ['more than ten seconds after', 'all of them anew', 10_001, { attempts: 1, failures: 0 }],
+    ['at the moment of', 'one more attempt', 0, { attempts: 3, failures: 2 }],
+    ['ten seconds after', 'one more attempt', 10_000, { attempts: 3, failures: 2 }],
+    ['more than ten seconds after', 'a fresh set of attempts', 10_001, { attempts: 1, failures: 0 }],
   ])('by a message that was queued %s the parking gets %s', (_when, _has, later, counts) => {
     const parked = row({ status: 'parked', failures: 3, failedAt: T0 });
 
@@ -78,10 +78,10 @@ describe('a claim on an existing inbox row', () => {
     const anew = { kind: 'take-over', attempts: 1, failures: 0 };
 
     it.each<[string, Partial<InboxRow>]>([
-      ['parked long after it was sent', { status: 'parked', failedAt: plus(T0, 3_600_000) }],
-      ['still claimed, because its parking could not be noted', { status: 'claimed', leaseUntil: T0 }],
-      ['given back, because it could not be parked', { status: 'failed' }],
-      ['of an earlier redrive', { status: 'failed', redrivenAt: plus(T0, -1) }],
+      ['parked long after the redrive was sent', { status: 'parked', failedAt: plus(T0, 3_600_000) }],
+      ['still claimed, because it could not be marked as parked', { status: 'claimed', leaseUntil: T0 }],
+      ['released, because it could not be parked', { status: 'failed' }],
+      ['from an earlier redrive', { status: 'failed', redrivenAt: plus(T0, -1) }],
     ])('restarts the attempt count if the row is %s', (_case, changes) => {
       expect(decideClaim(row({ attempts: 5, failures: 5, ...changes }), 'mine', T0, redrive)).toEqual(anew);
     });

@@ -69,8 +69,8 @@ describe('a version 1 envelope', () => {
   });
 
   it('keeps an unknown parking reason, which is only shown to operators', () => {
-    expect(decodeEnvelope(golden('event-v1.json').replace('max-attempts', 'of-tomorrow')).parked?.reason).toBe(
-      'of-tomorrow',
+    expect(decodeEnvelope(golden('event-v1.json').replace('max-attempts', 'future-reason')).parked?.reason).toBe(
+      'future-reason',
     );
   });
 });
@@ -84,21 +84,21 @@ describe('an unreadable envelope', () => {
     JSON.stringify({ ...JSON.parse(golden('event-v1.json')), [name]: value });
 
   it.each([
-    ['no JSON', 'canary'],
-    ['no object', '["canary"]'],
+    ['invalid JSON', 'canary'],
+    ['an array instead of an object', '["canary"]'],
     ['no version', without('v')],
-    ['the version of tomorrow', having('v', 2)],
+    ['a future version', having('v', 2)],
     ['no source', without('source')],
     ['no type', without('type')],
-    ['no receipt', without('receivedAtMs')],
+    ['no time of receipt', without('receivedAtMs')],
     ['no headers', without('headers')],
     ['no body', without('body')],
-    ['a body that is no text', having('body', ['canary'])],
-    ['a time that is no number', having('eventTimeMs', 'canary')],
+    ['a body that is not a string', having('body', ['canary'])],
+    ['a time that is not a number', having('eventTimeMs', 'canary')],
     ['a negative time', having('notBeforeMs', -1)],
-    ['a place that is no number', having('itemIndex', 'canary')],
-    ['a header that is no text', having('headers', { a: 1 })],
-    ['types that are no list', having('baseTypes', 'canary')],
+    ['an item index that is not a number', having('itemIndex', 'canary')],
+    ['a header that is not a string', having('headers', { a: 1 })],
+    ['types that are not an array', having('baseTypes', 'canary')],
   ])('with %s throws an error that does not quote its content', (_case, text) => {
     let message = '';
     try {

@@ -3,12 +3,12 @@ import { escapeControls } from '../../../lambda/core/encoding/escape-controls.ts
 
 describe('escapeControls', () => {
   it.each([
-    ['the title of a terminal', '\u001b]0;x\u0007', '\\u001b]0;x\\u0007'],
-    ['a control sequence in one byte', '\u009b31m', '\\u009b31m'],
-    ['delete', 'a\u007f', 'a\\u007f'],
-    ['ends of lines', 'a\r\n\u0085\u2028\u2029b', 'a\\u000d\\u000a\\u0085\\u2028\\u2029b'],
-    ['a change of direction', 'evt\u202e1', 'evt\\u202e1'],
-    ['one beyond 16 bits', '\u{e0001}', '\\udb40\\udc01'],
+    ['a sequence that sets the terminal title', '\u001b]0;x\u0007', '\\u001b]0;x\\u0007'],
+    ['a single-byte control sequence introducer', '\u009b31m', '\\u009b31m'],
+    ['the DEL character', 'a\u007f', 'a\\u007f'],
+    ['line terminators', 'a\r\n\u0085\u2028\u2029b', 'a\\u000d\\u000a\\u0085\\u2028\\u2029b'],
+    ['a right-to-left override', 'evt\u202e1', 'evt\\u202e1'],
+    ['a format character outside the BMP', '\u{e0001}', '\\udb40\\udc01'],
   ])('escapes %s', (_what, text, shown) => {
     expect(escapeControls(text)).toBe(shown);
   });

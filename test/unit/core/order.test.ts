@@ -71,7 +71,7 @@ describe('the sequence of an event', () => {
   });
 
   it.each<[string, unknown]>([
-    ['a text of zeros with a letter at its end', '0'.repeat(1_000_000).concat('x')],
+    ['a million zeros followed by a letter', '0'.repeat(1_000_000).concat('x')],
     ['a number of ten million bits', 1n << 10_000_000n],
   ])('that is %s is rejected in little CPU time', (_case, sequence) => {
     // Measures CPU time, because elapsed time is unreliable on a busy machine.

@@ -5,12 +5,12 @@ const strange = (changes: object): Error => Object.assign(new Error('x'), change
 
 describe('the stored summary of an error', () => {
   it.each<[string, unknown, { readonly name: string; readonly message: string }]>([
-    ['an ordinary one', new TypeError('boom'), { name: 'TypeError', message: 'boom' }],
-    ['one whose message is an object', strange({ message: { a: 1 } }), { name: 'Error', message: '' }],
-    ['one without a message', strange({ message: undefined }), { name: 'Error', message: '' }],
-    ['one without a name', strange({ name: undefined }), { name: 'object', message: 'x' }],
-    ['one whose name is a symbol', strange({ name: Symbol('n') }), { name: 'object', message: 'x' }],
-    ['a text', 'boom', { name: 'string', message: 'something that is not an Error was thrown' }],
+    ['an ordinary error', new TypeError('boom'), { name: 'TypeError', message: 'boom' }],
+    ['an error whose message is an object', strange({ message: { a: 1 } }), { name: 'Error', message: '' }],
+    ['an error without a message', strange({ message: undefined }), { name: 'Error', message: '' }],
+    ['an error without a name', strange({ name: undefined }), { name: 'object', message: 'x' }],
+    ['an error whose name is a symbol', strange({ name: Symbol('n') }), { name: 'object', message: 'x' }],
+    ['a thrown string', 'boom', { name: 'string', message: 'something that is not an Error was thrown' }],
   ])('has a string name and message for %s', (_case, error, summary) => {
     expect(summarise(error)).toEqual(summary);
   });

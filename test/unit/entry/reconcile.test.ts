@@ -190,9 +190,13 @@ describe('a scheduled reconciliation fails', () => {
   const written = collectWrittenLines();
 
   it.each([
-    ['a long wait', { status: 429, headers: { 'retry-after': '900' }, body: '' }, 'Try again in 900 s'],
-    ['half a page', { status: 200, body: '{"data":[{"id":"evt_1","ty' }, 'incomplete response'],
-    ['too few permissions', { status: 403, body: { error: API_KEY } }, 'lacks a permission'],
+    [
+      'a 429 with a long Retry-After',
+      { status: 429, headers: { 'retry-after': '900' }, body: '' },
+      'Try again in 900 s',
+    ],
+    ['a truncated page', { status: 200, body: '{"data":[{"id":"evt_1","ty' }, 'incomplete response'],
+    ['a 403', { status: 403, body: { error: API_KEY } }, 'lacks a permission'],
   ])('with a one-line error after %s, and the next run succeeds', async (_what, answer, said) => {
     const { remember, run } = await aComparedSource();
     remember('evt_1', 2);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { measureSilentDatabase } from '../../bench/silent-database.ts';
 
-it('two events for an unresponsive database block both workers for less than six seconds', async () => {
+it('delays other sources by less than six seconds when two workers each hit an unresponsive database', async () => {
   const simulatedSeconds = await measureSilentDatabase(2, 2);
 
   expect(simulatedSeconds).toBeGreaterThan(1);

@@ -136,8 +136,8 @@ describe('work.write', () => {
 
   it.each([
     ['a blank name', [' '], /the name must be a non-blank string/],
-    ['a name that is not there', [undefined], /the name must be a non-blank string/],
-    ['two names for one change', ['a', 'b'], /a different name/],
+    ['undefined', [undefined], /the name must be a non-blank string/],
+    ['two different names', ['a', 'b'], /a different name/],
   ])('parks the event if work.alsoOnce is given %s', async (_case, names, expected) => {
     const { outcome, message } = await outcomeOf((work) => {
       for (const name of names) work.alsoOnce(name as string);

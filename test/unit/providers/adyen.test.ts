@@ -17,7 +17,7 @@ testPreset(adyen, CODE_SENDERS.adyen, {
   name: 'AUTHORISATION|psp-1|false',
   copies: {
     'with another date': authorisation({ eventDate: '2' }),
-    'with a success that is no text, and signed alike': authorisation({ success: false }),
+    'with success as a boolean, which signs the same': authorisation({ success: false }),
   },
   others: {
     'authorised after it was refused': authorisation({ success: 'true' }),
@@ -30,7 +30,7 @@ describe('adyen() with an item that has no success field', () => {
   testNames(adyen(), {
     first: authorisation({ success: undefined }),
     name: 'AUTHORISATION|psp-1',
-    copies: { 'with another date, which nobody signed': authorisation({ success: undefined, eventDate: '2' }) },
+    copies: { 'with another date, which is not signed': authorisation({ success: undefined, eventDate: '2' }) },
     others: { 'of another payment': authorisation({ success: undefined, pspReference: 'psp-2' }) },
   });
 });

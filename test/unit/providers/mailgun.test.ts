@@ -9,7 +9,9 @@ testPreset(
     first: { body: { signature: { token: 't-1' }, 'event-data': { event: 'opened' } } },
     name: 't-1',
     copies: {
-      'under a captured signature': { body: { signature: { token: 't-1' }, 'event-data': { event: 'clicked' } } },
+      'with the same signature and other data': {
+        body: { signature: { token: 't-1' }, 'event-data': { event: 'clicked' } },
+      },
     },
     others: { 'with equal data': { body: { signature: { token: 't-2' }, 'event-data': { event: 'opened' } } } },
   },

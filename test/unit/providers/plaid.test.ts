@@ -22,11 +22,11 @@ const payment = (changes: object = {}): Delivery => ({
 testPreset(plaid, CODE_SENDERS.plaid, {
   first: payment(),
   name: BODY_HASH,
-  copies: { 'in another token': { ...payment(), headers: { 'plaid-verification': 'another' } } },
+  copies: { 'with another token': { ...payment(), headers: { 'plaid-verification': 'another' } } },
   others: {
     'of another status': payment({ new_payment_status: 'PAYMENT_STATUS_SETTLED' }),
-    'that says no more than that something changed': payment({ timestamp: undefined }),
-    'that says so again': payment({ timestamp: undefined }),
+    'without a timestamp': payment({ timestamp: undefined }),
+    'without a timestamp, sent again': payment({ timestamp: undefined }),
   },
 });
 
@@ -37,7 +37,7 @@ describe('plaid() with transfer events', () => {
   testNames(plaid(), {
     first: transfer('t-1'),
     name: 'RECURRING_NEW_TRANSFER|t-1',
-    copies: { again: transfer('t-1') },
+    copies: { 'without changes': transfer('t-1') },
     others: { 'of the next transfer': transfer('t-2') },
   });
 });

@@ -14,7 +14,7 @@ testPreset(shopify, TEXT, {
   name: 'e-1|orders/paid|gid://shopify/Order/1',
   copies: { 'by a second subscription': order({ 'x-shopify-webhook-id': 'w-2' }) },
   others: {
-    'of the same act, on another topic': order({ 'x-shopify-topic': 'orders/updated' }),
+    'for the same action, on another topic': order({ 'x-shopify-topic': 'orders/updated' }),
     'with equal bytes': order({ 'x-shopify-event-id': 'e-2' }),
   },
 });
@@ -30,7 +30,7 @@ testPreset(
   {
     first: changed('w-1', 'prices'),
     name: 'w-1',
-    copies: { again: changed('w-1', 'prices') },
+    copies: { 'without changes': changed('w-1', 'prices') },
     others: { 'by a subscription to other data': changed('w-2', 'stock') },
   },
 );

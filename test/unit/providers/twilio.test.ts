@@ -23,10 +23,10 @@ testPreset(twilio, CODE_SENDERS.twilio, {
   first: call({ Digits: '1' }),
   name: BODY_HASH,
   copies: {
-    'under another token': call({ Digits: '1' }, { 'i-twilio-idempotency-token': 'another' }),
+    'with another idempotency token': call({ Digits: '1' }, { 'i-twilio-idempotency-token': 'another' }),
     'with its parameters in another order': signed('Digits=1&CallStatus=in-progress&CallSid=CA1'),
-    'with a border that was moved': signed('CallSid=CA1CallStatusin-progress&Digits=1'),
-    'with a name that was cut': signed('Call=SidCA1&CallStatus=in-progress&Digits=1'),
+    'with a moved boundary between parameters': signed('CallSid=CA1CallStatusin-progress&Digits=1'),
+    'with a moved boundary between name and value': signed('Call=SidCA1&CallStatus=in-progress&Digits=1'),
     'with a parameter twice': signed('CallSid=CA1&CallSid=CA1&CallStatus=in-progress&Digits=1'),
   },
   others: {

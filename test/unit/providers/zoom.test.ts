@@ -9,7 +9,7 @@ testPreset(zoom, TEXT, {
   },
   name: BODY_HASH,
   copies: {
-    'signed anew': {
+    'with a new signature': {
       headers: { 'x-zm-request-timestamp': '1760000300' },
       body: { event: 'meeting.participant_joined', event_ts: 1, payload: { object: { participant: { id: 1 } } } },
     },

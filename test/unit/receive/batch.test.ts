@@ -111,8 +111,12 @@ describe('a batch', () => {
   });
 
   it.each<[string, object, string]>([
-    ['gives no text', { object: { name: 7 } }, 'the id override of the source did not return a non-empty string'],
-    ['gives a blank', { object: { name: ' ' } }, 'the id override of the source did not return a non-empty string'],
+    ['returns a number', { object: { name: 7 } }, 'the id override of the source did not return a non-empty string'],
+    [
+      'returns a blank string',
+      { object: { name: ' ' } },
+      'the id override of the source did not return a non-empty string',
+    ],
     ['throws', {}, 'the id override of the source failed: TypeError'],
   ])('applies the other events and parks the one for which the id override %s', async (_case, more, reason) => {
     const receiver = await make();

@@ -9,7 +9,7 @@ describe('a raw body', () => {
 
   it.each([
     ['escapes and 1.0', '{"id":"evt_1","type":"note","amount":1.0,"note":"a\\/b","who":"\\u00e9"}'],
-    ['escapes of other cases', '{"id":"evt_5","type":"note","a":"\\u2028\\u00E9\\u00e9","b":"\\u001b[0m"}'],
+    ['mixed-case Unicode escapes', '{"id":"evt_5","type":"note","a":"\\u2028\\u00E9\\u00e9","b":"\\u001b[0m"}'],
     ['an emoji', '{"id":"evt_4","type":"note","msg":"deploy 🚢 ŁÓDŹ"}'],
     ['CRLF and a final line feed', '{\r\n  "id": "evt_7", "type": "note"\r\n}\n'],
     ['a byte order mark', '\uFEFF{"id":"evt_8","type":"note"}'],
@@ -77,12 +77,12 @@ describe('a raw body', () => {
 
   it.each([
     ['null', 'null'],
-    ['a list', '[]'],
+    ['an array', '[]'],
     ['a number', '42'],
-    ['nothing', ''],
+    ['empty', ''],
     ['white space', '   '],
-    ['half an object', '{"id":'],
-    ['bytes that are not UTF-8', Buffer.from([0x7b, 0xff, 0x7d])],
+    ['truncated JSON', '{"id":'],
+    ['not UTF-8', Buffer.from([0x7b, 0xff, 0x7d])],
   ])('that is %s is rejected as malformed, and nothing is written', async (_case, body) => {
     const receiver = await make();
 

@@ -22,7 +22,7 @@ import { createReceiver, type Receiver } from '../../support/receiver.ts';
 import { signedPayload } from '../providers/golden.ts';
 
 const note: Handler<never> = async () => undefined;
-const VERIFY_TOKEN = 'a verify token that nobody guesses';
+const VERIFY_TOKEN = 'an unguessable verify token';
 const discordKeys = generateKeyPairSync('ed25519');
 
 const sources = defineSources({
@@ -137,7 +137,7 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
     const receiver = await make();
 
     expect((await receiver.send(source, delivery('c'))).statusCode).toBe(401);
-    expect((await signWith(receiver, 'c', 'somebody else, who has no secret')).statusCode).toBe(401);
+    expect((await signWith(receiver, 'c', 'a secret that is not configured')).statusCode).toBe(401);
     expectNothingStored(receiver);
   });
 

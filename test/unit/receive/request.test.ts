@@ -7,8 +7,8 @@ describe('readRequest', () => {
   it.each([
     ['a scheduler event', { source: 'aws.events' }],
     ['payload format 1.0', { version: '1.0', httpMethod: 'POST', body: '{}' }],
-    ['nothing', null],
-    ['a text', 'event'],
+    ['null', null],
+    ['a string', 'event'],
   ])('returns undefined for %s', (_case, event) => {
     expect(readRequest(event, T0)).toBeUndefined();
   });

@@ -8,7 +8,7 @@ describe('secrets', () => {
   it.each([
     ['is missing for the source', '{}'],
     ['has an empty list', '{"plain":[]}'],
-    ['has a blank text', '{"plain":[" "]}'],
+    ['is blank', '{"plain":[" "]}'],
     ['is not JSON', 'generated-password'],
     ['cannot be read', outage],
   ])('cause a 503, and nothing is stored, when the secret %s', async (_case, text) => {
@@ -108,9 +108,9 @@ describe('secrets', () => {
   };
 
   it.each<[string, Error]>([
-    ['its own fault', outage],
+    ['a server error', outage],
     [
-      'a 503 that the client has no model of',
+      'a 503 that the SDK does not model',
       sdkError('Unknown', { $fault: 'client', $metadata: { httpStatusCode: 503 } }),
     ],
     ['a time-out', sdkError('TimeoutError')],
@@ -130,9 +130,9 @@ describe('secrets', () => {
       sdkError('AccessDeniedException', { $fault: 'client', $metadata: { httpStatusCode: 400 } }),
     ],
     ['DecryptionFailure', sdkError('DecryptionFailure', { $fault: 'client' })],
-    ['a certificate of somebody else', sdkError('Error', { code: 'ERR_TLS_CERT_ALTNAME_INVALID' })],
+    ['a certificate for another host', sdkError('Error', { code: 'ERR_TLS_CERT_ALTNAME_INVALID' })],
     ['no credentials', new OncehookError('STORE_MISCONFIGURED', 'none', { retryable: false })],
-    ['what nobody knows', new TypeError('x')],
+    ['an unknown error', new TypeError('x')],
   ])('are not served from the cache when a read fails with %s', async (_case, failure) => {
     const answer = await known(failure);
 

@@ -8,7 +8,7 @@ const LIVE_SECRET = 'whsec_live-secret-of-tests';
 const TEST_SECRET = 'whsec_test-secret-of-tests';
 
 const sources = defineSources({
-  unsaid: { provider: stripe(), on: { 'invoice.paid': note } },
+  default: { provider: stripe(), on: { 'invoice.paid': note } },
   test: { provider: stripe({ mode: 'test' }), on: { 'invoice.paid': note } },
   live: { provider: stripe({ mode: 'live' }), on: { 'invoice.paid': note } },
   both: { provider: stripe({ mode: 'both' }), on: { 'invoice.paid': note } },
@@ -19,8 +19,8 @@ const event = (id: string, livemode: unknown): string => JSON.stringify({ id, ty
 
 describe('a Stripe source', () => {
   it.each([
-    ['unsaid', false, 200],
-    ['unsaid', true, 400],
+    ['default', false, 200],
+    ['default', true, 400],
     ['test', false, 200],
     ['test', true, 400],
     ['live', true, 200],

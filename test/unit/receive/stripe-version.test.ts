@@ -33,9 +33,9 @@ describe('a Stripe source with an API version', () => {
   });
 
   it.each([
-    ['of its own version', { api_version: PINNED }],
-    ['that says none', { api_version: null }],
-    ['that is thin, and has none', { type: 'v1.invoice.paid', object: 'v2.core.event' }],
+    ['of the pinned version', { api_version: PINNED }],
+    ['whose version is null', { api_version: null }],
+    ['that is thin and has no version', { type: 'v1.invoice.paid', object: 'v2.core.event' }],
   ])('applies an event %s', async (_what, more) => {
     const receiver = await receiverFor(PINNED);
 

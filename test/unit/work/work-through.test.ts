@@ -11,8 +11,8 @@ const recordsOf = (queueName: string) => ({
 });
 
 it.each([
-  ['of a FIFO queue waits behind one of its group that is kept', 'outbox.fifo', ['1']],
-  ['of a standard queue does not, whosever it is', 'events', ['1', '2']],
+  ['in a FIFO queue is skipped after a failed message of its group', 'outbox.fifo', ['1']],
+  ['in a standard queue is processed after a failed message of its group', 'events', ['1', '2']],
 ])('workThrough: a message %s', async (_what, queueName, settled) => {
   const seen: string[] = [];
 

@@ -144,20 +144,20 @@ describe("an event's queue message", () => {
   });
 
   it.each([
-    ['a source that is not there any more', { source: 'gone' }, 'unknown-source'],
-    ['a body that is not there any more', { body: { kind: 'stored', bucket: 'bodies', key: 'gone' } }, 'body-gone'],
-    ['types that have no handler any more', { types: ['renamed', 'gone'] }, 'no-handler'],
+    ['a source that no longer exists', { source: 'gone' }, 'unknown-source'],
+    ['a stored body that no longer exists', { body: { kind: 'stored', bucket: 'bodies', key: 'gone' } }, 'body-gone'],
+    ['types that no longer have a handler', { types: ['renamed', 'gone'] }, 'no-handler'],
     [
-      'an item that is not in its body',
+      'an item index beyond the end of its batch',
       { source: 'batch', itemIndex: 1, body: inline('[{"id":"e1","type":"note"}]') },
       'malformed',
     ],
     [
-      'an item in whose place another stands now',
+      'an item index that now points to another event',
       { source: 'batch', itemIndex: 0, body: inline('[{"id":"e2","type":"other"}]') },
       'malformed',
     ],
-    ['a body that is no JSON', { body: { kind: 'inline', bytes: Buffer.from('{') } }, 'malformed'],
+    ['a body that is not JSON', { body: { kind: 'inline', bytes: Buffer.from('{') } }, 'malformed'],
   ] as const)('with %s is parked', async (_case, changes, reason) => {
     const receiver = await make();
     putEnvelope(receiver, changes);

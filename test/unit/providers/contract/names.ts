@@ -26,7 +26,7 @@ export function byField(field: string, rest: object): Names {
   return {
     first: body('id-1'),
     name: 'id-1',
-    copies: { 'with a field that counts its tries': body('id-1', { attempts: 2 }) },
+    copies: { 'with an added attempt counter': body('id-1', { attempts: 2 }) },
     others: { 'with another id': body('id-2') },
   };
 }
@@ -37,7 +37,7 @@ export function byHeader(header: string, rest: Delivery): Names {
   return {
     first: named('id-1'),
     name: 'id-1',
-    copies: { again: named('id-1') },
+    copies: { 'without changes': named('id-1') },
     others: { 'with equal bytes': named('id-2') },
   };
 }

@@ -129,7 +129,7 @@ export function testPreset(
 
 function sentBy(sender: SchemeSender | CodeSender, { scheme }: AnyPreset): Sent & Pick<VerdictCase, 'url' | 'publish'> {
   if (!('send' in sender)) {
-    if (scheme.kind === 'code') throw new Error('a scheme that is code has a sender of its own');
+    if (scheme.kind === 'code') throw new Error('a scheme implemented in code needs a CodeSender');
     return { ...prove(sender, scheme, BODY), url: PUBLIC_URL };
   }
   const { headers, body } = sender.send('e1', sender.secret, T0);

@@ -37,14 +37,14 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
   }
 
   it.each<[string, Uint8Array]>([
-    ['with letters beyond ASCII', Buffer.from('{"signature":{"token":"Zoë ☕"},"name":"Zoë ☕ 日本"}')],
+    ['with non-ASCII characters', Buffer.from('{"signature":{"token":"Zoë ☕"},"name":"Zoë ☕ 日本"}')],
     ['that is binary', Buffer.from('AP/+gHsiYSI6MX0K', 'base64')],
     ['with a byte order mark', Buffer.from('\ufeff{}')],
     ['that is empty', Buffer.alloc(0)],
   ])('verifies the raw bytes of a body %s', (what, body) => {
     const needsJson = scheme.kind !== 'token' && JSON.stringify([scheme.timestamp, scheme.signed]).includes('"json"');
 
-    if (needsJson && what !== 'with letters beyond ASCII') expect(verify({ body }).kind).toBe('rejected');
+    if (needsJson && what !== 'with non-ASCII characters') expect(verify({ body }).kind).toBe('rejected');
     else expect(verify(prove(sender, scheme, body)).kind).toBe('verified');
   });
 
@@ -164,8 +164,8 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
     });
   } else {
     it.each([
-      ['one byte too few', (key: string) => key.slice(0, -2)],
-      ['another text', () => 'a text and no key at all'],
+      ['a key that is one byte short', (key: string) => key.slice(0, -2)],
+      ['arbitrary text', () => 'a text and no key at all'],
       ['a private key', () => 'MC4CAQAwBQYDK2VwBCIEIJ1hsZ3v/VpguoRK9JLsLMREScVpezJpGXA7rAMcrn9g'],
     ])('classifies %s as an undecodable public key', (_what, change) => {
       expect(examineSecret(scheme.secret, change(sender.secret))).toBe('undecodable');

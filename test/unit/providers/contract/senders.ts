@@ -69,7 +69,8 @@ export interface Sent {
 export function prove({ signWith, secret }: SchemeSender, scheme: Scheme, body: Uint8Array): Sent {
   const unsigned = { id: 'msg_1', timestamp: toEpochSeconds(T0), body, url: PUBLIC_URL };
   if (signWith === undefined) return createSchemeSigner(scheme).sign(secret, unsigned);
-  if (scheme.kind !== 'public-key' || scheme.header === undefined) throw new Error('no scheme for a private key');
+  if (scheme.kind !== 'public-key' || scheme.header === undefined)
+    throw new Error('signWith needs a public-key scheme with a signature header');
   const { format, timestamp: time } = scheme;
   const timestamp = String(unsigned.timestamp);
   const pieces = signedBytes(scheme, { ...unsigned, timestamp });

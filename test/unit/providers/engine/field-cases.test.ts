@@ -25,7 +25,7 @@ describe('a short, empty or huge signature (SIG-10)', () => {
     ['empty', { 'x-hub-signature-256': '' }, 'missing_header'],
     ['the bare prefix', { 'x-hub-signature-256': 'sha256=' }, 'malformed_signature'],
     ['four digits', { 'x-hub-signature-256': 'sha256=abcd' }, 'malformed_signature'],
-    ['of SHA-1', { 'x-hub-signature-256': `sha1=${'0a'.repeat(20)}` }, 'no_signature_for_version'],
+    ['a SHA-1 signature', { 'x-hub-signature-256': `sha1=${'0a'.repeat(20)}` }, 'no_signature_for_version'],
     ['10 KB of one letter', { 'x-hub-signature-256': 'a'.repeat(10_240) }, 'header_too_long'],
   ])('is rejected without an exception if it is %s', (_what, headers, reason) => {
     expect(verify(github().scheme, headers, '{"id":"evt_10"}')).toEqual({ kind: 'rejected', reason });

@@ -48,14 +48,14 @@ describe('a base64 secret', () => {
   });
 
   it.each([
-    ['its padding lost', 'AAA'],
-    ['padding where none is due', 'AAAA===='],
+    ['missing padding', 'AAA'],
+    ['excess padding', 'AAAA===='],
     ['the URL alphabet', '-_-_'],
-    ['a line end', 'AAAA\n'],
-    ['a blank inside', 'AA AA'],
+    ['a trailing newline', 'AAAA\n'],
+    ['a space inside', 'AA AA'],
     ['the prefix twice', 'whsec_whsec_AAAA'],
-    ['bits that no byte has', 'AAB='],
-    ['text', 'not base64!'],
+    ['non-zero padding bits', 'AAB='],
+    ['non-base64 characters', 'not base64!'],
   ])('with %s is undecodable', (_what, secret) => {
     expect(decodeSecret(BASE64, secret)).toBeUndefined();
     expect(examineSecret(BASE64, secret)).toBe('undecodable');
