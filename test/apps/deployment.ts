@@ -20,9 +20,12 @@ export interface Deployment {
   readonly database: FaultProxy;
   /** Returns the status of the provider's API. The route calls it after it has written the credit. */
   onApiCall: () => number | Promise<number>;
-  /** Asked for each webhook that the application has received. If true, the caller is cut off while it runs. */
+  /**
+   * Called for each webhook that the application receives. If it returns true, the caller is disconnected while the
+   * route runs.
+   */
   dropsEarly: () => boolean;
-  /** Asked for each successful response to a webhook, with its mark. */
+  /** Called with the route's mark for each successful webhook response. If it returns true, the response is dropped. */
   dropsResponse: (mark: unknown) => boolean;
   /** Sends SIGKILL and starts a new process. */
   kill(): void;

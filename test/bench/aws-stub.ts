@@ -16,19 +16,22 @@ export interface Sent {
   readonly input: Record<string, unknown>;
 }
 
-/** AWS as far as the sides call it: over TLS as in a Region, in the process of the benchmark, so that its work counts for nobody. */
+/**
+ * A stub of the AWS services that the benchmarked functions call. It uses TLS, as AWS does, and runs in the benchmark's
+ * own process, so that its CPU time is not charged to any function.
+ */
 export interface AwsStub {
   readonly url: string;
-  /** What a client has to trust. */
+  /** The certificate that clients must trust. */
   readonly certificate: string;
-  /** All that was asked of DynamoDB since the last call. */
+  /** Returns the DynamoDB requests received since the last call. */
   takeSent(): readonly Sent[];
-  /** The bodies of all messages that came since the last call. */
+  /** Returns the bodies of the SQS messages received since the last call. */
   takeMessages(): readonly string[];
   close(): void;
 }
 
-/** @param secret What Secrets Manager has. */
+/** @param secret The value that Secrets Manager returns. */
 export async function startAwsStub(secret: string): Promise<AwsStub> {
   const store = createStore();
   for (const table of tables) store.run('CreateTable', table);

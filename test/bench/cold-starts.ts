@@ -8,7 +8,10 @@ import { eventsFor, inTurn, type SideName, toBare } from './sides.ts';
 const KINDS = ['start', 'first'] as const;
 type Figure = `${SideName} ${(typeof KINDS)[number]}`;
 
-/** A fresh process: loading the function with its first answer, and that answer alone. */
+/**
+ * Measures the CPU time of a fresh process: for loading the function plus its first response, and for that response
+ * only.
+ */
 export async function measureColdStarts(programs: Programs, aws: AwsStub, limitMs: number) {
   aws.takeSent();
   const side = startSide(programs.oncehook);

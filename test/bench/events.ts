@@ -17,13 +17,17 @@ function signed(source: 'bazaar' | 'lists', id: string, value: unknown): object 
   return toApiEvent(source, { body: body.toString(), headers: { 'content-type': 'application/json', ...headers } });
 }
 
-/** Some 550 bytes, as a small event of a payment provider. @param account One of its own, if it is not said. */
+/**
+ * Builds a signed event of about 550 bytes, the size of a small payment event.
+ *
+ * @param account Defaults to a separate account for each event.
+ */
 export function slip(id: string = randomUUID(), account = `account-${id}`): object {
   const data = { account, amount: 1250, note: 'x'.repeat(380) };
   return signed('bazaar', id, { type: 'slip.credited', timestamp: new Date().toISOString(), data });
 }
 
-/** One delivery with so many events. */
+/** Builds one delivery that contains `count` events. */
 export const list = (count: number): object =>
   signed(
     'lists',
@@ -31,7 +35,7 @@ export const list = (count: number): object =>
     Array.from({ length: count }, () => ({ id: randomUUID(), type: 'delivered', email: 'x'.repeat(360) })),
   );
 
-/** The two requests that Oncehook made for a new event, with other names in them. */
+/** Copies the two requests that Oncehook made for a new event, with a fresh event ID and claim token. */
 export function inputsLike(requests: readonly Sent[]): object {
   const inputOf = (name: string) => requests.find(({ action }) => action === name)?.input ?? {};
   const claim = inputOf('PutItem') as {

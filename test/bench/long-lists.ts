@@ -8,10 +8,10 @@ export const LENGTHS = [1, 100, 1000, 5000] as const;
 type Length = (typeof LENGTHS)[number];
 type Figure = `${'receive' | 'work'} ${Length}`;
 
-/** Short lists are repeated, so that what the runtime does now and then falls on them too. */
+/** Small batches are repeated up to this many events, so that they also bear their share of periodic runtime work. */
 const LEAST_EVENTS = 300;
 
-/** Processor time an event of a delivery with a list, until the answer and afterwards in the queue's worker. */
+/** Measures the CPU time per event of a batch delivery, in the receive function and in the worker. */
 export async function measureLongLists(programs: Programs, aws: AwsStub, limitMs: number) {
   const receive = startSide(programs.oncehook);
   const work = startSide(programs.work);

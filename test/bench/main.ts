@@ -1,7 +1,8 @@
 /**
- * What Oncehook costs beside what one would use instead, as one table: `npm run bench`. Each side is a whole function in a process
- * of its own, in turns with the others. `-- --seconds N` is the most that one of the three measurements may take.
- * `--baseline DIR` adds CPU ratios to another checkout, such as the last release, with its dependencies installed.
+ * `npm run bench`: prints one table that compares Oncehook's overhead with its alternatives. Each alternative ("side")
+ * is a complete function in its own process, and the sides take turns. `-- --seconds N` limits the duration of each
+ * measurement. `--baseline DIR` adds CPU ratios to another checkout, such as the last release, with its dependencies
+ * installed.
  */
 
 import { execFileSync } from 'node:child_process';

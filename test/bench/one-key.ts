@@ -7,7 +7,9 @@ const HANDLER_MS = milliseconds(100);
 /** The latency of every DynamoDB request. A commit locks the lock row for as long. */
 const REQUEST_MS = milliseconds(10);
 
-/** Delivers `count` events with one `serialize` key at once. The serial time is that of the handlers alone. */
+/**
+ * Delivers `count` concurrent events with one `serialize` key. The serial time is the sum of the handlers' durations.
+ */
 export async function measureOneKey(count: number, seed = 1) {
   let [running, overlaps, heldUntil] = [0, 0, 0];
   const { outcomes, calls, seconds } = await simulateBurst(count, seed, (time) => {

@@ -1,7 +1,7 @@
 /**
- * The SQL budgets, on a real PostgreSQL server with durable commits. Both sides credit one account through one `pg`
- * connection, alternating event by event. Time runs from checking the connection out to releasing it.
- * Each round compares medians. `node test/bench/postgres.ts` prints these rows alone.
+ * The SQL budgets, on a real PostgreSQL server with durable commits. Oncehook and a hand-written inbox credit one
+ * account through one `pg` connection, alternating event by event. Time runs from checking the connection out to
+ * releasing it. Each round compares medians. `node test/bench/postgres.ts` prints only these rows.
  */
 import { CreateTableCommand } from '@aws-sdk/client-dynamodb';
 import { Pool, type PoolClient } from 'pg';
@@ -110,7 +110,7 @@ function createObserver(pool: Pool) {
   };
 }
 
-/** The result applies one event, and returns the number of DynamoDB requests. */
+/** Returns a function that applies one event and returns the number of DynamoDB requests. */
 async function createOncehookSide(
   pool: Pool,
   options: Partial<EventRule<never>> = {},

@@ -1,4 +1,4 @@
-/** Builds what is measured. Each side is one minified file, as it would be deployed. */
+/** The entry modules of the alternatives to Oncehook. Each is bundled into one minified file, as for a deployment. */
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -18,7 +18,7 @@ const PEERS = {
 
 export type Programs = Readonly<Record<'oncehook' | 'work' | keyof typeof PEERS, Program>>;
 
-/** @param secret What a slip is signed with, in base64. */
+/** @param secret The signing secret, in base64. */
 export async function buildPrograms(folder: string, aws: AwsStub, secret: string): Promise<Programs> {
   const certificate = join(folder, 'aws.pem');
   await writeFile(certificate, aws.certificate);

@@ -1,22 +1,22 @@
-/** The middle of what was measured, and between which values it lies with a certainty of 95 %. */
+/** The median of the measurements, with its 95% confidence interval. */
 export interface Estimate {
   readonly middle: number;
   readonly low: number;
   readonly high: number;
 }
 
-/** An interval is narrow enough when its ends are this near to the middle. */
+/** The default precision: both ends of the interval must be within this fraction of the median. */
 const NEAR = 0.1;
 
-/** For ratios that lie within a few percent of their budget. */
+/** A tighter precision, for ratios that are within a few percent of their budget. */
 export const FINE = 0.02;
 
 /**
- * Repeats a round until every ratio is known within `precision`, or the time is over. What a round measures is measured in turns, so
- * that what else the machine does falls on all alike, and each ratio is taken within a round.
+ * Repeats a round until every ratio is known within `precision`, or until `limitMs` has passed. Each ratio is computed
+ * within one round, so that background load affects both of its terms alike.
  *
- * @param round gets its number, to begin with the other end in every second one.
- * @param pairs names of ratios, each with what is divided by what.
+ * @param round Receives the round number, so that it can reverse its order in alternate rounds.
+ * @param pairs The numerator and denominator of each ratio, by name.
  */
 export async function repeat<Name extends string, Ratio extends string>(
   limitMs: number,
@@ -43,10 +43,12 @@ export async function repeat<Name extends string, Ratio extends string>(
 export const isNear = ({ low, middle, high }: Estimate, precision = NEAR): boolean =>
   low >= middle * (1 - precision) && high <= middle * (1 + precision);
 
-/** With fewer values, not even the least and the most of them are such an interval. */
+/** With fewer values, even the range from minimum to maximum is not a 95% confidence interval. */
 const LEAST_VALUES = 6;
 
-/** By ranks, which assume nothing about how the values are spread: a busy machine adds a long tail. */
+/**
+ * Estimates the median from ranks. This assumes no particular distribution, because a busy machine adds a long tail.
+ */
 export function estimate(values: readonly number[]): Estimate {
   const sorted = values.toSorted((one, other) => one - other);
   const half = (sorted.length - 1) / 2;

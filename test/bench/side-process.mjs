@@ -1,6 +1,6 @@
 /**
- * The process of a side: loads the function that its argument names, as Lambda does, and hands it events. It measures its own
- * processor time, so that nothing else that runs on the machine counts.
+ * The process of one benchmarked function. It loads the module named by its argument, as Lambda does, and passes it
+ * events. It measures its own CPU time, so that other load on the machine is excluded.
  */
 let handler;
 

@@ -2,29 +2,33 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-/** What came of some events, in processor milliseconds of the side's process. */
+/** The CPU time that a function's process spent on a set of events, in milliseconds. */
 export interface Ran {
-  /** Loading the function; next to nothing but for the first events. */
+  /** The time to load the function. It is close to zero after the first run. */
   readonly loadMs: number;
   readonly cpuMs: number;
 }
 
-/** As API Gateway takes it, or SQS. */
+/** A function's response to API Gateway or SQS. */
 interface Answer {
   readonly statusCode?: number;
   readonly batchItemFailures?: readonly object[];
 }
 
-/** A function in a process of its own. */
+/** A benchmarked function, running in its own process. */
 export interface Side {
-  /** One after another. @throws Error when one was not answered with success, which would cost something else. */
+  /**
+   * Handles the events sequentially.
+   *
+   * @throws Error if any event fails, because a failure would distort the measurement.
+   */
   run(events: readonly object[]): Promise<Ran>;
-  /** Bytes that it logged since the last call. */
+  /** Returns the number of bytes logged since the last call. */
   takeLogBytes(): number;
   end(): Promise<void>;
 }
 
-/** What is needed to start a side, again and again where cold starts are measured. */
+/** The module and environment needed to start a benchmarked function. */
 export interface Program {
   /** The module that exports `handler`. */
   readonly file: string;

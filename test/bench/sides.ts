@@ -1,18 +1,18 @@
 import type { Sent } from './aws-stub.ts';
 import { inputsLike, slip } from './events.ts';
 
-/** What is measured beside each other. */
+/** The implementations that the benchmark compares. */
 export const SIDES = ['oncehook', 'powertools', 'checkThenAct', 'bare'] as const;
 export type SideName = (typeof SIDES)[number];
 
-/** @param like What Oncehook sent for one: the bare side is handed the same. */
+/** @param like The requests that Oncehook sent for one event. The `bare` side sends copies of them. */
 export const eventsFor = (name: SideName, count: number, like: readonly Sent[]): object[] =>
   Array.from({ length: count }, () => (name === 'bare' ? inputsLike(like) : slip()));
 
-/** Every second round begins at the other end. */
+/** Returns the order of the sides for a round. It is reversed in alternate rounds. */
 export const inTurn = (round: number): readonly SideName[] => (round % 2 === 0 ? SIDES : SIDES.toReversed());
 
-/** Names of the ratios of each side to the bare calls, for each kind of figure. */
+/** Defines the ratio of each side to the `bare` side, for each kind of measurement. */
 export const toBare = <Kind extends string>(kinds: readonly Kind[]) =>
   Object.fromEntries(
     kinds.flatMap((kind) => SIDES.map((name) => [`${name} ${kind}`, [`${name} ${kind}`, `bare ${kind}`] as const])),

@@ -1,6 +1,7 @@
 /**
- * How long a source without SQL waits for a worker beside a backlog for a database that never responds. The real receive
- * and work functions run in simulated time. The queue is oldest first, without SQS's fair queueing, which would help.
+ * Measures how long a source without SQL waits for a worker while another source has a backlog for an unresponsive
+ * database. The real receive and work functions run in simulated time. The queue is oldest first, without SQS's fair
+ * queueing, which would shorten the wait.
  */
 import { randomUUID } from 'node:crypto';
 import { mock } from 'node:test';
@@ -27,7 +28,7 @@ const TIMEOUT = seconds(120);
 /** One invocation's own AWS requests and Lambda's overhead. */
 const INVOCATION = milliseconds(50);
 
-/** One a second. */
+/** The healthy source sends one event per second. */
 const HEALTHY_EVENTS = 90;
 
 /** Returns the longest time from a healthy event's receipt to its handler, in seconds. */

@@ -9,19 +9,19 @@ import { eventsFor, inTurn, SIDES, type SideName, toBare } from './sides.ts';
 const KINDS = ['new', 'duplicate'] as const;
 type Figure = `${SideName} ${(typeof KINDS)[number]}`;
 
-/** Until V8 has compiled what is called often. */
+/** The number of warm-up events, enough for V8 to optimize the hot code. */
 export const WARM_UP = 300;
 /** Events per side and round. */
 export const A_ROUND = 10;
 
-/** What a side asks of DynamoDB for an event, and writes into its log. */
+/** A function's DynamoDB usage and log volume for one event. */
 export interface Asked {
   readonly requests: number;
   readonly writeUnits: number;
   readonly logBytes: number;
 }
 
-/** What one event costs, new and as a duplicate. */
+/** Measures the cost of one event, both when it is new and when it is a duplicate. */
 export async function measureSingleEvents(programs: Programs, aws: AwsStub, limitMs: number) {
   const sides = Object.fromEntries(SIDES.map((name) => [name, startSide(programs[name])])) as Record<SideName, Side>;
   await sides.oncehook.run([slip()]);
@@ -56,7 +56,7 @@ async function whatIsAsked(aws: AwsStub, side: Side, one: readonly object[]): Pr
   aws.takeSent();
   side.takeLogBytes();
   await side.run(one);
-  // What the side wrote before it answered is read after the answer.
+  // Log output written before the response can reach this process after it.
   await setImmediate();
   const sent = aws.takeSent();
   return {
@@ -66,7 +66,7 @@ async function whatIsAsked(aws: AwsStub, side: Side, one: readonly object[]): Pr
   };
 }
 
-/** All items here are below 1 KB. In a transaction each counts twice. */
+/** All items here are under 1 KB, so a write costs one unit, or two in a transaction. */
 function writeUnitsOf({ action, input }: Sent): number {
   if (action === 'GetItem') return 0;
   return action === 'TransactWriteItems' ? 2 * (input['TransactItems'] as readonly unknown[]).length : 1;

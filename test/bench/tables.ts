@@ -9,7 +9,7 @@ const KEYS = {
   seen: 'id',
 };
 
-/** Every table that a side writes to. */
+/** Every table that a benchmarked function writes to. */
 export const tables = Object.entries(KEYS).map(
   ([TableName, key]): CreateTableCommandInput => ({
     TableName,

@@ -1,4 +1,4 @@
-/** The compatibility gate for programs: everything that a release offered is still there. */
+/** The compatibility gate for programs: checks that everything an earlier release offered still exists. */
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,

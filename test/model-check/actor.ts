@@ -1,4 +1,4 @@
-/** Somebody who acts in a history: real code that waits for each of its answers. */
+/** An actor in a history: real code that is suspended at each request until the model checker responds. */
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import type { BodyStore, Chance, Clock, Invocation } from '../../lambda/core/ports.ts';
 import { epochMs } from '../../lambda/core/time.ts';
@@ -7,7 +7,7 @@ import { withDocumentCommands } from '../support/document-commands.ts';
 import { type Answer, outcomeOf, type Request } from './faults.ts';
 import { change, type State, type World } from './state.ts';
 
-/** What a role has to act with. */
+/** The clock, clients and state that a role's code uses. */
 export interface Hands extends World {
   readonly clock: Clock;
   readonly chance: Chance;
@@ -16,9 +16,9 @@ export interface Hands extends World {
   readonly bodies: BodyStore;
   /** Makes a request to another service. `apply` is its effect on the world. */
   ask<Response>(action: string, about: string, apply: () => Response): Promise<Response>;
-  /** An invocation that Lambda ends after so long. */
+  /** Starts an invocation that times out after `ms`. */
   invoke(ms: number): Invocation;
-  /** Ends the process; what comes after it never runs. */
+  /** Kills the process. The returned promise never settles. */
   die(): Promise<never>;
 }
 
@@ -26,20 +26,27 @@ export interface Role {
   readonly name: string;
   /** How far its clock is ahead of AWS's. */
   readonly aheadMs?: number;
-  /** Whether there is anything for it to do yet. @default there is */
+  /**
+   * Whether the role has anything to do yet.
+   *
+   * @default always true
+   */
   readonly canBegin?: (world: World) => boolean;
   readonly act: (hands: Hands) => Promise<void>;
 }
 
-/** How a guard is taken out, where the requests are sent. */
+/** Removes a guard by modifying requests as they are sent. */
 export interface Without {
-  /** Gives a request without its condition. */
+  /** Returns the request with a condition removed. */
   readonly condition?: (input: object) => object;
-  /** Whether a request is applied only after the next one of the same function, which takes it for done. */
+  /**
+   * Selects requests to reorder. Such a request appears to succeed at once, but is applied after the function's next
+   * request.
+   */
   readonly order?: (action: string, input: object) => boolean;
 }
 
-/** What an actor acts upon. */
+/** The simulated services that an actor calls. */
 export interface Services {
   readonly world: World;
   readonly dynamodb: (action: string, input: object) => object;
@@ -47,25 +54,25 @@ export interface Services {
   readonly without: Without | undefined;
 }
 
-/** A moment at which an actor went on: it began, a sleep was over, or it was given an answer. */
+/** A point at which an actor resumed: it started, woke from a sleep, or received a response. */
 interface Turn {
   readonly state: State;
   readonly answer: Answer | undefined;
 }
 
-/** All that it takes to bring an actor back to where it was. */
+/** A snapshot from which an actor can be restored. */
 export interface Life {
   readonly role: Role;
   readonly name: string;
   readonly phase: 'waiting' | 'acting' | 'over';
-  /** What its code does next depends on nothing else. */
+  /** The actor's turns so far, which fully determine what its code does next. */
   readonly turns: readonly Turn[];
-  /** The same as text. */
+  /** The turns as text, for comparing snapshots. */
   readonly heard: string;
-  /** When Lambda ends it, by AWS's clock. */
+  /** When Lambda times it out, by AWS's clock. */
   readonly endsAt: number;
   readonly frozenUntil: number;
-  /** An answer that it has, and has not looked at. */
+  /** A response that arrived while the actor was frozen, and that it has not handled yet. */
   readonly held: Answer | undefined;
 }
 
@@ -84,13 +91,13 @@ export const unborn = (role: Role, name: string): Life => ({
 
 let current: Hands | undefined;
 
-/** Whose code runs at this moment: one at a time does, up to its next request. */
+/** Returns the context of the running actor. Only one actor runs at a time, until its next request. */
 export function acting(): Hands {
   if (current === undefined) throw new Error('nobody acts');
   return current;
 }
 
-/** @returns when no code runs any more that does not wait for an answer or a time. */
+/** Resolves when all running code is waiting for a response or a timer. */
 const quiet = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
 const NEVER_ABORTED = new AbortController().signal;
@@ -100,7 +107,7 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
   const { role, name } = life;
   const { aheadMs = 0 } = role;
   const requests: Request[] = [];
-  /** Taken for done, and not yet on their way. */
+  /** Reordered requests, which the code believes have succeeded but which are not sent yet. */
   const delayed: Request[] = [];
   const sleeps: { readonly until: number; readonly wake: () => void }[] = [];
   let tokens = 0;
@@ -163,17 +170,18 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
 
   const end = (): void => {
     actor.phase = 'over';
-    // Nobody waits for what is still under way, nor hears that it was refused.
+    // Requests that are still in flight take effect, but their responses and errors are discarded.
     for (const request of [...requests, ...delayed]) outcomeOf(request, 'none');
   };
 
-  /** Lets its code run until it waits again. */
+  /** Resumes the actor's code until it waits again. */
   async function goOn(answer: Answer | undefined): Promise<void> {
     current = hands;
     if (actor.phase === 'waiting') {
       actor.phase = 'acting';
       role.act(hands).then(end, (error: unknown) => {
-        // An invocation that failed: Lambda gives the same to the next one, and a sender sends again.
+        // An OncehookError is an ordinary failed invocation, which Lambda or the provider retries. Any other error is a
+        // bug.
         if (!isOncehookError(error)) onProblem(`${name} threw ${error instanceof Error ? error.stack : error}`);
         end();
       });
@@ -186,15 +194,19 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
     ...unborn(role, name),
     turns: [] as Turn[],
     phase: 'waiting' as Life['phase'],
-    /** What it waits for, the oldest first. */
+    /** The actor's pending requests, oldest first. */
     requests,
-    /** Begins, wakes up, or is given the answer to its oldest request. @param said The answer as text. */
+    /**
+     * Starts the actor, wakes it, or delivers the response to its oldest request.
+     *
+     * @param said The response as text.
+     */
     async turn(answer?: Answer, said = ''): Promise<void> {
       actor.turns.push({ state: world.state, answer });
       actor.heard += ` ${world.state.now} ${said}`;
       await goOn(answer);
     },
-    /** Sleeps until its next request, or its end. */
+    /** Advances through the actor's sleeps until it makes a request or finishes. */
     async untilRequest(): Promise<void> {
       if (actor.phase === 'waiting') await actor.turn();
       while (actor.phase === 'acting' && requests.length === 0) {
@@ -205,7 +217,7 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
         await actor.turn();
       }
     },
-    /** Lives again up to where the given life was. The world is anywhere after it. */
+    /** Restores the actor by replaying the snapshot's turns. The caller must reset the world's state afterwards. */
     async live(): Promise<void> {
       if (life.phase === 'acting') {
         for (const { state, answer } of life.turns) {

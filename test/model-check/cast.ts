@@ -1,4 +1,4 @@
-/** Who acts in the histories: the functions as Lambda runs them, and what AWS, senders and operators do around them. */
+/** The roles in a history: the functions as Lambda runs them, and the actions of AWS, providers and operators. */
 
 import { DeleteItemCommand, type DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
@@ -28,7 +28,7 @@ import type { Cue } from './play.ts';
 import { messagesIn, nextVisibleAt, receive, remove, toRecord } from './sqs.ts';
 import { change, type Message, type Owed, type World } from './state.ts';
 
-/** What the functions of a scenario are told; few attempts make short histories. */
+/** The functions' configuration in a scenario. A low `maxAttempts` keeps histories short. */
 export type Config = Omit<
   typeof CONFIG,
   'maxAttempts' | 'joinMs' | 'outboxFifo' | 'outboxQueueUrl' | 'outboxDlqUrl' | 'maxBodyBytes'
@@ -82,7 +82,7 @@ export const partsOf = (hands: Hands) => ({
 
 const signed = new Map<string, object>();
 
-/** The same event for every delivery of a body. */
+/** Returns the signed API Gateway event for a body. It is cached, so all deliveries of a body are identical. */
 function deliveryOf({ source, body }: Pick<Owed, 'source' | 'body'>): object {
   const known = signed.get(`${source} ${body}`);
   if (known !== undefined) return known;
@@ -99,10 +99,10 @@ export const WORK_MS = 120_000;
 export const WORK_HIDDEN_MS = 720_000;
 const CONSUME_MS = 30_000;
 const CONSUME_HIDDEN_MS = 180_000;
-/** A sender waits so long before it sends again. */
+/** How long a provider waits before it retries. */
 const SENT_AGAIN_MS = 60_000;
 
-/** A sender's request, made again until one of its kind is answered with success. */
+/** A provider's request, which is retried until a delivery of the same body gets a success response. */
 export const delivery = (source: string, body: string, { aheadMs = 0, deployed = sources } = {}): Role => ({
   name: 'receive',
   aheadMs,
@@ -126,7 +126,9 @@ export const singleDelivery = (source: string, body: string): Role => ({
   },
 });
 
-/** What Lambda does for a queue: what the answer does not name is deleted. */
+/**
+ * Invokes a function as an SQS event source mapping does, and deletes the messages that it does not report as failed.
+ */
 export async function deliverMessages(
   hands: Hands,
   url: string,
@@ -155,7 +157,7 @@ export const worker: Role = {
     ),
 };
 
-/** One that comes to its messages late: the queue has a backlog. */
+/** A worker that receives its message 30 seconds late, as when the queue has a backlog. */
 export const lateWorker: Role = {
   ...worker,
   act(hands) {
@@ -179,7 +181,7 @@ export const workerAfterLease = (eventId: string): Role => ({
   },
 });
 
-/** SQS gives out a message a second time while somebody has it. */
+/** A worker to which SQS delivers a message that another worker is still processing. */
 export const secondWorker: Role = {
   name: 'work again',
   canBegin: ({ state }) => messagesIn({ state }, config.eventsQueueUrl).some(({ receives }) => receives > 0),
@@ -231,12 +233,12 @@ export const operator = (verb: string, act: Role['act'], canBegin?: Role['canBeg
   name: `operator ${verb}`,
   ...(canBegin === undefined ? {} : { canBegin }),
   async act(hands) {
-    // A person takes a moment.
+    // An operator's action takes a second.
     change(hands, { now: hands.state.now + 1000 });
     try {
       await act(hands);
     } catch (error) {
-      // What a person is told; they look again.
+      // A UserError is a normal refusal that the operator would see.
       if (!(error instanceof UserError)) throw error;
     }
   },
@@ -252,7 +254,7 @@ const lettersIn = (hands: Hands, url: string, work: (held: HeldMessages) => Prom
 export const inboxOf = ({ dynamodb: client }: Hands) =>
   createOperatorInbox({ client, table: config.inboxTable, isLocal: false });
 
-/** `oncehook dlq redrive --all`, after the cause was mended. */
+/** Fixes the cause of the failures, and runs `oncehook dlq redrive --all`. */
 export const redrive = (config: Config, name: 'events' | 'outbox', processExpired = false): Role => {
   const [url, dlq] =
     name === 'events' ? [config.eventsQueueUrl, config.eventsDlqUrl] : [config.outboxQueueUrl, config.outboxDlqUrl];
@@ -313,7 +315,9 @@ export const redriveStuck: Role = operator('outbox', async ({ dynamodb: client }
   for await (const _ of redriveAll(outbox, NEVER_ABORTED));
 });
 
-/** Every outbox row becomes one that nobody sends: given up by the sweep, or written by another version. */
+/**
+ * Modifies every outbox row so that it is not sent, for example to mark it as stuck or as written by another version.
+ */
 export const stuck = (changes: Readonly<Record<string, object | undefined>>): Role => ({
   name: 'stuck',
   async act(hands) {
@@ -323,7 +327,7 @@ export const stuck = (changes: Readonly<Record<string, object | undefined>>): Ro
   },
 });
 
-/** The version that wrote a row sends its message, and removes it. */
+/** Another version of Oncehook, which deletes its own outbox row as it would after sending the message. */
 export const otherVersion: Role = {
   name: 'other version',
   async act({ dynamodb, state }) {
@@ -335,7 +339,7 @@ export const otherVersion: Role = {
   },
 };
 
-/** Nothing happens for so long. */
+/** Advances time by `ms`. */
 export const pause = (ms: number): Role => ({
   name: 'time',
   act: async (hands) => change(hands, { now: hands.state.now + ms }),
@@ -343,7 +347,7 @@ export const pause = (ms: number): Role => ({
 
 const NEVER_ABORTED = new AbortController().signal;
 
-/** The next thing that happens by itself: what is due first. */
+/** Returns the automatic action that is due first, such as a redelivery, a queue delivery or a sweep. */
 export const cueOf =
   (config: Config, rings = true) =>
   (world: World): Cue | undefined => {
@@ -361,7 +365,7 @@ export const cueOf =
     const dueAt = rows.map((row) => Number(row['dueAtMs']?.N) + config.sweepAfterSeconds * 1000);
     if (rows.length > 0) add(Math.min(...dueAt), sweeperOf(config));
     if (cues.length === 0) {
-      // Nothing moves any more: somebody looks at what was given up.
+      // Nothing else is due, so an operator redrives the DLQs.
       add(nextVisibleAt(world, config.eventsDlqUrl), redrive(config, 'events'));
       add(nextVisibleAt(world, config.outboxDlqUrl), redrive(config, 'outbox'));
     }

@@ -112,7 +112,7 @@ export function waitingEvent(type: string) {
   };
 }
 
-/** The cause of the failures is removed. */
+/** Fixes the cause of the failures. */
 export const mend: Role = { name: 'mend', act: async (hands) => change(hands, { isMended: true }) };
 
 /** A clear that found the row failed came before any park, so no park may have been written. */

@@ -16,14 +16,14 @@ const KEYS = {
   [TABLES.accounts]: 'accountId',
 };
 
-/** Told of each write: of the table, and the item before and after it. */
+/** Called for each write with the table name and the item before and after it. */
 type OnWrite = (table: string, old: Item | undefined, now: Item | undefined) => void;
 
 /**
- * The embedded DynamoDB of local AWS, with its rows in the state of the world. The parity suite holds it to DynamoDB
- * Local.
+ * The local emulator's embedded DynamoDB, with its rows stored in the world's state. The parity tests check it against
+ * DynamoDB Local.
  *
- * @returns what applies one request: an action as on the wire, and its input.
+ * @returns A function that applies one request, given its API action name and input.
  */
 export function createDynamoDB(world: World, onWrite: OnWrite): (action: string, input: object) => object {
   const tables = new Map(Object.entries(KEYS).map(([name, key]) => [name, tableIn(world, name, key, onWrite)]));
@@ -35,7 +35,7 @@ export function createDynamoDB(world: World, onWrite: OnWrite): (action: string,
     Scan: scan.bind(undefined, tables),
     TransactWriteItems(input: Parameters<typeof transactWriteItems>[1]) {
       const { ClientRequestToken: token } = input;
-      // No history here lasts until DynamoDB forgets a token, but for those that wait for another reason.
+      // Client tokens never expire here. Only histories that wait for an unrelated reason last long enough for that.
       if (token !== undefined && world.state.tokens.has(token)) return {};
       transactWriteItems(tables, input);
       if (token !== undefined) change(world, { tokens: new Set([...world.state.tokens, token]) });

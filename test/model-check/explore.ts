@@ -5,16 +5,16 @@ import { digestOfWorld, type State } from './state.ts';
 
 export interface Scenario extends Setting {
   readonly name: string;
-  /** Who acted before, one after another and without a fault. */
+  /** Roles that run first, sequentially and without faults, to set up the initial state. */
   readonly before: readonly Role[];
-  /** What is wrong with a world that has come to rest. */
+  /** Returns the violations in a final state. */
   readonly judge: (state: State) => readonly string[];
 }
 
 export interface Explored {
-  /** Each differs from all others in what was done, by whom or when, or in what went wrong. */
+  /** The number of distinct histories. Two histories differ in an action, its actor, its order or its faults. */
   readonly histories: number;
-  /** How many had to be played for it. */
+  /** The number of histories that were actually run. The rest were counted from memoized states. */
   readonly played: number;
   readonly found: { readonly problems: readonly string[]; readonly path: readonly number[] } | undefined;
 }
@@ -24,16 +24,16 @@ interface Choice {
   taken: number;
   readonly name: string;
   readonly moment: Moment;
-  /** Histories that were found behind it so far. */
+  /** The number of histories found so far that continue from this choice. */
   histories: number;
 }
 
 /**
- * Every history of a scenario, depth first. The first one makes no fault, and each next one goes back to the latest choice
- * that can be made in another way.
+ * Explores every history of a scenario, depth first. The first history has no faults, and each later one backtracks to
+ * the latest choice that has an untried option.
  *
- * Many orders lead to the same moment: the same world, and functions that were given the same answers at the same times.
- * What can come after it is played once, and counted each time.
+ * Many orderings reach the same state: the same world, and functions that received the same responses at the same
+ * times. The continuations of such a state are run once, and counted each time it is reached.
  */
 export async function explore(
   given: Scenario,
@@ -44,9 +44,9 @@ export async function explore(
   const behind = new Map<string, number>();
   const rests = new Map<string, readonly string[]>();
   let last: Choice | undefined;
-  /** The choice that is made anew. */
+  /** The choice that is being retried with its next option. */
   let again: Choice | undefined;
-  /** Histories behind the moment that was met again. */
+  /** The number of histories that continue from a memoized state, if this run reached one. */
   let known = 0;
   let histories = 0;
   const play = createPlay(scenario, (count, nameOf, momentOf) => {
@@ -96,7 +96,7 @@ async function begun(scenario: Scenario): Promise<Scenario> {
   return { ...scenario, begin };
 }
 
-/** Nothing is chosen any more after the choices, so worlds that are alike end alike. */
+/** Runs a history to its end and checks it. No choices remain at this point, so the result is cached by state. */
 async function restOf(
   scenario: Scenario,
   play: ReturnType<typeof createPlay>,
@@ -120,7 +120,11 @@ async function playOnce(given: Scenario, choose: Choose, say?: (line: string) =>
   return restOf(scenario, play, new Map());
 }
 
-/** Plays one history and tells it. @param path As it was found; what it does not choose goes without a fault. */
+/**
+ * Replays one history and prints its steps.
+ *
+ * @param path The choices that `explore` reported. Any later choices default to no fault.
+ */
 export function replay(
   scenario: Scenario,
   path: readonly number[],
@@ -130,10 +134,10 @@ export function replay(
   return playOnce(scenario, () => path[depth++] ?? 0, say);
 }
 
-/** How often a request of a random history goes wrong, as long as one may. */
+/** In a random history, one in this many requests may fail, until the fault budget is spent. */
 const FAULT_EVERY = 12;
 
-/** Plays one long history by chance. The same seed gives the same one. */
+/** Runs one long random history. The same seed produces the same history. */
 export function wander(scenario: Scenario, seed: string, say?: (line: string) => void): Promise<readonly string[]> {
   const chance = createChance(seed);
   let asked = 0;

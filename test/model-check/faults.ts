@@ -7,33 +7,33 @@ export interface Answer {
 
 export interface Request {
   readonly action: string;
-  /** For people. */
+  /** The request's target, for printed traces. */
   readonly about: string;
-  /** Of an SQS batch. */
+  /** The entries, if the request is an SQS batch. */
   readonly entries?: readonly { readonly Id: string }[] | undefined;
   readonly apply: () => unknown;
   readonly settle: (answer: Answer) => void;
 }
 
-/** What can happen to one request. `none` is no fault. */
+/** A fault that can affect one request, or `none`. */
 export type Fault =
   | 'none'
-  /** It never arrives, and the SDK gives up. */
+  /** The request never arrives, and the SDK times out. */
   | 'refused'
-  /** It is applied, and its answer is lost. */
+  /** The request is applied, but its response is lost. */
   | 'unanswered'
-  /** The SDK gives up, and it is applied at any later time. */
+  /** The SDK times out, and the request is applied at any later time. */
   | 'late'
   | 'throttled'
   | 'conflict'
   | 'killed before'
   | 'killed after'
-  /** Its sender stands still until its lease is over, before it is sent or with the answer in hand. */
+  /** The caller freezes until its lease expires, either before sending the request or after the response arrives. */
   | 'frozen before'
   | 'frozen after'
-  /** The queue has the message twice. */
+  /** The message is enqueued twice. */
   | 'twice'
-  /** The queue takes all of a batch but the first message. */
+  /** The queue reports the first message of a batch as failed, and the others as successful. */
   | 'in part'
   /** The request succeeds, but every entry of the batch fails. */
   | 'entries failed';
@@ -81,15 +81,15 @@ const BY_ACTION: Readonly<Record<string, readonly Fault[]>> = {
   PostToWrapped: [...OF_DELETIONS, 'frozen after', 'frozen before', 'late'],
 };
 
-/** What can happen to a request, `none` first. */
+/** Lists the possible faults for an action, starting with `none`. */
 export const faultsOf = (action: string): readonly Fault[] => ['none', ...(BY_ACTION[action] ?? [])];
 
 const named = (name: string, more: object = {}): Error =>
   Object.assign(new Error(`injected ${name}`), { name, ...more });
 
-/** What the SDK throws for a fault. */
+/** Builds the error that the SDK throws for a fault. */
 function errorOf(fault: Fault, action: string): Error {
-  // Bodies come through their adapter, whose own errors these are.
+  // S3 is simulated at the level of the body store, which throws its own errors.
   if (action.endsWith('Object')) return new OncehookError('QUEUE_UNAVAILABLE', 'injected', { retryable: true });
   if (fault !== 'throttled' && fault !== 'conflict') return named('TimeoutError');
   const [code, name] =
@@ -109,7 +109,11 @@ function apply(request: Request): Answer {
   }
 }
 
-/** Does to the world what comes of a request. @returns what its sender is told; nothing when there is none any more. */
+/**
+ * Applies a request to the world under a fault.
+ *
+ * @returns The caller's response, or `undefined` if the caller is no longer waiting for one.
+ */
 export function outcomeOf(request: Request, fault: Fault | 'arrives late'): Answer | undefined {
   switch (fault) {
     case 'none':

@@ -1,21 +1,26 @@
 /**
- * Every guard of the product: each part of each condition, and each order of two writes. One is taken out at a time, where
- * the requests are sent, and a scenario must go wrong without it.
+ * A guard in the product: one clause of a write condition, or the order of two writes. The tests remove one guard at a
+ * time by modifying requests, and a scenario must then fail.
  */
 
 import type { Without } from './actor.ts';
 import type { Fault } from './faults.ts';
 
 export interface Guard {
-  /** Of a condition also the part that is taken out, and of which writes. */
+  /**
+   * How to remove the guard. For a condition, `part` is the removed clause and `isMeant` selects the affected writes.
+   */
   readonly without: Without & { readonly part?: string; readonly isMeant?: IsMeant };
-  /** What goes wrong without it, after one fault of this kind or after none, and how that is called. */
+  /**
+   * The scenario that fails without the guard. `fault` triggers the failure, and `found` is text in the reported
+   * violation.
+   */
   readonly scenario: string;
   readonly fault: Fault;
   readonly found: string;
 }
 
-/** A write with a condition, or one of a transaction. */
+/** A single conditional write, or one write of a transaction. */
 export interface Write {
   readonly Item?: object;
   readonly Key?: Readonly<Record<string, { readonly S?: string }>>;
@@ -27,11 +32,11 @@ export interface Write {
 
 type IsMeant = (write: Write) => boolean;
 
-/** Takes a part out of the conditions of some writes: it always holds. */
+/** Makes a clause always true in the conditions of the selected writes. */
 const condition = (part: string, isMeant: IsMeant): Guard['without'] =>
   replacing(part, `(${part} OR NOT ${part})`, isMeant);
 
-/** Takes out a part that lets through who has a right to: it never holds. */
+/** Makes a clause always false. Use it for an `OR` clause that admits a legitimate write. */
 const permission = (part: string, isMeant: IsMeant): Guard['without'] =>
   replacing(part, `(${part} AND NOT ${part})`, isMeant);
 
@@ -43,7 +48,7 @@ function replacing(part: string, instead: string, isMeant: IsMeant): Guard['with
   return { part, isMeant, condition: (input) => eachWrite(input, taken) };
 }
 
-/** Changes the writes of a request, be it one or a transaction. */
+/** Maps the writes of a request, which is either a single write or a transaction. */
 export function eachWrite(
   input: Write & { readonly TransactItems?: readonly object[] },
   to: (write: Write) => Write,

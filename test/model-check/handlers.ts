@@ -1,4 +1,7 @@
-/** What the events of the histories do. Their ids are the accounts that are credited, so the books say what was applied. */
+/**
+ * The handlers for the model checker's events. Each event credits an account named after its ID, so the balances show
+ * what was applied.
+ */
 
 import { defineSources } from '../../lambda/authoring/define-sources.ts';
 import { onceConsumer } from '../../lambda/authoring/once-consumer.ts';
@@ -72,43 +75,43 @@ const on = {
   credit,
   /** Fails once. */
   stumble,
-  /** Asks for nothing. */
+  /** Requests no writes. */
   nothing: (async () => {}) satisfies Handler<never>,
-  /** Cannot pass before somebody mends it. */
+  /** Fails permanently until the cause is fixed. */
   broken: (async (event, work) => {
     if (!acting().state.isMended) throw new Permanent('not yet mended');
     return credit(event, work);
   }) satisfies Handler<never>,
-  /** Fails, and is retried, until somebody mends it. */
+  /** Fails, and is retried, until the cause is fixed. */
   outage: (async (event, work) => {
     if (!acting().state.isMended) throw new Error('not yet mended');
     return credit(event, work);
   }) satisfies Handler<never>,
-  /** Kills its process until somebody mends it. */
+  /** Kills its process until the cause is fixed. */
   deadly: (async (event, work) => {
     if (!acting().state.isMended) await acting().die();
     return credit(event, work);
   }) satisfies Handler<never>,
-  /** Asks for a minute's time when it comes first. */
+  /** Throws `RetryLater` until the event is a minute old. */
   early: (async (event, work) => {
     if (acting().clock.now() - Date.parse(event.receivedAt) < 60_000) throw new RetryLater(60, 'too early');
     return credit(event, work);
   }) satisfies Handler<never>,
-  /** Calls the outside, and fails once after that. */
+  /** Runs a step, and then fails once. */
   step: (async (event, work) => {
     await work.step('call', async () => 'done');
     return stumble(event, work);
   }) satisfies Handler<never>,
-  /** Comes as two events. */
+  /** A change that arrives as two events. */
   twin: (async (event, work) => {
     work.alsoOnce('change');
     return credit(event, work);
   }) satisfies Handler<never>,
   /** A twin without an effect, which shows that two sources are related. */
   named: (async (_event, work) => work.alsoOnce('first')) satisfies Handler<never>,
-  /** Sets a value by its version. */
+  /** Stores a value, ordered by its version. */
   version: { handle: setVersion, order },
-  /** The same, as twins that arrive through several sources. */
+  /** Like `version`, but for twins that arrive through several sources. */
   'twin version': {
     order,
     handle: (async (event, work) => {
@@ -166,7 +169,7 @@ export const sources = defineSources({
 /** The source `upgraded` before its ID rule changed. */
 export const earlierSources = defineSources({ upgraded: { provider: earlier, on } });
 
-/** Counts the receipts of each event. One of them kills its process until somebody mends it. */
+/** Counts the receipts of each event. The message of the event `deadly` kills its process until the cause is fixed. */
 export const consumer = onceConsumer<{ readonly event: string }>(async ({ payload }, work) => {
   if (payload.event === 'deadly' && !acting().state.isMended) await acting().die();
   add(work, payload.event, 'receipts');

@@ -8,7 +8,7 @@ export function booked({ tables }: State, id: string, field: 'credits' | 'receip
   return Number(rows.find(({ accountId }) => accountId?.S === id)?.[field]?.N ?? 0);
 }
 
-/** Every event was applied once, and so was its message. */
+/** Checks that each event was applied once, and that its message was consumed once. */
 export const once =
   (...ids: readonly string[]) =>
   (state: State): readonly string[] =>
@@ -22,7 +22,7 @@ export const once =
       }),
     );
 
-/** It was applied so often at least, and so often at most. */
+/** Checks that `e1` was applied between `least` and `most` times. */
 export const times =
   (least: number, most: number) =>
   (state: State): readonly string[] => {
@@ -30,7 +30,7 @@ export const times =
     return made >= least && made <= most ? [] : [`I1: e1 was applied ${made} times, and not ${least} to ${most}`];
   };
 
-/** Exactly one of two events that are one change. */
+/** Checks that exactly one of the events that report the same change was applied. */
 export const oneOf =
   (...ids: readonly string[]) =>
   (state: State): readonly string[] => {
@@ -38,7 +38,7 @@ export const oneOf =
     return times === 1 ? [] : [`I1: one change was applied ${times} times`];
   };
 
-/** The newest version is what is there, and no event was applied twice. */
+/** Checks that the newest version is stored, and that no event was applied twice. */
 export const newest =
   (last: string, ...ids: readonly string[]) =>
   (state: State): readonly string[] => {
@@ -50,15 +50,15 @@ export const newest =
     ];
   };
 
-/** Once, and at most once more each time that it was cleared after it had been applied. */
+/** Checks that `e1` was applied once, plus at most once for each time that it was cleared after being applied. */
 export function onceAndWhenCleared(state: State): readonly string[] {
   const row = [...(state.tables[TABLES.inbox]?.values() ?? [])].find(({ id }) => id?.S?.endsWith('#e1'));
   const cleared = row?.['history']?.L?.filter(({ M: entry }) => entry?.['was']?.S === 'processed') ?? [];
-  // Two who look at the same application decide about one.
+  // Two clears of the same commit count as one.
   return times(1, 1 + new Set(cleared.map(({ M: entry }) => entry?.['processedAt']?.S)).size)(state);
 }
 
-/** It was applied, and again after it was cleared, unless the clearing failed. */
+/** Checks that the event was applied twice if the clear succeeded, and otherwise once. */
 export const cleared =
   (id: string) =>
   (state: State): readonly string[] => {
@@ -67,14 +67,14 @@ export const cleared =
     return made === (isCleared ? 2 : 1) ? [] : [`I2: ${id} was cleared, and applied ${made} times in all`];
   };
 
-/** What nobody will ever look at again. */
+/** Reports the outbox rows, queue messages and unacknowledged deliveries that remain at the end. */
 export function leftOver({ tables, owed, queues }: State): readonly string[] {
   const rows = [...(tables[TABLES.outbox]?.values() ?? [])].map(({ id }) => `the outbox row ${id?.S}`);
   const messages = Object.entries(queues).flatMap(([url, list]) => list.map(({ id }) => `${id} in ${url}`));
   return [...rows, ...messages, ...owed.map(({ body }) => body)].map((what) => `I4: left over is ${what}`);
 }
 
-/** The accounts have this many credits in total; otherwise the anomaly occurred. */
+/** Checks that the accounts have `expected` credits in total, and otherwise reports `anomaly`. */
 export const total =
   (anomaly: string, expected: number, ...ids: readonly string[]) =>
   (state: State): readonly string[] => {

@@ -1,6 +1,7 @@
 /**
- * Plays every history of every scenario: `--more` with one fault more, `--only` those whose name has a text in it, `--most`
- * so many of each; or `--random` so many long ones by a `--seed`. What goes wrong is told, with what to `--replay`.
+ * Runs every history of every scenario. `--more` allows one more fault, `--only TEXT` selects scenarios by name, and
+ * `--most N` limits the histories run per scenario. `--random N` instead runs N long random histories from `--seed`. A
+ * failing history is printed with the command that replays it.
  */
 import { parseArgs } from 'node:util';
 import { explore, replay, type Scenario, wander } from './explore.ts';
@@ -26,7 +27,7 @@ async function tell(scenario: Scenario, path: readonly number[]): Promise<void> 
 }
 
 async function playAll(): Promise<void> {
-  // Thousands of refusals are part of it, and nobody reads where they came from.
+  // The run creates thousands of expected errors, so skip the cost of their stack traces.
   Error.stackTraceLimit = 0;
   let sum = 0;
   for (const scenario of SCENARIOS.filter(({ name }) => name.includes(values.only))) {

@@ -1,9 +1,9 @@
 /**
- * One history: real functions, of which each request is a choice.
+ * Runs one history: the real functions, with a choice at each of their requests.
  *
- * A function runs until it waits for an answer; then nothing moves but by a choice: whose request is next, and what
- * happens to it. Time passes only when somebody sleeps or stands still. So a list of choices is a history, and the same
- * list is always the same one.
+ * A function runs until it waits for a response. The model checker then chooses whose request is next, and which fault
+ * affects it. Time passes only when an actor sleeps or is frozen. A list of choices therefore determines a history
+ * completely.
  */
 import { hash } from 'node:crypto';
 import { type Actor, createActor, type Life, type Role, unborn, type Without } from './actor.ts';
@@ -21,47 +21,54 @@ export interface Cue {
 export interface Setting {
   readonly begin: State;
   readonly roles: readonly Role[];
-  /** How many requests may go wrong. */
+  /** The maximum number of requests that fail. */
   readonly faults: number;
-  /** In which way. @default each that there is */
+  /**
+   * The kinds of fault to inject.
+   *
+   * @default all kinds
+   */
   readonly kinds?: readonly Fault[];
-  /** What the world does by itself next: senders send again, queues deliver, the schedule comes round. */
+  /** Returns the next automatic action, such as a provider's retry, a queue delivery or a scheduled sweep. */
   readonly cue: (world: World) => Cue | undefined;
-  /** Takes a guard out of the requests. */
+  /** Removes a guard from the requests. */
   readonly without?: Without | undefined;
 }
 
-/** A request that was given up and is still under way. */
+/** A request that timed out but is still in flight. */
 interface Late {
   readonly name: string;
   readonly request: Request;
 }
 
-/** A moment at which there is a choice, and all that it takes to come back to it. */
+/** A snapshot of a point at which a choice is made, from which the history can be resumed. */
 export interface Moment {
   readonly state: State;
   readonly faults: number;
   readonly successors: number;
   readonly late: readonly Late[];
   readonly lives: readonly Life[];
-  /** Whose request it is about; absent where it is about who is next. */
+  /** The index of the actor whose fault is being chosen. `undefined` if the choice is which actor runs next. */
   readonly mover: number | undefined;
 }
 
 /**
- * Chooses one of so many; 0 is what happens when nothing goes wrong, `undefined` ends the history here.
+ * Chooses one of `count` options. Option 0 involves no fault, and `undefined` ends the history here.
  *
- * @param name Equal for moments after which the same can happen.
+ * @param name Returns a key that is equal for states with the same possible continuations.
  */
 export type Choose = (count: number, name: () => string, moment: () => Moment) => number | undefined;
 
-/** Lambda may end a function, and a lease is over, a little later than was said. */
+/**
+ * How long an actor stays frozen after its timeout. Lambda can end a function slightly late, and a lease lasts slightly
+ * longer.
+ */
 const AFTER_THE_END_MS = 2000;
 
-/** Others that may begin while somebody who was given up is still about. */
+/** The maximum number of actors that may start while a frozen actor or late request is still pending. */
 const MOST_SUCCESSORS = 3;
 
-/** More than any history needs that comes to an end. */
+/** More automatic actions than any terminating history needs. */
 const MOST_CUES = 300;
 
 export function createPlay(setting: Setting, choose: Choose, say?: (line: string) => void) {
@@ -73,7 +80,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     if (table === 'sequences') problems.push(...lockViolations(world.state.now, writer, old, now));
     if (table !== 'outbox') return;
     const { named, stream, sentIds } = world.state;
-    // The filter of the stream lets through fresh rows alone.
+    // The stream's filter passes only new rows.
     if (now?.['state']?.S === 'new') change(world, { named: named + 1, stream: [...stream, [named, now]] });
     const created = old?.['createdAtMs']?.N;
     if (now === undefined && created !== undefined && !sentIds.has(`${old?.['id']?.S} ${created}`)) {
@@ -93,7 +100,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
   const canMove = (actor: Actor): boolean =>
     !isFrozen(actor) &&
     (actor.phase === 'acting' || (actor.phase === 'waiting' && (actor.role.canBegin?.(world) ?? true)));
-  /** Of several that are alike the first begins first. */
+  /** Identical actors start in order, which avoids exploring symmetric histories. */
   const isFirstOfItsKind = (actor: Actor, n: number, able: readonly Actor[]): boolean =>
     actor.phase !== 'waiting' || able.findIndex(({ phase, role }) => phase === 'waiting' && role === actor.role) === n;
 
@@ -130,7 +137,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     actor.frozenUntil = end + AFTER_THE_END_MS;
   }
 
-  /** One request of an actor, or its end when it has none any more. */
+  /** Runs an actor's next request, or lets it finish if it has none. */
   async function move(actor: Actor): Promise<void> {
     if (actor.held !== undefined) {
       const { held } = actor;
@@ -166,7 +173,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     return actor;
   }
 
-  /** @returns whether there is more to come. */
+  /** Makes one scheduling choice, and returns whether the history continues. */
   async function playOne(): Promise<boolean> {
     const able = actors.filter(canMove).filter(isFirstOfItsKind);
     const frozen = actors.filter((actor) => actor.phase !== 'over' && isFrozen(actor));
@@ -174,7 +181,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
       change(world, { now: Math.min(...frozen.map(({ frozenUntil }) => frozenUntil)) });
       return true;
     }
-    // While somebody is about who was given up, the world goes on.
+    // If only previously frozen actors and late requests remain, automatic actions may also run before them.
     const isWaiting = able.length + late.length > 0 && able.every(({ frozenUntil }) => frozenUntil > 0);
     const cue = isWaiting && successors < MOST_SUCCESSORS ? setting.cue(world) : undefined;
     const options = able.length + late.length + (cue === undefined ? 0 : 1);
@@ -193,9 +200,9 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
 
   return {
     world,
-    /** What went wrong up to now. */
+    /** The violations found so far. */
     problems: (): readonly string[] => problems,
-    /** Goes back to a moment, of which the next choice is made anew. */
+    /** Restores a snapshot, so that its choice can be made differently. */
     async goTo(moment: Moment): Promise<void> {
       ({ faults, successors } = moment);
       late = [...moment.late];
@@ -207,11 +214,11 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
       const mover = actors[moment.mover ?? -1];
       if (mover !== undefined) await move(mover);
     },
-    /** Everything that can go one way or another. */
+    /** Runs until no choices remain. */
     async playChoices(): Promise<void> {
       while (problems.length === 0 && !isCut && (await playOne()));
     },
-    /** What is left of the world comes to rest by itself, one after another and without a fault. */
+    /** Runs the remaining automatic actions sequentially and without faults, until nothing is left to do. */
     async playToRest(): Promise<void> {
       faults = 0;
       for (let cues = 0; problems.length === 0; cues += 1) {

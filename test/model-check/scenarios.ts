@@ -1,4 +1,4 @@
-/** What the histories are about: who acts, how much may go wrong, and what the books must say at the end. */
+/** The scenarios. Each lists its actors, its fault budget and the checks on its final state. */
 
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { days } from '../../lambda/core/time.ts';
@@ -61,7 +61,7 @@ const [snapshot, thin] = [send('twin'), send('twin', 'e2')];
 const [older, newer] = [send('version', 'v1'), send('version', 'v2')];
 const list = (source: string): Role => delivery(source, `[${['e1', 'e2'].map((id) => event('credit', id)).join()}]`);
 const mixed = delivery('list', `[${event('stumble', 'e1')},${event('credit', 'e2')}]`);
-/** Over what each event of a list has in its message. */
+/** A batch whose entry is too large to be stored inline in its message. */
 const large = delivery('queuedlist', `[${event('credit', 'e1', { filler: 'x'.repeat(10_240) })}]`);
 const clearOne = clear('shop', event('credit'), 'e1');
 const twinVersions = ['v2', 'v1'].flatMap((id) => ['shop', 'asking'].map((source) => send('twin version', id, source)));
@@ -215,7 +215,7 @@ export const SCENARIOS: readonly Scenario[] = [
 
 const CROWDED = ['credit', 'stumble', 'broken', 'early', 'step', 'credit'].map((type, n) => send(type, `e${n + 1}`));
 
-/** For long random histories: many events, each sent twice, and everybody at once. */
+/** A scenario for long random histories: many events, each delivered twice, with all roles running concurrently. */
 export const CROWD: Scenario = scenario(
   'a crowd',
   5,

@@ -3,13 +3,13 @@ import { explore, wander } from './explore.ts';
 import { eachWrite, GUARDS, type Write } from './guards.ts';
 import { CROWD, lateVersion, SCENARIOS } from './scenarios.ts';
 
-/** Histories of one scenario that are played here; `npm run schedules` plays them all. */
+/** The maximum number of histories to run per scenario. `npm run schedules` runs them all. */
 const MOST_PLAYED = 800;
 
 const { stackTraceLimit } = Error;
 
 describe('every schedule', () => {
-  // Thousands of refusals are part of it, and nobody reads where they came from.
+  // The tests create thousands of expected errors, so skip the cost of their stack traces.
   beforeAll(() => {
     Error.stackTraceLimit = 0;
   });

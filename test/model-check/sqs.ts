@@ -9,7 +9,7 @@ import type {
 } from '@aws-sdk/client-sqs';
 import { change, type Message, type World } from './state.ts';
 
-/** For so long a FIFO queue drops what carries an id that it had. */
+/** How long a FIFO queue remembers a deduplication ID. */
 const DEDUPLICATION_MS = 300_000;
 
 const isFifo = (url: string): boolean => url.endsWith('.fifo');
@@ -43,13 +43,16 @@ function put(world: World, url: string, input: Omit<SendMessageCommandInput, 'Qu
   replace(world, url, [...messagesIn(world, url), { id: `message-${named + 1}`, body, attributes, groupId, ...times }]);
 }
 
-/** When the next message of a queue can be had; `undefined` when it is empty. */
+/** Returns when the queue's next message becomes visible, or `undefined` if the queue is empty. */
 export function nextVisibleAt(world: World, url: string): number | undefined {
   const free = receivable(messagesIn(world, url), isFifo(url), Number.POSITIVE_INFINITY);
   return free.length === 0 ? undefined : Math.min(...free.map(({ visibleAt }) => visibleAt));
 }
 
-/** Of a FIFO group only the first can be had, and none while one is in flight. */
+/**
+ * Returns the visible messages. A FIFO queue offers only the first message of each group, and none while it is in
+ * flight.
+ */
 function receivable(messages: readonly Message[], fifo: boolean, now: number): readonly Message[] {
   const groups = new Set<string | undefined>();
   return messages.filter((message) => {
@@ -65,7 +68,7 @@ interface RedrivePolicy {
   readonly dlq: string;
 }
 
-/** At most so many visible messages, hidden from others for so long. */
+/** Receives up to `most` visible messages and hides them for `hideMs`. */
 export function receive(
   world: World,
   url: string,
@@ -134,7 +137,7 @@ const systemAttributesOf = (message: Message): Readonly<Record<string, string>> 
   ...(message.groupId === undefined ? {} : { MessageGroupId: message.groupId }),
 });
 
-/** A message as Lambda's event has it. */
+/** Converts a message to a record of Lambda's SQS event. */
 export const toRecord = (url: string) => (message: Message) => ({
   messageId: message.id,
   receiptHandle: message.id,
@@ -147,9 +150,10 @@ export const toRecord = (url: string) => (message: Message) => ({
 });
 
 /**
- * SQS in memory, with its messages in the state of the world. A receipt is good for ever, as one of a standard queue may be.
+ * An in-memory SQS, with its messages stored in the world's state. Receipt handles never expire, which a standard queue
+ * also permits.
  *
- * @returns what applies one request: an action as on the wire, and its input.
+ * @returns A function that applies one request, given its API action name and input.
  */
 export function createSqs(world: World): (action: string, input: object) => object {
   const actions: Readonly<Record<string, (url: string, input: never) => object | undefined>> = {

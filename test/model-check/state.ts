@@ -1,7 +1,7 @@
 import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
 import { T0 } from '../support/manual-clock.ts';
 
-/** A message as a queue keeps it. */
+/** A message in a queue. */
 export interface Message {
   readonly id: string;
   readonly body: string;
@@ -13,7 +13,7 @@ export interface Message {
   readonly receives: number;
 }
 
-/** A delivery that its sender makes again until somebody answers with success. */
+/** A delivery that the provider retries until it gets a success response. */
 export interface Owed {
   readonly source: string;
   readonly body: string;
@@ -21,8 +21,8 @@ export interface Owed {
 }
 
 /**
- * All of the world but the code that runs in it. Nothing in it is ever changed, only replaced: so a moment can be kept
- * and gone back to for nothing.
+ * The complete simulated state, excluding the running code. It is immutable, so saving and restoring a snapshot is
+ * free.
  */
 export interface State {
   /** Epoch milliseconds, by the clock of AWS. */
@@ -30,23 +30,23 @@ export interface State {
   readonly tables: Readonly<Record<string, ReadonlyMap<string, Item>>>;
   /** Client tokens of applied transactions. */
   readonly tokens: ReadonlySet<string>;
-  /** Fresh outbox rows that the stream has not told of, with their sequence numbers. */
+  /** New outbox rows that the stream has not delivered yet, with their sequence numbers. */
   readonly stream: readonly (readonly [number: number, row: Item])[];
-  /** By URL, in the order in which they were sent. */
+  /** Each queue's messages in the order sent, by queue URL. */
   readonly queues: Readonly<Record<string, readonly Message[]>>;
-  /** When the queues had which outbox message of which commit, and FIFO queues which deduplication id. */
+  /** The send times of outbox messages, keyed by ID and creation time, and of FIFO deduplication IDs. */
   readonly sentIds: ReadonlyMap<string, number>;
   readonly bodies: ReadonlyMap<string, Uint8Array>;
   readonly owed: readonly Owed[];
   /** The forwarded events that a route has saved, in that order, each with the epoch of its lock. */
   readonly saved: readonly { readonly key: string; readonly epoch: number }[];
-  /** Counts messages and records, for their names. */
+  /** The counter that numbers messages and stream records. */
   readonly named: number;
-  /** Whether the cause of failures was mended. */
+  /** Whether the cause of the handlers' failures has been fixed. */
   readonly isMended: boolean;
 }
 
-/** A world in which nothing has happened. */
+/** The initial, empty state. */
 export const EMPTY: State = {
   now: T0,
   tables: {},
@@ -61,7 +61,7 @@ export const EMPTY: State = {
   isMended: false,
 };
 
-/** Where the state of the moment is kept. */
+/** A mutable reference to the current state. */
 export interface World {
   state: State;
 }
@@ -73,7 +73,9 @@ export function change(world: World, changes: Partial<State>): void {
 
 const digests = new WeakMap<object, string>();
 
-/** Equal for values that are alike. Most parts of a state are those of the one before it, and are known. */
+/**
+ * Returns a string that is equal for equal values. It is cached, because consecutive states share most of their parts.
+ */
 export function digestOf(value: unknown): string {
   if (typeof value !== 'object' || value === null) return String(value);
   const known = digests.get(value);
@@ -89,7 +91,7 @@ export function digestOf(value: unknown): string {
   return digest;
 }
 
-/** Equal for worlds that are alike. */
+/** Returns a string that is equal for equal states. */
 export const digestOfWorld = ({ tables, queues, ...others }: State): string =>
   [tables, queues, others]
     .flatMap((part) => Object.entries(part).map(([name, value]) => `${name} ${digestOf(value)}`))

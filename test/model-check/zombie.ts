@@ -1,9 +1,9 @@
 import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
 
-/** A lease may be taken from its holder so much too early, where clocks differ. */
+/** Clock skew may cause a lease to be taken over this much too early. */
 const CLOCK_DIFFERENCE_MS = 10_000;
 
-/** What is wrong with a change of a lock row: only its holder may end a live lock, and each holder has a higher epoch. */
+/** Checks a write to a lock row: only the holder may end a live lock, and each new holder must have a higher epoch. */
 export function lockViolations(
   nowMs: number,
   writer: string,
@@ -20,7 +20,7 @@ export function lockViolations(
     : [`epoch: ${writer} took the lock with an old epoch`];
 }
 
-/** What is wrong with a change of an inbox row: only who holds the claim may change it, and only while it is one. */
+/** Checks a write to an inbox row: only the claim's holder may change it, and only while it is claimed. */
 export function zombieIn(
   nowMs: number,
   writer: string,

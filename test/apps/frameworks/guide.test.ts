@@ -21,7 +21,7 @@ const folder = join(import.meta.dirname, 'dist');
 
 const compilerOptions = { target: 'es2023', strict: true, skipLibCheck: true, types: ['node'] };
 
-/** What the guides leave to the reader's project. */
+/** The project files that the guides do not show. */
 const SURROUNDINGS = {
   'package.json': JSON.stringify({ type: 'module' }),
   'tsconfig.server.json': JSON.stringify({

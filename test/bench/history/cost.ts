@@ -25,7 +25,7 @@ const SECRET = 'whsec_benchmark-secret';
 const random = (seed: string, length: number): string =>
   createHash('sha512').update(seed).digest('base64url').slice(0, length);
 
-/** 3 KB that gzip to about a third, as Stripe's events do. */
+/** Builds a 3 KB event that gzips to about a third of its size, as Stripe's events do. */
 function anInvoice(type: string): string {
   const lines = Array.from({ length: 32 }, (_, n) => ({
     id: `il_${random(`${n}`, 28)}`,
@@ -45,7 +45,7 @@ function anInvoice(type: string): string {
 export interface HistoryCost {
   readonly gzippedBytes: number;
   readonly writeUnits: number;
-  /** For a million events, kept for 30 days. */
+  /** The cost of a million events that are kept for 30 days. */
   readonly dollars: number;
 }
 
@@ -83,7 +83,7 @@ const entryOf = (item: Item, index: string): Item | undefined =>
       )
     : undefined;
 
-/** One unit per started KB of the item, and one for each index entry that is added or removed. */
+/** Counts write units: one per KB of the item, rounded up, and one for each index entry that is added or removed. */
 function unitsOf(before: Item, after: Item): number {
   const changed = INDEXES.flatMap((name) => {
     const entries = [entryOf(before, name), entryOf(after, name)];

@@ -23,8 +23,8 @@ const services = {
   clock: systemClock,
 };
 
-// After a collection a lookup fits the young generation, so the heap grows by all that it allocates. Some runs also
-// compile code, and a collection can interrupt others, so the median counts.
+// After a garbage collection, a lookup fits in the young generation, so heap growth equals its allocations. Report the
+// median, because some runs also compile code or are interrupted by a collection.
 const growths: number[] = [];
 let found = 0;
 for (let run = 0; run < workerData.runs; run += 1) {

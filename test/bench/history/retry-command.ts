@@ -9,7 +9,7 @@ import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
 import { clientOf } from './store.ts';
 
-/** Often enough to catch pages in memory, during the preview and the sending. */
+/** Samples the heap often enough to catch the pages held in memory during both the preview and the sending. */
 const SAMPLE_EVERY = 25;
 
 let requests = 0;

@@ -1,4 +1,7 @@
-/** The requests that the waiting count takes at two backlog sizes. Run it alone with `node test/bench/history/waiting.ts`. */
+/**
+ * Measures the requests needed to count waiting events at two backlog sizes. To run only this benchmark, use
+ * `node test/bench/history/waiting.ts`.
+ */
 import type { Deployment } from '../../../cli/aws/deployment.ts';
 import { createOperatorHistory } from '../../../cli/aws/operator-history.ts';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';

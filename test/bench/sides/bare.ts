@@ -1,4 +1,7 @@
-/** The calls of Oncehook and nothing else: it is handed the very inputs that Oncehook sent, with other names in them. */
+/**
+ * The baseline, which makes only Oncehook's DynamoDB calls. It receives the requests that Oncehook sent, with fresh
+ * IDs.
+ */
 import {
   DynamoDBClient,
   PutItemCommand,

@@ -1,4 +1,7 @@
-/** What is written first: look whether it was done, do it, note that it was done. Two copies at once are both applied. */
+/**
+ * The naive approach: check whether the event was applied, apply it, then record it. Concurrent duplicates are both
+ * applied.
+ */
 import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { DynamoDBDocumentClient, GetCommand, PutCommand, UpdateCommand } from '@aws-sdk/lib-dynamodb';
 import { type ApiEvent, log, readSlip } from './slip.ts';

@@ -1,4 +1,4 @@
-/** What the peers have in common: a delivery's signature, and what it holds. */
+/** Code that the alternatives to Oncehook share: signature verification and parsing. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 
 export interface ApiEvent {
@@ -14,7 +14,7 @@ export interface Slip {
 
 const key = Buffer.from(process.env['SIGNING_SECRET'] ?? '', 'base64');
 
-/** @throws Error for a delivery that nobody signed. */
+/** @throws Error if the signature is invalid. */
 export function readSlip({ headers, body }: ApiEvent): Slip {
   const { 'webhook-id': id = '', 'webhook-timestamp': timestamp = '', 'webhook-signature': given = '' } = headers;
   const own = `v1,${createHmac('sha256', key).update(`${id}.${timestamp}.${body}`).digest('base64')}`;

@@ -13,7 +13,7 @@ export interface Case extends SourceSpec, Partial<Unsigned> {
   readonly type: string;
   /** The number of events in it. @default 1 */
   readonly events?: number;
-  /** Whether f4b8760 gave its events one ID, so that nobody can tell which of them it applied. */
+  /** Whether f4b8760 gave all its events the same ID, so that it is unknown which of them was applied. */
   readonly collided?: boolean;
   /** A request with another body that had the same ID at f4b8760, and its outcome after an upgrade from there. */
   readonly similar?: Unsigned & { readonly outcome: 'duplicate' | 'processed' | 'parked' };

@@ -27,7 +27,9 @@ export interface Recording extends SourceSpec {
   readonly request: Delivery;
   /** A second request that had the same ID under some release's rule. */
   readonly similar?: Delivery | undefined;
-  /** How often the release ran the handler for the request, and whether a redelivery left it at that. */
+  /**
+   * How often the release ran the handler for the request. `deduplicated` is true if a redelivery did not run it again.
+   */
   readonly effects: number;
   readonly deduplicated: boolean;
   readonly queued: StoredState;

@@ -10,7 +10,7 @@ import { PUBLIC_URL, sourceOf } from '../../unit/providers/contract/delivery.ts'
 import { ecdsa, ed25519, prove } from '../../unit/providers/contract/senders.ts';
 import type { Unsigned } from './cases.ts';
 
-/** Plays one provider. */
+/** A test sender for one provider. */
 export interface Sender extends Pick<CodeSender, 'secret' | 'publish'> {
   /** Signs the request, or the sample of `type` if it has no body. */
   sign(type: string, request: Partial<Unsigned>): Promise<Delivery>;
