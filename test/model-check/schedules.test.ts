@@ -8,7 +8,7 @@ const MOST_PLAYED = 800;
 
 const { stackTraceLimit } = Error;
 
-describe('every schedule', () => {
+describe('the model checker', () => {
   // The tests create thousands of expected errors, so skip the cost of their stack traces.
   beforeAll(() => {
     Error.stackTraceLimit = 0;
@@ -19,7 +19,7 @@ describe('every schedule', () => {
 
   let sum = 0;
   it.each(SCENARIOS.map((scenario) => [scenario.name, scenario] as const))(
-    'keeps every promise: %s',
+    'finds no violation in the scenario: %s',
     async (_name, scenario) => {
       const { found, histories } = await explore(scenario, { most: MOST_PLAYED });
 
@@ -28,11 +28,11 @@ describe('every schedule', () => {
     },
   );
 
-  it('is one of 50,000', () => {
+  it('covers more than 50,000 histories', () => {
     expect(sum).toBeGreaterThan(50_000);
   });
 
-  it('is counted as often as it would be played', async () => {
+  it('counts the same number of histories with and without memoization', async () => {
     const scenario = SCENARIOS.find(({ name }) => name === 'three deliveries');
     if (scenario === undefined) throw new Error('no such scenario');
 
@@ -43,13 +43,13 @@ describe('every schedule', () => {
     expect(counted.played).toBeLessThan(played.played);
   });
 
-  it('of a crowd ends as well, by chance', async () => {
+  it('finds no violation in 20 random histories with many concurrent actors', async () => {
     const seed = '1';
     for (let n = 0; n < 20; n += 1) expect(await wander(CROWD, `${seed}+${n}`), `--seed ${seed}+${n}`).toEqual([]);
   });
 
   it.each(Object.entries(GUARDS))(
-    'breaks a promise without its guard (%s)',
+    'finds a violation when a guard is removed (%s)',
     async (_name, { without, scenario: name, fault, found: expected }) => {
       const scenario = SCENARIOS.find((known) => known.name === name);
       if (scenario === undefined) throw new Error(`no scenario is named ${name}`);
@@ -61,7 +61,7 @@ describe('every schedule', () => {
   );
 
   it.each(['plain', 'wrapped'])(
-    'overwrites newer state at a %s route if the sequence advances after the request and a response is lost',
+    'finds that newer state is overwritten at a %s route if the sequence advances after the request and a response is lost',
     async (route) => {
       const scenario = lateVersion(`${route}, advancing late`);
 
@@ -73,7 +73,7 @@ describe('every schedule', () => {
     },
   );
 
-  it('is stopped by no condition that has no guard in the table', async () => {
+  it('has a guard-removal test for every write condition that the scenarios send', async () => {
     const bare = new Set<string>();
     const look = (write: Write): Write => {
       const left = Object.values(GUARDS).reduce(

@@ -210,7 +210,7 @@ describe('NestJS', () => {
     expect([await deliver(url), await ids()]).toEqual(['200 already-applied', ['guard', BODY]]);
   });
 
-  it('rolls them back if the controller throws, although the exception filter responds with 200', async () => {
+  it('rolls back the writes if the controller throws, although the exception filter responds with 200', async () => {
     const { url, ids } = await aRoute(() => Promise.reject(new BadRequestException()));
 
     expect([await deliver(url), await ids()]).toEqual(['500 rolled-back', []]);

@@ -143,19 +143,22 @@ it('has a case for every preset, and a recording of every case whose preset was 
 it.each([
   ['attemptNumber', { attemptNumber: 3 }, applied(0)],
   ['more than attemptNumber', { attemptNumber: 3, toObjectId: 8 }, ambiguous(1)],
-])('decides a HubSpot association of f4b8760 whose retry changed %s', async (_what, changes, expected) => {
-  const subject = recordings.find(({ name, release }) => name === 'hubspot association' && release === 'f4b8760');
-  assert(subject !== undefined);
-  const [entry] = JSON.parse(String(subject.request.body));
-  const bodyHash = sha256Hex(JSON.stringify([{ ...entry, attemptNumber: 1 }]));
-  const rows = subject.applied.rows.map((row) => ({ ...row, bodyHash }));
-  const { receiver, counts } = await upgrade(subject, { rows, messages: [] });
+])(
+  'treats a retry of a HubSpot association from f4b8760 as a duplicate only if nothing but attemptNumber changed: %s',
+  async (_what, changes, expected) => {
+    const subject = recordings.find(({ name, release }) => name === 'hubspot association' && release === 'f4b8760');
+    assert(subject !== undefined);
+    const [entry] = JSON.parse(String(subject.request.body));
+    const bodyHash = sha256Hex(JSON.stringify([{ ...entry, attemptNumber: 1 }]));
+    const rows = subject.applied.rows.map((row) => ({ ...row, bodyHash }));
+    const { receiver, counts } = await upgrade(subject, { rows, messages: [] });
 
-  await receiver.sendSigned('s', { body: JSON.stringify([{ ...entry, ...changes }]) });
-  await receiver.workAll();
+    await receiver.sendSigned('s', { body: JSON.stringify([{ ...entry, ...changes }]) });
+    await receiver.workAll();
 
-  expect([counts(), receiver.endings().length]).toEqual([expected, 1]);
-});
+    expect([counts(), receiver.endings().length]).toEqual([expected, 1]);
+  },
+);
 
 const earlierRules = new Map(
   recordings.flatMap(({ preset, provider }) =>
@@ -163,21 +166,24 @@ const earlierRules = new Map(
   ),
 );
 
-it.each([...earlierRules.values()])('fails without ID rule $version of $preset', async ({ preset, version }) => {
-  async function checkAll(): Promise<void> {
-    for (const subject of recordings.filter((one) => one.preset === preset)) {
-      const rest = subject.provider.earlierIdRules?.filter((rule) => rule.version !== version) ?? [];
-      const mutant = {
-        ...subject,
-        provider: { ...subject.provider, earlierIdRules: rest.length > 0 ? rest : undefined },
-      };
-      if (subject.deduplicated) await checkApplied(mutant);
-      await checkQueued(mutant);
+it.each([...earlierRules.values()])(
+  'the compatibility checks fail without ID rule $version of $preset',
+  async ({ preset, version }) => {
+    async function checkAll(): Promise<void> {
+      for (const subject of recordings.filter((one) => one.preset === preset)) {
+        const rest = subject.provider.earlierIdRules?.filter((rule) => rule.version !== version) ?? [];
+        const mutant = {
+          ...subject,
+          provider: { ...subject.provider, earlierIdRules: rest.length > 0 ? rest : undefined },
+        };
+        if (subject.deduplicated) await checkApplied(mutant);
+        await checkQueued(mutant);
+      }
     }
-  }
 
-  await expect(checkAll()).rejects.toMatchObject({ name: 'AssertionError' });
-});
+    await expect(checkAll()).rejects.toMatchObject({ name: 'AssertionError' });
+  },
+);
 
 it.each(recordings.filter(({ name, hasEarlierIds }) => hasEarlierIds && name === 'adyen report'))(
   'with legacyIds: false does not look for the row of $release',

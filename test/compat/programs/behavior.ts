@@ -49,7 +49,7 @@ for (const [name, fail] of Object.entries(FAILURES)) {
   });
 }
 
-test('twenty reads, each followed by a step with 1,450 characters, fit', async (t) => {
+test('a handler can make twenty reads, each followed by a step that returns 1,450 characters', async (t) => {
   const receiver = await start(t, async (_event, work) => {
     for (let n = 0; n < 20; n += 1) {
       await read(work, `a${n}`);

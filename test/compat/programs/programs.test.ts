@@ -16,7 +16,7 @@ async function start() {
   };
 }
 
-it('keeps equal entries of different batches', async () => {
+it('does not treat equal entries of different batches as duplicates', async () => {
   const { deliver, kept } = await start();
 
   for (const batchId of [1, 2, 3]) await deliver('usage', { batchId, events: [{ type: 'used', units: 1 }] });
@@ -27,7 +27,7 @@ it('keeps equal entries of different batches', async () => {
 it.each([
   'Body=hi&ConversationSid=CH1&EventType=onMessageAdded&MessageSid=IM1',
   'CallSid=CA1&RecordingSid=RE1&RecordingStatus=completed',
-])('keeps the Twilio request %s', async (form) => {
+])('applies or parks the Twilio request %s instead of ignoring it', async (form) => {
   const { deliver, kept } = await start();
 
   await deliver('sms', form);
@@ -43,7 +43,7 @@ it('still ignores a Twilio status without a handler', async () => {
   expect(endings()).toMatchObject([{ kind: 'ignored' }]);
 });
 
-it('applies the orders of unrelated shops with equal numbers', async () => {
+it('applies the orders of two unrelated shops that use the same order numbers', async () => {
   const { deliver, clock, workAll, endings } = await start();
 
   for (const id of ['eu 1001 7', 'us 1001 1', 'us 1001 2', 'eu 1002 1', 'us 1002 1']) {
