@@ -39,7 +39,7 @@ export function reconciledAsText(
 const asLine = ({ eventId, type, sentAt, outcome }: Unapplied): string =>
   printable(`${outcome.is.padEnd(11)}  ${toIso(sentAt)}  ${shellWord(eventId)} (${type}): ${outcome.why}`);
 
-/** For scripts: an object for each event that is not applied, for each type without a handler, and the sum. */
+/** The `--json` output: one object per unapplied event, one per type without a handler, and a summary. */
 export function reconciledAsJson(
   { source, period, sender }: Subject,
   { sent, counts, unapplied, ignored, gaps }: Reconciled,

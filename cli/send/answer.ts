@@ -10,12 +10,12 @@ export interface Answer {
   /** The number of the delivery, from 1. */
   readonly n: number;
   readonly status: number;
-  /** Absent when it is not Oncehook that answered. */
+  /** Absent if the response did not come from Oncehook. */
   readonly outcome: string | undefined;
-  /** One, or one per event of a batch. */
+  /** The event ID, or one ID per event of a batch. */
   readonly eventIds: readonly string[];
   readonly durationMs: DurationMs;
-  /** How long the receiver asks to wait. */
+  /** The response's `Retry-After` delay. */
   readonly retryAfter: DurationMs | undefined;
 }
 

@@ -17,7 +17,10 @@ import { aSecretStore } from './a-secret-store.ts';
 import { aWorkerMapping } from './a-worker-mapping.ts';
 import { anOperator } from './an-operator.ts';
 
-/** Somebody at the CLI before a deployment in memory, in which events can be processed as in the real one. */
+/**
+ * An in-memory deployment and a simulated operator who runs CLI commands against it. Events go through the real
+ * protocol.
+ */
 export async function anOperatorOfADeployment({
   hasDeliveries = false,
   typed,
@@ -48,7 +51,7 @@ export async function anOperatorOfADeployment({
   };
   const asked: { source: string | undefined; period: MetricPeriod }[] = [];
   const points = new Map<MetricName, readonly number[]>();
-  /** By source and metric, such as `stripe Received`. */
+  /** Time series, keyed by source and metric, such as `stripe Received`. */
   const series = new Map<string, readonly DataPoint[]>();
   const inspection = healthyInspection();
   const mapping = aWorkerMapping();
@@ -113,7 +116,7 @@ export async function anOperatorOfADeployment({
   };
 }
 
-/** The stage, which also says how large its tables are. */
+/** Wraps the stage's client so that DescribeTable returns a fixed table size. */
 function describing(stage: DynamoStage): Pick<DynamoDBClient, 'send'> {
   const send = async (command: never): Promise<unknown> => {
     if ((command as object) instanceof DescribeTableCommand) {
@@ -126,7 +129,7 @@ function describing(stage: DynamoStage): Pick<DynamoDBClient, 'send'> {
 
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** A deployment with nothing wrong; a test replaces what it is about. */
+/** The inspection results of a healthy deployment. A test overrides the part that it checks. */
 const healthyInspection = (): Writable<Inspection> => ({
   replicaRegions: async () => [],
   timeToLive: async () => ({ status: 'ENABLED', attribute: 'expiresAt' }),

@@ -13,7 +13,7 @@ interface Stored {
   receives: number;
 }
 
-/** A queue in memory, which keeps time by the test's clock. `sent` has every message as it was sent. */
+/** An in-memory queue that uses the test's clock. `sent` records every message sent to it. */
 export function aQueue(clock: ManualClock) {
   const stored: Stored[] = [];
   const sent: OutgoingMessage[] = [];
@@ -21,7 +21,7 @@ export function aQueue(clock: ManualClock) {
   const queue = {
     stored,
     sent,
-    /** Called before each request; what it throws is the answer. */
+    /** Called before each request. If it throws, the request fails with that error. */
     before: (_action: 'receive' | 'send' | 'remove'): void => {},
     put(body: string, attributes: Readonly<Record<string, string>> = {}, groupId?: string): string {
       count += 1;
@@ -29,7 +29,7 @@ export function aQueue(clock: ManualClock) {
       stored.push({ messageId, body, attributes, groupId, sentAt: clock.now(), visibleAt: clock.now(), receives: 0 });
       return messageId;
     },
-    /** Messages that anybody may receive now. */
+    /** The IDs of the messages that are currently visible. */
     visible: (): readonly string[] =>
       stored.filter(({ visibleAt }) => visibleAt <= clock.now()).map(({ messageId }) => messageId),
     depth: async () => stored.length,

@@ -1,6 +1,6 @@
 import type { SigningSecretStore, StoredValue, WriteEnding } from '../../../cli/aws/secrets-manager.ts';
 
-/** A store in memory. `value` is what it holds; `meanwhile` runs between the read and the write of a change. */
+/** An in-memory secret store. `value` is its content, and `meanwhile` runs between a change's read and its write. */
 export function aSecretStore(text?: string) {
   let versions = text === undefined ? 0 : 1;
   const store = {
@@ -20,7 +20,7 @@ export function aSecretStore(text?: string) {
       if (store.ending !== undefined) return store.ending;
       return { kind: before === (seen.kind === 'none' ? undefined : seen.versionId) ? 'stored' : 'raced' };
     },
-    /** Somebody else's write. */
+    /** Simulates a concurrent write. */
     overwrite(next: string): void {
       store.value = next;
       versions += 1;

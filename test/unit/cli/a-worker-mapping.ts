@@ -13,7 +13,10 @@ const SETTLES_TO: Readonly<Record<string, string>> = {
   Updating: 'Enabled',
 };
 
-/** Lambda with the worker's mapping. A change takes three reads to settle, and another is refused until then. */
+/**
+ * A fake Lambda client for the worker's event source mapping. A change takes three reads to settle, and further changes
+ * are rejected until then.
+ */
 export function aWorkerMapping() {
   let reads = 0;
   const mapping = {

@@ -6,7 +6,7 @@ import { createManualClock } from '../../support/manual-clock.ts';
 import type { Receiver } from '../../support/receiver.ts';
 import { sources } from '../../support/three-sources.ts';
 
-/** Somebody at the CLI, without a process: what they type, and all they get to see. */
+/** Runs the CLI in-process with simulated input, and records its output and prompts. */
 export function anOperator(changes: Partial<Context> & { readonly stdin?: string; readonly typed?: string } = {}) {
   const printed: string[] = [];
   const noted: string[] = [];
@@ -72,7 +72,7 @@ const refuse = (name: string) => async () => {
   throw new Error(`the test expected no ${name}`);
 };
 
-/** Records what is sent and answers each in turn; the last answer repeats. */
+/** A fake `post` that records requests and returns the given responses in order. The last response repeats. */
 export function createPostman(...answers: readonly HttpResult[]) {
   const sent: HttpRequest[] = [];
   return {

@@ -12,7 +12,7 @@ export interface CliRun {
   readonly stderr: string;
 }
 
-/** Runs the real program as a process, with no more environment than the test gives. */
+/** Runs the real CLI as a child process, with a minimal environment plus the test's variables. */
 export async function runCli(
   args: readonly string[],
   {
@@ -29,7 +29,7 @@ export async function runCli(
       ...env,
     },
   });
-  // A program that refuses early does not read its input.
+  // The CLI may exit with an error before it reads its input.
   child.stdin.on('error', () => {});
   child.stdin.end(stdin);
   const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);

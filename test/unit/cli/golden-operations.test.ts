@@ -9,7 +9,9 @@ import { credit } from '../../support/protocol.ts';
 import { anOperatorOfADeployment } from './a-deployment.ts';
 import { anOperator, answered } from './an-operator.ts';
 
-/* What people and scripts read of the verbs on a deployment. A change here is a change for them. */
+/*
+ * The help and output of the operator commands. Users and their scripts depend on this text, so review every change.
+ */
 
 const golden = (name: string) => `../../golden/cli/${name}.txt`;
 
@@ -60,7 +62,9 @@ describe('golden help', () => {
   });
 });
 
-/** One event of each kind, a DLQ with one of each kind, and a stuck message. */
+/**
+ * A deployment with a processed, a failed and a parked event, three kinds of DLQ message, and a stuck outbox message.
+ */
 async function aScene() {
   const scene = await anOperatorOfADeployment();
   const process = (eventId: string, handler: Parameters<typeof scene.protocol.process>[1]) =>

@@ -3,7 +3,7 @@ import { type CliRun, runCli } from './cli-process.ts';
 import { type ReceiverServer, startReceiver } from './receiver-server.ts';
 import { createStateFile, type StateFile } from './state-file.ts';
 
-/* What people and scripts read. A change here is a change for them. */
+/* The CLI's output as a process. Users and their scripts depend on this text, so review every change. */
 
 let receiver: ReceiverServer;
 let state: StateFile;
@@ -20,7 +20,7 @@ afterAll(async () => {
 
 const run = (...args: readonly string[]) => runCli(args, { env: { ONCEHOOK_STATE_FILE: state.file } });
 
-/** Ports and milliseconds differ from run to run. */
+/** Masks ports and durations, which differ between runs. */
 const steady = ({ code, stdout, stderr }: CliRun): string =>
   `${stdout}${stderr}exit code ${code}\n`
     .replaceAll(/127\.0\.0\.1:\d+/g, '127.0.0.1:3000')

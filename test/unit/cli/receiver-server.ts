@@ -9,14 +9,14 @@ import { identify } from '../../../lambda/receive/identify.ts';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../../../packages/local/http/loopback-server.ts';
 import { sources } from '../../support/three-sources.ts';
 
-/** What came over HTTP. */
+/** A request that the server received. */
 export interface Delivery {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
 }
 
-/** Answers instead of the receiver; `undefined` leaves it to it. */
+/** Returns a response that replaces the receiver's for the nth request, or `undefined` to let the receiver respond. */
 export type Interfere = (
   nth: number,
 ) =>
@@ -30,8 +30,8 @@ export const SECRETS = {
 } as const;
 
 /**
- * A receiver over HTTP without a store: what the engine and the provider's own SDK both verify is
- * `processed` the first time an id is seen, and `duplicate` after that.
+ * Starts an HTTP receiver without a store. A delivery that both Oncehook and the provider's SDK verify is `processed`
+ * the first time that its ID is seen, and `duplicate` afterwards.
  */
 export async function startReceiver(interfere: Interfere = () => undefined) {
   const deliveries: Delivery[] = [];

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCli } from './cli-process.ts';
 
-/* The real program against a server that stands where CloudFormation does, found as every AWS tool finds it. */
+/* Runs the real CLI against a mock CloudFormation endpoint, selected by the standard AWS endpoint variable. */
 
 let server: Server;
 const asked: string[] = [];

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SECRETS } from './receiver-server.ts';
 
-/** A folder of a test's own with a state file in it, as a running local AWS would leave it. */
+/** Creates a temporary folder with a state file like the one that a running emulator writes. */
 export function createStateFile(state: {
   readonly apiUrl?: string;
   readonly secretsManagerUrl?: string;

@@ -4,7 +4,7 @@ import { createOperatorQueue, type OperatorQueue } from '../../../../cli/aws/ope
 import { seconds } from '../../../../lambda/core/time.ts';
 import { type RunningSqs, startSqs } from '../../../../packages/local/test/sqs/running-sqs.ts';
 
-/* Over a real SQS sqs.server. */
+/* These tests use the real SDK client against a local SQS server. */
 
 let sqs: RunningSqs;
 beforeAll(async () => {

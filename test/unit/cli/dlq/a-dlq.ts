@@ -17,7 +17,7 @@ export const expired = (eventId: string, source = 'bazaar'): string =>
 
 type Deployment = Awaited<ReturnType<typeof anOperatorOfADeployment>>;
 
-/** The events DLQ of a deployment, and `oncehook dlq` on it. */
+/** Helpers to inspect a deployment's events DLQ and to run `oncehook dlq` against it. */
 export function dlqOf(deployment: () => Deployment) {
   const dlq = () => deployment().queues.eventsDlq;
   return {

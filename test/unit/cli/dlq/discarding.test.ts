@@ -57,7 +57,7 @@ describe('discarding', () => {
     dlq().before = (action) => {
       if (action !== 'remove') return;
       removes += 1;
-      // At the limit the second one goes still; a millisecond later the third one does not.
+      // The second deletion starts exactly at the limit and succeeds. The third would start 1 ms later.
       scene.clock.advance(removes === 1 ? limit : 1);
     };
 
@@ -122,7 +122,7 @@ describe('discarding', () => {
   });
 });
 
-/** Somebody who answers, after something has happened. */
+/** A terminal that runs `before` when it is prompted, and then replies with `answer`. */
 function aPerson(answer: string, before: () => void) {
   const printed: string[] = [];
   return {

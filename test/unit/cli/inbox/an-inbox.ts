@@ -22,10 +22,10 @@ export const clear = (...more: readonly string[]) => [
 
 type Deployment = Awaited<ReturnType<typeof anOperatorOfADeployment>>;
 
-/** What the tables of a deployment have of the one event. */
+/** Readers for the test event's account balance and inbox row. */
 export const rowsOf = (deployment: () => Deployment) => ({
   balance: async () => (await deployment().stage.items('accounts'))[0]?.['balance'],
   row: async () => (await deployment().stage.items('inbox'))[0],
-  /** The row must still be one that the functions can read. */
+  /** Decodes the row as the Lambda functions do, and throws if they could not read it. */
   readable: async () => decodeRow((await deployment().stage.rawItems('inbox'))[0] ?? {}),
 });

@@ -8,7 +8,7 @@ import { API_KEY, type ApiName, type Remembered, startProviderApi } from '../../
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import type { anOperator } from '../an-operator.ts';
 
-/** The one type of each source that has a handler. */
+/** The only event type that each source handles. */
 export const HANDLED = { stripe: 'invoice.paid', github: 'push', paypal: 'PAYMENT.CAPTURE.COMPLETED' } as const;
 
 const nothing = async (): Promise<void> => {};
@@ -20,10 +20,10 @@ const sources = defineSources({
   shop: { provider: github(), on: { push: nothing }, id: ({ id }) => `shop-${id}` },
 });
 
-/** Some hours before the test's now. */
+/** The time `count` hours before the test clock's start. */
 export const ago = (count: number) => plus(T0, -hours(count));
 
-/** A provider on loopback, the deployment that it sends to, and somebody who compares the two. */
+/** A mock provider API on loopback, the deployment that it delivers to, and a helper that runs `reconcile` on them. */
 export async function aProvider(name: ApiName) {
   const scene = await anOperatorOfADeployment();
   const api = await startProviderApi(name, `https://api.example.test/webhooks/${name}`);
@@ -44,7 +44,7 @@ export async function aProvider(name: ApiName) {
         });
       }
     },
-    /** The events came and were applied: the first by the protocol, the others by a copy of its row. */
+    /** Marks events as applied. The first goes through the protocol, and the others get a copy of its row. */
     apply: async (...eventIds: readonly [string, ...string[]]) => {
       const [first] = eventIds;
       await scene.protocol.process(anEvent({ source: name, eventId: first, types: [HANDLED[name]] }), credit());
@@ -54,7 +54,7 @@ export async function aProvider(name: ApiName) {
         await scene.stage.put('inbox', { ...row, id: `${name}#${eventId}`, eventId, processedAt });
       }
     },
-    /** @param source @default the one of this provider */
+    /** @param source Defaults to the source named after the provider. */
     reconcile: async (
       args: readonly string[] = [],
       changes: Parameters<typeof anOperator>[0] = {},

@@ -11,7 +11,7 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
     scene = await aProvider(name);
   });
 
-  /** Of more events than two pages hold, five were never acknowledged and never came. */
+  /** Creates 250 events, more than two pages. Five of them were never acknowledged and never arrived. */
   async function sendMany(): Promise<void> {
     scene.remember(...Array.from({ length: 250 }, (_, n) => ({ isAcknowledged: n % 50 !== 7 })));
     const came = scene.api.events.filter(({ isAcknowledged }) => isAcknowledged !== false).map(({ id }) => id);

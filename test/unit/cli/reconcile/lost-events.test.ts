@@ -11,7 +11,7 @@ import { type AProvider, aProvider, HANDLED } from './a-provider.ts';
 let scene: AProvider;
 afterEach(() => scene.api.close());
 
-// On a busy machine it takes as long as it takes.
+// A generous timeout, because the test is slow on a busy machine.
 const PATIENCE = 60_000;
 
 it.each(['stripe', 'github'] as const)(
@@ -32,7 +32,7 @@ it.each(['stripe', 'github'] as const)(
     const inbox = createOperatorInbox({ client: receiver.stage.client, table: TABLES.inbox, isLocal: false });
     const reconcile = (...args: readonly string[]) =>
       scene.reconcile(args, { openDeployment: async () => ({ ...scene.deployment, inbox: async () => inbox }) });
-    // It drops 5 % of its events, and never sends them by itself.
+    // The provider drops 5% of its events and never retries them.
     scene.remember(...Array.from({ length: 40 }, (_, n) => ({ isAcknowledged: n % 20 !== 3 })));
     for (const event of scene.api.events) if (event.isAcknowledged !== false) await deliver(event);
     scene.api.onResend = deliver;

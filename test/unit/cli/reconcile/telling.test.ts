@@ -215,7 +215,7 @@ describe('ten thousand events', () => {
     });
 
     expect([code, printed[0]]).toEqual([0, 'stripe, last 24 h: 10,000 sent, 10,000 applied, 0 missing']);
-    // A page is done with before the next one comes, so what is held does not grow with the list.
+    // Each page is checked before the next is requested, so memory use does not grow with the list.
     expect(asked.slice(1)).toEqual(Array(100).fill(['/v1/events', '100 rows']).flat());
   });
 });

@@ -22,7 +22,7 @@ const STATE = decodeLocalState(
   }),
 );
 
-/** A deployment of which no more is asked. */
+/** A stub deployment with only what the secret commands use. */
 const deploymentWith = (store: ReturnType<typeof aSecretStore>) => async () =>
   ({
     sourceNames: ['stripe', 'github', 'bazaar'],
@@ -31,7 +31,7 @@ const deploymentWith = (store: ReturnType<typeof aSecretStore>) => async () =>
     apiKeys: async () => store,
   }) as unknown as Deployment;
 
-/** Runs `oncehook secret …` on what is stored. */
+/** Runs `oncehook secret …` against the given store. */
 async function secret(args: readonly string[], store = aSecretStore(), input: { stdin?: string; typed?: string } = {}) {
   const operator = anOperator({ ...input, readLocalState: () => STATE, openDeployment: deploymentWith(store) });
   const code = await operator.run('secret', ...args);
@@ -193,7 +193,7 @@ describe('dropping', () => {
     const { code, store, noted } = await secret(['drop', 'github', ...args], aSecretStore(text));
 
     expect({ code, value: store.value, writes: store.writes }).toEqual({ code: 1, value: text, writes: 0 });
-    // Options are read before the store is opened, so the note of the place may be missing.
+    // Options are validated before the store is opened, so the "Using …" line may be missing.
     expect(noted.at(-1) ?? '--index must be an integer').toMatch(message);
   });
 });

@@ -3,13 +3,13 @@ import type { HttpResult } from '../../../../lambda/core/http.ts';
 import { anOperator, createPostman } from '../an-operator.ts';
 import { createStateFile } from '../state-file.ts';
 
-/** What a running one says of itself; nothing here reads its file. */
+/** The state of a running emulator. Only its content is used, so the file is removed immediately. */
 export const LOCAL = createStateFile({ apiUrl: 'http://127.0.0.1:3000' });
 LOCAL.remove();
 
 export const readLocalState = () => decodeLocalState(JSON.stringify(LOCAL.content));
 
-/** Somebody beside a local AWS that gives these answers. */
+/** An operator whose requests go to a fake emulator that returns these responses. */
 export function atLocalAws(...answers: readonly HttpResult[]) {
   const { sent, post } = createPostman(...answers);
   return { sent, ...anOperator({ post, readLocalState }) };

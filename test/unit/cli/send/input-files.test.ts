@@ -38,7 +38,7 @@ const exportOf = (livemode: boolean): string =>
     body: Buffer.from(bodyOf(livemode)),
   });
 
-/** Requests go to a receiver in this process, whatever the URL. */
+/** Runs `send --file`. Every request goes to an in-process receiver, regardless of its host. */
 async function send(file: string, ...args: readonly string[]) {
   const receiver = await createReceiver(sources, { stripe: [SECRET] });
   const operator = anOperator({ post: postTo(receiver), stdin: SECRET, readLocalState });

@@ -39,7 +39,7 @@ beforeEach(async () => {
   sent = [];
 });
 
-/** The real receiver behind the URL of local AWS. */
+/** Routes requests for the emulator's URL to a real in-process receiver. */
 const post: Post = async (request): Promise<HttpResult> => {
   sent.push(request);
   const { pathname, search } = new URL(request.url);

@@ -8,7 +8,7 @@ const sources = defineSources({
   shop: { provider: paypal(), on: { 'PAYMENT.CAPTURE.COMPLETED': async () => undefined } },
   topic: { provider: awsSns(), on: { Notification: async () => undefined } },
   mail: { provider: postmark(), on: { Bounce: async () => undefined } },
-  // A scheme of somebody's own, for which no signer is written.
+  // A custom scheme that has no signer.
   own: { provider: { ...postmark(), name: 'tide-gauge' }, on: { Bounce: async () => undefined } },
   stripe: { provider: stripe(), on: { 'invoice.paid': async () => undefined } },
 });

@@ -2,7 +2,10 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { askLine } from '../../../../cli/terminal/terminal.ts';
 
-/** Types at a terminal: `raw` says when it echoes nothing by itself, `shown` what it shows. */
+/**
+ * Types keys at a hidden prompt. `raw` records changes of raw mode, which disables echo, and `shown` returns the
+ * output.
+ */
 function type(...keys: readonly string[]) {
   const raw: boolean[] = [];
   const input = Object.assign(new PassThrough(), { setRawMode: (on: boolean) => raw.push(on) });

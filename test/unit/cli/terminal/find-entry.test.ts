@@ -9,7 +9,7 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-/** A project with these files; of an object the JSON is written. */
+/** Creates a project folder with these files, each containing its value as JSON. */
 function aProject(files: Readonly<Record<string, unknown>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-test-'));
   folders.push(folder);
@@ -20,7 +20,7 @@ function aProject(files: Readonly<Record<string, unknown>>): string {
   return folder;
 }
 
-/** What a construct says of itself, as the CDK writes it. */
+/** The construct's metadata entry, as the CDK writes it. */
 const said = (entry: string) => ({ '/Shop/Webhooks': [{ type: 'oncehook', data: { v: 1, entry } }] });
 const manifest = (metadata: object) => ({ artifacts: { Shop: { type: 'aws:cloudformation:stack', metadata } } });
 
