@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { anOperator } from './an-operator.ts';
 
-it('without a command and without an app here, it says how to begin one', async () => {
+it('suggests init when run without a command outside a CDK app', async () => {
   const operator = anOperator({ hasApp: false });
 
   expect(await operator.run()).toBe(1);
   expect(operator.noted.join('\n')).toContain('init my-webhooks');
 });
 
-it('init says what to run next', async () => {
+it('init prints the commands to run next', async () => {
   const folders: string[] = [];
   const operator = anOperator({ createProject: (folder) => void folders.push(folder) });
 
@@ -27,7 +27,7 @@ it('init says what to run next', async () => {
   ]);
 });
 
-it('start hands on every option, and its help is that of what is started', async () => {
+it('start passes every option to the emulator, including --help', async () => {
   const started: (readonly string[])[] = [];
   const operator = anOperator({ startLocalAws: async (options) => void started.push(options) });
 
@@ -42,7 +42,7 @@ it.each([
     'start',
     'start does not accept --entry. It uses the entry prop of the construct. To choose a construct, use --receiver.',
   ],
-])('%s does not ignore the entry that it is given', async (command, message) => {
+])('%s rejects --entry instead of ignoring it', async (command, message) => {
   const operator = anOperator();
 
   expect(await operator.run(command, '--entry', 'src/hooks.ts')).toBe(1);

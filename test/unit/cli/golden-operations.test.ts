@@ -18,7 +18,7 @@ const golden = (name: string) => `../../golden/cli/${name}.txt`;
 const output = ({ printed, noted }: { printed: readonly string[]; noted: readonly string[] }, code: number): string =>
   [...printed, '--- standard error', ...noted, `exit code ${code}`, ''].join('\n');
 
-describe('golden help', () => {
+describe('help text', () => {
   it.each([
     'inbox',
     'inbox show',
@@ -50,7 +50,7 @@ describe('golden help', () => {
     'events replay',
     'events erase',
     'postgres schema',
-  ])('of %s', async (verb) => {
+  ])('matches the golden file for %s', async (verb) => {
     const operator = anOperator();
 
     const code = await operator.run(...verb.split(' '), '--help');
@@ -95,7 +95,7 @@ async function aScene() {
   return scene;
 }
 
-describe('golden output', () => {
+describe('command output', () => {
   it.each([
     ['inbox-show', ['inbox', 'show', 'bazaar', 'evt_failed']],
     ['inbox-show-json', ['inbox', 'show', 'bazaar', 'evt_failed', '--json']],
@@ -109,7 +109,7 @@ describe('golden output', () => {
     ['dlq-discard', ['dlq', 'discard', '--id', 'evt_old', '--reason', 'decided by support', '--yes']],
     ['stats', ['stats']],
     ['doctor', ['doctor']],
-  ])('of %s', async (name, args) => {
+  ])('matches the golden file %s', async (name, args) => {
     const scene = await aScene();
     const operator = scene.operate({ post: async () => answered(404, 'unknown-source') });
 
@@ -124,7 +124,7 @@ describe('golden output', () => {
     ['misuse-unknown-status', ['inbox', 'list', '--status', 'broken']],
     ['misuse-secret-without-source', ['secret', 'show']],
     ['misuse-unknown-queue', ['dlq', 'list', '--queue', 'streamFailures']],
-  ])('of %s', async (name, args) => {
+  ])('matches the golden file %s', async (name, args) => {
     const operator = anOperator();
 
     const code = await operator.run(...args);

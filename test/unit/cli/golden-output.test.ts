@@ -29,26 +29,26 @@ const steady = ({ code, stdout, stderr }: CliRun): string =>
 
 const golden = (name: string) => `../../golden/cli/${name}.txt`;
 
-describe('golden output', () => {
-  it('of a send', async () => {
+describe('CLI output', () => {
+  it('matches the golden file for send', async () => {
     const sent = await run('send', 'stripe', 'invoice.paid', '--id', 'evt_golden', '--times', '3');
 
     await expect(steady(sent)).toMatchFileSnapshot(golden('send'));
   });
 
-  it('of a send with a repetition', async () => {
+  it('matches the golden file for send --retry', async () => {
     const sent = await run('send', 'stripe', 'invoice.paid', '--id', 'evt_repeated', '--retry', '1');
 
     await expect(steady(sent)).toMatchFileSnapshot(golden('send-retry'));
   });
 
-  it('of a tampered send', async () => {
+  it('matches the golden file for send --tamper', async () => {
     const sent = await run('send', 'github', 'push', '--id', 'delivery-golden', '--tamper');
 
     await expect(steady(sent)).toMatchFileSnapshot(golden('send-tamper'));
   });
 
-  it('of a send in JSON', async () => {
+  it('matches the golden file for send --json', async () => {
     const sent = await run('send', 'bazaar', 'slip.credited', '--id', 'msg_golden', '--times', '2', '--json');
 
     await expect(steady(sent)).toMatchFileSnapshot(golden('send-json'));
@@ -61,7 +61,7 @@ describe('golden output', () => {
     ['help-send', ['send', '--help']],
     ['help-secret', ['secret', '--help']],
     ['help-secret-drop', ['secret', 'drop', '--help']],
-  ])('of %s', async (name, args) => {
+  ])('matches the golden file %s', async (name, args) => {
     const help = await run(...args);
 
     await expect(steady(help)).toMatchFileSnapshot(golden(name));
@@ -73,7 +73,7 @@ describe('golden output', () => {
     ['unknown-option', ['send', 'stripe', 'invoice.paid', '--secret=whsec_0123456789']],
     ['too-many-arguments', ['send', 'stripe', 'invoice.paid', 'whsec_0123456789']],
     ['bad-number', ['send', 'stripe', 'invoice.paid', '--times', 'ten']],
-  ])('of misuse: %s', async (name, args) => {
+  ])('matches the golden file for the usage error %s', async (name, args) => {
     const misuse = await run(...args);
 
     expect(misuse).toMatchObject({ code: 1, stdout: '' });

@@ -26,7 +26,7 @@ describe('init --forward', () => {
   });
 
   it.each(['URL\u200b', '\ufeffURL\u00a0', 'URL”', '“URL”', '<URL>', '"URL\u200b" ', 'URL\r\n'])(
-    'removes what was pasted around %j',
+    'removes the quotes, brackets and invisible characters around %j',
     async (pasted) => {
       const url = 'https://shop.example.com/hook';
 
@@ -36,7 +36,7 @@ describe('init --forward', () => {
     },
   );
 
-  it('points to headers if the URL has a query, without printing it', async () => {
+  it('recommends the headers option if the URL has a query string, without printing the query', async () => {
     const { output } = await init('--forward', 'https://shop.example.com/hook?x-vercel-protection-bypass=hunter2');
 
     expect(output).toContain('`headers`');

@@ -26,7 +26,7 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     `\t'${SECRET}' \n\n`,
     `“${SECRET}”\u00A0`,
     `\u200B${SECRET}`,
-  ])('cleans %j', async (stdin) => {
+  ])('removes the pasted quotes and whitespace from %j', async (stdin) => {
     const { code } = await run(['secret', verb, 'stripe'], stdin);
 
     expect([code, stored('stripe')]).toEqual([0, SECRET]);
@@ -80,7 +80,7 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     expect(output).toMatch(new RegExp(`warning: .*${doubt}`));
   });
 
-  it("removes the version that precedes Supabase's secrets", async () => {
+  it('removes the "v1," prefix that Supabase shows before its secrets', async () => {
     const { output } = await run(['secret', verb, 'bazaar'], `"v1,${SECRET}"`);
 
     expect(stored('bazaar')).toBe(SECRET);
@@ -88,7 +88,7 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
   });
 
   it.each([`${SECRET}abc=`, `${SECRET}ab==`, 'abcdefgh#ijklmnop'])(
-    'does not take %s for a .env line',
+    'does not mistake %s for a .env line',
     async (secret) => {
       await run(['secret', verb, 'github'], secret);
 

@@ -46,7 +46,7 @@ describe('--stack', () => {
     ['Gone', /^oncehook: Stack "Gone" was not found in this account and Region/m],
     ['Denied', /^oncehook: Access denied: cloudformation:DescribeStacks on stack Denied\. Attach/m],
     ['Other', /^oncehook: Stack "Other" has no output "InboxTableName"/m],
-  ])('%s is refused in one line', async (stack, line) => {
+  ])('fails with a one-line error for the stack %s', async (stack, line) => {
     const { code, stdout, stderr } = await run('inbox', 'list', '--stack', stack);
 
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
@@ -56,7 +56,7 @@ describe('--stack', () => {
   });
 });
 
-it('without a stack, and with nothing that runs, is refused', async () => {
+it('a command without --stack fails if the emulator is not running', async () => {
   const { code, stderr } = await run('stats');
 
   expect([code, stderr]).toEqual([

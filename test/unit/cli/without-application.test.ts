@@ -47,7 +47,7 @@ describe.each([
   'stats --source stripe',
   'dlq list --source stripe',
   'doctor',
-])('%s', (command) => {
+])('oncehook %s', (command) => {
   it('does not load the application', async () => {
     deploy(sources);
 

@@ -30,8 +30,8 @@ const outputsOf = (receiver: string) => ({
 });
 const stackOutputs = () => outputsOf('');
 
-describe('the place', () => {
-  it('is the stack that is named, else the local AWS that runs', () => {
+describe('the target of a command', () => {
+  it('is the named stack, or else the running emulator', () => {
     expect(choosePlace('Oncehook-prod', 'eu-west-1', state())).toEqual({
       kind: 'stack',
       stack: 'Oncehook-prod',
@@ -43,7 +43,7 @@ describe('the place', () => {
   it.each([
     ['nothing runs and none is named', undefined, undefined, /npx oncehook start/],
     ['a Region has no stack', 'eu-west-1', state(), /--stack NAME/],
-  ])('is refused when %s', (_what, region, local, message) => {
+  ])('is an error when %s', (_what, region, local, message) => {
     expect(() => choosePlace(undefined, region, local)).toThrow(message);
   });
 
@@ -53,11 +53,11 @@ describe('the place', () => {
       'arn:aws:cloudformation:us-east-1:1:stack/Orders/id',
       { stack: 'arn:aws:cloudformation:us-east-1:1:stack/Orders/id' },
     ],
-  ])('may be one receiver of a stack: %s', (stack, place) => {
+  ])('is parsed from --stack %s', (stack, place) => {
     expect(choosePlace(stack, undefined, undefined)).toEqual({ kind: 'stack', ...place });
   });
 
-  it('is said in a line', () => {
+  it('is described in one line', () => {
     expect(describePlace({ kind: 'stack', stack: 'Orders', receiver: 'Bank', region: undefined })).toBe(
       'Using stack Orders/Bank',
     );
@@ -68,15 +68,15 @@ describe('the place', () => {
   });
 });
 
-describe('the parts of a deployment', () => {
-  it('are named by the outputs of its stack', () => {
+describe('the resources of a deployment', () => {
+  it('are read from the stack outputs', () => {
     expect(resourcesOfStack('Oncehook-prod', stackOutputs())).toMatchObject({
       inboxTable: 'InboxTableName',
       eventsDlqUrl: 'EventsDlqUrl',
     });
   });
 
-  it('are named by the state file of local AWS', () => {
+  it("are read from the emulator's state file", () => {
     expect(resourcesOfLocal(state())).toMatchObject({
       webhooksUrl: 'http://127.0.0.1:3000/hooks',
       inboxTable: 'i',
@@ -85,7 +85,7 @@ describe('the parts of a deployment', () => {
     });
   });
 
-  it('have a deliveries queue only where messages are posted to targets', () => {
+  it('include a deliveries queue only if the outputs or state file list one', () => {
     const { DeliveriesQueueUrl: _queue, DeliveriesDlqUrl: _dlq, ...outputs } = stackOutputs();
     const queues = { ...LOCAL.queues, deliveries: 'q/d', deliveriesDlq: 'q/dd' };
 
@@ -98,7 +98,7 @@ describe('the parts of a deployment', () => {
     expect(resourcesOfLocal(state())).not.toHaveProperty('deliveriesDlqUrl');
   });
 
-  it('are found in a stack that has more than a receiver, with the path of its webhooks', () => {
+  it("are found by the receiver's prefix in a stack with other outputs, including the webhook path", () => {
     const outputs = { ...outputsOf('Shop'), TopicArn: 'theirs' };
 
     expect(resourcesOfStack('Orders', outputs)).toMatchObject({
@@ -107,7 +107,7 @@ describe('the parts of a deployment', () => {
     });
   });
 
-  it('are those of the receiver that is named, where a stack has several', () => {
+  it('belong to the named receiver in a stack with several, and a missing or unknown name is an error', () => {
     const outputs = { ...outputsOf('Shop'), ...outputsOf('Bank') };
 
     expect(resourcesOfStack('Orders', outputs, 'Bank')).toMatchObject({ inboxTable: 'BankInboxTableName' });
@@ -119,7 +119,7 @@ describe('the parts of a deployment', () => {
     );
   });
 
-  it('are refused when one is not named', () => {
+  it('cause an error if an output or a state file entry is missing', () => {
     const { EventsDlqUrl: _, ...outputs } = stackOutputs();
 
     expect(() => resourcesOfStack('Other', outputs)).toThrow('Stack "Other" has no output "EventsDlqUrl"');
@@ -127,8 +127,8 @@ describe('the parts of a deployment', () => {
   });
 });
 
-describe('a client', () => {
-  it('of local AWS goes to its endpoint with its credentials', () => {
+describe('the SDK client configuration', () => {
+  it("uses the emulator's endpoint and credentials for the emulator", () => {
     expect(clientConfig({ kind: 'local', state: state() }, 'dynamodb')).toMatchObject({
       endpoint: 'http://127.0.0.1:3002',
       region: 'us-east-1',
@@ -136,18 +136,18 @@ describe('a client', () => {
     });
   });
 
-  it('of a service that local AWS does not have is refused', () => {
+  it('throws for a service that the emulator does not provide', () => {
     expect(() => clientConfig({ kind: 'local', state: state() }, 'cloudwatch')).toThrow('has no CloudWatch endpoint');
   });
 
-  it('of a stack leaves endpoint and credentials to the environment', () => {
+  it('leaves the endpoint and credentials to the environment for a stack', () => {
     const config = clientConfig({ kind: 'stack', stack: 'x', region: undefined }, 'sqs');
 
     expect(Object.keys(config).sort()).toEqual(['maxAttempts', 'requestHandler']);
   });
 });
 
-describe("AWS's errors", () => {
+describe('AWS errors', () => {
   const said = (error: Error, isLocal = false) =>
     explainError({ service: 'sqs', action: 'SendMessage', resource: 'queue events', isLocal }, error).message;
 
@@ -171,29 +171,29 @@ describe("AWS's errors", () => {
     [sdkError('TimeoutError'), 'SQS timed out. Check your connection and try again.'],
     [new Error('Region is missing'), 'No AWS Region is configured. Pass --region, or set AWS_REGION.'],
     [sdkError('ServiceUnavailable'), 'SQS SendMessage failed: ServiceUnavailable'],
-  ])('become one line: %s', (error, line) => {
+  ])('are explained in one line: %s', (error, line) => {
     expect(said(error)).toBe(line);
   });
 
-  it('of a local AWS that is gone say what to do', () => {
+  it('suggest a restart when the emulator refuses the connection', () => {
     expect(said(sdkError('Error', { code: 'ECONNREFUSED' }), true)).toMatch(/Restart it: npx oncehook start/);
   });
 
-  it('repeat nothing that was sent', () => {
+  it("omit the SDK's message, which may quote the request", () => {
     expect(said(Object.assign(new Error('body: a private body'), { name: 'InvalidMessageContents' }))).not.toMatch(
       /private/,
     );
   });
 });
 
-describe('the metrics of CloudWatch', () => {
+describe('CloudWatch metrics', () => {
   const period = { from: epochMs(0), to: epochMs(3_600_000), stepSeconds: 60 };
   const WISHES = [
     { name: METRICS.duplicates, statistic: 'Sum' },
     { name: METRICS.outboxLagMs, statistic: 'Maximum' },
   ] as const;
 
-  it('are read page by page, in the order they were asked for', async () => {
+  it('are read from every page and returned in query order', async () => {
     const inputs: Record<string, unknown>[] = [];
     const pages = [
       {
@@ -241,7 +241,7 @@ describe('the metrics of CloudWatch', () => {
     });
   });
 
-  it('of all sources are those without a dimension', async () => {
+  it('are queried without a dimension for the total of all sources', async () => {
     let dimensions: unknown;
     const client = {
       async send({ input }: { readonly input: { readonly MetricDataQueries: { MetricStat: { Metric: object } }[] } }) {
@@ -256,7 +256,7 @@ describe('the metrics of CloudWatch', () => {
   });
 });
 
-describe('what AWS says of the parts', () => {
+describe('inspecting a deployment', () => {
   const resources = resourcesOfLocal(
     state({
       queues: {
@@ -278,7 +278,7 @@ describe('what AWS says of the parts', () => {
       isLocal: false,
     });
 
-  it('has the mappings of its queues and of its stream, from all pages, and no others', async () => {
+  it('finds only the event source mappings of its own queues and stream, across all pages', async () => {
     const mapping = (EventSourceArn: string, n: number) => ({ EventSourceArn, State: 'Enabled', FunctionArn: `f${n}` });
     const inspection = inspectionOver(
       () => ({}),
@@ -304,7 +304,7 @@ describe('what AWS says of the parts', () => {
     ]);
   });
 
-  it('has the environment of the function that works on events', async () => {
+  it("returns the worker function's environment variables", async () => {
     const inspection = inspectionOver(
       () => ({}),
       (name) =>
@@ -316,7 +316,7 @@ describe('what AWS says of the parts', () => {
     expect(await inspection.workEnvironment()).toEqual({ A: 'b' });
   });
 
-  it("has the replicas of a table, and not the table's own Region", async () => {
+  it("lists a table's replica Regions without its own Region", async () => {
     const inspection = inspectionOver(
       () => ({
         Table: {
@@ -330,7 +330,7 @@ describe('what AWS says of the parts', () => {
     expect(await inspection.replicaRegions('inbox')).toEqual(['eu-west-1']);
   });
 
-  it('has TTL and backups off where AWS says nothing', async () => {
+  it('reports TTL and point-in-time recovery as off when the response omits them', async () => {
     const inspection = inspectionOver(
       () => ({}),
       () => ({}),
@@ -341,8 +341,8 @@ describe('what AWS says of the parts', () => {
   });
 });
 
-describe('a stored body', () => {
-  it('that is gone is told apart from one that may not be read', async () => {
+describe('reading a body from S3', () => {
+  it('returns undefined for a missing object, and throws if access is denied', async () => {
     const failing = (name: string) =>
       createStoredBodies({ send: async () => Promise.reject(sdkError(name)) } as never, false);
 
@@ -353,13 +353,13 @@ describe('a stored body', () => {
   });
 });
 
-describe('the cost of a scan', () => {
+describe('the scan cost estimate', () => {
   it.each([
     [{ items: 0, bytes: 0 }, 'about 0 rows, 0 read units, under $0.01'],
     [{ items: 1, bytes: 8192 }, 'about 1 row, 1 read unit, under $0.01'],
     [{ items: 1, bytes: 8193 }, 'about 1 row, 2 read units, under $0.01'],
     [{ items: 100_000_000, bytes: 80_000_000_000 }, 'about 100000000 rows, 9765625 read units, about $1.22'],
-  ])('of %j is said', (size, text) => {
+  ])('gives rows, read units and price for a table of %j', (size, text) => {
     expect(describeScan('inbox', size)).toContain(text);
   });
 });

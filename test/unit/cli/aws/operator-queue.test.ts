@@ -21,8 +21,8 @@ async function aQueue(
   return { ...createOperatorQueue({ client: sqs.client, url, isLocal: false }), url };
 }
 
-describe('a queue of an operator', () => {
-  it('hides what it gives, and shows it again when it is given back', async () => {
+describe('the operator queue', () => {
+  it('hides received messages, and makes them visible again on release', async () => {
     const queue = await aQueue('given-back');
     for (let n = 0; n < 12; n += 1) await queue.send({ body: `${n}`, attributes: {}, fifo: undefined });
 
@@ -39,7 +39,7 @@ describe('a queue of an operator', () => {
     expect(await queue.depth()).toBe(12);
   });
 
-  it('reads what a message says of itself', async () => {
+  it("returns a message's body, attributes, receive count and sent time", async () => {
     const queue = await aQueue('read');
     await queue.send({ body: 'body', attributes: { id: 'stripe#evt_1#1', topic: 'receipt' }, fifo: undefined });
 
@@ -54,7 +54,7 @@ describe('a queue of an operator', () => {
     });
   });
 
-  it('removes one message', async () => {
+  it('deletes only the given message', async () => {
     const queue = await aQueue('removed');
     await queue.send({ body: 'one', attributes: {}, fifo: undefined });
     await queue.send({ body: 'two', attributes: {}, fifo: undefined });
@@ -67,7 +67,7 @@ describe('a queue of an operator', () => {
     expect(await queue.depth()).toBe(1);
   });
 
-  it('sends in a group, and tells the group of what it receives', async () => {
+  it('sends a FIFO message with its group and deduplication ID, and returns the group on receive', async () => {
     const queue = await aQueue('grouped.fifo', { FifoQueue: 'true' });
     await queue.send({ body: 'one', attributes: {}, fifo: { groupId: 'g', deduplicationId: 'd-1' } });
     await queue.send({ body: 'one', attributes: {}, fifo: { groupId: 'g', deduplicationId: 'd-1' } });
@@ -77,7 +77,7 @@ describe('a queue of an operator', () => {
     expect(messages.map(({ body, groupId }) => [body, groupId])).toEqual([['one', 'g']]);
   });
 
-  it('sends JSON with characters that SQS does not take, and they mean the same', async () => {
+  it('escapes characters that SQS rejects, without changing the JSON value', async () => {
     const queue = await aQueue('characters');
     const body = JSON.stringify({ text: '\uffff' });
     await queue.send({ body, attributes: {}, fifo: undefined });
@@ -87,13 +87,13 @@ describe('a queue of an operator', () => {
     expect(JSON.parse(message?.body ?? '')).toEqual({ text: '\uffff' });
   });
 
-  it('says in one line that there is no such queue', async () => {
+  it('throws a one-line error for a queue that does not exist', async () => {
     const queue = createOperatorQueue({ client: sqs.client, url: sqs.server.urlOf('nowhere'), isLocal: false });
 
     await expect(queue.depth()).rejects.toThrow('Cannot find queue nowhere in this account and Region');
   });
 
-  it('says why messages could not be given back, and throws nothing', async () => {
+  it('returns the reason instead of throwing when a release fails', async () => {
     const queue = createOperatorQueue({ client: sqs.client, url: sqs.server.urlOf('nowhere'), isLocal: false });
     const other = await aQueue('elsewhere');
     await sqs.client.send(new SendMessageCommand({ QueueUrl: other.url, MessageBody: 'x' }));

@@ -38,7 +38,7 @@ function failing(
   return createSecretsManagerStore({ send }, 'signing', false);
 }
 
-describe('the signing secret in Secrets Manager', () => {
+describe('the Secrets Manager store', () => {
   it('has no value until the first write', async () => {
     const before = await store.read();
     const ending = await store.write('{"a":["b"]}', before);
@@ -49,7 +49,7 @@ describe('the signing secret in Secrets Manager', () => {
     expect(after).toMatchObject({ kind: 'value', text: '{"a":["b"]}' });
   });
 
-  it('tells of a write between the read and ours', async () => {
+  it('reports a race if someone writes between its read and its write', async () => {
     kept.put('signing', 'first');
     const seen = await store.read();
     kept.put('signing', 'theirs');
@@ -59,7 +59,7 @@ describe('the signing secret in Secrets Manager', () => {
     expect(ending).toEqual({ kind: 'raced' });
   });
 
-  it('tells of a first write between the read and ours', async () => {
+  it('reports a race if someone writes the first value between its read and its write', async () => {
     const seen = await store.read();
     kept.put('signing', 'theirs');
 
@@ -68,7 +68,7 @@ describe('the signing secret in Secrets Manager', () => {
     expect(ending).toEqual({ kind: 'raced' });
   });
 
-  it('tells of a write just after ours', async () => {
+  it('reports a race if someone writes just after its write', async () => {
     const seen = await store.read();
     let once = true;
     kept.onChange(() => {
@@ -82,13 +82,13 @@ describe('the signing secret in Secrets Manager', () => {
     expect(ending).toEqual({ kind: 'raced' });
   });
 
-  it('that does not exist is no secret without a value', async () => {
+  it('throws for a secret that does not exist, instead of treating it as empty', async () => {
     const absent = createSecretsManagerStore(client, 'other', false);
 
     await expect(absent.read()).rejects.toThrow(/^Cannot find secret other in this account and Region/);
   });
 
-  it('says which action these credentials may not call', async () => {
+  it('names the denied action when access is denied', async () => {
     const unreadable = failing(GetSecretValueCommand, 'AccessDeniedException');
     const unwritable = failing(PutSecretValueCommand, 'AccessDeniedException');
 
@@ -99,14 +99,14 @@ describe('the signing secret in Secrets Manager', () => {
     expect(kept.find('signing')?.versions).toEqual([]);
   });
 
-  it('was stored even when nobody could look afterwards', async () => {
+  it('reports a write as stored but unchecked if DescribeSecret fails afterwards', async () => {
     const ending = await failing(DescribeSecretCommand, 'AccessDeniedException').write('ours', { kind: 'none' });
 
     expect(ending).toMatchObject({ kind: 'unchecked' });
     expect(kept.find('signing')?.versions[0]?.value).toBe('ours');
   });
 
-  it('repeats nothing that AWS says', async () => {
+  it("omits AWS's error message from its own", async () => {
     await expect(failing(GetSecretValueCommand, 'InternalServiceError').read()).rejects.toThrow(
       /^Secrets Manager GetSecretValue failed: InternalServiceError$/,
     );

@@ -127,7 +127,7 @@ describe('profile and Region', () => {
     },
   );
 
-  it.each(['cdk.json', '.cdk.json'])('are read from %s, and named with the account', async (file) => {
+  it.each(['cdk.json', '.cdk.json'])('are read from %s, and printed with the account ID', async (file) => {
     writeFileSync(join(home, '.aws/config'), CONFIG.replace(keys('DEFAULT'), ''));
     writeFileSync(join(home, file), '{"profile":"keys"}');
     expect((await run()).notes).toContain('Using stack Shop (account 111122223333, eu-west-1, profile keys)');
@@ -147,7 +147,7 @@ describe('profile and Region', () => {
     ['--profile empty', ENV_KEYS, 'credentials are missing'],
     ['--profile mfa', {}, 'needs an MFA code'],
     ['--proxy nonsense', {}, 'http:// or https://'],
-  ])('send nothing for "%s" and %j', async (flags, env, message) => {
+  ])('cause an error before any request for "%s" and %j', async (flags, env, message) => {
     setEnv(env);
     expect(await run(flags)).toMatchObject({ code: 1, signed: [], notes: expect.stringContaining(message) });
   });

@@ -9,7 +9,7 @@ beforeEach(async () => {
 });
 const { all, dlq, run } = dlqOf(() => scene);
 
-describe('an event id that two sources have', () => {
+describe('an event ID that exists in two sources', () => {
   const twoSources = (): void => {
     dlq().put(parked('evt_1'));
     for (let n = 0; n < 20; n += 1) dlq().put(parked(`other_${n}`));
@@ -21,7 +21,7 @@ describe('an event id that two sources have', () => {
     ['discard', ['discard', '--id', 'evt_1', '--max', '1', '--reason', 'test data', '--yes']],
   ] as const;
 
-  it.each(VERBS)('is refused by %s, which names the events and changes nothing', async (_verb, args) => {
+  it.each(VERBS)('makes dlq %s fail, list the matching events and change nothing', async (_verb, args) => {
     twoSources();
 
     const { code, printed, noted } = await run(...args);
@@ -34,7 +34,7 @@ describe('an event id that two sources have', () => {
     expect([all().length, scene.queues.events.sent]).toEqual([22, []]);
   });
 
-  it('is taken with its source', async () => {
+  it('selects one event when prefixed with its source', async () => {
     twoSources();
 
     const shown = await run('show', 'github#evt_1', '--json');
@@ -47,7 +47,7 @@ describe('an event id that two sources have', () => {
     expect(all()).toHaveLength(20);
   });
 
-  it('does not stand in the way of an event of another source that is named like it', async () => {
+  it('selects the event with that key when given as SOURCE#ID, not an event whose ID is the same text', async () => {
     dlq().put(parked('bazaar#evt_1', { source: 'github' }));
     dlq().put(parked('evt_1'));
 
@@ -58,7 +58,7 @@ describe('an event id that two sources have', () => {
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
-  it('means all copies of one event', async () => {
+  it('selects all duplicate messages of an event when only one source matches', async () => {
     for (let n = 0; n < 3; n += 1) dlq().put(parked('evt_1'));
 
     const { code, noted } = await run('discard', '--id', 'evt_1', '--reason', 'test data', '--yes');
@@ -76,10 +76,10 @@ it('redrives an event whose whole ID equals its type', async () => {
   expect(all()).toEqual(['message-2']);
 });
 
-describe('an id of several parts', () => {
+describe('a composite event ID', () => {
   const ORDER = 'ev-1|orders/paid|gid://shopify/Order/6200000000123';
 
-  it('is found by the first one, which is what its provider shows', async () => {
+  it('is found by its first part, which is the ID that the provider shows', async () => {
     dlq().put(parked(ORDER));
     dlq().put(parked('ev-10|orders/paid'));
 
@@ -91,7 +91,7 @@ describe('an id of several parts', () => {
     expect(all()).toEqual(['message-2']);
   });
 
-  it('is listed as the next command takes it', async () => {
+  it('is listed in shell quotes, ready to paste into another command', async () => {
     dlq().put(parked(ORDER));
 
     const { printed } = await run('list');
@@ -99,7 +99,7 @@ describe('an id of several parts', () => {
     expect(printed[1]).toContain(`bazaar '${ORDER}' (slip.credited)`);
   });
 
-  it('has to be said when the first part means several events, which are named', async () => {
+  it('must be given in full if its first part matches several events, which the error lists', async () => {
     dlq().put(parked('ev-1|orders/paid'));
     dlq().put(parked('ev-1|orders/updated'));
 
@@ -114,7 +114,7 @@ describe('an id of several parts', () => {
   });
 });
 
-describe('some messages of a DLQ', () => {
+describe('DLQ filters', () => {
   beforeEach(() => {
     dlq().put(parked('evt_1'));
     dlq().put(parked('evt_2', { source: 'shopify', types: ['orders/paid'] }));
@@ -135,14 +135,14 @@ describe('some messages of a DLQ', () => {
     [['--because', 'unreadable'], [undefined]],
     [['--source', 'shopify', '--because', 'max-attempts'], ['evt_2']],
     [['--source', 'shop'], []],
-  ])('are listed with %j, and no others', async (args, eventIds) => {
+  ])('list only the messages that match %j', async (args, eventIds) => {
     const { json } = await run('list', '--json', ...args);
 
     expect(json().map(({ eventId }) => eventId)).toEqual(eventIds);
     expect(dlq().visible()).toEqual(all());
   });
 
-  it('are redriven, and the others stay where they are, for all to see', async () => {
+  it('redrive only the matching messages and leave the others visible', async () => {
     const { code, noted } = await run('redrive', '--source', 'shopify', '--because', 'no-handler');
 
     expect([code, noted.at(-1)]).toEqual([0, '1 redriven']);
@@ -150,13 +150,13 @@ describe('some messages of a DLQ', () => {
     expect(dlq().visible()).toEqual(['message-1', 'message-2', 'message-4']);
   });
 
-  it('are discarded, and the reason of the operator chooses none', async () => {
+  it('discard only the matching messages, and --reason does not act as a filter', async () => {
     await run('discard', '--source', 'shopify', '--reason', 'no-handler', '--yes');
 
     expect(dlq().visible()).toEqual(['message-1', 'message-4']);
   });
 
-  it('may be of a topic in the outbox DLQ', async () => {
+  it('select outbox messages by topic or by source', async () => {
     scene.queues.outboxDlq.put('{}', { id: 'stripe#evt_1#1', topic: 'receipt.requested' });
     scene.queues.outboxDlq.put('{}', { id: 'shopify#evt_2#1', topic: 'order.reserved' });
 
@@ -167,7 +167,7 @@ describe('some messages of a DLQ', () => {
   });
 });
 
-describe('looking for an id, interrupted', () => {
+describe('interrupting a search by ID', () => {
   const interrupted = async (...args: readonly string[]) => {
     dlq().put(parked('evt_1'));
     for (let n = 0; n < 20; n += 1) dlq().put(parked(`other_${n}`));
@@ -176,7 +176,7 @@ describe('looking for an id, interrupted', () => {
     return { code: await operator.run('dlq', ...args), last: operator.noted.at(-1) };
   };
 
-  it.each(['evt_1', 'evt_9'])('show says so, and not that %s is not there', async (id) => {
+  it.each(['evt_1', 'evt_9'])('makes dlq show report the interruption, not that %s is missing', async (id) => {
     expect(await interrupted('show', id)).toEqual({
       code: 1,
       last: 'oncehook: Interrupted before the whole DLQ was searched.',
@@ -184,7 +184,7 @@ describe('looking for an id, interrupted', () => {
     expect(dlq().visible()).toEqual(all());
   });
 
-  it('redrive sends nothing, because others might be meant too', async () => {
+  it('makes dlq redrive send nothing, because the ID might match other events too', async () => {
     expect(await interrupted('redrive', '--id', 'evt_1')).toEqual({
       code: 2,
       last: '0 redriven. Interrupted: run the command again to continue.',

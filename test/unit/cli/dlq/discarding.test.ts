@@ -10,8 +10,8 @@ beforeEach(async () => {
 });
 const { all, dlq, run } = dlqOf(() => scene);
 
-describe('discarding', () => {
-  it('deletes what was shown, and nothing that came after', async () => {
+describe('dlq discard', () => {
+  it('deletes the previewed messages, but not one that arrives during the confirmation', async () => {
     dlq().put(parked('evt_1'));
     const terminal = aPerson('yes', () => void dlq().put(parked('evt_2')));
     const operator = scene.operate({ terminal });
@@ -22,7 +22,7 @@ describe('discarding', () => {
     expect(dlq().visible()).toEqual(['message-2']);
   });
 
-  it('of entries that cannot be used says that they are not kept again', async () => {
+  it("warns that a discarded batch's invalid entries will not be parked again", async () => {
     dlq().put(parked('body_ab_all', { types: ['delivery'], itemIndex: 'all' }));
 
     const { noted } = await run('discard', '--all', '--yes', '--reason', 'test data');
@@ -30,7 +30,7 @@ describe('discarding', () => {
     expect(noted.at(-1)).toContain('not parked again');
   });
 
-  it('is refused without a yes, and gives everything back', async () => {
+  it('deletes nothing and releases the messages if the operator declines', async () => {
     dlq().put(parked('evt_1'));
     const operator = scene.operate({ typed: 'n' });
 
@@ -41,7 +41,7 @@ describe('discarding', () => {
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
-  it('is refused when the answer comes after others may see the messages again', async () => {
+  it('deletes nothing if the confirmation comes too close to the end of the visibility timeout', async () => {
     dlq().put(parked('evt_1'));
     const late = aPerson('y', () => scene.clock.advance(HIDDEN_WHILE_ASKING - 59_000));
 
@@ -50,7 +50,7 @@ describe('discarding', () => {
     expect([code, dlq().stored.length]).toEqual([1, 1]);
   });
 
-  it('deletes no message that others may see again, and says how many it deleted', async () => {
+  it('stops before the visibility timeout ends, and reports how many messages it deleted', async () => {
     for (let n = 0; n < 3; n += 1) dlq().put(parked(`evt_${n}`));
     const limit = HIDDEN_WHILE_ASKING - 60_000;
     let removes = 0;
@@ -70,7 +70,7 @@ describe('discarding', () => {
     expect(all()).toEqual(['message-3']);
   });
 
-  it('says how many it deleted when one could not be deleted', async () => {
+  it('reports how many messages it deleted when a deletion fails', async () => {
     for (let n = 0; n < 3; n += 1) dlq().put(parked(`evt_${n}`));
     let removes = 0;
     dlq().before = (action) => {
@@ -87,7 +87,7 @@ describe('discarding', () => {
     expect(dlq().visible()).toEqual(['message-2', 'message-3']);
   });
 
-  it('deletes nothing when it is interrupted before it has asked', async () => {
+  it('deletes nothing if it is interrupted before the confirmation', async () => {
     dlq().put(parked('evt_1'));
     const operator = scene.operate();
     dlq().before = () => operator.interruption.abort();
@@ -98,7 +98,7 @@ describe('discarding', () => {
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
-  it('is refused without a reason', async () => {
+  it('fails without a reason', async () => {
     dlq().put(parked('evt_1'));
 
     expect((await run('discard', '--all', '--yes')).code).toBe(1);
@@ -106,7 +106,7 @@ describe('discarding', () => {
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
-  it('deletes also what nobody can read, by its message id, and records it in JSON', async () => {
+  it('deletes an unreadable message by its message ID, and reports it in JSON', async () => {
     dlq().put('no envelope');
 
     const { code, json } = await run('discard', '--id', 'message-1', '--reason', 'broken', '--yes', '--json');

@@ -10,7 +10,7 @@ beforeEach(async () => {
 });
 const { all, dlq, run } = dlqOf(() => scene);
 
-describe('listing a DLQ', () => {
+describe('dlq list', () => {
   it('shows each message once, however many there are, and leaves all of them visible', async () => {
     for (let n = 0; n < 25; n += 1) dlq().put(parked(`evt_${n}`));
 
@@ -22,7 +22,7 @@ describe('listing a DLQ', () => {
     expect(noted.at(-1)).toBe('25 of about 25');
   });
 
-  it('says why, and shows no body', async () => {
+  it("shows each message's park reason and error, but not its body", async () => {
     dlq().put(parked('evt_1'));
     dlq().put('no envelope: a private body');
 
@@ -34,7 +34,7 @@ describe('listing a DLQ', () => {
     ]);
   });
 
-  it('says which entries of a list cannot be used', async () => {
+  it('shows which entries of a batch are invalid', async () => {
     const message = '1 of 3 entries cannot be used. 1: the event has no type';
     const lastError = { name: 'Permanent', message };
     dlq().put(
@@ -46,7 +46,7 @@ describe('listing a DLQ', () => {
     expect(printed[1]).toContain(`permanent     bazaar body_ab_all (delivery)  Permanent: ${message}`);
   });
 
-  it('says that others are hidden when it cannot see all', async () => {
+  it('notes that some messages are hidden when it sees fewer than the queue holds', async () => {
     dlq().put(parked('evt_1'));
     dlq().put(parked('evt_2'));
     await dlq().receive(HIDDEN_WHILE_LOOKING);
@@ -57,7 +57,7 @@ describe('listing a DLQ', () => {
     expect(noted.slice(1)).toEqual(['1 of about 3', expect.stringContaining('messages are hidden')]);
   });
 
-  it('says that it was interrupted, not that others are hidden, and gives everything back', async () => {
+  it('reports an interruption instead of hidden messages, and releases every message', async () => {
     for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
     const operator = scene.operate();
     dlq().before = () => operator.interruption.abort();
@@ -71,7 +71,7 @@ describe('listing a DLQ', () => {
     expect(dlq().visible()).toHaveLength(12);
   });
 
-  it('is done at --max, also when it is interrupted then', async () => {
+  it('succeeds on reaching --max, even if it is interrupted at that point', async () => {
     for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
     const operator = scene.operate();
     dlq().before = () => operator.interruption.abort();
@@ -81,7 +81,7 @@ describe('listing a DLQ', () => {
     expect([code, operator.noted.at(-1)]).toEqual([0, '3 of about 12']);
   });
 
-  it('ends after --max, and gives the rest back', async () => {
+  it('stops at --max and releases every message', async () => {
     for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
 
     const { printed } = await run('list', '--max', '3', '--json');
@@ -90,7 +90,7 @@ describe('listing a DLQ', () => {
     expect(dlq().visible()).toHaveLength(12);
   });
 
-  it('gives everything back when the queue fails half-way', async () => {
+  it('releases every message when a receive fails partway', async () => {
     for (let n = 0; n < 12; n += 1) dlq().put(parked(`evt_${n}`));
     let receives = 0;
     dlq().before = () => {
@@ -104,7 +104,7 @@ describe('listing a DLQ', () => {
     expect(dlq().visible()).toHaveLength(12);
   });
 
-  it('lists the outbox DLQ by outbox id and topic', async () => {
+  it('lists the outbox DLQ by outbox ID and topic', async () => {
     scene.queues.outboxDlq.put('{"amount":5}', {
       id: 'stripe#evt_1#1',
       topic: 'receipt.requested',
@@ -121,8 +121,8 @@ describe('listing a DLQ', () => {
   });
 });
 
-describe('showing a message', () => {
-  it('by event id, key or message id, with its envelope and without its body', async () => {
+describe('dlq show', () => {
+  it('finds a message by event ID, key or message ID, and prints its envelope without the body', async () => {
     dlq().put(parked('evt_0'));
     dlq().put(parked('evt_1', { headers: { 'webhook-id': 'evt_1' } }));
 
@@ -144,7 +144,7 @@ describe('showing a message', () => {
     expect(dlq().visible()).toEqual(all());
   });
 
-  it('writes the body byte for byte when it is asked for, and nothing else', async () => {
+  it('writes only the exact body with --body', async () => {
     dlq().put(parked('evt_1'));
 
     const { written, printed } = await run('show', 'evt_1', '--body');
@@ -153,7 +153,7 @@ describe('showing a message', () => {
     expect(printed).toEqual([]);
   });
 
-  it('writes a stored body into a new file', async () => {
+  it('writes a body stored in S3 to a new file with --output', async () => {
     scene.storedBodies.set('bazaar/abc', Buffer.from(BODY));
     dlq().put(parked('evt_1', { body: { kind: 'stored', bucket: 'bodies', key: 'bazaar/abc' } }));
     const files: [string, string][] = [];
@@ -167,7 +167,7 @@ describe('showing a message', () => {
     expect([operator.printed, operator.written]).toEqual([[], []]);
   });
 
-  it('is refused for a body that is gone, for a message that is not there, and for --output alone', async () => {
+  it('fails for a deleted body, an unknown message, and --output without --body', async () => {
     dlq().put(parked('evt_1', { body: { kind: 'stored', bucket: 'bodies', key: 'bazaar/gone' } }));
 
     const refusals = [

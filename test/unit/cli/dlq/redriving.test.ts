@@ -14,8 +14,8 @@ beforeEach(async () => {
 });
 const { all, dlq, run } = dlqOf(() => scene);
 
-describe('redriving', () => {
-  it('puts each event back with why it was parked, by which a redrive is known, and takes it out of the DLQ', async () => {
+describe('dlq redrive', () => {
+  it('moves each event to the events queue with its park reason, which marks it as a redrive', async () => {
     for (let n = 0; n < 25; n += 1) dlq().put(parked(`evt_${n}`));
 
     const { code, noted } = await run('redrive', '--all');
@@ -30,7 +30,7 @@ describe('redriving', () => {
     }
   });
 
-  it('takes the one that is named, and leaves the others visible', async () => {
+  it('redrives only the event given by --id, and leaves the others visible', async () => {
     dlq().put(parked('evt_1'));
     dlq().put(parked('evt_2'));
 
@@ -41,7 +41,7 @@ describe('redriving', () => {
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
-  it('sends no more than --max, and goes on past those that it leaves', async () => {
+  it('sends at most --max messages, not counting skipped ones', async () => {
     dlq().put(expired('evt_0'));
     for (let n = 1; n < 15; n += 1) dlq().put(parked(`evt_${n}`));
 
@@ -51,7 +51,7 @@ describe('redriving', () => {
     expect(dlq().visible()).toHaveLength(13);
   });
 
-  it('leaves what nobody can read in the DLQ', async () => {
+  it('leaves an unreadable message in the DLQ', async () => {
     dlq().put('no envelope');
     dlq().put(parked('evt_1'));
 
@@ -61,7 +61,7 @@ describe('redriving', () => {
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
-  it('leaves an event that says it is expired', async () => {
+  it('skips an event that was parked as expired', async () => {
     dlq().put(expired('evt_1'));
 
     const { code, noted } = await run('redrive', '--all');
@@ -71,7 +71,7 @@ describe('redriving', () => {
     expect(dlq().visible()).toEqual(['message-1']);
   });
 
-  it('leaves an event that has become too old, unless the inbox has its row', async () => {
+  it('skips an event older than the dedup window, unless it still has an inbox row', async () => {
     await scene.protocol.process(anEvent({ eventId: 'known' }), async () => {
       throw new Error('failed');
     });
@@ -89,7 +89,7 @@ describe('redriving', () => {
     });
   });
 
-  it('goes by what messages say where the window cannot be seen, and says so', async () => {
+  it('relies on the park reason if the dedup window cannot be read, and prints a note', async () => {
     scene.inspection.workEnvironment = async () => {
       throw new UserError('access denied');
     };
@@ -101,7 +101,7 @@ describe('redriving', () => {
     expect(noted).toContain('note: only events parked as expired count as expired: access denied');
   });
 
-  it('forces an expired event when that is wanted and confirmed', async () => {
+  it('forces an expired event only with --process-expired and a confirmation', async () => {
     dlq().put(expired('evt_1'));
     dlq().put(parked('evt_2'));
 
@@ -118,7 +118,7 @@ describe('redriving', () => {
     ]);
   });
 
-  it('redrives an event once a run, also when it comes back meanwhile', async () => {
+  it('redrives an event once per run, even if it returns to the DLQ during the run', async () => {
     dlq().put(parked('evt_1'));
     scene.queues.events.before = () => void dlq().put(parked('evt_1'));
 
@@ -128,7 +128,7 @@ describe('redriving', () => {
     expect(scene.queues.events.sent).toHaveLength(1);
   });
 
-  it('keeps an event in the DLQ that the queue did not take', async () => {
+  it('keeps an event in the DLQ if sending it fails', async () => {
     for (let n = 0; n < 3; n += 1) dlq().put(parked(`evt_${n}`));
     let sends = 0;
     scene.queues.events.before = () => {
@@ -143,7 +143,7 @@ describe('redriving', () => {
     expect(scene.queues.events.sent).toHaveLength(2);
   });
 
-  it('has no more under way than one batch, and ends between messages on Ctrl-C', async () => {
+  it('stops after the current batch of ten on Ctrl-C', async () => {
     for (let n = 0; n < 25; n += 1) dlq().put(parked(`evt_${n}`));
     const operator = scene.operate();
     scene.queues.events.before = () => operator.interruption.abort();
@@ -155,7 +155,7 @@ describe('redriving', () => {
     expect(dlq().visible()).toHaveLength(15);
   });
 
-  it('says how far it is every hundred messages', async () => {
+  it('reports progress every 100 messages', async () => {
     for (let n = 0; n < 201; n += 1) dlq().put(parked(`evt_${n}`));
 
     const { noted } = await run('redrive', '--all');
@@ -163,7 +163,7 @@ describe('redriving', () => {
     expect(noted.slice(-3)).toEqual(['100 of about 201', '200 of about 201', '201 redriven']);
   });
 
-  it('says of a message that could not be deleted that it is in both queues', async () => {
+  it('reports that a message is in both queues if deleting it from the DLQ fails', async () => {
     dlq().put(parked('evt_1'));
     dlq().remove = async () => {
       throw new UserError('access denied: these credentials may not call sqs:DeleteMessage on queue dlq');
@@ -175,7 +175,7 @@ describe('redriving', () => {
     expect(noted.at(-1)).toMatch(/^oncehook: bazaar#evt_1 was redriven but is still in the DLQ: access denied/);
   });
 
-  it('is a no-op for what was applied meanwhile', async () => {
+  it('does not reapply an event that was applied in the meantime', async () => {
     dlq().put(parked('evt_1'));
     await scene.protocol.process(anEvent({ eventId: 'evt_1' }), credit());
 
@@ -186,7 +186,7 @@ describe('redriving', () => {
     expect(await scene.protocol.process(anEvent({ source, eventId }), credit())).toMatchObject({ kind: 'duplicate' });
   });
 
-  it.each([[[]], [['--id', 'evt_1', '--all']]])('is refused for %j: which ones?', async (args) => {
+  it.each([[[]], [['--id', 'evt_1', '--all']]])('rejects the missing or conflicting selection %j', async (args) => {
     dlq().put(parked('evt_1'));
 
     const { code, noted } = await run('redrive', ...args);
@@ -198,7 +198,7 @@ describe('redriving', () => {
     expect(dlq().visible()).toEqual(all());
   });
 
-  it('is refused for an id that is not there', async () => {
+  it('fails for an ID that is not in the DLQ', async () => {
     dlq().put(parked('evt_1'));
 
     const { code } = await run('redrive', '--id', 'evt_2');
@@ -213,7 +213,7 @@ describe('redriving the outbox DLQ', () => {
   it.each([
     ['the reason why its consumer gave it up', { reason: 'permanent' }, 'permanent'],
     ['one of its own where SQS moved it', {}, 'receives'],
-  ])('sends the message with %s, by which a redrive is known', async (_case, given, reason) => {
+  ])('sends the message with %s, which marks it as a redrive', async (_case, given, reason) => {
     scene.queues.outboxDlq.put('{"amount":5}', { ...ATTRIBUTES, ...given });
 
     await run('redrive', '--queue', 'outbox', '--id', 'stripe#evt_1#1');
@@ -224,7 +224,7 @@ describe('redriving the outbox DLQ', () => {
     expect(scene.queues.outboxDlq.stored).toEqual([]);
   });
 
-  it('keeps a FIFO group, under an id that SQS has not seen within five minutes', async () => {
+  it('keeps the FIFO group and uses a new deduplication ID', async () => {
     const { queues, operate } = await anOperatorOfADeployment();
     queues.outboxDlq.put('{"amount":5}', ATTRIBUTES, 'group-1');
 
@@ -233,7 +233,7 @@ describe('redriving the outbox DLQ', () => {
     expect(queues.outbox.sent).toMatchObject([{ fifo: { groupId: 'group-1', deduplicationId: 'message-1-1' } }]);
   });
 
-  it('forces an expired one only when that is wanted', async () => {
+  it('forces an expired message only with --process-expired', async () => {
     scene.queues.outboxDlq.put('{"amount":5}', { ...ATTRIBUTES, reason: 'expired' });
 
     const left = await run('redrive', '--queue', 'outbox', '--all');
@@ -243,7 +243,7 @@ describe('redriving the outbox DLQ', () => {
     expect(scene.queues.outbox.sent).toMatchObject([{ attributes: { ...ATTRIBUTES, force: 'true' } }]);
   });
 
-  it('leaves a message without an outbox id', async () => {
+  it('skips a message that has no outbox ID', async () => {
     scene.queues.outboxDlq.put('{"amount":5}', {});
 
     const { code } = await run('redrive', '--queue', 'outbox', '--all');
@@ -252,10 +252,10 @@ describe('redriving the outbox DLQ', () => {
   });
 });
 
-describe('the DLQ of the deliveries', () => {
+describe('the deliveries DLQ', () => {
   const toTarget = (target: string) => ({ id: 'stripe#evt_1#1', topic: 'receipt.requested', target });
 
-  it('names each message by its outbox id and its target', async () => {
+  it('identifies each message by its outbox ID and target', async () => {
     scene.queues.deliveriesDlq.put('{"amount":5}', toTarget('billing'));
 
     const { printed } = await run('list', '--queue', 'deliveries');
@@ -265,7 +265,7 @@ describe('the DLQ of the deliveries', () => {
     expect(json()).toMatchObject([{ kind: 'outbox', id: 'stripe#evt_1#1', target: 'billing' }]);
   });
 
-  it('gives every target its own copy back', async () => {
+  it('redrives one message per target for an outbox ID', async () => {
     for (const target of ['billing', 'search']) scene.queues.deliveriesDlq.put('{"amount":5}', toTarget(target));
 
     const { code, noted } = await run('redrive', '--queue', 'deliveries', '--id', 'stripe#evt_1#1');

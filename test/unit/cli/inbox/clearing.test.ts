@@ -13,8 +13,8 @@ beforeEach(async () => {
 });
 const { balance, readable, row } = rowsOf(() => scene);
 
-describe('clearing an event', () => {
-  it('makes its next delivery be applied, with the same outbox id', async () => {
+describe('inbox clear', () => {
+  it('lets the next delivery be applied, with the same outbox ID', async () => {
     await scene.protocol.process(anEvent(), credit());
     const operator = scene.operate();
 
@@ -27,7 +27,7 @@ describe('clearing an event', () => {
     expect((await scene.stage.items('outbox')).map(({ id }) => id)).toEqual(['bazaar#evt_1#1']);
   });
 
-  it('keeps who, when, why and what it was, also after it is applied again', async () => {
+  it('records the operator, time, reason and previous status, and keeps them when the event is applied again', async () => {
     await scene.protocol.process(anEvent(), credit());
     const processedAt = (await row())?.['processedAt'];
 
@@ -41,7 +41,7 @@ describe('clearing an event', () => {
     ]);
   });
 
-  it('takes it from the attention index, and its expiry, its result and its steps from the row', async () => {
+  it('removes the row from the attention index, and removes its expiry, result and steps', async () => {
     await scene.protocol.process(anEvent(), async (_event, work) => {
       await work.step('mail', async () => 'sent');
       throw new Permanent('no such account');
@@ -56,7 +56,7 @@ describe('clearing an event', () => {
     expect(await readable()).toMatchObject({ status: 'cleared', steps: {} });
   });
 
-  it('makes finished steps run again with the same key', async () => {
+  it('makes completed steps run again with the same idempotency key', async () => {
     const keys: string[] = [];
     const mailing = (end: () => void) => async (_event: never, work: { step: typeof stepOf }) => {
       await work.step('mail', async (key) => void keys.push(key));
@@ -76,7 +76,7 @@ describe('clearing an event', () => {
     expect(keys[0]).toBe(keys[1]);
   });
 
-  it('is honoured however late the next delivery comes', async () => {
+  it('lets a delivery be applied even long after the dedup window', async () => {
     await scene.protocol.process(anEvent(), credit());
     await scene.operate().run(...clear('--yes'));
     scene.clock.advance(days(400));
@@ -85,7 +85,7 @@ describe('clearing an event', () => {
     expect((await row())?.['expiresAt']).toBeGreaterThan(scene.clock.now() / 1000);
   });
 
-  it('says what it means, and how to have it delivered again', async () => {
+  it('prints the consequences and how to redeliver the event', async () => {
     await scene.protocol.process(anEvent(), credit());
     const operator = scene.operate();
 
@@ -113,7 +113,7 @@ describe('clearing an event', () => {
     expect(operator.noted.join('\n')).toContain('run again, with the same idempotency keys: mail');
   });
 
-  it('of a change that came as two events, applies the other one once its name is cleared too', async () => {
+  it('applies a superseded twin once its alsoOnce name is cleared too', async () => {
     const creditOnce: Handler<never> = async (event, work) => {
       work.alsoOnce('invoice 7');
       return credit()(event, work);
@@ -136,7 +136,7 @@ describe('clearing an event', () => {
     expect(await balance()).toBe(1000);
   });
 
-  it('answers in JSON', async () => {
+  it('prints the result as JSON with --json', async () => {
     await scene.protocol.process(anEvent(), parking);
     const operator = scene.operate();
 
@@ -156,7 +156,7 @@ describe('clearing an event', () => {
     ]);
   });
 
-  it('is taken for done when its answer was lost and the SDK sent it again', async () => {
+  it('succeeds once when the SDK resends the request after a lost response', async () => {
     await scene.protocol.process(anEvent(), credit());
     const inbox = await scene.deployment.inbox();
     const seen = await inbox.read('bazaar#evt_1');
@@ -178,7 +178,7 @@ describe('clearing an event', () => {
 
 const stepOf = async (_name: string, _run: (key: string) => Promise<void>): Promise<void> => {};
 
-describe('clearing is refused, and leaves everything as it was,', () => {
+describe("inbox clear's checks", () => {
   const refused = async (args: readonly string[], operator = scene.operate()) => {
     const before = await scene.stage.items('inbox');
     const code = await operator.run(...args);
@@ -187,7 +187,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     return { code, said: operator.noted.at(-1) ?? '' };
   };
 
-  it('while an attempt may still run', async () => {
+  it('reject an event whose attempt may still be running', async () => {
     const worker = await freezeInHandler(scene.protocol, credit());
 
     const { code, said } = await refused(clear('--yes'));
@@ -197,7 +197,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     expect(await worker.outcome).toEqual({ kind: 'processed', attempt: 1 });
   });
 
-  it('but not when the lease of the attempt has ended; that worker commits nothing any more', async () => {
+  it('accept an event whose lease has expired, and its worker can no longer commit', async () => {
     const worker = await freezeInHandler(scene.protocol, credit());
     scene.clock.advance(seconds(11));
 
@@ -209,7 +209,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     expect([await balance(), (await row())?.['status']]).toEqual([undefined, 'cleared']);
   });
 
-  it('when the event changes after it was shown', async () => {
+  it('reject an event that changes after it was shown', async () => {
     await scene.protocol.process(anEvent(), failing);
     const operator = scene.operate({ typed: 'y' });
     scene.stage.intercept(({ name }) => {
@@ -225,21 +225,21 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     expect(await balance()).toBe(500);
   });
 
-  it('when it is cleared already', async () => {
+  it('reject an event that is already cleared', async () => {
     await scene.protocol.process(anEvent(), credit());
     await scene.operate().run(...clear('--yes'));
 
     expect(await refused(clear('--yes'))).toEqual({ code: 1, said: expect.stringContaining('already cleared') });
   });
 
-  it('for an event that the inbox does not know', async () => {
+  it('reject an event that is not in the inbox', async () => {
     expect(await refused(clear('--yes'))).toEqual({
       code: 1,
       said: expect.stringContaining('not found in the inbox of bazaar'),
     });
   });
 
-  it('for a source that is not declared', async () => {
+  it('reject a source that is not declared', async () => {
     await scene.protocol.process(anEvent({ source: 'gone' }), credit());
 
     const { code, said } = await refused(['inbox', 'clear', 'gone', 'evt_1', '--reason', 'x', '--yes']);
@@ -247,7 +247,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     expect([code, said]).toEqual([1, expect.stringContaining('Unknown source')]);
   });
 
-  it('when nobody says yes', async () => {
+  it('change nothing if the operator declines', async () => {
     await scene.protocol.process(anEvent(), credit());
     const operator = scene.operate({ typed: 'n' });
 
@@ -257,7 +257,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     expect(operator.asked).toEqual(['Clear bazaar evt_1? [y/N] ']);
   });
 
-  it('when nobody is there to ask', async () => {
+  it('require --yes without a terminal', async () => {
     await scene.protocol.process(anEvent(), credit());
 
     expect(await refused(clear())).toEqual({ code: 1, said: expect.stringContaining('Add --yes') });
@@ -266,7 +266,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
   it.each([
     ['is blank', ' ', /--reason must not be blank/],
     ['has 301 characters', 'x'.repeat(301), /has 301 characters; the limit is 300/],
-  ])('when the reason %s', async (_what, reason, message) => {
+  ])('reject a reason that %s', async (_what, reason, message) => {
     await scene.protocol.process(anEvent(), credit());
 
     const { code, said } = await refused(['inbox', 'clear', 'bazaar', 'evt_1', '--yes', '--reason', reason]);
@@ -274,7 +274,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     expect([code, said]).toEqual([1, expect.stringMatching(message)]);
   });
 
-  it('but not when the reason has 300 characters', async () => {
+  it('accept a reason of exactly 300 characters', async () => {
     await scene.protocol.process(anEvent(), credit());
 
     expect(await scene.operate().run('inbox', 'clear', 'bazaar', 'evt_1', '--yes', '--reason', 'x'.repeat(300))).toBe(
@@ -282,7 +282,7 @@ describe('clearing is refused, and leaves everything as it was,', () => {
     );
   });
 
-  it('when the credentials may not write, in one line that says so', async () => {
+  it('report a denied write in one line', async () => {
     await scene.protocol.process(anEvent(), credit());
     scene.stage.intercept(({ name }) =>
       name === 'UpdateItemCommand' ? { before: sdkError('AccessDeniedException') } : undefined,

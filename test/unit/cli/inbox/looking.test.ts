@@ -16,8 +16,8 @@ beforeEach(async () => {
 });
 const { row } = rowsOf(() => scene);
 
-describe('showing an event', () => {
-  it('says what became of it, without claim token or step values', async () => {
+describe('inbox show', () => {
+  it('prints the status, error and steps, but not the claim token or step results', async () => {
     await scene.protocol.process(anEvent(), async (_event, work) => {
       await work.step('mail', async () => 'a private value');
       return failing();
@@ -67,7 +67,7 @@ describe('showing an event', () => {
     expect(dlq.printed.at(-1)).toMatch(/location +lambda\/charge\.ts:7:3$/);
   });
 
-  it('finds an event by the long id that its provider shows, and by the one that is listed', async () => {
+  it("finds an event by its provider's long ID or by the shortened ID that the inbox lists", async () => {
     const long = 'x'.repeat(257);
     await scene.protocol.process(anEvent({ eventId: inboxEventId(long) }), credit());
     const [one, other] = [scene.operate(), scene.operate()];
@@ -79,7 +79,7 @@ describe('showing an event', () => {
     expect(one.printed).toEqual(other.printed);
   });
 
-  it('shows what its handler returned, with every digit, in text and in JSON', async () => {
+  it("prints the handler's result without losing digits, in text and in JSON", async () => {
     const result = { reserved: '5123', total: 2n ** 60n, tags: new Set(['new']) };
     await scene.protocol.process(anEvent(), async () => result);
     const [text, json] = [scene.operate(), scene.operate()];
@@ -92,7 +92,7 @@ describe('showing an event', () => {
     expect(json.printed[0]).toContain(`"result":${shown}`);
   });
 
-  it('lets nothing in an id or an error move the cursor', async () => {
+  it('prints no control characters from an ID or an error', async () => {
     await scene.protocol.process(anEvent({ eventId: 'evt\u001b[2J' }), async () => {
       throw new Error('bad\u001b]0;title\u0007');
     });
@@ -105,7 +105,7 @@ describe('showing an event', () => {
   });
 });
 
-describe('an event whose id has several parts', () => {
+describe('an event with a composite ID', () => {
   const source = 'shopify';
   const deployed = async () =>
     defineSources({ shopify: { provider: shopify(), on: { 'orders/paid': async () => {} } } });
@@ -127,7 +127,7 @@ describe('an event whose id has several parts', () => {
     return names;
   };
 
-  it('is found by the first one without a scan, when it failed', async () => {
+  it("is found by the ID's first part without a scan if it has failed", async () => {
     await scene.protocol.process(anEvent({ source, eventId: 'ev-1|orders/paid' }), failing);
     await scene.protocol.process(anEvent({ source, eventId: 'ev-10|orders/paid' }), failing);
     const commands = commandsDuring();
@@ -138,7 +138,7 @@ describe('an event whose id has several parts', () => {
     expect(commands).not.toContain('ScanCommand');
   });
 
-  it('is found by a scan when it was applied, but not before somebody agreed to what that costs', async () => {
+  it('is found by a scan if it was applied, but only after the operator confirms the cost', async () => {
     await scene.protocol.process(anEvent({ source, eventId: 'ev-1|orders/paid' }), credit());
     const commands = commandsDuring();
 
@@ -151,7 +151,7 @@ describe('an event whose id has several parts', () => {
     expect([agreed.code, agreed.printed[0]]).toEqual([0, "shopify 'ev-1|orders/paid'"]);
   });
 
-  it('has to be said when the first part is of several events, which are named', async () => {
+  it('needs its full ID if the first part matches several events, which the error lists', async () => {
     await scene.protocol.process(anEvent({ source, eventId: 'ev-1|orders/paid' }), failing);
     await scene.protocol.process(anEvent({ source, eventId: 'ev-1|orders/updated' }), parking);
 
@@ -161,7 +161,7 @@ describe('an event whose id has several parts', () => {
     expect(noted.at(-1)).toMatch(/^oncehook: Several events match: .*'ev-1\|orders\/updated'.*\. Pass the full ID\.$/);
   });
 
-  it('is cleared by the first one too', async () => {
+  it("can be cleared by the ID's first part", async () => {
     await scene.protocol.process(anEvent({ source, eventId: 'ev-1|orders/paid' }), parking);
 
     const operator = scene.operate();
@@ -170,7 +170,7 @@ describe('an event whose id has several parts', () => {
     expect([code, (await row())?.['status']]).toEqual([0, 'cleared']);
   });
 
-  it('is no reason to scan for the event of a provider that has one value', async () => {
+  it('is not scanned for in a source whose IDs have only one part', async () => {
     await scene.protocol.process(anEvent({ eventId: 'evt_1|x' }), credit());
     const commands = commandsDuring();
 
@@ -180,10 +180,10 @@ describe('an event whose id has several parts', () => {
   });
 });
 
-describe('listing events', () => {
+describe('inbox list', () => {
   const eventIds = (lines: readonly string[]) => lines.map((line) => JSON.parse(line).eventId).sort();
 
-  it('finds what failed and what was parked by the index, and scans nothing', async () => {
+  it('finds failed and parked events through the index, without a scan', async () => {
     await scene.protocol.process(anEvent({ eventId: 'done' }), credit());
     for (let n = 0; n < 12; n += 1) await scene.protocol.process(anEvent({ eventId: `failed-${n}` }), failing);
     await scene.protocol.process(anEvent({ eventId: 'parked-1' }), parking);
@@ -202,7 +202,7 @@ describe('listing events', () => {
     expect(scans).toEqual([]);
   });
 
-  it('takes a status, a source and a limit', async () => {
+  it('applies --status, --source and --limit', async () => {
     await scene.protocol.process(anEvent({ eventId: 'a' }), failing);
     await scene.protocol.process(anEvent({ eventId: 'b' }), parking);
     await scene.protocol.process(anEvent({ eventId: 'c', source: 'stripe' }), parking);
@@ -217,7 +217,7 @@ describe('listing events', () => {
     expect(await list('--limit', '2')).toHaveLength(2);
   });
 
-  it('finds one whose attempt died after it had failed: nobody may ever bring it again', async () => {
+  it('lists a failed event whose retry crashed, because it may never be delivered again', async () => {
     await scene.protocol.process(anEvent(), failing);
     await freezeInHandler(scene.protocol, credit());
     const operator = scene.operate();
@@ -227,7 +227,7 @@ describe('listing events', () => {
     expect(operator.printed.map((line) => JSON.parse(line))).toMatchObject([{ eventId: 'evt_1', status: 'claimed' }]);
   });
 
-  it('finds by what a handler returned, by an error, and by a part of the id', async () => {
+  it("matches --contains against the handler's result, the error and the ID", async () => {
     await scene.protocol.process(anEvent({ eventId: 'a' }), async () => ({ reserved: '5123' }));
     await scene.protocol.process(anEvent({ eventId: 'b-5123' }), credit());
     await scene.protocol.process(anEvent({ eventId: 'c' }), async () => {
@@ -241,7 +241,7 @@ describe('listing events', () => {
     expect(eventIds(operator.printed)).toEqual(['a', 'b-5123', 'c']);
   });
 
-  it('leaves out what somebody has finished since', async () => {
+  it('omits an event that finished after the index was read', async () => {
     await scene.protocol.process(anEvent(), failing);
     scene.stage.intercept(({ name }) => {
       if (name !== 'GetItemCommand') return undefined;
@@ -255,14 +255,14 @@ describe('listing events', () => {
     expect(operator.printed).toEqual([]);
   });
 
-  it('refuses a status that has no index', async () => {
+  it('rejects a status that is not indexed, unless --all is given', async () => {
     const operator = scene.operate();
 
     expect(await operator.run('inbox', 'list', '--status', 'processed')).toBe(1);
     expect(operator.noted.at(-1)).toContain('Add --all');
   });
 
-  it('with --all says what the scan costs, and asks, before it reads anything', async () => {
+  it("prints the scan's cost and asks for confirmation before scanning with --all", async () => {
     await scene.protocol.process(anEvent(), credit());
     const operator = scene.operate({ typed: 'n' });
     let scans = 0;
@@ -279,7 +279,7 @@ describe('listing events', () => {
     );
   });
 
-  it('with --all lists every status, and rows that nobody can read', async () => {
+  it('lists every status and unreadable rows with --all', async () => {
     await scene.protocol.process(anEvent({ eventId: 'done' }), credit());
     await scene.stage.put('inbox', { id: 'bazaar#odd', v: 99 });
     const operator = scene.operate();
@@ -294,7 +294,7 @@ describe('listing events', () => {
     );
   });
 
-  it('begins to print before the last page is read', async () => {
+  it('starts printing before it reads the last page', async () => {
     for (let n = 0; n < 30; n += 1) await scene.protocol.process(anEvent({ eventId: `e${n}` }), failing);
     const operator = scene.operate();
     const printedAt: number[] = [];
@@ -309,7 +309,7 @@ describe('listing events', () => {
   });
 });
 
-it('a lapsed or finished row shows when it is forgotten', async () => {
+it('inbox show prints when a finished row expires', async () => {
   await scene.protocol.process(anEvent(), credit());
   const operator = scene.operate();
 

@@ -43,7 +43,7 @@ describe('pending messages', () => {
     expect(noted[1]).toMatch(/^A scan reads the whole outbox: about /);
   });
 
-  it('are listed by state, and rows that nobody can read with why', async () => {
+  it('are filtered by --state, and an unreadable row is listed with the reason', async () => {
     await owe({ id: 'stripe#evt_1#1' });
     await stuck(2);
     await scene.stage.put('outbox', { id: 'odd', state: 'stuck' });
@@ -58,7 +58,7 @@ describe('pending messages', () => {
 });
 
 describe('redriving stuck messages', () => {
-  it('makes them due since their commit, with no failed sending, and leaves all others', async () => {
+  it('makes them due immediately, resets their attempts, and leaves other messages unchanged', async () => {
     await stuck(1);
     await owe({ id: 'stripe#evt_2#1', state: 'retry', attempts: 3 });
 
@@ -98,7 +98,7 @@ describe('redriving stuck messages', () => {
     expect(await rows()).toEqual(new Map());
   });
 
-  it('leaves a row that is another one by now', async () => {
+  it('skips a row that changed after the scan read it', async () => {
     await stuck(1);
     scene.stage.intercept(({ name }) => {
       if (name !== 'UpdateItemCommand') return undefined;
@@ -112,14 +112,14 @@ describe('redriving stuck messages', () => {
     expect((await rows()).get('stripe#evt_1#1')).toMatchObject({ state: 'stuck', attempts: 7 });
   });
 
-  it('leaves a row that nobody can read', async () => {
+  it('skips an unreadable row', async () => {
     await scene.stage.put('outbox', { id: 'odd', state: 'stuck' });
 
     expect((await run('redrive', '--all')).code).toBe(2);
     expect((await rows()).get('odd')).toEqual({ id: 'odd', state: 'stuck' });
   });
 
-  it('ends between two rows on Ctrl-C', async () => {
+  it('stops between rows on Ctrl-C', async () => {
     for (let n = 0; n < 5; n += 1) await stuck(n);
     const operator = scene.operate();
     scene.stage.intercept(({ name }) => {
@@ -137,7 +137,7 @@ describe('redriving stuck messages', () => {
     ['one that is not stuck', ['--id', 'stripe#evt_1#1'], /not stuck \(state: new\)/],
     ['none', [], /Pass either/],
     ['two kinds at once', ['--id', 'stripe#evt_1#1', '--all'], /Pass either/],
-  ])('is refused for %s', async (_what, args, message) => {
+  ])('fails and changes nothing for %s', async (_what, args, message) => {
     await owe({ id: 'stripe#evt_1#1' });
     const before = await rows();
 

@@ -6,7 +6,7 @@ import { type AProvider, aProvider } from './a-provider.ts';
 let scene: AProvider;
 afterEach(() => scene.api.close());
 
-describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) => {
+describe.each(['stripe', 'github', 'paypal'] as const)('reconcile with the event list of %s', (name) => {
   beforeEach(async () => {
     scene = await aProvider(name);
   });
@@ -21,7 +21,7 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
   const line = `${name}, last 24 h: 250 sent, 245 applied, 5 missing`;
   const isList = (path: string) => /\/(events|deliveries|webhooks-events)$/.test(path);
 
-  it('is read to its end, whatever a page holds', async () => {
+  it('reads every page', async () => {
     await sendMany();
     const { code, printed, noted } = await scene.reconcile();
 
@@ -36,7 +36,7 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
     expect(noted.join()).not.toContain('rk_test');
   });
 
-  it('is waited for when the provider asks to slow down', async () => {
+  it('waits for Retry-After on a 429 response', async () => {
     await sendMany();
     let asked = 0;
     scene.api.interfere = ({ path }) => {
@@ -51,7 +51,7 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
     expect(scene.clock.waits).toEqual([seconds(17)]);
   });
 
-  it('is asked for again where half a page came', async () => {
+  it('requests a page again if its response was truncated', async () => {
     await sendMany();
     let asked = 0;
     scene.api.interfere = ({ path }) => {
@@ -72,7 +72,7 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
     ['a key with too few permissions', { status: 403, body: {} }, 'lacks a permission'],
     ['no such list', { status: 404, body: {} }, 'returned 404'],
     ['something else', { status: 200, body: '{"object":"teapot"}' }, 'Unexpected response'],
-  ])('tells nothing for %s, in one line', async (_what, answer, said) => {
+  ])('prints no report and a one-line error for %s', async (_what, answer, said) => {
     scene.api.interfere = ({ path }) => (isList(path) ? answer : undefined);
 
     const { code, printed, noted } = await scene.reconcile();
@@ -83,10 +83,10 @@ describe.each(['stripe', 'github', 'paypal'] as const)('the list of %s', (name) 
   });
 });
 
-describe('asking a provider', () => {
+describe("reconcile's provider requests", () => {
   const KEY = { apiKey: () => undefined };
 
-  it('takes the API key from standard input where the environment has none', async () => {
+  it('use the API key from standard input if the environment has none', async () => {
     scene = await aProvider('stripe');
 
     const { code, printed } = await scene.reconcile([], { ...KEY, stdin: `${API_KEY}\n` });
@@ -94,7 +94,7 @@ describe('asking a provider', () => {
     expect([code, printed[0]]).toEqual([0, 'stripe, last 24 h: 0 sent, 0 applied, 0 missing']);
   });
 
-  it('asks a person for it without showing it', async () => {
+  it('use an API key typed at a hidden prompt', async () => {
     scene = await aProvider('stripe');
 
     const { code, asked } = await scene.reconcile([], { ...KEY, typed: API_KEY });
@@ -106,7 +106,7 @@ describe('asking a provider', () => {
     ['none', '', 'No API key'],
     ['another one', 'rk_test_another', 'Stripe rejected the API key (401)'],
     ['one that cannot be sent', 'rk_test_…', 'non-ASCII characters'],
-  ])('ends with one line for a key that is %s', async (_what, stdin, said) => {
+  ])('fail with a one-line error for a key that is %s', async (_what, stdin, said) => {
     scene = await aProvider('stripe');
 
     const { code, noted } = await scene.reconcile([], { ...KEY, stdin });
@@ -116,7 +116,7 @@ describe('asking a provider', () => {
     expect(noted.join()).not.toContain('rk_test');
   });
 
-  it('reads texts and fractions as they are, however many digits they have', async () => {
+  it('parse responses with long runs of digits in strings and fractions', async () => {
     scene = await aProvider('stripe');
     scene.remember({ body: { note: 'a "name" 12345678901234567890, \\', rate: 0.1234567890123456, large: 1e21 } });
 
@@ -125,7 +125,7 @@ describe('asking a provider', () => {
     expect(printed[0]).toBe('stripe, last 24 h: 1 sent, 0 applied, 1 missing');
   });
 
-  it('names the right that Stripe misses', async () => {
+  it('name the permission that a Stripe key lacks', async () => {
     scene = await aProvider('stripe');
     const message = "The provided key 'rk_test_***abc' does not have the required permissions ('webhook_read')";
     scene.api.interfere = () => ({ status: 403, body: { error: { message } } });
@@ -136,7 +136,7 @@ describe('asking a provider', () => {
     expect(noted.at(-1)).not.toContain('rk_test');
   });
 
-  it("waits until GitHub's limit begins anew", async () => {
+  it("wait until GitHub's rate limit resets", async () => {
     scene = await aProvider('github');
     const reset = String(scene.clock.now() / 1000 + 90);
     scene.api.interfere = (_request, nth) =>
@@ -149,7 +149,7 @@ describe('asking a provider', () => {
     expect([code, scene.clock.waits]).toEqual([0, [seconds(90)]]);
   });
 
-  it('names all endpoints that there are, however many, where none has the URL of the source', async () => {
+  it("fail and list every endpoint if none has the source's URL", async () => {
     scene = await aProvider('stripe');
     const endpoints = Array.from({ length: 30 }, (_, n) => ({
       id: `we_${n}`,
@@ -169,7 +169,7 @@ describe('asking a provider', () => {
   });
 });
 
-describe('a source that cannot be reconciled', () => {
+describe('reconcile', () => {
   beforeEach(async () => {
     scene = await aProvider('github');
   });
@@ -183,7 +183,7 @@ describe('a source that cannot be reconciled', () => {
       ['stripe', '--api-url', 'http://api.example.test'],
       'must start with https://',
     ],
-  ])('is refused before a key is asked for: %s', async (_what, args, said) => {
+  ])('fails before asking for a key for %s', async (_what, args, said) => {
     const operator = scene.operate({ typed: API_KEY });
 
     const code = await operator.run('reconcile', ...args);
@@ -192,7 +192,7 @@ describe('a source that cannot be reconciled', () => {
     expect(operator.noted.at(-1)).toContain(said);
   });
 
-  it('is refused where it names events by a body that GitHub does not list', async () => {
+  it("rejects a GitHub source with an id function, because GitHub's list has no bodies", async () => {
     const { noted } = await scene.reconcile([], {}, 'shop');
 
     expect(noted.at(-1)).toContain('has an id function');

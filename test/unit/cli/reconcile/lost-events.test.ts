@@ -15,7 +15,7 @@ afterEach(() => scene.api.close());
 const PATIENCE = 60_000;
 
 it.each(['stripe', 'github'] as const)(
-  'what %s dropped for good is applied once after a reconcile',
+  'events that %s never delivered are applied once after reconcile --resend',
   async (name) => {
     scene = await aProvider(name);
     const sources = defineSources({

@@ -12,8 +12,8 @@ const resent = () =>
     (request) => /^POST .*\/(?:events|deliveries)\/(\w+)\/(?:retry|attempts)$/.exec(request)?.[1] ?? [],
   );
 
-describe('having events sent again', () => {
-  it('is offered, and not done unless it is asked for', async () => {
+describe('reconcile --resend', () => {
+  it('is suggested when events are missing, but nothing is resent without the flag', async () => {
     scene.remember({}, {});
 
     const { code, noted } = await scene.reconcile();
@@ -22,7 +22,7 @@ describe('having events sent again', () => {
     expect(noted.at(-1)).toBe('Add --resend to have Stripe resend 2 events.');
   });
 
-  it('asks for those that never arrived, and for cleared ones, and for no other', async () => {
+  it('resends only missing and cleared events', async () => {
     scene.remember({}, {}, { type: 'customer.updated' }, {});
     await scene.apply('evt_1', 'evt_4');
     await scene.operate().run('inbox', 'clear', 'stripe', 'evt_4', '--reason', 'wrong amount', '--yes');
@@ -36,7 +36,7 @@ describe('having events sent again', () => {
   it.each([
     ['says no', { typed: 'n' }, 'Cancelled. Nothing was changed.'],
     ['is not there', {}, 'Add --yes'],
-  ])('is not done when a person %s', async (_what, person, said) => {
+  ])('resends nothing when the operator %s', async (_what, person, said) => {
     scene.remember({});
 
     const { code, noted } = await scene.reconcile(['--resend'], person);
@@ -45,7 +45,7 @@ describe('having events sent again', () => {
     expect(noted.at(-1)).toContain(said);
   });
 
-  it('goes on where it was broken off, and asks for none twice', async () => {
+  it('continues after an interruption without requesting any event twice', async () => {
     scene.remember({}, {}, {});
     const interruption = new AbortController();
     scene.api.interfere = ({ method }) => {
@@ -67,7 +67,7 @@ describe('having events sent again', () => {
     expect(resent()).toEqual(['evt_3', 'evt_2', 'evt_1']);
   });
 
-  it('leaves out what has arrived since it was told', async () => {
+  it('skips an event that arrived after the report', async () => {
     scene.remember({}, {});
     let isConfirmed = false;
     const { noted } = await scene.reconcile(['--resend', '--yes'], {
@@ -85,7 +85,7 @@ describe('having events sent again', () => {
     expect(noted).toContain('evt_2: skipped, it has arrived');
   });
 
-  it('says what its provider has no more, and goes on with the others', async () => {
+  it('reports an event that the provider no longer has, and continues with the others', async () => {
     scene.remember({ id: 'evt_deleted' }, {});
     scene.api.interfere = ({ path }) =>
       path === '/v1/events/evt_deleted/retry'
@@ -98,7 +98,7 @@ describe('having events sent again', () => {
     expect(noted.at(-1)).toMatch(/^Stripe resent 1 of/);
   });
 
-  it('asks once where nobody knows whether it was heard, and again after being told to slow down', async () => {
+  it('does not repeat a request whose result is unknown (502), but retries after a 429', async () => {
     scene.remember({}, {});
     let asked = 0;
     scene.api.interfere = ({ method }) => {
@@ -114,7 +114,7 @@ describe('having events sent again', () => {
     expect(resent()).toEqual(['evt_2', 'evt_1', 'evt_1']);
   });
 
-  it('asks again, once the key may, for what was refused', async () => {
+  it('requests denied events again on the next run, once the key has the permission', async () => {
     scene.remember({}, {});
     scene.api.interfere = ({ method }) => (method === 'POST' ? { status: 403, body: {} } : undefined);
     await scene.reconcile(['--resend', '--yes']);
@@ -125,7 +125,7 @@ describe('having events sent again', () => {
     expect(noted.at(-1)).toMatch(/^Stripe resent 2 of/);
   });
 
-  it('ends with one line when the key may not, or when Stripe does not know the request any more', async () => {
+  it('fails with a one-line error if the key lacks the permission or Stripe does not recognize the request', async () => {
     scene.remember({}, {});
     const refuse = (status: number, body: object) => {
       scene.api.interfere = ({ method }) => (method === 'POST' ? { status, body } : undefined);

@@ -35,19 +35,22 @@ function listEndpoints(...endpoints: readonly object[]): readonly string[] {
   return posted;
 }
 
-describe('an event that may have been applied', () => {
-  it.each(['stripe', 'github', 'paypal'] as const)('needs a flag after a %s endpoint is migrated', async (name) => {
-    await start(name);
-    scene.remember({ isAcknowledged: true }, { isAcknowledged: true, at: ago(2) });
-    await scene.apply('evt_1');
+describe('an event that may already have been applied', () => {
+  it.each(['stripe', 'github', 'paypal'] as const)(
+    'is resent only with --include-unconfirmed if %s got a success response, as after an endpoint migration',
+    async (name) => {
+      await start(name);
+      scene.remember({ isAcknowledged: true }, { isAcknowledged: true, at: ago(2) });
+      await scene.apply('evt_1');
 
-    const { code, printed } = await scene.reconcile(RESEND);
-    expect([code, resent]).toEqual([2, []]);
-    expect(printed[0]).toContain('1 applied, 1 unconfirmed, 0 missing');
+      const { code, printed } = await scene.reconcile(RESEND);
+      expect([code, resent]).toEqual([2, []]);
+      expect(printed[0]).toContain('1 applied, 1 unconfirmed, 0 missing');
 
-    await scene.reconcile([...RESEND, '--include-unconfirmed']);
-    expect(resent).toEqual(['evt_2']);
-  });
+      await scene.reconcile([...RESEND, '--include-unconfirmed']);
+      expect(resent).toEqual(['evt_2']);
+    },
+  );
 
   it('is not resent when it predates the stack', async () => {
     await start('stripe');
@@ -74,15 +77,18 @@ describe('an event that may have been applied', () => {
     ['14', [{}], []],
     ['forever', [{}, { isAcknowledged: true }], []],
     ['forever', [{}], ['evt_1']],
-  ])('includes one whose custom ID an earlier event may have used (window %s, %j)', async (days, events, expected) => {
-    await start('stripe');
-    scene.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: days });
-    scene.remember(...events);
+  ])(
+    'is resent only if no earlier event can have used its custom ID (window %s, %j)',
+    async (days, events, expected) => {
+      await start('stripe');
+      scene.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: days });
+      scene.remember(...events);
 
-    await scene.reconcile(RESEND, withSource({ id: () => 'order-1' }));
+      await scene.reconcile(RESEND, withSource({ id: () => 'order-1' }));
 
-    expect(resent).toEqual(expected);
-  });
+      expect(resent).toEqual(expected);
+    },
+  );
 
   it('is not resent when the pending delivery may be that of another endpoint', async () => {
     await start('stripe');
@@ -123,7 +129,7 @@ it('event history separates ignored, discarded and parked events from missing on
   expect([resent, noted.join()]).toEqual([['lost'], expect.stringContaining('events backfill')]);
 });
 
-describe('coverage', () => {
+describe("reconcile's coverage", () => {
   it('includes a replaced endpoint, and resends to its successor', async () => {
     await start('stripe');
     const posted = listEndpoints({ created: ago(1) / 1000 }, { status: 'disabled' });
@@ -218,8 +224,8 @@ describe('coverage', () => {
   });
 });
 
-describe('resending', () => {
-  it('goes from oldest to newest, also within one second', async () => {
+describe('reconcile --resend', () => {
+  it('resends from oldest to newest, including events from the same second', async () => {
     await start('stripe');
     scene.remember({ id: 'canceled', at: ago(1) }, { id: 'active', at: ago(2) }, { id: 'trialing', at: ago(2) });
 
@@ -228,7 +234,7 @@ describe('resending', () => {
     expect(resent).toEqual(['trialing', 'active', 'canceled']);
   });
 
-  it('names a rejected event, continues, and leaves GitHub a second between requests', async () => {
+  it('reports a rejected event, continues, and waits one second between GitHub requests', async () => {
     await start('github');
     scene.remember({}, {}, {});
     scene.api.interfere = ({ path }) => (path.endsWith('994/attempts') ? { status: 422, body: {} } : undefined);
@@ -240,7 +246,7 @@ describe('resending', () => {
     expect(scene.clock.waits).toEqual([seconds(1), seconds(1)]);
   });
 
-  it('is not prevented by an unrelated message in the queue', async () => {
+  it('is not prevented by an unrelated message in the events queue', async () => {
     await start('stripe');
     scene.remember({}, {}, { isAcknowledged: true }, { isAcknowledged: true });
     scene.queues.events.put('unrelated');
@@ -252,7 +258,7 @@ describe('resending', () => {
   });
 });
 
-describe("GitHub's API", () => {
+describe("a request to GitHub's API", () => {
   it('is retried a minute after a secondary rate limit', async () => {
     await start('github');
     const body = { message: 'You have exceeded a secondary rate limit.' };
@@ -263,7 +269,7 @@ describe("GitHub's API", () => {
     expect([code, scene.clock.waits]).toEqual([0, [seconds(60)]]);
   });
 
-  it('is followed to a renamed repository', async () => {
+  it('follows a redirect to a renamed repository', async () => {
     await start('github');
     scene.remember({});
     scene.api.interfere = ({ method, path }) =>
@@ -276,7 +282,7 @@ describe("GitHub's API", () => {
     expect(resent).toEqual(['evt_1']);
   });
 
-  it('is not followed to another origin', async () => {
+  it('does not follow a redirect to another origin', async () => {
     await start('github');
     const other = await aProvider('github');
     scene.api.interfere = () => ({ status: 301, headers: { location: other.api.url }, body: {} });

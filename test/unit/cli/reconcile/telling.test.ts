@@ -16,8 +16,8 @@ beforeEach(async () => {
 });
 afterEach(() => scene.api.close());
 
-describe('reconciling a source', () => {
-  it('ends in a line that a person can sign', async () => {
+describe('reconcile', () => {
+  it('prints a summary line and the period, and exits 0 when every event was applied', async () => {
     scene.remember({}, {}, {});
     await scene.apply('evt_1', 'evt_2', 'evt_3');
 
@@ -30,7 +30,7 @@ describe('reconciling a source', () => {
     ]);
   });
 
-  it('says why an event was refused', async () => {
+  it('explains why the receiver rejected an event', async () => {
     scene.remember({ body: { livemode: true } });
 
     const { code, printed } = await scene.reconcile();
@@ -39,7 +39,7 @@ describe('reconciling a source', () => {
     expect(printed[2]).toContain('livemode is true, and this source takes test events alone');
   });
 
-  it('has the same for scripts, an object a line', async () => {
+  it('prints one JSON object per line with --json', async () => {
     scene.remember({}, { isAcknowledged: false }, { type: 'customer.updated' });
     await scene.apply('evt_1');
 
@@ -54,7 +54,7 @@ describe('reconciling a source', () => {
     ]);
   });
 
-  it('counts what was sent within the period, its first moment and not its last', async () => {
+  it("counts events from the period's start, inclusive, to its end, exclusive", async () => {
     const to = plus(T0, -60_000);
     const [first, before, after] = [plus(to, -hours(1)), plus(to, -hours(1) - 1000), to];
     scene.remember({ id: 'evt_after', at: after }, { id: 'evt_first', at: first }, { id: 'evt_before', at: before });
@@ -65,7 +65,7 @@ describe('reconciling a source', () => {
     expect(printed[2]).toContain('evt_first');
   });
 
-  it('says what the list cannot know, and what the endpoint is not sent', async () => {
+  it("reports the list's blind spots, a disabled endpoint and missing subscriptions", async () => {
     const endpoint = {
       id: 'we_1',
       url: 'https://api.example.test/webhooks/stripe',
@@ -87,8 +87,8 @@ describe('reconciling a source', () => {
   });
 });
 
-describe('an interrupted look into the DLQ', () => {
-  it('tells nothing: what was not seen there would count as missing', async () => {
+describe('reconcile, when interrupted while reading the DLQ,', () => {
+  it('prints no report, because unread dead letters would count as missing', async () => {
     const { deployment, queues } = scene;
     scene.remember({});
     queues.eventsDlq.put(expired('evt_1', 'stripe'));
@@ -110,8 +110,8 @@ describe('an interrupted look into the DLQ', () => {
   });
 });
 
-describe('every state that an event can be in', () => {
-  it('is told apart from the others', async () => {
+describe('reconcile with one event in each state', () => {
+  it('reports each state separately, with its reason', async () => {
     const github = await aProvider('github');
     const { protocol, inspection, queues } = github;
     const process = (eventId: string, rule: Parameters<typeof protocol.process>[1]) =>
@@ -169,8 +169,8 @@ describe('every state that an event can be in', () => {
   });
 });
 
-describe('an event that is kept for want of a handler', () => {
-  it('may be in the queue on its way to the DLQ, where one with a handler would have a row', async () => {
+describe("an unhandled event of a source with unhandled: 'park'", () => {
+  it('counts as queued while the queue has messages, whereas a handled event without a row is missing', async () => {
     const handle = async (): Promise<void> => {};
     const sources = defineSources({
       stripe: { provider: stripe(), unhandled: 'park', on: { 'invoice.paid': handle } },
@@ -186,7 +186,7 @@ describe('an event that is kept for want of a handler', () => {
 });
 
 describe('ten thousand events', () => {
-  it('are reconciled with a read request for each hundred, one page at a time', async () => {
+  it('are reconciled one page at a time, with one inbox read per 100 events', async () => {
     const { api, deployment, stage } = scene;
     await scene.apply('evt_0');
     const [row] = await stage.rawItems('inbox');

@@ -29,7 +29,7 @@ const stored = (): unknown => JSON.parse(store.find(ARN)?.versions[0]?.value ?? 
 const shown = ({ stdout, stderr }: CliRun): string => stdout + stderr;
 
 describe('oncehook secret, as a process', () => {
-  it('stores the first secret of a secret without a value, less one line break', async () => {
+  it('stores the first secret in an empty store, without the trailing line break', async () => {
     const run = await secret(['set', 'stripe'], `${FIRST}\n`);
 
     expect(run.code).toBe(0);
@@ -38,7 +38,7 @@ describe('oncehook secret, as a process', () => {
     expect(shown(run)).not.toContain(FIRST.slice(0, 12));
   });
 
-  it('rotates: add, show, drop', async () => {
+  it('rotates a secret with add, show and drop', async () => {
     await secret(['set', 'stripe'], FIRST);
 
     const added = await secret(['add', 'stripe'], SECOND);
@@ -53,7 +53,7 @@ describe('oncehook secret, as a process', () => {
     expect(shown(seen)).not.toMatch(/first|second/);
   });
 
-  it('refuses a secret on the command line without repeating it, and stores nothing', async () => {
+  it('rejects a secret passed as an argument without printing it, and stores nothing', async () => {
     const runs = [
       await secret(['set', 'stripe', FIRST], SECOND),
       await secret(['set', FIRST], SECOND),
@@ -69,7 +69,7 @@ describe('oncehook secret, as a process', () => {
     expect(stored()).toBeNull();
   });
 
-  it('says that local AWS has ended', async () => {
+  it('reports that the emulator has stopped', async () => {
     await server.close();
 
     const run = await secret(['show', 'stripe']);

@@ -40,14 +40,14 @@ async function secret(args: readonly string[], store = aSecretStore(), input: { 
 }
 
 describe('a new secret', () => {
-  it('replaces all of its source, and leaves the others as they are', async () => {
+  it("replaces all of its source's secrets with set, and leaves other sources unchanged", async () => {
     const { code, value } = await secret(['set', 'github'], aSecretStore(BOTH), { stdin: 'another secret, long too' });
 
     expect(code).toBe(0);
     expect(value).toEqual({ github: ['another secret, long too'], other: 'odd' });
   });
 
-  it('is put before the one there is', async () => {
+  it('is stored ahead of the existing one with add', async () => {
     const store = aSecretStore(JSON.stringify({ github: [GITHUB_OLD] }));
 
     const { value } = await secret(['add', 'github'], store, { stdin: GITHUB_NEW });
@@ -55,7 +55,7 @@ describe('a new secret', () => {
     expect(value).toEqual({ github: [GITHUB_NEW, GITHUB_OLD] });
   });
 
-  it('is asked for, and not shown, when a person is there', async () => {
+  it('is read from a hidden prompt in a terminal', async () => {
     const { value, asked } = await secret(['set', 'github'], aSecretStore(), { typed: GITHUB_NEW });
 
     expect(asked).toEqual(['Secret for github (not shown): ']);
@@ -96,7 +96,7 @@ describe('a new secret', () => {
       `whsec_${'-'.repeat(32)}`,
       'The secret is not padded base64 after whsec_. Nothing was changed.',
     ],
-  ])('that %s is refused', async (_what, source, stdin, message) => {
+  ])('is rejected if it %s', async (_what, source, stdin, message) => {
     for (const verb of ['set', 'add']) {
       const { code, store, noted } = await secret([verb, source], aSecretStore(BOTH), { stdin });
 
@@ -104,14 +104,14 @@ describe('a new secret', () => {
     }
   });
 
-  it('of exactly the shortest length is taken', async () => {
+  it('is accepted at exactly the minimum length', async () => {
     const github = await secret(['set', 'github'], aSecretStore(), { stdin: 'x'.repeat(14) });
     const bazaar = await secret(['set', 'bazaar'], aSecretStore(), { stdin: Buffer.alloc(24, 1).toString('base64') });
 
     expect([github.code, bazaar.code]).toEqual([0, 0]);
   });
 
-  it('that is there already is refused', async () => {
+  it('is rejected if it is already stored', async () => {
     const store = aSecretStore(JSON.stringify({ github: [GITHUB_OLD] }));
 
     const { code, noted } = await secret(['add', 'github'], store, { stdin: GITHUB_OLD });
@@ -120,14 +120,14 @@ describe('a new secret', () => {
     expect(noted).toEqual(['oncehook: github already has this secret. Nothing was changed.']);
   });
 
-  it('beside two is refused until one is dropped', async () => {
+  it('is rejected by add if the source already has two', async () => {
     const { code, store, noted } = await secret(['add', 'github'], aSecretStore(BOTH), { stdin: 'a third one, long' });
 
     expect({ code, value: store.value }).toEqual({ code: 1, value: BOTH });
     expect(noted[0]).toMatch(/^oncehook: github already has 2 secrets\. Remove the previous one/);
   });
 
-  it("for forward's secret says where that is stored", async () => {
+  it("is rejected for a key of forward's secret, with advice on where to store it", async () => {
     const on = { '*': forward('https://app.example.com/hook', { secret: 'app' }) };
     const operator = anOperator({
       readLocalState: () => STATE,
@@ -139,7 +139,7 @@ describe('a new secret', () => {
     expect(operator.noted.at(-1)).toMatch(/app is a key .*\.oncehook\/secrets\.json.*Secrets Manager/);
   });
 
-  it('for a source that is not declared is refused', async () => {
+  it('is rejected for a source that is not declared', async () => {
     const { code, store, noted } = await secret(['set', 'gitlab'], aSecretStore(BOTH), { stdin: GITHUB_NEW });
 
     expect({ code, value: store.value }).toEqual({ code: 1, value: BOTH });
@@ -147,8 +147,8 @@ describe('a new secret', () => {
   });
 });
 
-describe('dropping', () => {
-  it('takes the previous one, or the one with an index', async () => {
+describe('secret drop', () => {
+  it('removes the previous secret, or the one given by --index', async () => {
     const previous = await secret(['drop', 'github'], aSecretStore(BOTH));
     const current = await secret(['drop', 'github', '--index', '1'], aSecretStore(BOTH));
 
@@ -156,7 +156,7 @@ describe('dropping', () => {
     expect(current.value).toEqual({ github: [GITHUB_OLD], other: 'odd' });
   });
 
-  it('takes the only one when it is named, and says what that means', async () => {
+  it('removes the only secret with --index 1, and warns of the consequence', async () => {
     const store = aSecretStore(JSON.stringify({ github: [GITHUB_OLD], other: 'odd' }));
 
     const { value, noted } = await secret(['drop', 'github', '--index', '1'], store);
@@ -169,7 +169,7 @@ describe('dropping', () => {
     ['github', 'every delivery to github gets 503'],
     ['deliver:billing', 'every message for deliver:billing waits'],
     ['reconcile:stripe', 'scheduled reconciliation fails'],
-  ])('refuses the only one of %s unless it is named, and says what it is for', async (name, harm) => {
+  ])('refuses to remove the only secret of %s without --index, and states the consequence', async (name, harm) => {
     const { noted } = await secret(['drop', name], aSecretStore(JSON.stringify({ [name]: [GITHUB_OLD] })));
 
     expect(noted).toEqual([
@@ -177,7 +177,7 @@ describe('dropping', () => {
     ]);
   });
 
-  it('works for a source that is declared no more', async () => {
+  it('works for a source that is no longer declared', async () => {
     const { code, value } = await secret(['drop', 'gone', '--index', '1'], aSecretStore('{"gone":["x"]}'));
 
     expect({ code, value }).toEqual({ code: 0, value: {} });
@@ -189,7 +189,7 @@ describe('dropping', () => {
     ['past the end', BOTH, ['--index', '3'], /--index 3 is out of range/],
     ['before the first', BOTH, ['--index', '0'], /--index must be an integer/],
     ['from what is no list', '{"github":"a"}', [], /not a list of strings/],
-  ])('is refused for %s', async (_what, text, args, message) => {
+  ])('fails and changes nothing for %s', async (_what, text, args, message) => {
     const { code, store, noted } = await secret(['drop', 'github', ...args], aSecretStore(text));
 
     expect({ code, value: store.value, writes: store.writes }).toEqual({ code: 1, value: text, writes: 0 });
@@ -198,8 +198,8 @@ describe('dropping', () => {
   });
 });
 
-describe('showing', () => {
-  it('masks, and tells two secrets apart', async () => {
+describe('secret show', () => {
+  it('masks secrets but prints a different hash for each', async () => {
     const { printed } = await secret(['show', 'github'], aSecretStore(BOTH));
 
     expect(printed).toEqual([
@@ -210,7 +210,7 @@ describe('showing', () => {
     expect(printed[1]?.slice(-12)).not.toBe(printed[2]?.slice(-12));
   });
 
-  it('shows four characters from 32 on, none below', async () => {
+  it('prints the last four characters only for secrets of at least 32 characters', async () => {
     const show = async (text: string) =>
       JSON.parse(
         (await secret(['show', 'github', '--json'], aSecretStore(JSON.stringify({ github: [text] })))).printed[0] ?? '',
@@ -220,19 +220,19 @@ describe('showing', () => {
     expect(await show(`${'x'.repeat(27)}abcd`)).toBeUndefined();
   });
 
-  it('says which one no delivery can be verified with', async () => {
+  it('flags a secret that cannot verify any delivery', async () => {
     const { printed } = await secret(['show', 'bazaar'], aSecretStore('{"bazaar":["whsec_???"]}'));
 
     expect(printed[1]).toMatch(/, is not padded base64 after whsec_$/);
   });
 
-  it('says that there is none', async () => {
+  it('reports that a source has no secret', async () => {
     const { code, printed } = await secret(['show', 'github'], aSecretStore());
 
     expect({ code, printed }).toEqual({ code: 0, printed: ['github: no secret'] });
   });
 
-  it('refuses a source that is neither stored nor declared', async () => {
+  it('rejects a source that is neither stored nor declared', async () => {
     const { code, noted } = await secret(['show', 'gitlab'], aSecretStore(BOTH));
 
     expect(code).toBe(1);
@@ -240,29 +240,32 @@ describe('showing', () => {
   });
 });
 
-describe('what is stored', () => {
-  it.each(['not json', '[]', 'null', '"text"'])('is left as it is when it is %s', async (text) => {
-    for (const args of [
-      ['set', 'github'],
-      ['add', 'github'],
-      ['drop', 'github'],
-      ['show', 'github'],
-    ]) {
-      const store = aSecretStore(text);
-      const operator = anOperator({
-        stdin: GITHUB_NEW,
-        readLocalState: () => STATE,
-        openDeployment: deploymentWith(store),
-      });
+describe('the stored value', () => {
+  it.each(['not json', '[]', 'null', '"text"'])(
+    'is left unchanged by every subcommand if it is %s instead of a JSON object',
+    async (text) => {
+      for (const args of [
+        ['set', 'github'],
+        ['add', 'github'],
+        ['drop', 'github'],
+        ['show', 'github'],
+      ]) {
+        const store = aSecretStore(text);
+        const operator = anOperator({
+          stdin: GITHUB_NEW,
+          readLocalState: () => STATE,
+          openDeployment: deploymentWith(store),
+        });
 
-      const code = await operator.run('secret', ...args);
+        const code = await operator.run('secret', ...args);
 
-      expect({ code, value: store.value, writes: store.writes }).toEqual({ code: 1, value: text, writes: 0 });
-      expect(operator.noted.at(-1)).toMatch(/^oncehook: The stored secret is not a JSON object/);
-    }
-  });
+        expect({ code, value: store.value, writes: store.writes }).toEqual({ code: 1, value: text, writes: 0 });
+        expect(operator.noted.at(-1)).toMatch(/^oncehook: The stored secret is not a JSON object/);
+      }
+    },
+  );
 
-  it('is replaced when it cannot be read and that was asked for', async () => {
+  it('is overwritten with --replace-broken if it is unreadable', async () => {
     const { value } = await secret(['set', 'github', '--replace-broken'], aSecretStore('not json'), {
       stdin: GITHUB_NEW,
     });
@@ -270,7 +273,7 @@ describe('what is stored', () => {
     expect(value).toEqual({ github: [GITHUB_NEW] });
   });
 
-  it('is kept by --replace-broken when it can be read', async () => {
+  it('keeps its other entries with --replace-broken if it is readable', async () => {
     const { value } = await secret(['set', 'stripe', '--replace-broken'], aSecretStore(BOTH), {
       stdin: 'whsec_0123456789',
     });
@@ -278,7 +281,7 @@ describe('what is stored', () => {
     expect(value).toEqual({ ...JSON.parse(BOTH), stripe: ['whsec_0123456789'] });
   });
 
-  it('has an entry that is no list replaced by set, and refused by add', async () => {
+  it('can have an entry that is not a list replaced by set, but not by add', async () => {
     const odd = '{"github":"not a list"}';
 
     const set = await secret(['set', 'github'], aSecretStore(odd), { stdin: GITHUB_NEW });
@@ -288,7 +291,7 @@ describe('what is stored', () => {
     expect([add.code, add.store.value]).toEqual([1, odd]);
   });
 
-  it('never grows beyond what Secrets Manager takes', async () => {
+  it('never exceeds the Secrets Manager size limit', async () => {
     const room = MAX_VALUE_BYTES - Buffer.byteLength(JSON.stringify({ other: '', github: [GITHUB_NEW] }));
     const full = aSecretStore(JSON.stringify({ other: 'x'.repeat(room) }));
     const over = aSecretStore(JSON.stringify({ other: 'x'.repeat(room + 1) }));
@@ -301,8 +304,8 @@ describe('what is stored', () => {
   });
 });
 
-describe('two operators at once', () => {
-  it('are told that one change may be lost', async () => {
+describe('the check for concurrent secret changes', () => {
+  it('fails the command with a warning that one change may be lost', async () => {
     const store = aSecretStore(JSON.stringify({ github: [GITHUB_OLD] }));
     store.meanwhile = () => store.overwrite(JSON.stringify({ github: [GITHUB_OLD], stripe: ['whsec_theirs_1234'] }));
 
@@ -312,7 +315,7 @@ describe('two operators at once', () => {
     expect(noted).toEqual([expect.stringMatching(/^oncehook: The secrets were changed concurrently/)]);
   });
 
-  it('are told when that could not be found out', async () => {
+  it('only prints a note if the check itself fails', async () => {
     const store = aSecretStore();
     store.ending = { kind: 'unchecked', reason: 'access denied' };
 
@@ -323,8 +326,8 @@ describe('two operators at once', () => {
   });
 });
 
-describe('where secrets are kept', () => {
-  it('is the secret of the stack that is named', async () => {
+describe('choosing the secret store', () => {
+  it('uses the stack given by --stack, even if the emulator is running', async () => {
     const store = aSecretStore(BOTH);
     const opened: unknown[] = [];
     const operator = anOperator({
@@ -341,7 +344,7 @@ describe('where secrets are kept', () => {
     expect(opened).toEqual([{ kind: 'stack', stack: 'Oncehook-prod', region: 'eu-west-1' }]);
   });
 
-  it('is nowhere when nothing runs and none is named', async () => {
+  it('fails without --stack if the emulator is not running', async () => {
     const operator = anOperator();
 
     const code = await operator.run('secret', 'show', 'github');
@@ -353,10 +356,10 @@ describe('where secrets are kept', () => {
   });
 });
 
-describe('the secret of a target of the deliverer', () => {
+describe('the signing secret of a delivery target', () => {
   const SECRET = `whsec_${Buffer.alloc(24, 0x42).toString('base64')}`;
 
-  it('is kept under a name that no source can have', async () => {
+  it('is stored under deliver:<target>, which no source can be named', async () => {
     const { code, value, printed } = await secret(['set', 'deliver:billing'], aSecretStore(BOTH), { stdin: SECRET });
 
     expect(code).toBe(0);
@@ -364,7 +367,7 @@ describe('the secret of a target of the deliverer', () => {
     expect(printed.join('\n')).not.toContain(SECRET);
   });
 
-  it('may have the one before it beside it', async () => {
+  it('keeps the previous secret when one is added', async () => {
     const before = `whsec_${Buffer.alloc(24, 0x41).toString('base64')}`;
     const store = aSecretStore(JSON.stringify({ 'deliver:billing': [before] }));
 
@@ -376,7 +379,7 @@ describe('the secret of a target of the deliverer', () => {
   it.each([
     ['base64 after whsec_', 'whsec_not base64'],
     ['of 24 bytes', `whsec_${Buffer.alloc(23).toString('base64')}`],
-  ])('has to be %s', async (_what, stdin) => {
+  ])('must be %s', async (_what, stdin) => {
     const { code, value } = await secret(['set', 'deliver:billing'], aSecretStore(BOTH), { stdin });
 
     expect(code).toBe(1);
@@ -389,11 +392,11 @@ describe('the secret of a target of the deliverer', () => {
     ['deliver:a:b', 1],
     [`deliver:${'a'.repeat(40)}`, 0],
     [`deliver:${'a'.repeat(41)}`, 1],
-  ])('is of a target that can be in the settings: %s', async (name, expected) => {
+  ])('is accepted only for a valid target name: %s', async (name, expected) => {
     expect((await secret(['set', name], aSecretStore(BOTH), { stdin: SECRET })).code).toBe(expected);
   });
 
-  it('leaves its messages waiting when it is dropped, and not its deliveries', async () => {
+  it("prints a note that the target's messages will wait when it is dropped", async () => {
     const store = aSecretStore(JSON.stringify({ 'deliver:billing': [SECRET] }));
 
     const { noted } = await secret(['drop', 'deliver:billing', '--index', '1'], store);
@@ -402,7 +405,7 @@ describe('the secret of a target of the deliverer', () => {
   });
 });
 
-describe('the API key with which a provider is asked what it sent', () => {
+describe('the API key for reconciliation', () => {
   const KEY = 'rk_live_a_key_that_nobody_may_see';
 
   async function setKey(source: string) {
@@ -422,7 +425,7 @@ describe('the API key with which a provider is asked what it sent', () => {
     return { code, signing, apiKeys, said: [...operator.printed, ...operator.noted].join('\n') };
   }
 
-  it('is in a secret of its own', async () => {
+  it('is stored separately from the signing secrets', async () => {
     const { code, signing, apiKeys, said } = await setKey('stripe');
 
     expect([code, signing.writes]).toEqual([0, 0]);
@@ -430,7 +433,7 @@ describe('the API key with which a provider is asked what it sent', () => {
     expect(said).not.toContain(KEY);
   });
 
-  it('is refused for a source that there is not', async () => {
+  it('is rejected for an unknown source', async () => {
     const { code, apiKeys, said } = await setKey('shop');
 
     expect([code, apiKeys.writes]).toEqual([1, 0]);

@@ -7,8 +7,8 @@ import { anOperator, answered, createPostman } from '../an-operator.ts';
 import { SECRETS } from '../receiver-server.ts';
 import { atLocalAws, readLocalState, SEND } from './at-local-aws.ts';
 
-describe('the copies of one send', () => {
-  it('have one body, and a signature of their own time each', async () => {
+describe('the deliveries of send --times', () => {
+  it('share one body, and each is signed with its own timestamp', async () => {
     const { sent, post } = createPostman();
     const operator = anOperator({
       readLocalState,
@@ -27,7 +27,7 @@ describe('the copies of one send', () => {
     expect(JSON.parse(Buffer.from(first?.body ?? []).toString()).created).toBe(T0 / 1000);
   });
 
-  it('go to the webhook of the source, named as JSON', async () => {
+  it("go to the source's webhook URL with a JSON content type", async () => {
     const operator = atLocalAws();
 
     await operator.run(...SEND);
@@ -38,7 +38,7 @@ describe('the copies of one send', () => {
     });
   });
 
-  it('are never more under way than asked for', async () => {
+  it('never exceed --concurrency requests in flight', async () => {
     let underWay = 0;
     let most = 0;
     const operator = anOperator({
@@ -57,7 +57,7 @@ describe('the copies of one send', () => {
     expect(most).toBe(3);
   });
 
-  it('stop at the first that gets no answer, and what was answered is still summed up', async () => {
+  it('stop at the first connection failure, and earlier responses are still summarized', async () => {
     const operator = atLocalAws(answered(200, 'processed'), { kind: 'unreachable', reason: 'it hung up' });
 
     const code = await operator.run(...SEND, '--times', '9');
@@ -68,7 +68,7 @@ describe('the copies of one send', () => {
     expect(operator.noted).toEqual(['oncehook: it hung up. Start the local emulator: npx oncehook start']);
   });
 
-  it('are at most 100000, and at most 256 at once', async () => {
+  it('are limited to 100,000 in total and 256 in parallel', async () => {
     const refused = [
       await atLocalAws().run(...SEND, '--times', '100001'),
       await atLocalAws().run(...SEND, '--times', '0'),
@@ -81,8 +81,8 @@ describe('the copies of one send', () => {
   });
 });
 
-describe('the exit code', () => {
-  it('is 2 when some copy is answered otherwise than with success', async () => {
+describe('the exit code of send', () => {
+  it('is 2 if any delivery gets a non-2xx response', async () => {
     const operator = atLocalAws(answered(200, 'processed'), answered(500, 'failed'));
 
     const code = await operator.run(...SEND, '--times', '2');
@@ -91,7 +91,7 @@ describe('the exit code', () => {
     expect(operator.printed.at(-1)).toBe('2 responses: 1 processed, 1 failed');
   });
 
-  it('is 2 when a tampered copy is let pass', async () => {
+  it('is 2 if a tampered delivery is accepted', async () => {
     const operator = atLocalAws(answered(401, 'unauthenticated'), answered(200, 'processed'));
 
     const code = await operator.run(...SEND, '--tamper', '--times', '2');
@@ -106,8 +106,8 @@ describe('the exit code', () => {
   });
 });
 
-describe('a tampered copy', () => {
-  it('differs from what was signed in one byte', async () => {
+describe('send --tamper', () => {
+  it('changes one byte of the signed body', async () => {
     const operator = atLocalAws(answered(401, 'unauthenticated'));
 
     await operator.run(...SEND, '--tamper', '--id', 'evt_1');
@@ -122,7 +122,7 @@ describe('a tampered copy', () => {
     expect(verify(body)).toBe('verified');
   });
 
-  it('needs a byte to change', async () => {
+  it('fails for an empty body', async () => {
     const operator = atLocalAws();
 
     const code = await operator.run(...SEND, '--tamper', '--file', '/dev/null');
@@ -132,8 +132,8 @@ describe('a tampered copy', () => {
   });
 });
 
-describe('sending again', () => {
-  it('waits as long as the receiver asks', async () => {
+describe('send --retry', () => {
+  it("waits for the response's Retry-After", async () => {
     const operator = atLocalAws(answered(503, 'in-progress', { 'retry-after': '7' }), answered(200, 'duplicate'));
 
     const code = await operator.run(...SEND, '--retry', '3');
@@ -143,7 +143,7 @@ describe('sending again', () => {
     expect(operator.printed.at(-1)).toBe('2 responses: 1 duplicate, 1 in-progress');
   });
 
-  it('backs off by itself up to 30 s, and ends after so many', async () => {
+  it('backs off exponentially up to 30 s without Retry-After, and stops after the given number of retries', async () => {
     const operator = atLocalAws(answered(500, 'failed'));
 
     const code = await operator.run(...SEND, '--retry', '7');
@@ -153,7 +153,7 @@ describe('sending again', () => {
     expect(operator.sent).toHaveLength(8);
   });
 
-  it('is not done unless asked for', async () => {
+  it('is off by default', async () => {
     const operator = atLocalAws(answered(503, 'in-progress', { 'retry-after': '7' }));
 
     await operator.run(...SEND);
@@ -162,8 +162,8 @@ describe('sending again', () => {
   });
 });
 
-describe('what is printed of an answer', () => {
-  it('is never what would move a terminal', async () => {
+describe('the output of send', () => {
+  it("never contains a response's terminal escape sequences", async () => {
     const { post } = createPostman({
       kind: 'answered',
       status: 200,
@@ -178,7 +178,7 @@ describe('what is printed of an answer', () => {
     expect(operator.printed.at(-1)).toBe('1 response: 1 HTTP 200');
   });
 
-  it('counts the events of a batch', async () => {
+  it('shows the number of events in a batch response', async () => {
     const { post } = createPostman({
       kind: 'answered',
       status: 200,
@@ -192,7 +192,7 @@ describe('what is printed of an answer', () => {
     expect(operator.printed.at(-2)).toMatch(/^1 {2}200 {5}processed {10}2 events /);
   });
 
-  it('is JSON a line when asked for', async () => {
+  it('is one JSON object per line with --json', async () => {
     const operator = atLocalAws(answered(200, 'processed'), answered(404));
 
     await operator.run(...SEND, '--json', '--times', '2', '--id', 'evt_1');

@@ -10,7 +10,7 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { anOperator, createPostman } from '../an-operator.ts';
 import { atLocalAws, LOCAL, readLocalState, SEND } from './at-local-aws.ts';
 
-describe('the event id', () => {
+describe('the event ID of send', () => {
   it('is in the body for Stripe', async () => {
     const operator = atLocalAws();
 
@@ -31,7 +31,7 @@ describe('the event id', () => {
     ]);
   });
 
-  it('is a fresh one of the form that the provider gives', async () => {
+  it("is generated in the provider's format by default", async () => {
     const operator = atLocalAws();
 
     await operator.run(...SEND);
@@ -49,7 +49,7 @@ describe('the event id', () => {
     ['blank', ['send', 'stripe', 'invoice.paid', '--id', ' ']],
     ['no header text', ['send', 'github', 'push', '--id', 'a\nb']],
     ['with the full stop that ends it in what is signed', ['send', 'bazaar', 'slip.credited', '--id', 'a.b']],
-  ])('is refused when it is %s', async (_why, args) => {
+  ])('is rejected if it %s', async (_why, args) => {
     const operator = atLocalAws();
 
     const code = await operator.run(...args);
@@ -60,7 +60,7 @@ describe('the event id', () => {
   });
 });
 
-describe('a body of your own', () => {
+describe('send --file', () => {
   let folder: string;
   const fileWith = (content: string | Uint8Array): string => {
     const file = join(folder, 'body');
@@ -72,7 +72,7 @@ describe('a body of your own', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('keeps every byte, also of what is no text', async () => {
+  it('sends every byte unchanged, even if the file is not text', async () => {
     const bytes = Uint8Array.from([0xff, 0x00, 0x0a, 0x7b]);
     const operator = atLocalAws();
 
@@ -82,7 +82,7 @@ describe('a body of your own', () => {
     expect(operator.printed[0]).toMatch(/^an event without an ID to /);
   });
 
-  it('takes --id into a header, and says where it cannot', async () => {
+  it('puts --id in a header, or notes that it is ignored if the ID is in the body', async () => {
     const operator = atLocalAws();
 
     await operator.run('send', 'github', 'push', '--id', 'd-1', '--file', fileWith('{"commits":[]}'));
@@ -92,7 +92,7 @@ describe('a body of your own', () => {
     expect(operator.noted).toEqual(['note: --id is ignored: the ID is in the body, and files are sent unchanged.']);
   });
 
-  it('says when it is of another type', async () => {
+  it('notes when the payload has a different type than the one given', async () => {
     const operator = atLocalAws();
 
     await operator.run(...SEND, '--file', fileWith('{"id":"evt_1","type":"charge.refunded"}'));
@@ -109,7 +109,7 @@ describe('a body of your own', () => {
     ['push', '{"commits":[]}', 'push', []],
     ['push', 'payload=%7B%7D', 'push', []],
     ['issues.opened', '{"action":"closed"}', 'issues', ['note: The payload has type issues.closed, not issues.opened']],
-  ])('of GitHub has the event header of %s', async (type, body, header, notes) => {
+  ])("sets GitHub's event header for the type %s", async (type, body, header, notes) => {
     const operator = atLocalAws();
 
     await operator.run('send', 'github', type, '--file', fileWith(body));
@@ -118,7 +118,7 @@ describe('a body of your own', () => {
     expect(operator.noted.filter((note) => !note.includes('No handler'))).toEqual(notes);
   });
 
-  it('of GitHub may be a form', async () => {
+  it('sends a GitHub form payload with the form content type', async () => {
     const operator = atLocalAws();
 
     await operator.run('send', 'github', 'push', '--file', fileWith('payload=%7B%7D'));
@@ -126,7 +126,7 @@ describe('a body of your own', () => {
     expect(operator.sent[0]?.headers['content-type']).toBe('application/x-www-form-urlencoded');
   });
 
-  it('that cannot be read is said so', async () => {
+  it('reports a file that cannot be read', async () => {
     const operator = atLocalAws();
 
     const code = await operator.run(...SEND, '--file', join(folder, 'absent'));
@@ -136,8 +136,8 @@ describe('a body of your own', () => {
   });
 });
 
-describe('a sample', () => {
-  it('that there is none of is refused, naming those there are', async () => {
+describe('send without --file', () => {
+  it('rejects a type that has no sample, and lists the available samples', async () => {
     const operator = atLocalAws();
 
     const code = await operator.run('send', 'github', 'star.created');
@@ -148,13 +148,13 @@ describe('a sample', () => {
     ]);
   });
 
-  it('is not looked for among what every object has', async () => {
+  it('does not mistake an inherited property such as toString for a sample', async () => {
     const code = await atLocalAws().run('send', 'stripe', 'toString');
 
     expect(code).toBe(1);
   });
 
-  it('of a sender of your own has id, type and time where its description says', async () => {
+  it('builds a sample for a custom provider with the ID, type and time at the configured locations', async () => {
     const till = hmac({
       header: 'x-till-signature',
       id: '$.event.id',
@@ -179,7 +179,7 @@ describe('a sample', () => {
     expect(request?.headers['x-till-kind']).toBe('sale');
   });
 
-  it('of a sender without ids is an event of its own in every run, and takes no --id', async () => {
+  it('builds a body that contains --id for a body-hash provider, and notes that --id does not set the event ID', async () => {
     const sources = defineSources({
       till: {
         provider: hmac({ header: 'x-sig', id: 'body-hash', type: '$.type', redelivers: true }),
@@ -199,8 +199,8 @@ describe('a sample', () => {
   });
 });
 
-describe('where to send', () => {
-  it('asks a person for the secret of another receiver, without showing it', async () => {
+describe('the target and secret of send', () => {
+  it("include a secret typed at a hidden prompt for a URL other than the emulator's", async () => {
     const { sent, post } = createPostman();
     const operator = anOperator({ post, readLocalState, typed: 'a secret that was typed' });
 
@@ -212,7 +212,7 @@ describe('where to send', () => {
     expect(verifySignature(github().scheme, signed, ['a secret that was typed'], epochMs(T0)).kind).toBe('verified');
   });
 
-  it('knows local AWS by its URL too, whatever the path', async () => {
+  it("use the emulator's secret for any URL on the emulator's origin", async () => {
     const operator = atLocalAws();
 
     const code = await operator.run(...SEND, '--url', 'http://127.0.0.1:3000/webhooks/other');
@@ -229,7 +229,7 @@ describe('where to send', () => {
       /cannot supply both the body and the secret/,
     ],
     ['empty', ['--secret-stdin'], /^oncehook: The secret is empty\. Nothing was sent\.$/],
-  ])('refuses a secret that is %s', async (_why, args, message) => {
+  ])('cause an error if the secret is %s', async (_why, args, message) => {
     const operator = atLocalAws();
 
     const code = await operator.run(...SEND, ...args);
@@ -240,7 +240,7 @@ describe('where to send', () => {
   });
 
   it.each(['ftp://hooks.example/', 'hooks.example', 'https://me:hush@hooks.example/'])(
-    'refuses the URL %s',
+    'cause an error for the URL %s',
     async (url) => {
       const operator = atLocalAws();
 
@@ -252,7 +252,7 @@ describe('where to send', () => {
     },
   );
 
-  it('says when local AWS runs with other sources', async () => {
+  it('cause an error if the emulator has no secret for the source', async () => {
     const state = { ...LOCAL.content, secrets: {} };
     const operator = anOperator({ readLocalState: () => decodeLocalState(JSON.stringify(state)) });
 
@@ -264,12 +264,15 @@ describe('where to send', () => {
     ]);
   });
 
-  it.each(['', 'null', '{"apiUrl":"http://127.0.0.1:1"}'])('refuses the state file %j', async (text) => {
-    const operator = anOperator({ readLocalState: () => decodeLocalState(text) });
+  it.each(['', 'null', '{"apiUrl":"http://127.0.0.1:1"}'])(
+    'cause an error for the invalid state file %j',
+    async (text) => {
+      const operator = anOperator({ readLocalState: () => decodeLocalState(text) });
 
-    const code = await operator.run(...SEND);
+      const code = await operator.run(...SEND);
 
-    expect(code).toBe(1);
-    expect(operator.noted[0]).toMatch(/^oncehook: \.oncehook\/local\.json cannot be read/);
-  });
+      expect(code).toBe(1);
+      expect(operator.noted[0]).toMatch(/^oncehook: \.oncehook\/local\.json cannot be read/);
+    },
+  );
 });

@@ -13,7 +13,7 @@ import { sourceOf } from '../../providers/contract/delivery.ts';
 const NOW = epochMs(1_760_000_000_000);
 
 describe('a sample', () => {
-  it('of Stripe is written in the version that its source takes', async () => {
+  it("for Stripe uses the source's API version", async () => {
     const apiVersion = '2026-09-30.dahlia';
     const source = requireSignable(sourceOf(stripe({ apiVersion }), 'invoice.paid'));
 
@@ -23,7 +23,7 @@ describe('a sample', () => {
     expect(JSON.parse(Buffer.from(body).toString())).toMatchObject({ api_version: apiVersion });
   });
 
-  it('is found by the name of its preset in one CommonJS file too, as the package has it', async () => {
+  it('is found by preset name in a CommonJS bundle, as in the published package', async () => {
     const { outputFiles } = await build({
       entryPoints: ['cli/send/samples-of.ts'],
       bundle: true,
@@ -39,13 +39,13 @@ describe('a sample', () => {
   });
 });
 
-describe('a body that has the time or the signature inside', () => {
+describe('a body that carries its own timestamp or signature', () => {
   const prepared = ({ scheme }: ProviderPreset, text: string) => {
     const unsigned = { id: 'x', timestamp: toEpochSeconds(NOW), body: Buffer.from(text) };
     return () => JSON.parse(Buffer.from(stampBody(scheme, 'a secret of the tests', unsigned)).toString());
   };
 
-  it('gets both when it is signed, and keeps the rest', () => {
+  it('gets new values when it is signed, and keeps its other fields', () => {
     expect(prepared(linear(), '{"a":1,"webhookTimestamp":7}')()).toEqual({ a: 1, webhookTimestamp: NOW });
     expect(prepared(mailgun(), '{"a":1,"signature":{"token":"t"}}')()).toEqual({
       a: 1,
@@ -53,7 +53,7 @@ describe('a body that has the time or the signature inside', () => {
     });
   });
 
-  it('is said of a file, whose other bytes are otherwise sent as they are', async () => {
+  it('gets a note that they are replaced if it comes from a file, unlike other bodies', async () => {
     const notesOf = async (provider: ProviderPreset, type: string) => {
       const source = requireSignable(sourceOf(provider, type));
       const file = Buffer.from(
@@ -66,7 +66,7 @@ describe('a body that has the time or the signature inside', () => {
     expect(await notesOf(mux(), 'Issue')).toEqual([]);
   });
 
-  it('is refused where it has no place for them', () => {
+  it('is rejected if it lacks the structure to hold them', () => {
     expect(prepared(linear(), '[]')).toThrow('The body must be a JSON object');
     expect(prepared(mailgun(), '{}')).toThrow('Cannot sign the body: this scheme signs the field signature.token');
   });

@@ -58,7 +58,7 @@ async function send(...args: readonly string[]) {
 
 const applied = () => receiver.endings().filter(({ kind }) => kind === 'processed');
 
-describe('a provider whose scheme is code, with the secret that local AWS makes', () => {
+describe('send, for a provider whose signature scheme is implemented in code,', () => {
   it.each([
     ['adyen', 'AUTHORISATION', 'AUTHORISATION|3F2504E04F8941D3|true'],
     ['adyen', 'REFUND', 'REFUND|3F2504E04F8941D3|true'],
@@ -66,15 +66,18 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
     ['sslcommerz', 'VALID', '3f2504e04f8941d39a0c0305e82c3301'],
     ['sslcommerz', 'FAILED', '3f2504e04f8941d39a0c0305e82c3301|FAILED'],
     ['postmark', 'Bounce', 'Bounce|3f2504e0-4f89-41d3-9a0c-0305e82c3301|692560173'],
-  ])('gets an event of %s %s verified and applied once of two copies', async (source, type, eventId) => {
-    const { code, printed, noted } = await send(source, type, '--times', '2');
+  ])(
+    'delivers a %s %s event twice, and the receiver verifies it and applies it once',
+    async (source, type, eventId) => {
+      const { code, printed, noted } = await send(source, type, '--times', '2');
 
-    expect(noted.filter((note) => !note.includes('queues every delivery'))).toEqual([]);
-    expect(code).toBe(0);
-    expect(printed[0]).toMatch(`event ${eventId} to `);
-    expect(applied()).toEqual([{ eventId, kind: 'processed' }]);
-    expect(sent[1]?.body).toEqual(sent[0]?.body);
-  });
+      expect(noted.filter((note) => !note.includes('queues every delivery'))).toEqual([]);
+      expect(code).toBe(0);
+      expect(printed[0]).toMatch(`event ${eventId} to `);
+      expect(applied()).toEqual([{ eventId, kind: 'processed' }]);
+      expect(sent[1]?.body).toEqual(sent[0]?.body);
+    },
+  );
 
   it.each([
     ['twilio', 'delivered'],
@@ -82,7 +85,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
     ['routed', 'delivered'],
     ['graph', 'missed'],
     ['postmark', 'Inbound'],
-  ])('gets an event of %s %s, which has no id, applied once of two copies', async (source, type) => {
+  ])('delivers a %s %s event without an ID twice, and the receiver applies it once', async (source, type) => {
     const { code, noted } = await send(source, type, '--times', '2');
 
     expect([code, noted.filter((note) => !note.includes('queues every delivery'))]).toEqual([0, []]);
@@ -90,7 +93,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
     expect(applied()).toHaveLength(1);
   });
 
-  it('has a secret that the operator could have set', () => {
+  it('uses emulator-generated secrets that secret set would also accept', () => {
     for (const [name, { provider }] of sources) {
       expect(() => requireUsable(provider.scheme.secret, seeds[name]?.[0] ?? '', false)).not.toThrow();
     }
@@ -98,7 +101,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
   });
 
   it.each(['twilio delivered', 'adyen AUTHORISATION', 'sslcommerz VALID'])(
-    'has %s refused when a byte is changed after signing',
+    'gets a 401 for %s with --tamper',
     async (event) => {
       const { code, printed } = await send(...event.split(' '), '--tamper');
 
@@ -107,15 +110,18 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
     },
   );
 
-  it.each(['graph updated', 'postmark Bounce'])('is not tampered with for %s, which proves no body', async (event) => {
-    const { code, noted } = await send(...event.split(' '), '--tamper');
+  it.each(['graph updated', 'postmark Bounce'])(
+    'rejects --tamper for %s, whose token does not cover the body',
+    async (event) => {
+      const { code, noted } = await send(...event.split(' '), '--tamper');
 
-    expect(code).toBe(1);
-    expect(noted[0]).toMatch(/^oncehook: --tamper has no effect: /);
-    expect(sent).toEqual([]);
-  });
+      expect(code).toBe(1);
+      expect(noted[0]).toMatch(/^oncehook: --tamper has no effect: /);
+      expect(sent).toEqual([]);
+    },
+  );
 
-  it('is sent again until it succeeds, signed anew', async () => {
+  it('retries a failed delivery until it succeeds', async () => {
     receiver.secretText = new Error('away');
     const operator = anOperator({
       readLocalState: () => LOCAL,
@@ -135,7 +141,7 @@ describe('a provider whose scheme is code, with the secret that local AWS makes'
   });
 });
 
-describe('a body of your own', () => {
+describe('send --file, for a provider whose signature scheme is implemented in code,', () => {
   let folder: string;
   const fileWith = (content: string): string => {
     const file = join(folder, 'body');
@@ -170,13 +176,13 @@ describe('a body of your own', () => {
       ['note: The signature in the body is replaced.'],
     ],
     ['postmark', 'Bounce', '{"RecordType":"Bounce","MessageID":"m","ID":7}', []],
-  ])('of %s %s is signed: %s', async (source, type, body, noted) => {
+  ])('signs a %s %s body so that it is applied: %s', async (source, type, body, noted) => {
     expect(await send(source, type, '--file', fileWith(body))).toMatchObject({ code: 0, noted });
 
     expect(applied()).toHaveLength(1);
   });
 
-  it('keeps every byte where the proof is beside it', async () => {
+  it('keeps every byte of the body if the signature goes in a header', async () => {
     const body = 'MessageSid=SM1&MessageStatus=delivered&Body=a%20b';
 
     await send('twilio', 'delivered', '--file', fileWith(body));
@@ -192,7 +198,7 @@ describe('a body of your own', () => {
     ['sslcommerz', 'VALID', 'tran_id=T-1', /a form with tran_id and status/],
     ['sslcommerz', 'VALID', 'tran_id=T-1&status=VALID&status=FAILED', /no field twice/],
     ['sslcommerz', 'VALID', '{"tran_id":"T-1","status":"VALID"}', /must be a form/],
-  ])('of %s %s is refused where it has no place for the proof: %s', async (source, type, body, message) => {
+  ])('rejects a %s %s body that cannot hold the signature: %s', async (source, type, body, message) => {
     const { code, noted } = await send(source, type, '--file', fileWith(body));
 
     expect(code).toBe(1);

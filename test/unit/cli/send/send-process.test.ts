@@ -22,19 +22,19 @@ const send = (...args: readonly string[]) => runCli(['send', ...args], { env: { 
 const PROGRAM = new URL('../../../../bin/oncehook.cjs', import.meta.url);
 
 describe('oncehook send, as a process', () => {
-  it('says its version, which is the package’s', async () => {
+  it('prints the package version with --version', async () => {
     const { version } = JSON.parse(readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8'));
 
     expect(await runCli(['--version'])).toEqual({ code: 0, stdout: `${version}\n`, stderr: '' });
   });
 
-  it('is a program of its own', () => {
+  it('has an executable entry file', () => {
     const mode = statSync(PROGRAM).mode;
 
     expect(mode & 0o111).toBe(0o111);
   });
 
-  it('sends ten copies at once, of which one is processed and nine are duplicates', async () => {
+  it('sends ten concurrent deliveries, of which one is processed and nine are duplicates', async () => {
     const run = await send('stripe', 'invoice.paid', '--times', '10', '--concurrency', '10');
 
     const lines = run.stdout.trimEnd().split('\n');
@@ -55,19 +55,16 @@ describe('oncehook send, as a process', () => {
     expect(JSON.parse(run.stdout.split('\n')[0] ?? '')).toMatchObject({ status: 200, outcome: 'processed' });
   });
 
-  it.each(Object.keys(SECRETS))(
-    'is refused by the receiver of %s when a byte is changed after signing',
-    async (source) => {
-      const type = { stripe: 'invoice.paid', github: 'push', bazaar: 'slip.credited' }[source] ?? '';
+  it.each(Object.keys(SECRETS))('gets a 401 from the %s source with --tamper', async (source) => {
+    const type = { stripe: 'invoice.paid', github: 'push', bazaar: 'slip.credited' }[source] ?? '';
 
-      const run = await send(source, type, '--tamper', '--times', '2');
+    const run = await send(source, type, '--tamper', '--times', '2');
 
-      expect(run.code).toBe(0);
-      expect(run.stdout).toContain('2 responses: 2 unauthenticated');
-    },
-  );
+    expect(run.code).toBe(0);
+    expect(run.stdout).toContain('2 responses: 2 unauthenticated');
+  });
 
-  it('sends the bytes of standard input as they are', async () => {
+  it('sends standard input unchanged with --file -', async () => {
     const body = '{ "id":"evt_mine",\t"type":"invoice.paid" , "big": 12345678901234567890 }\r\n';
 
     const run = await runCli(['send', 'stripe', 'invoice.paid', '--file', '-'], {
@@ -80,7 +77,7 @@ describe('oncehook send, as a process', () => {
     expect(run.stdout).toMatch(/^event evt_mine to /);
   });
 
-  it('says to start local AWS when nothing runs', async () => {
+  it('suggests starting the emulator if it is not running', async () => {
     const run = await runCli(['send', 'stripe', 'invoice.paid'], {
       env: { ONCEHOOK_STATE_FILE: join(state.folder, 'absent.json') },
     });
@@ -92,7 +89,7 @@ describe('oncehook send, as a process', () => {
     });
   });
 
-  it('says in one line that nothing listens any more', async () => {
+  it('reports a refused connection in one line', async () => {
     const server = createServer();
     const gone = createStateFile({ apiUrl: `http://127.0.0.1:${await portOfClosed(server)}` });
 
@@ -116,7 +113,7 @@ describe('oncehook send, as a process', () => {
     expect(run).toMatchObject({ code: 0, stderr: '' });
   });
 
-  it('reads the sources from the module that is named', async () => {
+  it('loads the sources from the module in ONCEHOOK_ENTRY', async () => {
     const file = join(state.folder, 'sources.ts');
     const oncehook = new URL('../../../../lambda/oncehook.ts', import.meta.url).href;
     writeFileSync(
@@ -132,7 +129,7 @@ describe('oncehook send, as a process', () => {
     expect(run).toMatchObject({ code: 1, stderr: 'oncehook: Unknown source. Available sources: till.\n' });
   });
 
-  it('says what is wrong with a sources module, without a stack trace', async () => {
+  it('reports an error thrown by the sources module, without a stack trace', async () => {
     const file = join(state.folder, 'broken.ts');
     writeFileSync(file, 'throw new Error("half\\nwritten");');
 
@@ -145,7 +142,7 @@ describe('oncehook send, as a process', () => {
     });
   });
 
-  it('names a sources module that cannot import, and does not print it', async () => {
+  it('names the sources module by its path, not its compiled code, if one of its imports fails', async () => {
     const file = join(state.folder, 'broken.ts');
     writeFileSync(file, 'await import(["./rates", "ts"].join("."));');
 

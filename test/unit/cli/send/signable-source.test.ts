@@ -18,7 +18,7 @@ const of = (name: string) => {
   return requireSignable(source);
 };
 
-it.each(['stripe', 'mail'])('the secret of %s is enough to sign with', (name) => {
+it.each(['stripe', 'mail'])('send can sign for the source %s with its shared secret', (name) => {
   expect(of(name).signer).toBeDefined();
 });
 
@@ -26,10 +26,10 @@ it.each([
   ['bank', 'plaid'],
   ['shop', 'paypal'],
   ['topic', 'aws-sns'],
-])('%s is refused, because %s signs with a private key that only it has', (name, provider) => {
+])('send cannot sign for the source %s, because %s signs with its own private key', (name, provider) => {
   expect(() => of(name)).toThrow(`${provider} signs with its private key`);
 });
 
-it('a scheme that is code and has no signer is refused by the name of its provider', () => {
+it('send cannot sign for a custom verifier, and the error names the provider', () => {
   expect(() => of('own')).toThrow(/tide-gauge uses a custom verifier/);
 });

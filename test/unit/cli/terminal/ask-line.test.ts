@@ -15,8 +15,8 @@ function type(...keys: readonly string[]) {
   return { line, raw, input, shown: () => output.read() };
 }
 
-describe('a line that is not shown', () => {
-  it('is what was typed before Enter, and appears nowhere', async () => {
+describe('a hidden prompt', () => {
+  it('returns the text typed before Enter without echoing it', async () => {
     const { line, raw, shown } = type('s', 'e', 'cret\r', 'more');
 
     expect(await line).toBe('secret');
@@ -24,13 +24,13 @@ describe('a line that is not shown', () => {
     expect(raw).toEqual([true, false]);
   });
 
-  it('can be corrected', async () => {
+  it('supports Backspace', async () => {
     const { line } = type('ab\u{1f511}\u007fc\b\r');
 
     expect(await line).toBe('ab');
   });
 
-  it('is asked for anew when the process goes on after Ctrl-Z', async () => {
+  it('prompts again and discards earlier input when the process resumes after Ctrl-Z', async () => {
     const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
     onTestFinished(() => kill.mockRestore());
     const { line, raw, input, shown } = type('secr', '\u001a');
@@ -47,14 +47,14 @@ describe('a line that is not shown', () => {
   it.each([
     ['Ctrl-C', ['secr', '\u0003']],
     ['Ctrl-D on an empty line', ['\u0004']],
-  ])('is broken off by %s, and the terminal echoes again', async (_name, keys) => {
+  ])('is cancelled by %s, and restores echo', async (_name, keys) => {
     const { line, raw } = type(...keys);
 
     await expect(line).rejects.toThrow('Cancelled. Nothing was changed.');
     expect(raw).toEqual([true, false]);
   });
 
-  it('is broken off when the terminal goes', async () => {
+  it('is cancelled when the input ends', async () => {
     const { line, input } = type('secr');
     input.end();
 

@@ -50,14 +50,14 @@ describe("a template's local secrets", () => {
   const template = { folder: 'cli/init/project', localSecrets: ['app'] };
   const file = () => join(folder, 'mine/.oncehook/secrets.json');
 
-  it('get a file that only its owner can read', () => {
+  it('are written to a file that only its owner can read', () => {
     createProject(join(folder, 'mine'), root, '1.2.3', template);
 
     expect(JSON.parse(readFileSync(file(), 'utf8'))).toEqual({ app: '' });
     expect(statSync(file()).mode & 0o077).toBe(0);
   });
 
-  it('keep an existing file', () => {
+  it('do not overwrite an existing file', () => {
     write('mine/.oncehook/secrets.json', '{"app":"mine"}');
 
     createProject(join(folder, 'mine'), root, '1.2.3', template);
@@ -67,7 +67,7 @@ describe("a template's local secrets", () => {
 });
 
 describe('a new project', () => {
-  it('has the tree of this repository, with one source, one handler and one test', () => {
+  it('has the standard layout, with one source, one handler and one test', () => {
     createProject(join(folder, 'Shop Hooks'), root, '1.2.3');
 
     const project = join(folder, 'Shop Hooks');
@@ -141,22 +141,25 @@ describe('a new project', () => {
   it.each([
     ['older', 'main tarball', 1],
     ['newer', 'earlier build', 2 ** 32],
-  ])('is built from a clone only when needed: tarballs %s than the source', (_age, expected, builtAtSeconds) => {
-    const clone = join(folder, 'clone');
-    cpSync(root, clone, { recursive: true });
-    write('clone/scripts/build-package.ts', '');
-    write('clone/package.json', JSON.stringify({ scripts: { 'build:package': 'cp ../packed/* dist' } }));
-    for (const file of ['clone/dist/oncehook-1.2.3.tgz', 'clone/dist/oncehook-local-1.2.3.tgz']) {
-      write(file, 'earlier build');
-      utimesSync(join(folder, file), builtAtSeconds, builtAtSeconds);
-    }
+  ])(
+    "rebuilds a clone's tarballs only when needed (tarballs %s than the source files)",
+    (_age, expected, builtAtSeconds) => {
+      const clone = join(folder, 'clone');
+      cpSync(root, clone, { recursive: true });
+      write('clone/scripts/build-package.ts', '');
+      write('clone/package.json', JSON.stringify({ scripts: { 'build:package': 'cp ../packed/* dist' } }));
+      for (const file of ['clone/dist/oncehook-1.2.3.tgz', 'clone/dist/oncehook-local-1.2.3.tgz']) {
+        write(file, 'earlier build');
+        utimesSync(join(folder, file), builtAtSeconds, builtAtSeconds);
+      }
 
-    createProject(join(folder, 'mine'), clone, '1.2.3');
+      createProject(join(folder, 'mine'), clone, '1.2.3');
 
-    expect(readFileSync(vendored('oncehook'), 'utf8')).toBe(expected);
-  });
+      expect(readFileSync(vendored('oncehook'), 'utf8')).toBe(expected);
+    },
+  );
 
-  it('may be in a folder that has other files', () => {
+  it('can be created in a folder that has other files, and keeps them', () => {
     write('.npmrc', 'mine');
 
     createProject(folder, root, '1.2.3');
@@ -169,7 +172,7 @@ describe('a new project', () => {
     ['a file of it', ['package.json', 'test/credit-invoice.test.ts']],
     ['another tarball of the same name', ['vendor/oncehook-1.2.3.tgz']],
     ['a file where it has a folder', ['lambda']],
-  ])('is not begun where there is %s, which is named', (_what, files) => {
+  ])('is not created if the folder has %s, and the error lists the conflicts', (_what, files) => {
     for (const file of files) write(file, 'mine');
     const before = filesThere();
 

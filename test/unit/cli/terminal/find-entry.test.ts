@@ -24,7 +24,7 @@ function aProject(files: Readonly<Record<string, unknown>>): string {
 const said = (entry: string) => ({ '/Shop/Webhooks': [{ type: 'oncehook', data: { v: 1, entry } }] });
 const manifest = (metadata: object) => ({ artifacts: { Shop: { type: 'aws:cloudformation:stack', metadata } } });
 
-it('is lambda/webhooks.ts in a project that was never synthesized', () => {
+it('the entry defaults to lambda/webhooks.ts in a project that was never synthesized', () => {
   const project = aProject({ 'lambda/webhooks.ts': '' });
 
   expect(findEntry(project)).toBe(join(project, 'lambda/webhooks.ts'));
@@ -34,19 +34,19 @@ it.each([
   ['the manifest', (entry: string) => ({ 'cdk.out/manifest.json': manifest(said(entry)) })],
   ['the file beside it', (entry: string) => ({ 'cdk.out/Shop.metadata.json': said(entry) })],
   ['the manifest of a stage', (entry: string) => ({ 'cdk.out/assembly-Prod/manifest.json': manifest(said(entry)) })],
-])('is what the construct was given, by %s', (_where, filesOf) => {
+])("the construct's entry is read from %s", (_where, filesOf) => {
   const entry = join(aProject({ 'src/hooks.ts': '' }), 'src/hooks.ts');
 
   expect(findEntry(aProject({ 'lambda/webhooks.ts': '', ...filesOf(entry) }))).toBe(entry);
 });
 
-it('is the usual one where that of the last synth has gone', () => {
+it('the entry falls back to the default if the one from the last synth no longer exists', () => {
   const project = aProject({ 'lambda/webhooks.ts': '', 'cdk.out/manifest.json': manifest(said('/gone/hooks.ts')) });
 
   expect(findEntry(project)).toBe(join(project, 'lambda/webhooks.ts'));
 });
 
-it('has to be said where two receivers have two', () => {
+it('--entry is required if two receivers have different entries', () => {
   const sources = aProject({ 'a.ts': '', 'b.ts': '' });
   const project = aProject({
     'cdk.out/manifest.json': manifest(said(join(sources, 'a.ts'))),
@@ -58,7 +58,7 @@ it('has to be said where two receivers have two', () => {
   );
 });
 
-it('is not looked for in half a manifest, and that is said in a line', () => {
+it('a truncated manifest causes a one-line error', () => {
   const project = aProject({ 'lambda/webhooks.ts': '', 'cdk.out/manifest.json': {} });
   writeFileSync(join(project, 'cdk.out/manifest.json'), '{ "artifacts": ');
 
@@ -70,11 +70,11 @@ it('is not looked for in half a manifest, and that is said in a line', () => {
   );
 });
 
-it('is missed by its name, with what to do', () => {
+it('a missing entry causes an error that names the file and suggests --entry', () => {
   expect(() => findEntry(aProject({}))).toThrow(/lambda\/webhooks\.ts\. .* --entry FILE/);
 });
 
-it('belongs to the project around the working directory', () => {
+it('the project is the nearest ancestor folder with a cdk.json, or else the working directory', () => {
   const project = aProject({ 'lambda/handlers/a.ts': '' });
 
   expect(findProject(join(project, 'lambda/handlers'))).toBe(project);

@@ -11,7 +11,7 @@ function anInterruption() {
   return { ...interruption, signals, told: () => told };
 }
 
-it('the first Ctrl-C tells the work to end, and a second one is not held up', async () => {
+it("the first Ctrl-C aborts the work's signal, and a second one is not intercepted", async () => {
   const { untilInterrupted, signals, told } = anInterruption();
 
   const aborted = await untilInterrupted(async (interruption) => {
@@ -23,7 +23,7 @@ it('the first Ctrl-C tells the work to end, and a second one is not held up', as
   expect([aborted, told()]).toEqual([true, 1]);
 });
 
-it('a reader that has seen enough ends the work, as often as it says so', async () => {
+it('interrupt() aborts the running work and can be repeated, and returns false once the work has ended', async () => {
   const { untilInterrupted, interrupt } = anInterruption();
 
   const seen = await untilInterrupted(async (interruption) => [interrupt(), interrupt(), interruption.aborted]);
@@ -31,7 +31,7 @@ it('a reader that has seen enough ends the work, as often as it says so', async 
   expect([seen, interrupt()]).toEqual([[true, true, true], false]);
 });
 
-it('work within work ends with it, and is told of once', async () => {
+it('nested work shares the outer signal, and Ctrl-C is reported once', async () => {
   const { untilInterrupted, interrupt, signals, told } = anInterruption();
 
   const seen = await untilInterrupted(async (outer) => {
@@ -46,7 +46,7 @@ it('work within work ends with it, and is told of once', async () => {
   expect([seen, told()]).toEqual([[true, true, true], 1]);
 });
 
-it('work that ends, or fails, leaves nothing behind', async () => {
+it('the SIGINT listener is removed when the work ends or fails', async () => {
   const { untilInterrupted, interrupt, signals } = anInterruption();
 
   await untilInterrupted(async () => {});

@@ -13,8 +13,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('what was sent again', () => {
-  it('is known to the next run for less than an hour, and then forgotten', () => {
+describe('the resend log', () => {
+  it('remembers an event for one hour across runs, and deletes old files', () => {
     const file = join(folder, 'new', 'sent-again');
     const clock = createManualClock();
     openResendLog(file, clock).add('stripe#evt_1');
@@ -30,7 +30,7 @@ describe('what was sent again', () => {
     expect(readdirSync(file)).toHaveLength(2);
   });
 
-  it('is known too when another run wrote it while this one opened its log', () => {
+  it('keeps an entry that another run writes while the log is being opened', () => {
     const file = join(folder, 'sent-again');
     const clock = createManualClock();
     const other = openResendLog(file, clock);
@@ -45,7 +45,7 @@ describe('what was sent again', () => {
     expect(openResendLog(file, clock).has('stripe#evt_1')).toBe(true);
   });
 
-  it('is known no more, here and to the next run, when it was not sent after all', () => {
+  it('forgets a deleted entry, in this run and the next', () => {
     const file = join(folder, 'sent-again');
     const clock = createManualClock();
     const log = openResendLog(file, clock);
@@ -60,7 +60,7 @@ describe('what was sent again', () => {
     ]);
   });
 
-  it('is left out of the commits of any project', () => {
+  it('is ignored by git', () => {
     const git = (...args: readonly string[]) => execFileSync('git', ['-C', folder, ...args], { encoding: 'utf8' });
     git('init', '--quiet');
 
@@ -69,7 +69,7 @@ describe('what was sent again', () => {
     expect(git('status', '--porcelain')).toBe('');
   });
 
-  it('is refused in one line where it cannot be kept', () => {
+  it('throws a one-line error if its folder cannot be created', () => {
     writeFileSync(join(folder, 'file'), '');
 
     expect(() => openResendLog(join(folder, 'file', 'sent-again'), createManualClock())).toThrow(

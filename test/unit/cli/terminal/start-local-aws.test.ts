@@ -10,14 +10,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(project, { recursive: true }));
 
-describe('a project without oncehook-local', () => {
+describe('start, in a project without oncehook-local,', () => {
   const installed = () => join(project, 'node_modules/oncehook');
 
-  it('is told to install a tarball, never a name from a registry', async () => {
+  it('suggests installing a tarball, never a package name from a registry', async () => {
     await expect(startLocalAws(project, [], installed())).rejects.toThrow(/: npm install --save-dev \.\/\S+\.tgz$/);
   });
 
-  it('is told of the file beside the one that it has installed', async () => {
+  it('suggests the tarball next to the one that Oncehook was installed from', async () => {
     mkdirSync(installed(), { recursive: true });
     writeFileSync(join(project, 'package.json'), '{"dependencies":{"oncehook":"file:packed/oncehook-1.2.3.tgz"}}');
 
@@ -26,7 +26,7 @@ describe('a project without oncehook-local', () => {
     );
   });
 
-  it('is told of a package.json that is not whole', async () => {
+  it('reports a truncated package.json', async () => {
     mkdirSync(installed(), { recursive: true });
     writeFileSync(join(project, 'package.json'), '{"dependencies":');
 
