@@ -45,8 +45,8 @@ type Route = <Incoming extends Request, Rest extends unknown[]>(
 type Boxed<Members> = { [Name in keyof Members]: [Members[Name]] };
 
 /**
- * Implementations of `Postgres` that predate `route` lack it, and its callers do not check for it. Both compile with this
- * type: a member that is inferred through a mapped type stays optional, but does not gain `undefined`.
+ * An optional `route` member whose type does not include `undefined`. Older implementations of `Postgres` lack `route`,
+ * and its callers do not check for it, so both must compile. Inferring the member through a mapped type achieves that.
  */
 type OptionalRoute = { route?: [Route] } extends Boxed<infer Members> ? Members : never;
 

@@ -59,7 +59,7 @@ export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<T
   };
 }
 
-/** Drizzle prepares every statement of a transaction in its session, including `COMMIT`. */
+/** Tracks a transaction's statements through its session, in which Drizzle prepares all of them, including `COMMIT`. */
 function trackSession(session: object, track: Track): void {
   intercept(session, 'prepareQuery', (prepare, [query]) => {
     const prepared = prepare();

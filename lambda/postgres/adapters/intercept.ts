@@ -17,6 +17,9 @@ export function intercept<Result = unknown>(
 
 const WATCHED = Symbol.for('oncehook.watched');
 
-/** True the first time for each object. A shared client is adapted again after every connection failure. */
+/**
+ * Returns true only the first time for each client, so that it is wrapped once. A shared client is adapted again after
+ * every connection failure.
+ */
 export const isFirstWatch = (client: object): boolean =>
   !(WATCHED in client) && Reflect.defineProperty(client, WATCHED, { value: true });

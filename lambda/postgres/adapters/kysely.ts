@@ -29,7 +29,8 @@ export function fromKysely<Tx extends KyselyTransaction>(db: KyselyDatabase<Tx>,
   if (unwrap(db) !== db) return fromKysely(unwrap(db), pool);
   requireClient(db, 'withoutPlugins', 'fromKysely takes a Kysely instance: fromKysely(new Kysely({ dialect }), pool)');
   requirePostgresDialect('Kysely', memberAt(executorOf(db), 'adapter', 'constructor', 'name'));
-  // Otherwise the idle timeout that Oncehook sets would end the application's process whenever a route is slow.
+  // Without the pool, Oncehook cannot handle its `error` events, so the idle timeout would crash the application
+  // whenever a route is slow.
   if (pool === undefined && registry().clients.has(db)) {
     throw new UserError("An ambient Kysely instance needs its dialect's pool or client: fromKysely(db, pool)");
   }
@@ -55,7 +56,7 @@ function executorOf(db: object): unknown {
   return typeof getExecutor === 'function' ? getExecutor.call(db) : undefined;
 }
 
-/** Every query of a transaction goes through its executor, or through a copy with other plugins. */
+/** Tracks a transaction's queries, each of which goes through its executor or through a copy with other plugins. */
 function trackExecutor(executor: unknown, track: Track): unknown {
   intercept(executor, 'executeQuery', async (send: () => Promise<unknown>, [query]) =>
     track(send, String(memberAt(query, 'sql'))),

@@ -14,13 +14,13 @@ import { intercept, isFirstWatch } from './intercept.ts';
 const NO_CONNECTION =
   'outsideTransaction() got no connection. Each running event holds one, so the pool needs more connections than there are events at once.';
 
-/** A handler that runs no statement for this long is taken to be waiting for the held query. */
+/** A handler that runs no statement for this long is assumed to be waiting for the held query. */
 const DEADLOCK_MS = 2000;
 
 /**
- * Calls `send`, at once unless the caller is a handler whose transaction holds the only connection of `client`.
+ * Sends a query immediately, unless the caller is a handler whose transaction holds the only connection of `client`.
  *
- * @param onDeadlock Receives the error instead of the returned promise.
+ * @param onDeadlock Receives the deadlock error. By default, the returned promise rejects with it.
  */
 export function sendOutside(
   client: object,
@@ -34,7 +34,8 @@ export function sendOutside(
   const isShared = scope.clients.has(client);
   if (outside !== undefined)
     return isShared && isSingleConnection ? onDeadlock(outsideBlocked(NO_CONNECTION)) : watchQuery(outside, send());
-  // A test database stands in for the client that the transaction would share.
+  // In a test, the transaction runs on a test database, so the application's client never counts as shared. Warn
+  // anyway.
   if (isShared || scope.effects?.isTest) scope.warn(OUTSIDE_QUERY_WARNING);
   if (!isShared || !isSingleConnection) return send();
   const error = namedError(
@@ -58,7 +59,9 @@ export interface PooledClient {
   release(destroy?: unknown): void;
 }
 
-/** Limits the wait of `outsideTransaction` for a connection. One that arrives too late is returned unused. */
+/**
+ * Limits how long `outsideTransaction` waits for a connection. A connection that arrives too late is released unused.
+ */
 export function connectOutside(outside: Outside, connecting: Promise<PooledClient>): Promise<PooledClient> {
   const connected = deferred<PooledClient>();
   let isOverdue = false;

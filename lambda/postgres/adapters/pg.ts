@@ -55,7 +55,10 @@ export function fromPg<Client extends PgClient>(pool: PgPool<Client>): Database<
   };
 }
 
-/** Tracks each form of `query`: with a promise, with a callback, and with a cursor or stream, whose end is not seen. */
+/**
+ * Tracks each form of `query`: promise, callback, and cursor or stream. For a cursor or stream, only the start is
+ * tracked.
+ */
 function sendTracked(client: PgClient, args: readonly unknown[], track: Track): unknown {
   const [config] = args;
   const callback = args.at(-1);
@@ -67,7 +70,8 @@ function sendTracked(client: PgClient, args: readonly unknown[], track: Track): 
   }
   if (typeof callback !== 'function') return track(() => Promise.resolve(send(args)), sql);
   const done = deferred<void>();
-  // pg calls back in the context that opened the socket, where the callback's queries would pass for Oncehook's own.
+  // pg runs callbacks in the async context that opened the socket. Rebind this one, or its queries would be mistaken
+  // for Oncehook's own.
   const onResult = AsyncResource.bind((error: unknown, ...results: unknown[]): void => {
     if (error) done.reject(error);
     else done.resolve();

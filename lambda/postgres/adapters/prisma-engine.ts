@@ -1,4 +1,7 @@
-/** What `fromPrisma` must know about a client's version and engine. Prisma exposes none of it publicly. */
+/**
+ * Inspects a Prisma client's version and engine for `fromPrisma`, through internals, because Prisma has no public API
+ * for them.
+ */
 import { UserError } from '../../core/user-error.ts';
 import { namedError } from '../transaction/errors.ts';
 import { ownScope } from '../transaction/scope.ts';
@@ -17,7 +20,7 @@ export function requireSupportedPrisma(prisma: object): void {
     throw otherDatabase(`Prisma with the ${provider} provider`);
   }
   const { major, minor } = versionOf(prisma);
-  // Driver adapters appeared in 5.4, and applications that use one are not refused.
+  // Versions from 5.4, which introduced driver adapters, are still accepted if the client uses one.
   if ((major < 5 || (major === 5 && minor < 11)) && memberAt(prisma, '_engineConfig', 'adapter') === undefined) {
     throw new UserError(`Oncehook does not support Prisma ${major}.${minor}. Upgrade to Prisma 5.11 or later.`);
   }

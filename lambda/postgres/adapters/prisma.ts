@@ -30,7 +30,7 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
   requireClient(prisma, '$transaction', 'fromPrisma takes a Prisma client: fromPrisma(new PrismaClient({ adapter }))');
   requireSupportedPrisma(prisma);
   const engine = memberAt(prisma, '_engine');
-  // That engine can resolve a transaction that did not commit.
+  // The Rust engine can report success for a transaction that did not commit.
   const verifiesCommit = hasRustEngine(prisma);
   watchPrisma(prisma, Object(engine));
   return {
@@ -44,7 +44,8 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
           if (verifiesCommit) transactionId = (await query('select txid_current()::text as id'))[0]?.['id'];
           await run(tx, query);
         },
-        // Oncehook's own limit ends the wait first. Unlike maxWait, it tells a busy pool from a silent server.
+        // Oncehook's own connection limit expires before `maxWait`. Unlike `maxWait`, it distinguishes a busy pool from
+        // an unresponsive server.
         { maxWait: timeoutMs, timeout: timeoutMs },
       );
       if (verifiesCommit) await verifyCommit(prisma, transactionId);
@@ -52,17 +53,23 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
   };
 }
 
-/** Bypasses the client's extensions, which could send the query to a replica. */
+/**
+ * Asks the server whether the transaction committed. It bypasses the client's extensions, which could send the query to
+ * a replica.
+ */
 async function verifyCommit(prisma: object, transactionId: unknown): Promise<void> {
   const plain: PrismaTransaction = Object(originalOf(prisma));
   const [row] = await plain.$queryRawUnsafe('select txid_status($1::text::bigint) as status', transactionId);
   requireCommittedStatus(row?.['status']);
 }
 
-/** Every extension of a client inherits from the original. */
+/** Returns the original client, from which every extended client inherits. */
 const originalOf = (prisma: object): unknown => memberAt(prisma, '_originalClient') ?? prisma;
 
-/** The text of a raw query, which is a `Sql` object or an array that starts with it. For a model, only the verb. */
+/**
+ * Returns the SQL of a raw query, given as a `Sql` object or as an array's first element. For a model operation, it
+ * returns only `select` or `update`.
+ */
 export function sqlOf(operation: { readonly args?: unknown }): string {
   const { args } = operation;
   if (memberAt(operation, 'model') === undefined) return String(memberAt(args, 'text') ?? memberAt(args, '0') ?? '');
@@ -77,7 +84,8 @@ interface Operation {
 
 function withTracking<Tx>(prisma: PrismaDatabase<Tx>, track: Track): PrismaDatabase<Tx> {
   if (!('$extends' in prisma) || typeof prisma.$extends !== 'function') return prisma;
-  // `args` is a deep copy that has lost its prototypes, and with them any `toJSON` method.
+  // Prefer the original arguments: `operation.args` is a deep copy that has lost its prototypes, and with them any
+  // `toJSON` method.
   const $allOperations = (operation: Operation) => {
     const args = memberAt(operation, '__internalParams', 'args') ?? operation.args;
     return track(async () => await operation.query(args), sqlOf({ ...operation, args }));
@@ -111,7 +119,10 @@ function watchPrisma(prisma: object, engine: object): void {
   });
 }
 
-/** Prisma 7 nests a transaction in a savepoint that no extension sees. `id` is that of the outermost transaction. */
+/**
+ * Reports Prisma 7's nested transactions, whose savepoints no extension sees. `id` identifies the outermost
+ * transaction.
+ */
 function reportNesting(sent: Promise<unknown>, action: unknown, id: string): Promise<unknown> {
   const effects = handlerScope()?.effects;
   if (effects === undefined) return sent;

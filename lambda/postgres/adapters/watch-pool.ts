@@ -13,7 +13,10 @@ interface Emitter {
 const isEmitter = (value: unknown): value is Emitter =>
   typeof value === 'object' && value !== null && 'prependListener' in value && 'listeners' in value;
 
-/** Avoids `on`: a Neon pool stops sending the application's queries over HTTP when that adds an `acquire` listener. */
+/**
+ * Adds a listener unless it is already there. It avoids `on`, because a Neon pool stops sending the application's
+ * queries over HTTP once `on` adds an `acquire` listener.
+ */
 function listenOnce(emitter: Emitter, event: string, listener: (value: Emitter) => void): void {
   if (!emitter.listeners(event).includes(listener)) emitter.prependListener(event, listener);
 }
@@ -74,7 +77,7 @@ export function watchPool(pool: unknown): boolean {
   return true;
 }
 
-/** Without a timeout, a handshake with a silent host would keep its place in the pool forever. */
+/** Connects with a timeout. Otherwise a handshake with an unresponsive host would occupy its pool slot forever. */
 function withConnectTimeout(pool: object, connect: () => unknown): unknown {
   const options: { max?: number; connectionTimeoutMillis?: number | undefined } = Object(memberAt(pool, 'options'));
   const configured = options.connectionTimeoutMillis;
@@ -86,7 +89,10 @@ function withConnectTimeout(pool: object, connect: () => unknown): unknown {
   }
 }
 
-/** Drizzle never releases a client whose `BEGIN` failed, and no library releases one that has gone silent. */
+/**
+ * Lets the transaction destroy its connection. Drizzle never releases a client whose `BEGIN` failed, and no library
+ * releases one that has stopped responding.
+ */
 async function acquire(scope: Scope, connecting: unknown): Promise<unknown> {
   const client: { release(destroy?: unknown): void } = Object(await connecting);
   const original = client.release;

@@ -40,7 +40,10 @@ function register(client: object): object {
   return wrapper;
 }
 
-/** Returns the caller's context if `client` joins its transaction. Warns if it misses one, or would in production. */
+/**
+ * Returns the caller's context if `client` joins its transaction. Warns if the query runs outside the transaction, or
+ * would do so in production.
+ */
 function contextFor(library: Library, client: object): Context | undefined {
   const scope = handlerScope();
   if (scope === undefined || currentOutside() !== undefined) return undefined;
@@ -52,7 +55,7 @@ function contextFor(library: Library, client: object): Context | undefined {
   return joins ? context : undefined;
 }
 
-/** A Drizzle database on an ambient pool sends its queries there, and the pool then decides. */
+/** Whether a Drizzle database is built on an ambient pool, which then routes its queries into the transaction. */
 function isOnAmbientPool(client: object): boolean {
   const pool: object = Object(Reflect.get(client, '$client'));
   return registry().clients.get(pool)?.wrapper === pool;

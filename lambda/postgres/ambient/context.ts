@@ -12,7 +12,7 @@ import { admittedQueryLost, createSavepoints, type Level, rolledBack, type Savep
 // Captured at import, before a user's test can install fake timers.
 const { setImmediate: nextTurn } = timers;
 
-/** A level of a handler's transaction. */
+/** A handler's transaction, and the nesting level at which the caller runs. */
 export interface Context<Tx = unknown> {
   readonly transaction: Joinable & {
     readonly tx: Tx;
@@ -55,7 +55,10 @@ export function storage(): AsyncLocalStorage<Context> {
   return holder[KEY];
 }
 
-/** Runs a handler. Its `tx` shares the queue, so that the rollback of an ambient query cannot undo its writes. */
+/**
+ * Runs a handler with ambient clients joined to its transaction. Its `tx` uses the same statement queue, so that
+ * rolling back an ambient query cannot undo the handler's own writes.
+ */
 export async function runAmbient<T>(
   library: Library,
   joinable: Joinable,
@@ -76,14 +79,15 @@ export async function runAmbient<T>(
   };
   if (effects !== undefined) {
     effects.onCallback = (callback) => {
-      // With pg, nothing ties the caller to a transaction that it began, so the open one is taken to be its own.
+      // With pg, a caller cannot be linked to the nested transaction that it began, so assume that it is the innermost
+      // one.
       const level = hasCallbacks ? storage().getStore()?.level : savepoints.innermost();
       onRollback(level, () => {
         callback.isDropped = true;
       });
     };
   }
-  // After a timeout, the handler is still running.
+  // A handler that timed out is still running, so reject its remaining queries.
   void joinable.committed.then((isCommitted) => isCommitted || savepoints.fail(rolledBack()));
   try {
     const value = await storage().run(context, async () => await handler(library.bind(context)));
@@ -136,7 +140,10 @@ export const sendAmbient = <Tx, T>(
   outside: () => T | PromiseLike<T>,
 ): Promise<T> => dispatch(context, (at) => sendAlone(at, query), outside);
 
-/** On a pool, this query would commit at once, even in the callback of a transaction that then rolls back. */
+/**
+ * Runs a query in its own savepoint. It warns if an enclosing nested transaction rolls back the query's write, because
+ * on a pool that write would have committed immediately.
+ */
 function sendAlone<Tx, T>(context: Context<Tx>, query: Query<Tx, T>): Promise<T> {
   const effects = handlerScope()?.effects;
   const isAlone = query.isInTransaction !== true;
@@ -155,7 +162,8 @@ function sendAlone<Tx, T>(context: Context<Tx>, query: Query<Tx, T>): Promise<T>
 export async function sendBound<Tx, T>(context: Context<Tx>, query: Query<Tx, T>): Promise<T> {
   const { savepoints } = context.transaction;
   if (context.level === savepoints.root && !context.level.isOpen) {
-    // The attempt fails, here or in the adapter. Rejecting a query that nobody awaits would end the process first.
+    // Fail the attempt, but still send the query: rejecting a promise that nobody awaits would crash the process before
+    // the failure is recorded.
     savepoints.fail(usedAfterEnd());
     return send(context, query);
   }
@@ -166,7 +174,10 @@ export async function sendBound<Tx, T>(context: Context<Tx>, query: Query<Tx, T>
 const usedAfterEnd = (): Error =>
   namedError('UnawaitedQuery', 'A transaction was used after its callback returned. Await each of its queries.');
 
-/** An outer transaction object that is used in a nested callback runs at the nested level, as on one connection. */
+/**
+ * Returns the level at which a transaction object's query runs. An outer object that is used in a nested callback runs
+ * at the nested level, as it would on a single connection.
+ */
 export function resolveBound<Tx>(context: Context<Tx>): Context<Tx> {
   const { transaction, level } = context;
   if (!level.isOpen) throw usedAfterEnd();
@@ -193,7 +204,7 @@ export async function nest<Tx, T>(
   return value;
 }
 
-/** Refuses SQL that would end the event's transaction. */
+/** Sends a query, unless its SQL would begin or end the event's transaction. */
 function send<Tx, T>(
   { transaction, level }: Context<Tx>,
   { sql = '', inside }: Query<Tx, T>,

@@ -1,4 +1,7 @@
-/** Warns where a nested transaction, which is only a savepoint, behaves unlike the real one that it stands for. */
+/**
+ * Warns when a nested transaction, which is only a savepoint, behaves differently from the real transaction that it
+ * replaces.
+ */
 import { localSettingsOf, statementsOf } from '../transaction/sql-text.ts';
 import type { Level } from './savepoints.ts';
 
@@ -15,11 +18,12 @@ export const DRIFT = {
 };
 
 /**
- * Follows the local settings of one transaction. Returns the function to call before each query, which returns a log
- * message if the query does not mean what it would on a pool.
+ * Tracks the local settings of one transaction. Returns a function to call before each query, which returns a log
+ * message if the query behaves differently than it would on a pool.
  */
 export function watchDrift(): (level: Level, sql: string, isAlone: boolean) => string | undefined {
-  // The owner is absent for a query that would have been its own transaction.
+  // `owner` is the level that made the setting. It is absent for a query that, on a pool, would have been its own
+  // transaction.
   const settings: { readonly name: string; readonly owner: Level | undefined }[] = [];
   return (level, sql, isAlone) => {
     if (statementsOf(sql).some((statement) => /^listen\b/.test(statement))) return DRIFT.listen;
@@ -29,7 +33,8 @@ export function watchDrift(): (level: Level, sql: string, isAlone: boolean) => s
     const inForce = new Map(settings.filter(({ owner }) => !isUndone(owner)).map(({ name, owner }) => [name, owner]));
     const isExpected = (owner: Level | undefined): boolean => {
       if (owner === undefined) return false;
-      // In PostgreSQL too, a setting outlives a savepoint. Only the outermost nested level stands for a transaction.
+      // A setting normally outlives a savepoint, so compare only the outermost nested levels, which replace real
+      // transactions.
       return owner.parent === undefined || (!isAlone && outermost(owner) === outermost(level));
     };
     return [...inForce.values()].every(isExpected) ? undefined : DRIFT.setting;

@@ -27,10 +27,10 @@ export const DRIZZLE: Library<Drizzle, Drizzle> = {
   isClient: isDrizzle,
   isTransaction: isDrizzle,
   wrap(db, current) {
-    // Its methods are closures over the unwrapped databases.
+    // The methods of a `withReplicas` database are closures over the unwrapped databases, so they cannot be redirected.
     if ('$primary' in db) throw new UserError('Wrap the primary database: withReplicas(ambient(primary), replicas).');
-    // That driver rolls back after any failed query, even one undone by a savepoint. In version 3, a lost connection
-    // also ends the process.
+    // postgres.js rolls back after any failed query, even one undone by a savepoint. In version 3, a lost connection
+    // also crashes the process.
     if (Reflect.get(db._.session.constructor, Symbol.for('drizzle:entityKind')) === 'PostgresJsSession') {
       throw new UserError('ambient() does not support postgres.js. Use drizzle-orm/node-postgres with a pg Pool.');
     }
@@ -66,7 +66,10 @@ const runNested = (context: Context<Drizzle>, run: (tx: unknown) => unknown, con
 const copy = <T extends object>(original: T, members: object): T =>
   Object.assign(Object.create(Object.getPrototypeOf(original)), original, members);
 
-/** Copies `db` with another session. Builders and prepared statements keep the session, so it decides at execution. */
+/**
+ * Copies `db` with a session that routes each query when it executes. Builders and prepared statements keep their
+ * session, so they are routed too.
+ */
 function redirect(
   db: Drizzle,
   send: (query: Query<Drizzle, unknown>) => Promise<unknown>,

@@ -44,13 +44,16 @@ export const KYSELY: Library<Kysely, Kysely> = {
     ),
 };
 
-/** The caller's executor has applied its plugins. */
+/** Adapts a compiled query. It is sent without plugins, because the caller's executor has already applied them. */
 const toQuery = (query: CompiledQuery) => ({
   sql: query.sql,
   inside: (tx: Kysely) => tx.getExecutor().withoutPlugins().executeQuery(query),
 });
 
-/** A stream is read at once, because an open cursor would block the queries that its reader sends. */
+/**
+ * Creates a connection whose streams return all rows in one chunk, because an open cursor would block the queries that
+ * its reader sends.
+ */
 const connectionOf = (executeQuery: Connection['executeQuery']): Connection => ({
   executeQuery,
   async *streamQuery(query) {

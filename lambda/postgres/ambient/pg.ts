@@ -51,7 +51,10 @@ export const PG: Library<Pool, Client> = {
   },
 };
 
-/** Returns a view of `target` in which `members` replace its own. A wrapper assigned to `target` would call itself. */
+/**
+ * Returns a proxy of `target` in which `members` take precedence. Assignments to them stay on the proxy, because an
+ * application's wrapper assigned to `target` would call itself.
+ */
 function override<Target extends object>(target: Target, members: object): Target {
   const ownerOf = (name: string | symbol): object => (Object.hasOwn(members, name) ? members : target);
   return new Proxy(target, {
@@ -60,17 +63,26 @@ function override<Target extends object>(target: Target, members: object): Targe
   });
 }
 
-/** pg calls back in the context that opened the socket, which can be that of an event. */
+/**
+ * Binds a callback to the caller's async context. pg would run it in the context that opened the socket, which can
+ * belong to an event.
+ */
 const keepContext = (arg: unknown): unknown =>
   typeof arg === 'function' ? AsyncResource.bind((...results: unknown[]) => arg(...results)) : arg;
 
-/** A pool ignores a query object's `callback`. pg 8.16 leaves one there, and a client would call it instead of resolving. */
+/**
+ * Removes a query object's `callback`, as a pool would ignore it. pg 8.16 leaves one there, and a client would call it
+ * instead of resolving.
+ */
 const dropCallback = (arg: unknown): unknown =>
   memberAt(arg, 'callback') === undefined ? arg : Object.assign(Object.create(Object(arg)), { callback: undefined });
 
 const isCursor = (config: unknown): boolean => typeof memberAt(config, 'submit') === 'function';
 
-/** Also fails the event, because code that catches the error would commit without work that succeeds on a pool. */
+/**
+ * Rejects a cursor or stream. It also fails the event, because code that catches the error would commit without work
+ * that succeeds on a pool.
+ */
 function refuseCursor({ transaction }: Context<Client>, config: unknown): void {
   if (!isCursor(config)) return;
   const error = new UserError(
@@ -89,7 +101,8 @@ function checkOut(pool: Pool, context: Context<Client>): Client {
   }));
   let real: Promise<Client> | undefined;
   const connect = (): Promise<Client> => (real ??= pool.connect());
-  // Not the transaction's client, which the caller could keep after it has returned to the pool.
+  // Return a stand-in instead of the transaction's real client, which the caller could keep using after it has gone
+  // back to the pool.
   return Object.assign(new EventEmitter(), {
     escapeIdentifier: memberAt(context.transaction.tx, 'escapeIdentifier'),
     escapeLiteral: memberAt(context.transaction.tx, 'escapeLiteral'),
@@ -99,7 +112,7 @@ function checkOut(pool: Pool, context: Context<Client>): Client {
       return callQuery(args, (query) => session.send(query, () => connect().then(query.inside)));
     },
     release(destroy?: unknown) {
-      // A failure to connect was reported to the query.
+      // Ignore a connection failure here: the query that needed the connection has already reported it.
       void session.release().then(() =>
         real?.then(
           (client) => client.release(destroy),
@@ -131,8 +144,8 @@ function callQuery(
 }
 
 /**
- * Prisma sends the queries of concurrent requests from one asynchronous context, so an unrelated request would join the
- * transaction. Its driver adapter is recognized by the exact shape of its queries.
+ * Rejects queries from Prisma's driver adapter, which is recognized by their exact shape. Prisma sends the queries of
+ * concurrent requests from one async context, so an unrelated request would join the transaction.
  */
 function refusePrisma(config: unknown): void {
   if (memberAt(config, 'rowMode') !== 'array') return;

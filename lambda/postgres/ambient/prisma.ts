@@ -96,13 +96,14 @@ function redirect(prisma: Prisma, target: Target): Prisma {
   if (target.tx !== undefined) copy._createPrismaPromise = target.tx._createPrismaPromise;
   copy._executeRequest = (operation) => {
     const outside = () => prisma._executeRequest(operation);
-    // It is part of an array transaction on the unwrapped client.
+    // The operation is part of an array transaction on the unwrapped client, so it must stay there.
     if (operation.transaction?.kind === 'batch') return outside();
     const sql = sqlOf(operation);
     const inside = (tx: Prisma) => {
       const send = async () =>
         await tx._createPrismaPromise((transaction) => tx._executeRequest({ ...operation, transaction }));
-      // The adapter tracks statements in a query extension, which this call is already past.
+      // Track the statement here, because this call bypasses the query extension in which the adapter tracks
+      // statements.
       return handlerScope()?.statements.track(send, sql) ?? send();
     };
     return target.send({ sql, inside, isInTransaction: operation.transaction !== undefined }, outside);
@@ -112,14 +113,16 @@ function redirect(prisma: Prisma, target: Target): Prisma {
   Object.defineProperty(copy, '_appliedParent', { get: () => (parent ??= redirect(prisma.$parent ?? prisma, target)) });
   const members = {
     $transaction: (input: Input, options: Options) => target.transaction(prisma, input, options),
-    // Routes often end with this call, which would roll back their own event and every concurrent one.
+    // Ignored during an event. Routes often end with this call, which would roll back their own event and every
+    // concurrent one.
     $disconnect: async () => (target.isInEvent() ? undefined : prisma.$disconnect()),
     $extends() {
       throw new UserError('An ambient client cannot be extended. Wrap last: ambient(new PrismaClient(…).$extends(…)).');
     },
   };
   Object.assign(copy, members);
-  // Extending drops `$on` and assigned properties. A proxy may not replace the read-only `_extensions`.
+  // `$extends` drops `$on` and assigned properties, so fall back to the original. A proxy must return the original's
+  // read-only `_extensions`.
   return new Proxy(prisma, {
     get: (_, name) => Reflect.get(name === '_extensions' ? prisma : copy, name) ?? Reflect.get(prisma, name),
   });

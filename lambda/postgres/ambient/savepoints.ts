@@ -5,13 +5,15 @@
  * rolling one back undoes everything since it was set. So only the innermost level runs statements, one at a time, and
  * the outer levels wait.
  *
- * A nested transaction can itself be waiting for such a query, which on a pool would use another connection. Once it
- * has been idle for a while, the query is admitted into it. If it then rolls back, the whole transaction fails, because
- * the query's caller was told that it succeeded. Row locks do not stop an admitted query, so work that the nested
- * transaction cannot have started waits much longer.
+ * A nested transaction can itself be waiting for an outer level's query, which on a pool would use another connection.
+ * To break that deadlock, the query is admitted into the nested transaction once that has been idle for a while. If the
+ * nested transaction then rolls back, the whole transaction fails, because the query's caller was told that it
+ * succeeded. Row locks do not stop an admitted query, so work that the nested transaction cannot have started waits
+ * much longer before it is admitted.
  *
- * A query costs two round trips: its savepoint and itself. The savepoints of consecutive queries are left on the stack
- * and released together, because not every driver can send a release and the next savepoint as one string.
+ * A query costs two round trips: one for its savepoint and one for itself. The savepoints of consecutive queries are
+ * left on the stack and released together, because not every driver can send a release and the next savepoint as one
+ * string.
  */
 import { memberAt } from '../adapters/intercept.ts';
 import type { SqlQuery } from '../transaction/database.ts';
@@ -23,7 +25,7 @@ export interface Level {
   readonly parent: Level | undefined;
   /** False once its owner has ended it. Queries that are already waiting still run. */
   isOpen: boolean;
-  /** Whether it holds queries of an outer level. */
+  /** Whether a query of an outer level was admitted into this one. */
   hasAdmitted: boolean;
   isRolledBack: boolean;
   /** Called when it rolls back. Absent in a level of release 0.2.0, which can share a process with this one. */
@@ -52,16 +54,20 @@ export interface Savepoints {
 /** How a transaction ends. */
 export type EndCommand = 'COMMIT' | 'ROLLBACK';
 
-/** Longer than most remote calls inside a transaction. */
+/** How long a nested transaction must be idle before an outer query is admitted. Most remote calls take less. */
 const ADMIT_AFTER_MS = 1000;
 
-/** Twice Prisma's default transaction timeout, and below that of `forward`. */
+/**
+ * The same wait for unrelated work: twice Prisma's default transaction timeout, and less than the timeout of `forward`.
+ */
 const ADMIT_UNRELATED_AFTER_MS = 10_000;
 
 interface Turn {
   readonly level: Level;
   readonly start: () => void;
-  /** An `end` is never admitted. `unrelated` work was not started by the innermost nested transaction. */
+  /**
+   * `end` ends a level and is never admitted. `unrelated` is work that the innermost nested transaction did not start.
+   */
   kind: 'work' | 'unrelated' | 'end';
 }
 
@@ -72,10 +78,16 @@ const SAVEPOINT = 'savepoint oncehook';
 const FIRST_QUERY = 'savepoint oncehook_first';
 const NEXT_QUERY = 'savepoint oncehook_next';
 
-/** An open savepoint can hold an entry in the server's lock table, which has 64 for each connection by default. */
+/**
+ * The limit on unreleased savepoints. Each can hold an entry in the server's lock table, which by default has 64 per
+ * connection.
+ */
 const MAX_UNRELEASED = 16;
 
-/** Statements that succeed on a pool: VACUUM and the like, a procedure's COMMIT, a new enum value, ALTER after a write. */
+/**
+ * SQLSTATEs of statements that fail only inside a transaction: VACUUM and the like, a procedure's COMMIT, using a new
+ * enum value, and ALTER after a write.
+ */
 const CAUSED_BY_TRANSACTION = ['25001', '2D000', '55P04', '55006'];
 
 const createLevel = (parent?: Level): Level => ({
@@ -89,7 +101,8 @@ const createLevel = (parent?: Level): Level => ({
 /**
  * Creates the levels of a transaction whose statements `query` runs.
  *
- * @param hasCallbacks Whether transactions run in callbacks, so that one which another starts has that one's level.
+ * @param hasCallbacks Whether the library runs transactions in callbacks. If so, a transaction that is started inside
+ * another one is known to be at that one's level.
  * @param onDrift Receives the log message for an admitted query.
  */
 export function createSavepoints(
@@ -171,7 +184,7 @@ export function createSavepoints(
     }
   }
 
-  /** Precedes anything that may set or end another savepoint. */
+  /** Releases the savepoints of single queries. Call it before anything that may set or end another savepoint. */
   async function releaseQueries(): Promise<void> {
     if (unreleased === 0) return;
     unreleased = 0;
@@ -184,7 +197,7 @@ export function createSavepoints(
     await control(savepoint);
     unreleased += 1;
     const result = await execute(send).catch((error) => rollBack(savepoint).then(() => Promise.reject(error)));
-    // `SET TRANSACTION READ ONLY` must end with its query.
+    // Release the savepoint now, so that `SET TRANSACTION READ ONLY` does not apply to later queries.
     if (/read[\s_]+only/i.test(sql)) await releaseQueries();
     return result;
   }
@@ -216,7 +229,8 @@ export function createSavepoints(
     await control(SAVEPOINT);
     // PostgreSQL restores the access mode when the savepoint ends.
     if (/read\s+only/i.test(modes)) await control('set transaction read only');
-    // At a deeper level, waiting work can belong to an enclosing nested transaction.
+    // Work that is already waiting cannot come from this new transaction. At a deeper level it may belong to an
+    // enclosing one, so it is left as it is.
     if (innermost === root) for (const turn of waiting) if (turn.kind === 'work') turn.kind = 'unrelated';
     innermost = createLevel(innermost);
     return innermost;
@@ -224,7 +238,7 @@ export function createSavepoints(
 
   async function leave(level: Level, command: EndCommand): Promise<EndCommand> {
     innermost = level.parent ?? root;
-    // The savepoints of its queries end with it.
+    // Ending the level also ends the savepoints of its queries.
     unreleased = 0;
     try {
       if (command === 'COMMIT') return await control(`release ${SAVEPOINT}`).then(() => command);
@@ -257,7 +271,8 @@ export function createSavepoints(
     },
     async drain() {
       const idle = () => inTurn(root, async () => {}, 'end');
-      // A query of a closed root waits for the commit, which would wait for the nested transaction that needs the query.
+      // Close the root only after nested transactions have ended. Otherwise one could wait for a root query, which
+      // waits for the commit, which waits for it.
       while (beginning > 0 || innermost !== root) await idle();
       root.isOpen = false;
       await idle();

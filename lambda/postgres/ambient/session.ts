@@ -4,15 +4,15 @@ import type { Level } from './savepoints.ts';
 
 /** Stands in for a connection that a handler checks out. `BEGIN`, `COMMIT` and `ROLLBACK` become a nested transaction. */
 export interface Session<Tx, Result> {
-  /** Follows the session into and out of its nested transaction. */
+  /** The session's context. Its level changes as the session begins and ends a nested transaction. */
   readonly context: Context<Tx>;
-  /** @param outside Sends the query on a real connection, after the event has committed. */
+  /** Sends a query. @param outside Sends it on a real connection instead, if the event has already committed. */
   send(query: TextQuery<Tx, Result>, outside: () => Promise<Result>): Promise<Result>;
   /** Waits for the session's queries, and rolls back a transaction that was left open. */
   release(): Promise<void>;
 }
 
-/** @param resultOf Builds the library's result for a command that is not sent. */
+/** Creates a session. @param resultOf Builds the library's result for a command that is emulated instead of sent. */
 export function createSession<Tx, Result>(
   outer: Context<Tx>,
   resultOf: (command: string) => Result,

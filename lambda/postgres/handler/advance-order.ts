@@ -1,9 +1,10 @@
 /**
  * Advances an event's sequences in its SQL transaction.
  *
- * DynamoDB's row is read in two cases. Where SQL has no row, it counts instead, so a rule can switch to `db.handler`.
- * Where SQL rejects the event, it may hold an operator's reset, because the CLI cannot reach the database. A reset
- * applies only to the position that the operator saw, and only once: a `reset:` row records its use.
+ * The sequence row in DynamoDB is read in two cases. If SQL has no row yet, DynamoDB's position is used, so that a rule
+ * can switch to `db.handler`. If SQL rejects the event as stale, DynamoDB may hold an operator's reset, because the CLI
+ * cannot reach the database. A reset applies only to the position that the operator saw, and only once: a `reset:` row
+ * records its use.
  */
 import { isSamePosition, type StoredSequence, sequencesOf } from '../../core/inbox/sequence.ts';
 import { decideOrder, type OrderedChange, stopOf } from '../../process/check-order.ts';

@@ -22,7 +22,7 @@ export interface ApplyPhase {
 }
 
 /**
- * Applies the event in one transaction. `onName` is told the `alsoOnce` name, also when the handler then fails.
+ * Applies the event in one transaction. `onName` receives the `alsoOnce` name, even if the handler then fails.
  *
  * @returns `undefined` if the transaction was rolled back and the handler must run again.
  */
@@ -49,7 +49,7 @@ export async function applyInTransaction(
     const newer = claim.lock && (await store.advanceEpoch(claim.lock.key, claim.lock.epoch));
     if (newer !== undefined) return { end: 'rollback', value: staleEpoch(newer, phase.steps.recorded()) };
 
-    // The unit of work of `prepare` is closed.
+    // `apply` needs a new unit of work, because the one for `prepare` is closed.
     const unit = createUnitOfWork(claim, invocation, phase.steps, { ...deps, order });
     if (phase.name !== undefined) unit.work.alsoOnce(phase.name);
     const returned = await runHandler(
@@ -70,7 +70,8 @@ export async function applyInTransaction(
     const isComplete = await store.completeRecord(attempt.record, encodeOutput(output, attempt.warnings));
     if (!isComplete)
       throw new Permanent('The handler rolled back work.tx. Throw an error instead; Oncehook ends the transaction.');
-    // The early check lets a replayed tie run, in case it is a twin.
+    // Check again if the name is new or the event is a replay. The early check lets a replay with an equal sequence
+    // run, in case it is a twin.
     const after =
       isNewName || claim.wasCleared === true ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
     if (after !== undefined) return { end: 'rollback', value: after };

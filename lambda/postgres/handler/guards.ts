@@ -1,6 +1,7 @@
 /**
  * The checks that decide whether an event may be applied. Each one also writes its row, and so holds a lock until the
- * transaction ends. Where SQL has no sequence or name, DynamoDB's counts, so a rule can switch to `db.handler`.
+ * transaction ends. If SQL has no row for a sequence or name, the one in DynamoDB is used, so that a rule can switch to
+ * `db.handler`.
  */
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import { decideClaim } from '../../core/inbox/claim-verdict.ts';
@@ -52,7 +53,7 @@ export async function checkRecord(
   const found = await store.insertRecord(record, expiryOf(deps.clock.now(), deps.window));
   if (found === undefined) return undefined;
   if (found.generation > record.generation) {
-    // Normally the claim is gone, and the fenced release changes nothing.
+    // Usually a replay has taken over the claim, so this attempt's release is fenced and the error is never stored.
     const message = 'PostgreSQL has a newer record of this event. Give each receiver its own schema.';
     return { kind: 'unavailable', error: namedError('NewerRecord', message) };
   }
@@ -66,7 +67,10 @@ export async function checkRecord(
   return possiblyApplied({ deps }, new Error(message));
 }
 
-/** Takes the name and advances the sequences, or returns why it cannot. Safe to repeat within a transaction. */
+/**
+ * Takes the `alsoOnce` name and advances the sequences, or returns the verdict that prevents it. Safe to repeat within
+ * a transaction.
+ */
 export async function checkChange(
   attempt: SqlAttempt,
   store: SqlStore,

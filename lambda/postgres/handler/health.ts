@@ -6,7 +6,10 @@ import type { SqlRow } from '../transaction/database.ts';
 import { toUnavailable } from '../transaction/errors.ts';
 import { transact } from '../transaction/retry.ts';
 
-/** Other roles' sessions are listed without most columns, but with their database. */
+/**
+ * Reads whether this session uses TLS and how many connections are free. `datid` is counted because it is visible for
+ * other roles' sessions too.
+ */
 const SERVER_STATE = `select (select ssl from pg_stat_ssl where pid = pg_backend_pid())::text as tls,
   (current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
     - (select count(datid) from pg_stat_activity))::text as free`;

@@ -3,7 +3,8 @@ import type { Output } from '../../process/verdict.ts';
 import { invalidWork } from '../../process/writes.ts';
 
 /**
- * DynamoDB's 4 MB per transaction, less room for the inbox rows.
+ * The limit for an event's messages: DynamoDB's 4 MB per transaction, minus room for the inbox rows.
+ *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html
  */
 export const MAX_MESSAGES_BYTES = 3_500_000;
@@ -22,6 +23,9 @@ export function encodeOutput({ result, messages, alsoOnce }: Output, warnings: R
   });
 }
 
-/** A user's field named `base64` is not mistaken for bytes: in an attribute value it holds an object, never a string. */
+/**
+ * Decodes a stored output. A user's field named `base64` is not mistaken for bytes, because in an attribute value it
+ * holds an object, never a string.
+ */
 export const decodeOutput = (text: string): Output & { readonly warnings?: readonly string[] } =>
   JSON.parse(text, (_key, value) => (typeof value?.base64 === 'string' ? Buffer.from(value.base64, 'base64') : value));

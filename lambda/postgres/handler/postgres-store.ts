@@ -47,7 +47,7 @@ export function createPostgresStore(connection: Connection, prune: Prune, phases
   return {
     name: 'postgres',
     findEarlierCommit: (attempt) => inspect(toSql(attempt)).catch(unavailable),
-    // Without `prepare`, the transaction's own check precedes the handler.
+    // Without `prepare`, no early check is needed: the transaction checks the order before any handler code runs.
     checkOrder: async (run) =>
       phases.prepare === undefined
         ? undefined
@@ -80,7 +80,7 @@ async function confirmFailure(attempt: SqlAttempt, { failure, change }: FailedRu
     return (isLast || change.alsoOnce !== undefined ? await inspect(attempt, change) : undefined) ?? failure;
   } catch {
     if (isLast && failure.kind !== 'failed') return possiblyApplied(attempt, failure.error);
-    // Counts the attempt and leaves the parking to the next claim, which starts by looking for the record.
+    // Count the attempt, but let the next claim park the event, because that claim first looks for the record.
     if (isLast) return { kind: 'unanswered', error: failure.error };
     return failure;
   }

@@ -6,10 +6,10 @@ import { between, days, plus, seconds, toEpochSeconds } from '../../core/time.ts
 import { type TransactionDeps, transact } from '../transaction/retry.ts';
 import { PRUNE_BATCH } from '../transaction/tables.ts';
 
-/** Half a batch, so that pruning outpaces inserts. */
+/** Prune after this many events. It is half a batch, so that pruning outpaces inserts. */
 const EVENTS_PER_BATCH = PRUNE_BATCH / 2;
 
-/** Lets a quiet receiver work off the records of a busier period. */
+/** Also prune after this interval, so that a quiet receiver clears the records of a busier period. */
 const PRUNE_INTERVAL = seconds(60);
 
 /** The longest that pruning may delay a response. */
@@ -23,7 +23,10 @@ interface PruneDeps extends TransactionDeps {
 /** Deletes a batch of expired records if one is due. Call it after each applied event. Never throws. */
 export type Prune = (deps: PruneDeps, invocation: Invocation) => Promise<void>;
 
-/** Pruning runs in the functions that apply events, because only they can open the user's database. */
+/**
+ * Creates the pruning function. It runs in the functions that apply events, because only they can open the user's
+ * database.
+ */
 export function createPrune(): Prune {
   let events = 0;
   let prunedAt = 0;
@@ -36,8 +39,8 @@ export function createPrune(): Prune {
     prunedAt = now;
     try {
       await transact(deps, plus(now, PRUNE_TIMEOUT), async ({ store }) => {
-        // The row locks keep a replay from committing between the inbox read and the delete. The new expiry keeps the
-        // records that stay from filling every batch.
+        // The row locks stop a replay from committing between the inbox read and the delete. Records that must be kept
+        // get a later expiry, so that they do not fill every batch.
         const keys = await store.deferExpired(toEpochSeconds(now), toEpochSeconds(plus(now, days(1))), PRUNE_BATCH);
         const reads = await Promise.allSettled(keys.map((key) => deps.inbox.read(key)));
         // While the inbox row is unfinished, the record is the only proof that the event was applied.

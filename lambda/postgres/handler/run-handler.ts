@@ -19,7 +19,7 @@ import { buildPrepareWork } from './work.ts';
 export type Phases = Pick<AnyPhases, 'apply'> & Partial<AnyPhases>;
 type AnyPhases = SqlPhases<unknown, SqlWork<unknown>, unknown>;
 
-/** A failed run, with what it revealed about its change. */
+/** A failed run, with the order and `alsoOnce` name that were known when it failed. */
 export interface FailedRun {
   readonly kind: 'failure';
   readonly failure: AttemptFailure;
@@ -32,7 +32,7 @@ export async function runHandler(
   phases: Phases,
 ): Promise<Verdict | Rerun | FailedRun> {
   const { deps, rule, claim, invocation, recorded } = attempt;
-  // Kept outside the handler, so that neither a `catch` in `prepare` nor a hook can hide them.
+  // These results are kept outside the handler, so that neither a `catch` in `prepare` nor a hook can hide them.
   const seen: { verdict?: Verdict | Rerun | undefined; checkError?: unknown; alsoOnce?: ChangeName | undefined } = {};
 
   const mustStop = async (): Promise<boolean> => {
@@ -66,7 +66,7 @@ export async function runHandler(
     const [running] = await unit.close();
     if (running !== undefined) throw invalidWork(`step ${running} was still running when prepare returned; await it`);
     if (seen.checkError !== undefined || seen.verdict !== undefined || steps.hasLostClaim()) return;
-    // Before BEGIN, so that no lock is held while the history is written.
+    // Wait for the history write before BEGIN, so that no lock is held meanwhile.
     await recorded;
     await invocation.checkpoint?.('before-transaction', claim.event);
     // `apply` may change its arguments. If they cannot be copied, a rerun starts from `prepare`.

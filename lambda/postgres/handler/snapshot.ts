@@ -34,7 +34,7 @@ export function snapshot<Value extends object>(value: Value): Value | undefined 
   return isPlain ? (root as Value) : undefined;
 }
 
-/** By prototype. Containers start empty. */
+/** Constructors by prototype. Containers start empty, and their members are copied afterwards. */
 const CREATE = new Map<unknown, (original: never) => object>([
   [Object.prototype, () => ({})],
   [null, () => Object.create(null)],
@@ -44,7 +44,7 @@ const CREATE = new Map<unknown, (original: never) => object>([
   [Date.prototype, (date: Date) => new Date(date)],
 ]);
 
-/** By prototype. These copies are complete. */
+/** Copy functions by prototype, for values whose members need no further copying. */
 const COPY = new Map<unknown, (original: never) => object>([
   [Buffer.prototype, (bytes: Buffer) => Buffer.from(bytes)],
   [URL.prototype, (url: URL) => new URL(url)],

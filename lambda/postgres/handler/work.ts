@@ -6,7 +6,10 @@ const unavailable = (member: string, advice: string) => (): never => {
   throw invalidWork(`work.${member} is not available here. ${advice}`);
 };
 
-/** Not in the public types. They explain the mistake to JavaScript users and to handlers ported from DynamoDB. */
+/**
+ * Stubs for members that are unavailable in SQL handlers. They are not in the public types, but explain the mistake to
+ * JavaScript users and in handlers ported from DynamoDB.
+ */
 const MISPLACED = {
   write: unavailable(
     'write',
@@ -33,7 +36,7 @@ const buildWork = <Members extends object>(work: Work, members: Members) => ({
 export const buildSqlWork = (work: Work, tx: unknown, isConsumer: boolean): SqlWork<unknown> =>
   buildWork(work, { tx, emit: isConsumer ? MISPLACED.emit : work.emit });
 
-/** The `work` argument of `prepare`. `onName` is told the argument of `alsoOnce`. */
+/** The `work` argument of `prepare`. `onName` receives the argument of `alsoOnce`. */
 export const buildPrepareWork = (work: Work, onName: (name: string) => void): PrepareWork =>
   buildWork(work, {
     step: work.step,

@@ -4,11 +4,14 @@ import { transact } from '../transaction/retry.ts';
 import type { RouteDeps } from './apply-once.ts';
 import { misconfigured, respond } from './responses.ts';
 
-/** Inserts a record as an event would, and rolls back. The route does not run. @throws As an event's transaction does. */
+/**
+ * Responds to a probe: inserts a record as an event would, and rolls back. The route does not run. @throws The same
+ * errors as an event's transaction.
+ */
 export const answerProbe = (deps: RouteDeps, probe: ForwardedAttempt): Promise<Response> =>
   transact(deps, plus(probe.deadline, CLOCK_SKEW), async ({ store, isAmbient }) => {
     if (!isAmbient) return { end: 'rollback', value: misconfigured(deps.log, 'not-ambient') };
-    // With one key, concurrent probes would wait for each other.
+    // Each probe uses a random key, because concurrent probes would otherwise wait for each other's row lock.
     await store.insertRecord({ key: `${probe.key}${deps.chance.token()}`, generation: 0 }, probe.recordExpiresAt);
     return { end: 'rollback', value: respond({ kind: 'ready' }) };
   });

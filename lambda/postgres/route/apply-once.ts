@@ -17,7 +17,7 @@ import { warningsIn } from '../transaction/warnings.ts';
 import type { RouteReport } from './report.ts';
 import { misconfigured, type RouteLog, respond } from './responses.ts';
 
-/** What a route needs from its process. */
+/** The dependencies of a wrapped route. */
 export interface RouteDeps extends TransactionDeps {
   readonly log: RouteLog;
 }
@@ -25,7 +25,10 @@ export interface RouteDeps extends TransactionDeps {
 /** Identifies the records that routes may prune. */
 const OUTPUT_PREFIX = '{"messages":[],"route":1';
 
-/** Keeps the warnings, in case the response is lost. It is a valid output for a SQL handler that takes over the rule. */
+/**
+ * Encodes a route's record. It stores the warnings in case the response is lost, and remains a valid output if a SQL
+ * handler takes over the rule.
+ */
 const encodeOutput = (warnings: ReadonlySet<string>): string =>
   `${OUTPUT_PREFIX}${warnings.size === 0 ? '' : `,"warnings":${JSON.stringify([...warnings])}`}}`;
 
@@ -84,7 +87,7 @@ async function admit(
     shouldPrune ? prune : undefined,
   );
   if (record !== undefined) {
-    // A newer record proves an ordinary event, but not that a replay ran.
+    // A newer record proves that an ordinary event was applied, but not that this replay ran.
     if (minGap === undefined && record.generation > attempt.generation) return misconfigured(log, 'newer-record');
     if (record.output === undefined) return misconfigured(log, 'incomplete-record');
     for (const warning of warningsIn(record.output)) observer.warnings.add(warning);

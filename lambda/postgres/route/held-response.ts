@@ -16,9 +16,12 @@ export interface HeldResponse {
   /** Resolves when the handler has ended the response. */
   readonly ended: Promise<void>;
   readonly hasEnded: boolean;
-  /** Returns what the handler has sent. Listeners for `finish` and `close` now wait for the real events. */
+  /**
+   * Returns the response that the handler has written. From now on, `finish` and `close` listeners wait for the real
+   * events.
+   */
   take(): Response;
-  /** Undoes the hold, and sends `response` in place of the handler's. */
+  /** Stops holding the output, and sends `response` in place of the handler's. */
   release(response: Response): Promise<void>;
 }
 
@@ -93,7 +96,7 @@ export function holdResponse(res: ServerResponse): HeldResponse {
       const body = await response.arrayBuffer();
       restore();
       if (res.headersSent) return;
-      // If the commit failed, the handler's headers describe a body that is not sent.
+      // Drop the handler's headers: if the commit failed, they describe a body that is not sent.
       for (const name of res.getHeaderNames()) res.removeHeader(name);
       setHeaders(res, earlierHeaders);
       send(res, response, body);

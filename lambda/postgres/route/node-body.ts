@@ -11,7 +11,7 @@ export interface ParsedRequest {
 
 /** The body of one request. */
 export interface RequestBody {
-  /** Whether middleware has read the stream, and kept no copy that is known to be exact. */
+  /** Whether middleware has read the stream without keeping a copy of the exact bytes. */
   readonly isConsumed: boolean;
   read(): Promise<Uint8Array>;
   /**

@@ -9,7 +9,10 @@ type Handler = (...args: unknown[]) => unknown;
 export interface Invocation {
   readonly req: IncomingMessage;
   readonly res: ServerResponse;
-  /** Calls the handler, and settles when its promise has. `fail` gets the errors that it reports without throwing. */
+  /**
+   * Calls the handler, and settles when its promise does. `fail` receives errors that the handler reports without
+   * throwing.
+   */
   callWrapped(fail: (error: unknown) => boolean): Promise<void>;
   /** Calls the handler as the framework would have. The wrapper returns the result to the framework. */
   callDirectly(): unknown;

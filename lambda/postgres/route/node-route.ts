@@ -43,7 +43,7 @@ export function createNodeRoute<This, Args extends unknown[]>(
         return run.response;
       },
     });
-    // Fastify sends this value. The declared type is the one that every framework accepts.
+    // Fastify sends the returned value. It is cast because every framework's types accept `Promise<void>`.
     if (outcome === 'direct') return invocation.callDirectly() as Promise<void>;
     if (run !== undefined) {
       if (run.isAwaitingResponse()) deps.log.error(NO_RESPONSE);
@@ -100,7 +100,10 @@ function startHandler({ res, callWrapped }: Invocation): HandlerRun {
   };
 }
 
-/** Node.js discards a body that nobody has touched, but a partly read one would block the connection's next request. */
+/**
+ * Closes the connection if the body was only partly read. Node.js discards an unread body, but a partly read one would
+ * block the connection's next request.
+ */
 function closeIfUnread({ req, res }: Invocation): void {
   if (req.readableDidRead && !req.complete && req.httpVersionMajor === 1 && !res.headersSent) {
     res.setHeader('connection', 'close');

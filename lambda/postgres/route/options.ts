@@ -48,7 +48,7 @@ export function readRouteOptions(options: unknown = {}, wrapper = 'db.route'): R
     maxConcurrency: withDefault(wholeNumber(1), DEFAULT_CONCURRENCY),
   });
   if (values !== undefined) return values;
-  // The hint about `oncehook secret set` is for code that runs in Lambda.
+  // Remove the hint about `oncehook secret set`, which applies only to code that runs in Lambda.
   throw new UserError(
     problems.map((problem) => `${wrapper}() ${problem.replace(/ Secrets are set.*/, '')}`).join('\n'),
   );

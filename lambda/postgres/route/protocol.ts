@@ -19,17 +19,23 @@ export interface RouteCall {
   readBody(): Promise<Uint8Array>;
   /** Whether middleware has read the body, so that its original bytes may be gone. */
   readonly isBodyConsumed: boolean;
-  /** Runs the route, at most once. Nothing of its response may reach the client yet. */
+  /** Runs the route, at most once. No part of its response may reach the client yet. */
   run(): Promise<Response>;
 }
 
 /** Returns the response to send, or `direct` if the wrapper must call the route as if it were not wrapped. */
 export type RouteProtocol = (call: RouteCall) => Promise<Response | 'direct'>;
 
-/** Well below a batch, so that pruning outpaces inserts although some transactions roll back. */
+/**
+ * Prune once per this many requests. It is well below the batch size, so that pruning outpaces inserts even if some
+ * transactions roll back.
+ */
 const REQUESTS_PER_PRUNE = 10;
 
-/** Outlasts a burst of ordinary routes, and stays well within the time limits of serverless hosts. */
+/**
+ * The longest wait for a slot. It outlasts a burst of typical routes, and stays well within the time limits of
+ * serverless hosts.
+ */
 const MAX_SLOT_WAIT = seconds(3);
 
 /** Scanners reach every public URL, so their requests must not fill the log. */

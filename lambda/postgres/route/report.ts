@@ -1,4 +1,4 @@
-/** Collects what a route did that the event should know, for the application's log and the response's headers. */
+/** Collects a route's warnings and rollbacks, logs them, and reports them to the receiver in response headers. */
 import type { ForwardedAttempt } from '../../core/forward/forward-header.ts';
 import {
   encodeRouteWarnings,
@@ -11,7 +11,7 @@ import type { RouteLog } from './responses.ts';
 /** The report on one request. */
 export interface RouteReport extends Observer {
   readonly warnings: Set<string>;
-  /** Adds the report to a response of `respond`, whose headers can be changed. */
+  /** Adds the report to a response created by `respond`, whose headers are mutable. */
   addTo(response: Response): Response;
 }
 
@@ -35,7 +35,7 @@ export function createReporter(log: RouteLog): (attempt: ForwardedAttempt) => Ro
         hasRolledBack = true;
       },
       addTo(response) {
-        // The route may return another service's response, headers included.
+        // Remove existing report headers, because the route may have returned another service's response.
         for (const name of [ROUTE_WARNINGS_HEADER, ROUTE_ROLLBACK_HEADER]) response.headers.delete(name);
         if (hasRolledBack) response.headers.set(ROUTE_ROLLBACK_HEADER, 'writes');
         if (warnings.size > 0) response.headers.set(ROUTE_WARNINGS_HEADER, encodeRouteWarnings(warnings));

@@ -1,4 +1,7 @@
-/** The responses of `db.route`. `forward` reads only the mark, so details go to the application's log. */
+/**
+ * The responses of `db.route`. `forward` reads only the mark header, which states the outcome, so details go to the
+ * application's log.
+ */
 import { describeFailure } from '../../core/failure.ts';
 import { encodeRouteMark, ROUTE_MARK_HEADER, type RouteMark } from '../../core/forward/route-mark.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
@@ -20,7 +23,10 @@ const STATUS: Readonly<Record<RouteMark['kind'], number>> = {
   'database-unavailable': 503,
 };
 
-/** Adds the mark to a copy of `response`, whose headers may be immutable. The default response states the mark. */
+/**
+ * Adds the mark header to a copy of `response`, whose own headers may be immutable. The default response has the mark
+ * as its JSON body.
+ */
 export function respond(mark: RouteMark, response = Response.json(mark, { status: STATUS[mark.kind] })): Response {
   const headers = new Headers(response.headers);
   headers.set(ROUTE_MARK_HEADER, encodeRouteMark(mark));

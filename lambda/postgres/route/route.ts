@@ -7,7 +7,10 @@ import { createProtocol } from './protocol.ts';
 
 export type { RouteDeps };
 
-/** Some Node.js releases cancel a body when its clone is collected: https://github.com/nodejs/undici/issues/4150 */
+/**
+ * Keeps each clone alive, because some Node.js releases cancel a body when its clone is garbage-collected:
+ * https://github.com/nodejs/undici/issues/4150
+ */
 const clones = new WeakMap<Request, unknown>();
 
 /** Reads the body and leaves it for the route. */
@@ -57,7 +60,10 @@ function requireResponse(returned: Response): Response {
   return returned;
 }
 
-/** Remix sends a thrown response like a returned one. One with a URL came from `fetch`, and reports a failed call. */
+/**
+ * Treats a thrown response like a returned one, as Remix does. A response with a URL came from `fetch` and reports a
+ * failed call, so it is rethrown.
+ */
 function acceptThrownResponse(thrown: unknown): Response {
   if (thrown instanceof Response && !thrown.url) return thrown;
   throw thrown;

@@ -1,6 +1,6 @@
 /**
- * Limits the transactions that the routes of a process run at once. A request waits for a slot in arrival order,
- * because one that is turned away is retried seconds later, behind events that followed it.
+ * Limits the transactions that the routes of a process run at once. Requests wait for a slot in arrival order, because
+ * a rejected request is retried seconds later, after events that followed it.
  */
 import type { DurationMs } from '../../core/time.ts';
 
@@ -11,7 +11,7 @@ interface Waiter {
 
 interface Slots {
   count: number;
-  /** In arrival order. Absent if an earlier release in this process created the object. */
+  /** The waiting requests, in arrival order. Absent if an earlier release in this process created the object. */
   waiters?: Set<Waiter>;
 }
 

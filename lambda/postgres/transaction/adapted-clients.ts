@@ -30,7 +30,7 @@ export async function findAdapted(connect: () => unknown): Promise<ClientSet> {
   try {
     await adapted().byCaller.run(created, connect);
   } catch {
-    // It needs a secret that the test lacks, so it creates a client of its own.
+    // `connect` needs a secret that the test lacks, so it evidently creates its own client instead of sharing one.
     return created;
   }
   // If it created no adapter, it returned an existing one.

@@ -38,7 +38,7 @@ export interface AdvisoryLocks {
   beforeRollback(): Promise<void>;
 }
 
-/** @param query Runs Oncehook's own statements in the transaction. */
+/** Creates the lock state of one transaction. @param query Runs Oncehook's own statements in the transaction. */
 export function createAdvisoryLocks(query: SqlQuery, warn: Warn): AdvisoryLocks {
   let mayHoldLocks = false;
   return {

@@ -21,7 +21,7 @@ export async function afterCommit(run: () => unknown): Promise<void> {
     throw new UserError('afterCommit() takes a function: afterCommit(() => cache.del(key))');
   const scope = handlerScope();
   if (scope?.effects === undefined) return void (await run());
-  // Keeps the application's own asynchronous context, and leaves the event's.
+  // The callback keeps the application's own async context, but runs outside the event's.
   const callback = { run: AsyncResource.bind(() => runAs({}, run)), isDropped: false };
   if (scope.phase !== 'ended') {
     scope.effects.callbacks.push(callback);

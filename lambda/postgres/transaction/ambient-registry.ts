@@ -1,4 +1,7 @@
-/** What adapters and transactions know about ambient clients. The rest is bundled only where `ambient` is called. */
+/**
+ * The registry through which adapters and transactions find ambient clients. The rest of the ambient code is bundled
+ * only if `ambient` is called.
+ */
 import type { SqlQuery } from './database.ts';
 
 /** The open transaction that ambient clients join. */

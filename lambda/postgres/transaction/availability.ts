@@ -1,25 +1,32 @@
 /**
- * Limits how long an instance waits to connect and `BEGIN`, so that a silent database cannot occupy the shared workers.
+ * Limits how long an instance waits to connect and `BEGIN`, so that an unresponsive database cannot occupy the shared
+ * workers.
  *
- * A connection attempt that misses the limit is left running. If it succeeds, the database is slow and not silent, so
- * the next attempt gets the longest limit.
+ * A connection attempt that exceeds the limit is left running. If it succeeds, the database is only slow, so the next
+ * attempt gets the longest limit.
  */
 import { createCircuitBreaker } from '../../core/circuit-breaker.ts';
 import { type EpochMs, seconds } from '../../core/time.ts';
 
-/** Enough to read a secret and complete TLS and authentication, and within most providers' response timeouts. */
+/**
+ * The initial limit: enough to read a secret and complete TLS and authentication, and within most providers' response
+ * timeouts.
+ */
 const FIRST_LIMIT_MS = 2000;
 
-/** After a timeout. This bounds how long a silent database delays other sources. */
+/** The limit after a timeout. It bounds how long an unresponsive database delays other sources. */
 const RETRY_LIMIT_MS = 5000;
 
-/** For a database that has proved to be slow. */
+/** The limit for a database that has proved to be slow. */
 export const LONGEST_CONNECT_MS = 30_000;
 
-/** About the first wait of a postponed event, so that the bypass barely delays recovery. */
+/** How long a failing database is skipped. It is about a postponed event's first delay, so it barely slows recovery. */
 const BYPASS = seconds(5);
 
-/** A refusal costs little time, so a few are tolerated before the bypass spares the server and Secrets Manager. */
+/**
+ * Refused connections before the database is skipped. A refusal is fast, so a few are tolerated before sparing the
+ * server and Secrets Manager.
+ */
 const MAX_REFUSALS = 3;
 
 /** Waiting is counted in ticks, so that time in a blocked or frozen process does not count against the database. */
@@ -33,11 +40,11 @@ export interface BeginWait {
   end(): void;
 }
 
-/** What one instance knows about the responsiveness of one database. */
+/** One instance's record of a database's responsiveness. */
 export interface Availability {
   /** The recent failure for which the database is being skipped, if any. */
   bypassed(now: EpochMs): Error | undefined;
-  /** Whether the last transaction began promptly, so that a timeout may be due to its pooled connection alone. */
+  /** Whether the last transaction began promptly. If so, a timeout may be caused by just one dead pooled connection. */
   wasReachable(): boolean;
   /** Starts the limit. Time spent behind this instance's other transactions does not count. */
   waitForBegin(onTimeout: () => void): BeginWait;

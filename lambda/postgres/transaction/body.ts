@@ -1,8 +1,10 @@
 /**
- * The inside of a transaction: Oncehook's statements, the handler, and who is responsible when one of them fails.
+ * The code that runs inside a transaction: Oncehook's statements and the handler. It also decides which of them caused
+ * a failure.
  *
- * Only the handler's own failures may use up attempts. Error codes cannot identify them: a handler's `fetch` and the
- * driver both throw ECONNRESET. The connection can: after an error, one more statement shows whether it is still alive.
+ * Only the handler's own failures may use up attempts. Error codes cannot identify them, because a handler's `fetch`
+ * and the driver both throw ECONNRESET. Instead, one more statement after the error shows whether the connection is
+ * still alive.
  */
 import type { HeldTransaction, Pause } from '../../core/interleave.ts';
 import { findAmbient } from './ambient-registry.ts';
@@ -25,7 +27,7 @@ import { LATE_QUERY_WARNING, type Warn } from './warnings.ts';
 /** The hook of `testSchedules`, for one event. */
 type BoundInterleave = (transaction: HeldTransaction) => Promise<Pause | undefined>;
 
-/** What the body of a transaction works with. */
+/** The argument of a transaction's body. */
 export interface OpenTransaction {
   readonly store: SqlStore;
   /** Whether an ambient client joins the transaction during `runHandler`. */
@@ -36,7 +38,7 @@ export interface OpenTransaction {
   runHandler<T>(run: (tx: unknown) => Promise<T>, interleave?: BoundInterleave): Promise<T>;
 }
 
-/** How a body wants its transaction to end. */
+/** The result of a transaction's body: whether to commit, and the value to return. */
 export interface Ending<T> {
   readonly end: 'commit' | 'rollback';
   readonly value: T;
@@ -51,14 +53,14 @@ export const ROLE_CHANGED: Error = new Error('the handler changed the role');
 const READ_ONLY = '25006';
 const NO_PRIVILEGE = '42501';
 
-/** One run of a transaction, as its body needs it. */
+/** The state of one run of a transaction. */
 export interface Run {
   readonly connection: Connection;
   readonly scope: Scope;
   readonly warn: Warn;
   /** Whether an earlier run of the handler wrote, and was rolled back. */
   readonly followsRollback: boolean;
-  /** @throws once the deadline has passed. */
+  /** Checks the deadline. @throws once it has passed. */
   requireLease(): void;
   /** Closes the connection and drops the pool, so that the next transaction connects again. */
   reconnect(): void;
@@ -67,7 +69,7 @@ export interface Run {
 /**
  * Runs `body` in a transaction that has begun. Afterwards, no tracked statement is running or can start.
  *
- * @returns the body's ending, and the transaction's ID if its commit must be verified.
+ * @returns The body's result, and the transaction's ID if its commit must be verified.
  */
 export async function runBody<T>(
   { connection, scope, warn, followsRollback, requireLease, reconnect }: Run,
@@ -135,7 +137,7 @@ export async function runBody<T>(
     followsHandler = true;
     const fault = effects.judge(followsRollback);
     if (fault === undefined) return value;
-    // A lost connection or an aborted transaction is the better explanation.
+    // Run one more statement first: a lost connection or an aborted transaction would explain the failure better.
     await select("''");
     throw fault;
   };
@@ -150,7 +152,8 @@ export async function runBody<T>(
     });
     if (ending.end === 'rollback') return ending;
     await statements.seal();
-    // Any statement fails in an aborted transaction. COMMIT does not, and Prisma hides its result.
+    // Detect an aborted transaction with a statement, which fails in one. COMMIT would not fail, and Prisma hides its
+    // result.
     if (followsHandler && statements.lastError() !== undefined) await select("''");
     await effects.locks.beforeCommit().catch((error) => Promise.reject(translate(error)));
     // Once the lease is over, the event may have been parked as not applied, or its record pruned.

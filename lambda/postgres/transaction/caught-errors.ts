@@ -26,10 +26,14 @@ const PRISMA_SCHEMA = /^P202[12]$/;
 /** What a caught error does to the event. */
 export type CaughtVerdict = 'commit' | 'warn' | 'roll-back';
 
-/** @param hasOwnTimeout Whether the handler set `statement_timeout`, and so expects statements to be canceled. */
+/**
+ * Classifies an error that the handler caught.
+ *
+ * @param hasOwnTimeout Whether the handler set `statement_timeout`, and so expects statements to be canceled.
+ */
 export function judgeCaught(error: unknown, hasOwnTimeout: boolean): CaughtVerdict {
   const state = sqlStateOf(error);
-  // An aborted transaction repeats an earlier error, which was judged then.
+  // An aborted-transaction error only repeats an earlier error, which has already been classified.
   if (DATA.test(state) || isAborted(error)) return 'commit';
   if (state === QUERY_CANCELED && hasOwnTimeout) return 'warn';
   if (state !== '') return SERVER_FAULT.test(state) ? 'roll-back' : 'warn';

@@ -7,7 +7,7 @@ import type { SqlWarning } from './warnings.ts';
 
 /** The user's database, opened on first use and kept for the life of the function instance. */
 export interface Connection {
-  /** A quoted identifier. */
+  /** The schema of Oncehook's tables, as a quoted identifier. */
   readonly schema: string;
   /** Set once a handler has switched to a role that cannot use Oncehook's tables. Costs two statements per run. */
   restoresRole: boolean;

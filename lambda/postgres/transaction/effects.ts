@@ -1,4 +1,7 @@
-/** Watches a handler's statements on any adapter, for what its transaction does to their meaning. */
+/**
+ * Observes a handler's statements on any adapter, to detect where running in the event's transaction changes their
+ * behaviour.
+ */
 import type { ClientSet } from './adapted-clients.ts';
 import { type AdvisoryLocks, createAdvisoryLocks } from './advisory-locks.ts';
 import { identifyError, judgeCaught } from './caught-errors.ts';
@@ -100,7 +103,10 @@ export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Eff
   };
 }
 
-/** The name in `set_config($1, …)` cannot be seen, so it may be the timeout. */
+/**
+ * Whether the SQL may set `statement_timeout`. The name in `set_config($1, …)` is not visible, so it is assumed to be
+ * that setting.
+ */
 const setsTimeout = (sql: string, statements: readonly string[]): boolean =>
   statements.some((statement) => /^set\b|\bset_config\b/.test(statement)) &&
   (/statement_timeout/i.test(sql) || localSettingsOf(sql).includes('$'));

@@ -10,7 +10,7 @@ export const isNamed = (error: unknown, name: string): error is Error => field(e
 
 const field = (value: unknown, name: string): unknown => Reflect.get(Object(value), name);
 
-/** Enough for a user's wrapper around a library's wrapper, and an end to circular chains. */
+/** Deep enough for a user's wrapper around a library's wrapper. The limit also stops circular chains. */
 const MAX_DEPTH = 8;
 
 /** The error and those it wraps. Drizzle wraps in `cause`, Prisma in `meta.driverAdapterError`. */
@@ -23,7 +23,9 @@ function chainOf(error: unknown): readonly object[] {
   return chain;
 }
 
-/** Prisma's codes look like SQLSTATEs but have no severity. */
+/**
+ * Reads the server's error from a driver's error. Prisma's codes look like SQLSTATEs, so a `severity` is required too.
+ */
 function serverErrorInDriver(link: object): ServerError | undefined {
   const code = field(link, 'originalCode') ?? ('severity' in link ? field(link, 'code') : undefined);
   const message = String(field(link, 'originalMessage') ?? field(link, 'message'));

@@ -93,7 +93,7 @@ export async function runTransaction<T>(
     try {
       await runAs({ own: scope }, () => database.transaction(run, { setup: connection.setup(timeoutMs), timeoutMs }));
     } catch (error) {
-      // Also for an abandoned run, whose BEGIN may fail later.
+      // This also closes the connection of an abandoned run, whose BEGIN may fail later.
       scope.disconnect?.();
       throw error;
     }
@@ -125,7 +125,10 @@ export async function runTransaction<T>(
   return { kind: 'done', value: seen.ending.value };
 }
 
-/** With a user's own adapter, an unseen statement can abort the transaction just before a `COMMIT` that reports no error. */
+/**
+ * Asks the server whether the transaction committed. With a user's own adapter, an untracked statement can abort it
+ * just before a `COMMIT` that reports no error.
+ */
 async function verifyCommit(database: Database<unknown>, transactionId: string, timeoutMs: number): Promise<void> {
   let status: unknown;
   const read = async (_tx: unknown, query: SqlQuery): Promise<void> => {

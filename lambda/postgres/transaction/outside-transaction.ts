@@ -13,7 +13,10 @@ export const OUTSIDE_WAIT_MS = 2000;
 
 const TICK_MS = 250;
 
-/** `pg_locks` is read afresh for each statement, unlike `pg_stat_activity`. */
+/**
+ * Finds the sessions that this one blocks. It uses `pg_locks`, which is read afresh for each statement, unlike
+ * `pg_stat_activity`.
+ */
 const BLOCKED_BY_THIS_SESSION =
   'select pid::text from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))';
 
@@ -47,7 +50,10 @@ export async function outsideTransaction<T>(run: () => T | PromiseLike<T>): Prom
   return Promise.race([failed.promise, result]).finally(stopWatching);
 }
 
-/** A test database is asked, because Kysely and Prisma do not expose their driver. */
+/**
+ * Whether the database is PGlite. A test database is queried for its version, because Kysely and Prisma do not expose
+ * their driver.
+ */
 async function isPglite({ clients }: Scope, { query, isTest }: Effects): Promise<boolean> {
   if ([...clients].some((client) => 'waitReady' in client)) return true;
   const [row] = isTest ? await query('select version() as version').catch(() => []) : [];
@@ -70,7 +76,7 @@ function watchLocks(scope: Scope, { query }: Effects, { waits, fail }: Outside):
       ),
     );
   };
-  // If the check fails, so has the transaction, which releases its locks.
+  // Ignore a failed check: it means that the transaction has failed too, which releases its locks.
   const timer = setInterval(() => check().catch(() => {}), TICK_MS);
   return () => clearInterval(timer);
 }

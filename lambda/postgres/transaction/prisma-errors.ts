@@ -33,7 +33,10 @@ const SQL_STATES: ReadonlyMap<unknown, string> = new Map([
   ['P2037', '53300'],
 ]);
 
-/** Anchored to a line, because the message also quotes the caller's source code and the row's values. */
+/**
+ * Matches a server error printed in Prisma's message. It is anchored to a line, because the message also quotes the
+ * caller's source code and the row's values.
+ */
 const PRINTED =
   /^ConnectorError\(ConnectorError \{ user_facing_error: None, kind: QueryError\(PostgresError \{ code: "(\w{5})", message: "((?:[^"\\]|\\.)*)"/m;
 
@@ -64,5 +67,5 @@ export function rejectedCommitInPrisma({ message }: PrismaError): string | undef
   return /^Error in connector: Error querying the database: (?:db error: )?ERROR: (.*)/.exec(String(message))?.[1];
 }
 
-/** The later lines hold the detail, which can quote a row. */
+/** Keeps only the first line, because the later ones hold the detail, which can quote a row. */
 const firstLine = (message: string): string => message.replace(/^(db error: )?(ERROR|FATAL): |\n.*/gs, '');

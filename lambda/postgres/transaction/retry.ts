@@ -27,7 +27,8 @@ const MIN_RECONNECT_MS = 100;
 /**
  * Runs `body` in a transaction, and again after a deadlock or serialization failure.
  *
- * @throws the handler's error, `DatabaseBusy` or `DatabaseUnavailable`. After the last, the commit may have happened.
+ * @throws The handler's error, `DatabaseBusy` or `DatabaseUnavailable`. After `DatabaseUnavailable`, the commit may
+ * have happened.
  */
 export async function transact<T>(deps: TransactionDeps, deadline: EpochMs, body: Body<T>): Promise<T> {
   for (let runs = 1; ; runs += 1) {

@@ -16,7 +16,10 @@ export type Track = <T>(send: () => Promise<T>, sql?: string) => Promise<T>;
 
 /** The handler's statements in one transaction. */
 export interface Statements {
-  /** @throws once the transaction is closed. The statement would otherwise follow `ROLLBACK` and commit on its own. */
+  /**
+   * Sends a statement. @throws once the transaction is closed, because the statement would follow `ROLLBACK` and commit
+   * on its own.
+   */
   readonly track: Track;
   /** How many statements are running, and how many have ended. */
   progress(): { readonly running: number; readonly settled: number };
@@ -68,7 +71,8 @@ export function createStatements(watch: Track = (send) => send()): Statements {
         onSettled();
         if (sqlStateOf(error) === '') return;
         if (!isAborted(error)) lastError = error;
-        // The attempt reports this error. One that leaves the transaction intact must remain an unhandled rejection.
+        // The attempt reports this error, so mark it as handled. An error that leaves the transaction intact must
+        // remain an unhandled rejection.
         if (state !== 'open') result.catch(() => {});
       });
       running.add(settled);

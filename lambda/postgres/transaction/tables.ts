@@ -14,7 +14,10 @@ export const PRUNE_BATCH = 50;
 export interface RecordId {
   readonly key: string;
   readonly generation: number;
-  /** How much lower, at least, the generation of a record must be for this one to replace it. An integer. */
+  /**
+   * The minimum difference by which this generation must exceed an existing record's in order to replace it. An
+   * integer.
+   */
   readonly minGap?: number | undefined;
 }
 
@@ -80,7 +83,8 @@ const exactSequence = (row: string): string =>
   `(case when left(${row}.holder, 2) = chr(92) || '=' then substr(split_part(${row}.holder, ' ', 1), 3)::numeric else ${row}.sequence end)`;
 
 /**
- * Every parameter that is not text needs a cast, because the default engine of Prisma 5 and 6 declares strings as `text`.
+ * Creates the store. Every non-text parameter needs a cast, because the default engine of Prisma 5 and 6 declares
+ * strings as `text`.
  *
  * @param schema A quoted identifier.
  */
@@ -123,7 +127,8 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
       return rows.length > 0;
     },
     async advanceSequence(key, holder, { sequence, tie }) {
-      // Admitting ties and the holder here saves the reads that follow a rejection. xmax is 0 on an inserted row.
+      // Accepting ties and the current holder here saves the reads that follow a rejection. xmax is 0 on an inserted
+      // row.
       const [row] = await query(
         `${upsertSequence}
          where ${exactSequence('s')} ${tie === 'apply' ? '<=' : '<'} ${exactSequence('excluded')}

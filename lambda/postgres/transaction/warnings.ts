@@ -16,7 +16,9 @@ export type SqlWarning = (typeof SQL_WARNINGS)[number];
 /** Reports a warning. `message` goes to the log, so it must not quote SQL or data. */
 export type Warn = (warning: SqlWarning, message: string) => void;
 
-/** What the caller of a transaction knows about the event, and learns about the handler. */
+/**
+ * The caller's view of a transaction: it supplies the event's rollback history, and receives warnings and rollbacks.
+ */
 export interface Observer {
   /** Called once for each message, and never for an ignored warning. */
   readonly warn: Warn;

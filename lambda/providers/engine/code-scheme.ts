@@ -16,7 +16,7 @@ export interface CodeRequest {
 /** The input of {@link CodeScheme.verify}. */
 export interface CodeInput {
   readonly request: CodeRequest;
-  /** As configured, in order of preference. */
+  /** The source's secrets, in order of preference. */
   readonly secrets: readonly string[];
   readonly now: EpochMs;
   /** The source's override of the timestamp tolerance. */
