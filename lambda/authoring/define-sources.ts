@@ -44,7 +44,7 @@ const LONGEST_BETWEEN_RECONCILES = days(1);
 
 const wholeHours = (most: DurationMs) =>
   anyThat(
-    `a time from hours(1) to hours(${most / hours(1)}), in whole hours`,
+    `a duration from hours(1) to hours(${most / hours(1)}), in whole hours`,
     (given): given is DurationMs => typeof given === 'number' && given % hours(1) === 0 && given > 0 && given <= most,
   );
 
@@ -57,9 +57,9 @@ const isPlainUrl = (given: unknown): given is string =>
   typeof given === 'string' && /^https?:\/\/[^\s#]+$/.test(given) && URL.canParse(given);
 
 const OPTIONS = {
-  provider: { ...anyThat('what a preset returns: stripe(), not stripe', isPreset), isPrivate: true },
+  provider: { ...anyThat('the result of calling a preset: stripe(), not stripe', isPreset), isPrivate: true },
   on: anyThat(
-    'event types, each with its handler',
+    'an object that maps event types to handlers',
     (given): given is object => typeof given === 'object' && given !== null && Object.keys(given).length > 0,
   ),
   id: optional(
@@ -125,7 +125,9 @@ export function defineSources(
   const defined = new Map<string, Source>();
   for (const [name, definition] of Object.entries(sources)) {
     const { problems: wrong, values } = readOptions(definition, OPTIONS);
-    const found = isName(name) ? [...wrong] : ['a name is 1 to 40 of a-z, 0-9 and -', ...wrong];
+    const found = isName(name)
+      ? [...wrong]
+      : ['the name must have 1 to 40 lowercase letters, digits or hyphens', ...wrong];
     for (const [type, entry] of Object.entries(definition.on ?? {})) {
       const invalid = [...keyProblems(type), ...ruleProblems(entry)];
       found.push(...invalid.map((problem) => `event type ${JSON.stringify(type)}: ${problem}`));
@@ -208,11 +210,11 @@ function conflictsIn({ provider, process, onFailure, publicUrl, rules }: Source)
     );
   }
   if (signsUrl(provider) && publicUrl === undefined) {
-    const how = 'name it exactly as it was given to the provider';
+    const how = 'set it to the exact URL that you registered with the provider';
     problems.push(`publicUrl is missing: ${provider.name} signs the URL, so ${how}`);
   }
   if (!signsUrl(provider) && publicUrl !== undefined) {
-    problems.push(`publicUrl has no use: ${provider.name} signs no URL`);
+    problems.push(`publicUrl is not needed: ${provider.name} does not sign the URL`);
   }
   return problems;
 }

@@ -55,6 +55,6 @@ export function readTargets(given: Readonly<Record<string, unknown>>): ReadTarge
 function problemWithUrl(text: string): string | undefined {
   const url = new URL(text);
   if (url.protocol !== 'https:') return 'needs url to begin with https:';
-  if (url.username !== '' || url.password !== '') return 'has a user or a password in its url';
-  return networkOfHost(url) === 'public' ? undefined : 'has a url to this machine or to a private or reserved network';
+  if (url.username !== '' || url.password !== '') return 'has a username or password in its url';
+  return networkOfHost(url) === 'public' ? undefined : 'has a url with a loopback, private or reserved host';
 }

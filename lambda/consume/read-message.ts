@@ -18,12 +18,12 @@ export type ReadMessage =
 /** Converts a message of the outbox queue to an event that the inbox can track. */
 export function readMessage(message: QueueMessage): ReadMessage {
   const { id = '', topic = '', group, createdAt = '', force } = message.attributes;
-  if (id === '' || topic === '') return { kind: 'unreadable', reason: 'no id or no topic among its attributes' };
+  if (id === '' || topic === '') return { kind: 'unreadable', reason: 'its id or topic attribute is missing' };
   const parsed = parse(message.body);
   if (parsed === undefined) return { kind: 'unreadable', reason: 'its body is not JSON' };
   const committedAt = instant(createdAt);
   const receivedAt = message.sentAt ?? committedAt;
-  if (receivedAt === undefined) return { kind: 'unreadable', reason: 'it does not say when it was sent' };
+  if (receivedAt === undefined) return { kind: 'unreadable', reason: 'it has no timestamp' };
 
   const rawBody = Buffer.from(message.body);
   const eventId = inboxEventId(id);

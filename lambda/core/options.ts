@@ -127,5 +127,5 @@ function unknownOption(name: string, known: readonly string[]): string {
   const expected = known.length === 0 ? 'it takes none' : `it takes ${known.join(', ')}`;
   const isSecret = /secret|key|token/i.test(name);
   const hint = isSecret ? ` ${SECRETS}` : name === 'toleranceSeconds' ? ' It is an option of the source.' : '';
-  return `does not know the option ${JSON.stringify(name)}; ${expected}.${hint}`;
+  return `does not support the option ${JSON.stringify(name)}; ${expected}.${hint}`;
 }

@@ -45,7 +45,7 @@ export async function postMessage(
   }
   const signing = usable(await secretsOf(deps, name));
   if (signing.kind === 'none') {
-    telemetry.warn('a message waits, because it cannot be signed', {
+    telemetry.warn('delivery postponed: the message cannot be signed', {
       messageId: id,
       target: name,
       reason: signing.reason,
@@ -84,5 +84,5 @@ async function secretsOf({ secrets }: DeliverDeps, target: string): Promise<Secr
  */
 function usable(result: SecretResult): SecretResult {
   if (result.kind === 'none' || result.secrets.every(isSigningSecret)) return result;
-  return { kind: 'none', reason: 'a secret is not whsec_ and base64' };
+  return { kind: 'none', reason: 'a secret is not in the format whsec_<base64>' };
 }

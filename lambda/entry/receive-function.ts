@@ -59,7 +59,7 @@ export function createReceiveFunction(config: Environment<'receive'>, parts: Rec
     const request = readRequest(event, clock.now());
     if (request?.headers[ECHO_HEADER] !== undefined) return echo(request);
     if (request !== undefined) return respond(await receive(request, invocation));
-    telemetry.warn('not a request of an HTTP API in payload format 2.0', {});
+    telemetry.warn('the event is not an HTTP API request in payload format 2.0', {});
     return notARequest();
   };
   return Object.assign(retries.during(handleRequest), {

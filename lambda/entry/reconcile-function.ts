@@ -40,7 +40,7 @@ export function createReconcileFunction(config: Environment<'reconcile'>, parts:
     },
     depthOfDlq: () =>
       readDepth(sqs, config.eventsDlqUrl).catch((error) => {
-        throw queueUnavailable('look', error);
+        throw queueUnavailable('read the queue depth', error);
       }),
   });
   return (event, invocation) => reconcileSource(String(event), invocation);

@@ -35,7 +35,9 @@ export async function dispatchBatch(
       for (const message of settled) pending.delete(message);
     }
   } catch (error) {
-    deps.telemetry.warn('messages of the stream could not be settled', { error: nameOf(error) });
+    deps.telemetry.warn('outbox rows could not be updated; the stream records will be retried', {
+      error: nameOf(error),
+    });
   }
   // Lambda retries from the lowest reported sequence number. A missing number is '', which retries the whole batch.
   const [first] = pending.values();

@@ -10,7 +10,7 @@ import type { StreamRecord } from './dispatch-batch.ts';
  */
 export function readRecords(event: unknown): readonly StreamRecord[] {
   const records = at(event, 'Records');
-  if (!Array.isArray(records)) throw new TypeError('not an event of a DynamoDB stream');
+  if (!Array.isArray(records)) throw new TypeError('expected a DynamoDB stream event');
   return records.flatMap((record: unknown) => {
     const change = at(record, 'dynamodb');
     const image = at(change, 'NewImage');

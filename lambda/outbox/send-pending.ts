@@ -63,7 +63,7 @@ export async function* sendPending(
 /** A message of `doctor --deep` that an external consumer or an outbound target could otherwise receive. */
 const isWithheld = ({ id, topic }: PendingMessage): boolean => isSyntheticMessage(id) && topic !== CONSUMED_TOPIC;
 
-const UNMENTIONED: SendResult = { kind: 'not-sent', reason: 'not mentioned in the answer' };
+const UNMENTIONED: SendResult = { kind: 'not-sent', reason: 'missing from the SQS response' };
 
 /** Sorts by commit time, and within a commit by message number. */
 const byCommit = (one: PendingMessage, other: PendingMessage): number =>

@@ -73,6 +73,6 @@ async function* groupPages(
 const isDue = (message: PendingMessage, now: EpochMs, after: DurationMs): boolean => message.dueAt + after <= now;
 
 async function setAside(deps: SweepDeps, { id, reason }: Extract<OutboxRow, { kind: 'unreadable' }>): Promise<void> {
-  deps.telemetry.warn('an outbox row cannot be read and is set aside', { id, reason });
+  deps.telemetry.warn('an outbox row cannot be read, and is marked as stuck', { id, reason });
   await deps.store.setAside(id);
 }

@@ -74,7 +74,7 @@ function requireVersion({ version }: Pick<SourceRule, 'version'>, body: unknown)
   if (version === undefined) return;
   const written = textAt({ json: version.json }, {}, body) ?? version.is;
   if (written === version.is) return;
-  throw new Permanent(`its body is written in version ${written}, and its handler is for ${version.is}`);
+  throw new Permanent(`the body has API version ${written}, but the handler expects ${version.is}`);
 }
 
 // Without a schema, the handler's declared body type is trusted.

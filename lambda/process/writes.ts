@@ -33,7 +33,7 @@ export function createWrites(
       const write = encodeWrite(item);
       const table = tableName(write.table);
       if (reservedTables.includes(table)) {
-        throw invalidWork(`work.write: table ${table} is Oncehook's own; use work.emit for messages`);
+        throw invalidWork(`work.write: table ${table} is internal to Oncehook; use work.emit for messages`);
       }
       if (items.some((other) => isSameItem(write, other, keysOf))) {
         throw invalidWork(

@@ -41,5 +41,5 @@ export async function verifyByCode(
     if (result.kind === 'unavailable') return { kind: 'key-unavailable', reason: result.reason };
     fetched.set(last.name, result);
   }
-  return { kind: 'key-unavailable', reason: 'the scheme asks for too many documents' };
+  return { kind: 'key-unavailable', reason: 'the scheme requested too many keys or certificates' };
 }

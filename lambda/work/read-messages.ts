@@ -9,7 +9,7 @@ import { type EpochMs, epochMs } from '../core/time.ts';
  */
 export function readMessages(event: unknown): readonly QueueMessage[] {
   const records = at(event, 'Records');
-  if (!Array.isArray(records)) throw new TypeError('not an event of an SQS queue');
+  if (!Array.isArray(records)) throw new TypeError('expected an SQS event');
   return records.map((record: unknown) => {
     const system = at(record, 'attributes');
     // Messages in a standard queue can have a group ID too, but there it identifies a tenant and does not imply

@@ -205,7 +205,7 @@ describe('the deliverTo setting', () => {
 
     expect(problemsOf(deliverTo)).toEqual([
       'deliverTo: the target "billing" needs url to begin with https:',
-      'deliverTo: the target "mail" has a url to this machine or to a private or reserved network',
+      'deliverTo: the target "mail" has a url with a loopback, private or reserved host',
       'deliverTo: the target "mail" needs timeoutSeconds to be a whole number from 1 to 30, got 31',
     ]);
   });

@@ -36,7 +36,9 @@ describe('a source with quietAfter', () => {
   it('accepts only whole hours from 1 to 168', () => {
     expect(quietAlarms(hours(168))[0]?.EvaluationPeriods).toBe(168);
     for (const wrong of [0, hours(169), hours(0.5), 6.5, -hours(1)]) {
-      expect(() => sourcesWith(wrong)).toThrow('quietAfter to be a time from hours(1) to hours(168), in whole hours');
+      expect(() => sourcesWith(wrong)).toThrow(
+        'quietAfter to be a duration from hours(1) to hours(168), in whole hours',
+      );
     }
   });
 });

@@ -59,7 +59,7 @@ describe('each source with reconcileEvery', () => {
     expect(() => sourcesWith(hours(24))).not.toThrow();
     for (const wrong of wrongs) {
       expect(() => sourcesWith(wrong)).toThrow(
-        'reconcileEvery to be a time from hours(1) to hours(24), in whole hours',
+        'reconcileEvery to be a duration from hours(1) to hours(24), in whole hours',
       );
     }
   });

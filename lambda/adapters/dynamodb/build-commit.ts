@@ -78,7 +78,7 @@ function advanceSequences(tables: TableNames, { claim, order, alsoOnce }: Commit
 
 function present(table: string | undefined, what: string): string {
   if (table !== undefined) return table;
-  throw new OncehookError('INVALID_WORK', `an ${what} has no table in this function`, { retryable: false });
+  throw new OncehookError('INVALID_WORK', `this function has no table for an ${what}`, { retryable: false });
 }
 
 /** Fails the commit if an earlier release claimed the ID after it was read. Markers and expired rows may be replaced. */

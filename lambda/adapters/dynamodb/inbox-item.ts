@@ -129,7 +129,7 @@ export function attentionOf(status: 'failed' | 'parked', key: string): string {
 
 function instant(row: Fields, name: string): EpochMs {
   const at = Date.parse(text(row, name));
-  if (Number.isNaN(at)) throw unreadable(`no time in ${name}`);
+  if (Number.isNaN(at)) throw unreadable(`no valid timestamp in ${name}`);
   return epochMs(at);
 }
 

@@ -55,7 +55,7 @@ export function createOutboxStore(client: DocumentClient, table: string) {
       unlessChanged('postpone a message', () => client.send(new UpdateCommand(buildNextSend(table, message, next)))),
     /** Marks an unreadable row as `stuck`, so that the sweep no longer tries to send it. */
     setAside: (id: string) =>
-      unlessChanged('set a row aside', () =>
+      unlessChanged('mark a row as stuck', () =>
         client.send(
           new UpdateCommand({
             TableName: table,

@@ -125,7 +125,7 @@ function readFailure(error: unknown): CommitResult {
   // The request is invalid, so nothing was written and a retry cannot succeed.
   if (nameOf(error) === 'ValidationException')
     return { kind: 'invalid', message: error instanceof Error ? error.message : 'refused' };
-  return { kind: 'unknown', message: nameOf(error) || 'no answer' };
+  return { kind: 'unknown', message: nameOf(error) || 'no response' };
 }
 
 // Some DynamoDB versions omit the item from a failed condition, so a read confirms that the row is really missing.

@@ -34,7 +34,7 @@ export const isMisconfigured = (error: unknown): boolean => MISCONFIGURED.includ
 export function translateError(error: unknown, doing: string): OncehookError {
   if (isOncehookError(error)) return error;
   if (isTransactionConflict(error)) {
-    return new OncehookError('STORE_CONFLICT', `${doing}: a transaction holds the item`, {
+    return new OncehookError('STORE_CONFLICT', `${doing}: a transaction is writing the item`, {
       retryable: true,
       cause: error,
     });
@@ -45,7 +45,7 @@ export function translateError(error: unknown, doing: string): OncehookError {
     return new OncehookError('STORE_MISCONFIGURED', `${doing}: ${nameOf(error)}`, { retryable: false, cause: error });
   }
   // Any other error, including an expired request signature, is treated as a transient infrastructure failure.
-  return new OncehookError('STORE_UNAVAILABLE', `${doing}: ${nameOf(error) || 'no answer'}`, {
+  return new OncehookError('STORE_UNAVAILABLE', `${doing}: ${nameOf(error) || 'no response'}`, {
     retryable: true,
     cause: error,
   });

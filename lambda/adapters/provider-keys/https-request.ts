@@ -29,7 +29,7 @@ export const createHttpsExchange =
   (options: HttpsOptions = {}): Exchange =>
   async (document) => {
     const url = URL.canParse(document.url) ? new URL(document.url) : undefined;
-    if (url === undefined || !isPinned(url, document.hosts)) return unavailable('the address is not one to ask');
+    if (url === undefined || !isPinned(url, document.hosts)) return unavailable('the URL is not allowed');
     const { timeoutMs = MAX_DOCUMENT_MS, ca, connectTo } = options;
     const { promise, resolve } = Promise.withResolvers<DocumentResult>();
     const { json } = document;

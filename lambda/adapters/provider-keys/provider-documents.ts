@@ -114,7 +114,10 @@ export function createProviderDocuments(exchange: Exchange, kept: DocumentCache,
   };
 }
 
-const USED_UP: DocumentResult = { kind: 'unavailable', reason: 'providers are asked no more often' };
+const USED_UP: DocumentResult = {
+  kind: 'unavailable',
+  reason: 'the rate limit for requests to the provider was reached',
+};
 
 const isWithin = ({ at }: Remembered, duration: DurationMs, now: EpochMs): boolean => between(at, now) < duration;
 

@@ -73,7 +73,7 @@ export function createSigningSecrets(client: Pick<SecretsManagerClient, 'send'>,
 }
 
 const reasonOf = (error: unknown): string =>
-  isOncehookError(error) ? error.code : error instanceof Error ? error.name : 'no answer';
+  isOncehookError(error) ? error.code : error instanceof Error ? error.name : 'no response';
 
 /** `{ "<source>": ["current", "previous"] }`; anything else fails closed. */
 export function decodeSecrets(text: string | undefined): (source: string) => SecretResult {
@@ -92,7 +92,7 @@ export function decodeSecrets(text: string | undefined): (source: string) => Sec
       list.length === 0 ||
       !list.every((secret) => typeof secret === 'string' && secret.trim() !== '')
     ) {
-      return { kind: 'none', reason: `the signing secret's entry for ${source} is not a list of texts` };
+      return { kind: 'none', reason: `the signing secret's entry for ${source} is not a list of non-empty strings` };
     }
     return { kind: 'found', secrets: list };
   };

@@ -40,7 +40,7 @@ export async function sendBatch(
     return entries.map(({ Id: id }): SendResult => {
       if (successful.some((entry) => entry.Id === id)) return { kind: 'sent' };
       const failure = failed.find((entry) => entry.Id === id);
-      if (failure === undefined) return { kind: 'not-sent', reason: 'not mentioned in the answer' };
+      if (failure === undefined) return { kind: 'not-sent', reason: 'missing from the SQS response' };
       const reason = failure.Code ?? 'unknown';
       return { kind: INVALID_MESSAGE_CODES.includes(reason) ? 'refused' : 'not-sent', reason };
     });

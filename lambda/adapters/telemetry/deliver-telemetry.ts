@@ -27,7 +27,8 @@ export function createDeliverTelemetry(
         values: [{ name: delivered ? METRICS.delivered : METRICS.deliveryFailed, value: 1 }],
       });
     },
-    unwanted: ({ id, topic }) => log.write('INFO', 'no target wants the message', { messageId: id, topic }),
+    unwanted: ({ id, topic }) =>
+      log.write('INFO', "no target subscribes to the message's topic", { messageId: id, topic }),
     warn: (message, fields) => log.write('WARN', message, fields),
     setRequestId: log.setRequestId,
   };

@@ -71,7 +71,7 @@ function encodeNumber(value: number | bigint, path: string): string {
     const digits = value.toString().replace(/^-/, '').replace(/0+$/, '').length;
     return digits <= MAX_DIGITS
       ? value.toString()
-      : refuse(path, `has ${digits} digits; at most ${MAX_DIGITS} are kept`);
+      : refuse(path, `has ${digits} digits; DynamoDB stores at most ${MAX_DIGITS}`);
   }
   if (!Number.isFinite(value)) return refuse(path, `is ${value}, which is not a number that can be stored`);
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) {
@@ -157,7 +157,7 @@ export function decodeValue(value: AttributeValue): unknown {
 }
 
 function unknownKind(value: never): never {
-  throw new OncehookError('ROW_UNREADABLE', `a value of an unknown kind: ${Object.keys(value).join()}`, {
+  throw new OncehookError('ROW_UNREADABLE', `an unknown attribute type: ${Object.keys(value).join()}`, {
     retryable: false,
   });
 }

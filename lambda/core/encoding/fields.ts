@@ -10,7 +10,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 export function createFieldReader(unreadable: (what: string) => Error) {
   function text(fields: Fields, name: string): string {
     const value = fields[name];
-    if (typeof value !== 'string') throw unreadable(`no text in ${name}`);
+    if (typeof value !== 'string') throw unreadable(`no string in ${name}`);
     return value;
   }
   function count(fields: Fields, name: string): number {

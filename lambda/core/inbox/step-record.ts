@@ -48,7 +48,7 @@ export const encodeStepRecord = ({ value, ...rest }: StepRecord): AttributeValue
 export function decodeStepRecord(stored: unknown): StepRecord {
   const { value, json, finishedAt, unstorable, reads }: Readonly<Record<string, unknown>> = Object(stored);
   if (typeof finishedAt !== 'string') {
-    throw new OncehookError('ROW_UNREADABLE', 'an inbox row has a step without its time', { retryable: false });
+    throw new OncehookError('ROW_UNREADABLE', 'an inbox row has a step without a finish time', { retryable: false });
   }
   return {
     ...(value === undefined ? {} : { value }),

@@ -94,7 +94,7 @@ describe('messages for targets', () => {
     expect(await queue.send(many(3))).toEqual([
       { kind: 'not-sent', reason: 'InternalError' },
       { kind: 'sent' },
-      { kind: 'not-sent', reason: 'not mentioned in the answer' },
+      { kind: 'not-sent', reason: 'missing from the SQS response' },
     ]);
   });
 

@@ -78,7 +78,7 @@ describe('a request to a provider', () => {
     'keys.example',
     '',
   ])('is never made to %s', async (url) => {
-    expect(await ask({ url })).toEqual({ kind: 'unavailable', reason: 'the address is not one to ask' });
+    expect(await ask({ url })).toEqual({ kind: 'unavailable', reason: 'the URL is not allowed' });
     expect(seen).toEqual([]);
   });
 

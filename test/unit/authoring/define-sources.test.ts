@@ -68,18 +68,18 @@ describe('defineSources', () => {
   });
 
   it.each<[string, string, object, RegExp]>([
-    ['a name of 41 characters', 'a'.repeat(41), source, /1 to 40 of a-z, 0-9 and -/],
-    ['a name with a capital', 'Stripe', source, /1 to 40 of a-z/],
-    ['a name with the key separator', 'a#b', source, /1 to 40 of a-z/],
-    ['the source name reserved for work.alsoOnce', ALSO_SOURCE, source, /1 to 40 of a-z/],
-    ['an empty name', '', source, /1 to 40 of a-z/],
-    ['no provider', 's', { on: source.on }, /needs provider: what a preset returns/],
-    ['no event type', 's', { ...source, on: {} }, /needs on to be event types, each with its handler/],
+    ['a name of 41 characters', 'a'.repeat(41), source, /1 to 40 lowercase letters, digits or hyphens/],
+    ['a name with a capital', 'Stripe', source, /1 to 40 lowercase letters, digits or hyphens/],
+    ['a name with the key separator', 'a#b', source, /1 to 40 lowercase letters, digits or hyphens/],
+    ['the source name reserved for work.alsoOnce', ALSO_SOURCE, source, /1 to 40 lowercase letters, digits or hyphens/],
+    ['an empty name', '', source, /1 to 40 lowercase letters, digits or hyphens/],
+    ['no provider', 's', { on: source.on }, /needs provider: the result of calling a preset/],
+    ['no event type', 's', { ...source, on: {} }, /needs on to be an object that maps event types to handlers/],
     [
       'an unknown option',
       's',
       { ...source, tolerance: 3 },
-      /does not know the option "tolerance"; it takes provider, on, /,
+      /does not support the option "tolerance"; it takes provider, on, /,
     ],
     [
       'a tolerance of zero',
@@ -92,13 +92,13 @@ describe('defineSources', () => {
       'an unknown rule option',
       's',
       { ...source, on: { a: { handle: handler, ordre: {} } } },
-      /"a": does not know the option "ordre"/,
+      /"a": does not support the option "ordre"/,
     ],
     [
       'a preset that was not called',
       's',
       { ...source, provider: stripe },
-      /needs provider to be what a preset returns: stripe\(\), not stripe/,
+      /needs provider to be the result of calling a preset: stripe\(\), not stripe/,
     ],
     [
       'an unknown process mode',
@@ -163,7 +163,7 @@ describe('defineSources', () => {
       [
         'an unknown order option',
         { order: { resource, sequence, ties: 'drop' } },
-        /order: does not know the option "ties"/,
+        /order: does not support the option "ties"/,
       ],
       [
         'a schema that is not a Standard Schema',
@@ -229,7 +229,7 @@ describe('defineSources', () => {
   it('does not quote an invalid provider value, which may be a secret', () => {
     const wrong = () => define('s', { provider: 'whsec_in_code', on: source.on });
 
-    expect(wrong).toThrow(/needs provider to be what a preset returns/);
+    expect(wrong).toThrow(/needs provider to be the result of calling a preset/);
     expect(wrong).not.toThrow(/whsec_in_code/);
   });
 
@@ -267,7 +267,9 @@ describe('the public URL of a source', () => {
     ['HubSpot v1', hubspot({ signature: 'v1' })],
     ['a secret token', gitlab({ proof: 'secret-token' })],
   ])('is rejected for %s, which does not sign it', (_who, provider) => {
-    expect(() => define('s', { provider, on, publicUrl: url })).toThrow(/publicUrl has no use: [a-z]+ signs no URL/);
+    expect(() => define('s', { provider, on, publicUrl: url })).toThrow(
+      /publicUrl is not needed: [a-z]+ does not sign the URL/,
+    );
   });
 
   it.each([

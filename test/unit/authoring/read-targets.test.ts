@@ -4,7 +4,7 @@ import { readTargets } from '../../../lambda/authoring/read-targets.ts';
 const problemsWith = (options: unknown, name = 'billing') => readTargets({ [name]: options }).problems;
 const problemsOf = (url: unknown) => problemsWith({ url });
 
-const PRIVATE = ['the target "billing" has a url to this machine or to a private or reserved network'];
+const PRIVATE = ['the target "billing" has a url with a loopback, private or reserved host'];
 
 describe('an outbound webhook target', () => {
   it('defaults to all topics and a ten-second timeout', () => {
@@ -52,7 +52,7 @@ describe('an outbound webhook target', () => {
 
   it('cannot have an unknown option', () => {
     expect(problemsWith({ url: 'https://example.com', topic: 'x' })).toEqual([
-      'the target "billing" does not know the option "topic"; it takes url, topics, timeoutSeconds.',
+      'the target "billing" does not support the option "topic"; it takes url, topics, timeoutSeconds.',
     ]);
   });
 
@@ -76,8 +76,8 @@ describe("a target's url", () => {
     ['ftp://example.com', 'needs url to begin with https:'],
     ['example.com', 'needs url to be a URL'],
     [undefined, 'needs url: a URL'],
-    ['https://user@example.com', 'has a user or a password in its url'],
-    ['https://:hunter2@example.com', 'has a user or a password in its url'],
+    ['https://user@example.com', 'has a username or password in its url'],
+    ['https://:hunter2@example.com', 'has a username or password in its url'],
   ])('cannot be %s', (url, problem) => {
     expect(problemsOf(url)).toEqual([`the target "billing" ${problem}`]);
   });

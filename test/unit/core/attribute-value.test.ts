@@ -73,7 +73,7 @@ describe('the DynamoDB attribute value codec', () => {
     [Number.POSITIVE_INFINITY, 'v is Infinity'],
     [2 ** 53, 'v is an integer beyond 2^53'],
     [1e-131, 'v is outside the range of a DynamoDB number'],
-    [10n ** 38n + 1n, 'v has 39 digits; at most 38 are kept'],
+    [10n ** 38n + 1n, 'v has 39 digits; DynamoDB stores at most 38'],
     ['\ud800', 'v is not well-formed Unicode'],
     [{ a: ['\udc00'] }, 'v.a[0] is not well-formed Unicode'],
     [new Date(0), 'v is a Date'],

@@ -144,7 +144,7 @@ describe('a message that cannot be signed', () => {
     [
       'a secret is not base64',
       { kind: 'found', secrets: [SECRET, 'whsec_%%%'] } as const,
-      'a secret is not whsec_ and base64',
+      'a secret is not in the format whsec_<base64>',
     ],
   ])('is kept and not sent when %s', async (_why, answer, reason) => {
     const { deliver, posts, told, hidden, controls } = aDeliverer();
@@ -154,7 +154,12 @@ describe('a message that cannot be signed', () => {
     expect(posts).toEqual([]);
     expect(hidden).toHaveLength(1);
     expect(told).toEqual([
-      { warning: 'a message waits, because it cannot be signed', messageId: 'shop#e1#1', target: 'billing', reason },
+      {
+        warning: 'delivery postponed: the message cannot be signed',
+        messageId: 'shop#e1#1',
+        target: 'billing',
+        reason,
+      },
     ]);
   });
 

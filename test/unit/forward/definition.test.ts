@@ -31,7 +31,7 @@ it.each<[unknown, object, string]>([
   [ROUTE, { headers: { a: undefined } }, 'one line'],
   [ROUTE, { headers: new Headers({ a: 'b' }) }, 'an object of header names'],
   [ROUTE, { timeoutSeconds: 901 }, 'from 1 to 900'],
-  [ROUTE, { timeout: 1 }, 'does not know the option'],
+  [ROUTE, { timeout: 1 }, 'does not support the option'],
 ])('forward(%s, %j) is rejected without quoting a secret', (url, options, message) => {
   const create = () => forward(url as string, { secret: 'app', ...options });
 

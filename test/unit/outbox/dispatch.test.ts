@@ -110,7 +110,7 @@ describe('pending messages', () => {
       { id: 'stripe#evt_3#1', state: 'stuck', attempts: 1 },
       { id: 'stripe#evt_4#1', state: 'retry', attempts: 1 },
     ]);
-    expect(told).toContainEqual({ notSent: 'stripe#evt_4#1', reason: 'not mentioned in the answer', isStuck: false });
+    expect(told).toContainEqual({ notSent: 'stripe#evt_4#1', reason: 'missing from the SQS response', isStuck: false });
     expect(told.filter((line) => JSON.stringify(line).includes('"sent"'))).toHaveLength(2);
   });
 

@@ -25,7 +25,7 @@ describe('a Stripe source with an API version', () => {
 
     const answered = await receiver.sendSigned('stripe', { body: body({ api_version: '2025-04-30.basil' }) });
 
-    const message = `its body is written in version 2025-04-30.basil, and its handler is for ${PINNED}`;
+    const message = `the body has API version 2025-04-30.basil, but the handler expects ${PINNED}`;
     expect(answered).toMatchObject({ statusCode: 200, body: '{"outcome":"parked","eventId":"evt_1"}' });
     expect(receiver.parked()).toMatchObject([
       { eventId: 'evt_1', parked: { reason: 'permanent', lastError: { name: 'Permanent', message } } },

@@ -114,7 +114,7 @@ export function testPreset(
       const inOptions = () => build({ ...options, secret: 'whsec_do_not_print' });
       const inPlaceOfThem = () => build('whsec_do_not_print');
 
-      expect(misspelt).toThrow(`${factory.name}() does not know the option "tolerence"`);
+      expect(misspelt).toThrow(`${factory.name}() does not support the option "tolerence"`);
       for (const wrongly of [inOptions, inPlaceOfThem]) {
         expect(wrongly).toThrow('Secrets are set with `oncehook secret set`');
         expect(wrongly).not.toThrow(/do_not_print/);
