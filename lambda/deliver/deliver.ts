@@ -16,7 +16,6 @@ import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.t
 import { milliseconds } from '../core/time.ts';
 import type { DeliverDeps } from './deps.ts';
 import { postMessage } from './post-message.ts';
-import { splitMessage } from './split-message.ts';
 
 export type Deliver = (message: QueueMessage, invocation: Invocation) => Promise<MessageOutcome>;
 
@@ -52,4 +51,33 @@ export function createDeliver(deps: DeliverDeps): Deliver {
 function readOutboxMessage({ attributes, body }: QueueMessage): OutboxMessage | undefined {
   const { id, topic, group } = attributes;
   return id === undefined || topic === undefined ? undefined : { id, topic, group, payload: body };
+}
+
+/**
+ * Queues one copy of the message for each target that subscribes to its topic. It is done once SQS has accepted all of
+ * them.
+ */
+async function splitMessage(
+  { targets, deliveries, telemetry }: DeliverDeps,
+  message: OutboxMessage,
+): Promise<MessageOutcome> {
+  const wanting = targets.filter(({ topics }) => topics === undefined || topics.includes(message.topic));
+  if (wanting.length === 0) {
+    telemetry.unwanted(message);
+    return 'done';
+  }
+
+  const results = await deliveries.send(wanting.map(({ name }) => ({ ...message, target: name })));
+  const missed = wanting.flatMap(({ name }, n) => {
+    const result = results[n];
+    return result?.kind === 'sent' ? [] : [`${name}: ${result?.reason ?? 'no result'}`];
+  });
+  if (missed.length === 0) return 'done';
+
+  telemetry.warn('a message could not be queued for every target', {
+    messageId: message.id,
+    topic: message.topic,
+    reason: missed.join(', '),
+  });
+  return 'keep';
 }

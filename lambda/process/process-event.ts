@@ -27,15 +27,16 @@
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { Claim } from '../core/inbox/claim.ts';
+import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId } from '../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { runAttempt } from './attempt.ts';
-import { consumedTopics } from './consumed-topics.ts';
 import { ambiguousWith, checkEarlierIds, underEarlierId } from './earlier-ids.ts';
 import { errorOutcome } from './error-outcome.ts';
 import type { EventContext } from './event-context.ts';
 import { claimOrJoin, secondsLeft } from './join.ts';
+import { retryWrite } from './retry-write.ts';
 import { settle } from './settle.ts';
 import type { Attempt, ProcessDeps } from './store.ts';
 
@@ -141,4 +142,18 @@ function duplicate({ deps, context }: Job, event: InboundEvent, row: InboxRow): 
     });
   }
   return { kind: 'duplicate', bodyMismatch };
+}
+
+/**
+ * Returns the topics that a replayed event emitted before, by reading the consumer's inbox rows. It is needed when the
+ * event's own row lists no topics, as in rows written by earlier releases.
+ */
+async function consumedTopics({ deps, claim, invocation }: Attempt): Promise<readonly string[]> {
+  const topics: string[] = [];
+  for (;;) {
+    const key = inboxKey(OUTBOX_SOURCE, inboxEventId(outboxId(claim.event.key, topics.length + 1)));
+    const row = await retryWrite(deps, invocation, () => deps.inbox.read(key));
+    if (row === undefined) return topics;
+    topics.push(row.type);
+  }
 }

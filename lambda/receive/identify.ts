@@ -15,7 +15,6 @@ import { typesAt, valueAt } from '../providers/engine/read-location.ts';
 import { batchId, createCollisionMarker, type IdContext, idsOf } from './event-id.ts';
 import { eventTimeAt } from './event-time.ts';
 import { type ParsedBody, parseBody } from './parse-body.ts';
-import { describeUnusable } from './unusable-entries.ts';
 
 export type IdentifiedItem =
   | { readonly kind: 'event'; readonly event: InboundEvent }
@@ -179,4 +178,20 @@ function lacksRequiredType(provider: AnyPreset, type: string, body: unknown, ite
   if (provider.optionalBatch === true) return itemIndex !== undefined;
   const expectsField = provider.body !== 'text' && provider.type.flat().some((location) => 'json' in location);
   return expectsField && !isRecord(body);
+}
+
+/** Lists a batch's unusable entries by zero-based index, with the reasons. Returns `undefined` if there are none. */
+function describeUnusable(items: readonly IdentifiedItem[]): string | undefined {
+  const runs: { readonly reason: string; readonly from: number; to: number }[] = [];
+  for (const [index, item] of items.entries()) {
+    if (item.kind === 'event') continue;
+    const last = runs.at(-1);
+    // Adjacent entries with the same reason are reported as a range, because errors are truncated to 300 characters.
+    if (last !== undefined && last.reason === item.reason && last.to === index - 1) last.to = index;
+    else runs.push({ reason: item.reason, from: index, to: index });
+  }
+  if (runs.length === 0) return undefined;
+  const count = items.filter(({ kind }) => kind === 'unusable').length;
+  const ranges = runs.map(({ reason, from, to }) => `${from === to ? from : `${from} to ${to}`}: ${reason}`);
+  return `${count} of ${items.length} entries cannot be used. ${ranges.join('; ')}`;
 }

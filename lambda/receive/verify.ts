@@ -14,7 +14,6 @@ import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { RejectionReason, Verification } from '../providers/engine/scheme.ts';
 import { verifySignature } from '../providers/engine/signature.ts';
 import { MAX_UNPROVEN_BYTES } from '../providers/engine/unproven-body.ts';
-import { signedUrl } from './signed-url.ts';
 import type { CodeVerdict } from './verify-async.ts';
 import { verifyByCode } from './verify-by-code.ts';
 
@@ -102,3 +101,14 @@ const isSame = (one: SecretResult, other: SecretResult): boolean =>
   other.kind === 'found' &&
   one.secrets.length === other.secrets.length &&
   one.secrets.every((secret, index) => secret === other.secrets[index]);
+
+/**
+ * Returns the URL that the provider signed: `publicUrl`, plus the request's query string unless `publicUrl` has its
+ * own. Providers add query parameters, and sign them too.
+ *
+ * @returns `undefined` for a source without a `publicUrl`.
+ */
+function signedUrl({ publicUrl }: Source, { query }: InboundRequest): string | undefined {
+  if (publicUrl === undefined || query === '' || publicUrl.includes('?')) return publicUrl;
+  return `${publicUrl}?${query}`;
+}
