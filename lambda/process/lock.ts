@@ -1,17 +1,17 @@
 /**
  * One attempt at a time per key, for `serialize` and for the resource of an ordered forwarded event.
  *
- * The lock row holds the claim's token, its lease and an epoch. An attempt
- * takes at most one lock, so there are no deadlocks. A crash blocks the key until the lease ends.
+ * The lock row holds the claim's token, its lease and an epoch. An attempt takes at most one lock, so there are no
+ * deadlocks. A crash blocks the key until the lease ends.
  *
  * Races, and what stops them:
- * - Two attempts take the lock. It must be free or lapsed.
+ * - Two attempts take the lock at the same time. The write is conditional on the lock being free or lapsed.
  * - A frozen holder resumes and commits what it fetched earlier. The DynamoDB commit releases the lock, conditional on
  *   the token. A SQL transaction cannot check that, so it advances the epoch and rejects a lower one.
  * - A frozen holder resumes, fails and frees its successor's lock. The release is conditional on the token.
- * - A delayed request, or a slow clock, takes the lock with an old epoch. The epoch must grow.
+ * - A delayed request, or a slow clock, takes the lock with an old epoch. The write is conditional on a higher epoch.
  *
- * The epoch is at least the time, so it keeps growing if the table is recreated.
+ * The epoch is never below the current time in milliseconds, so it keeps growing if the table is recreated.
  */
 import { summarise } from '../core/failure.ts';
 import type { Lock } from '../core/inbox/lock.ts';
