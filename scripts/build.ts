@@ -7,9 +7,9 @@ import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:
 
 const FOLDER = 'dist/runtime';
 /** Records the last build's input files and the hash of their contents. */
-const MADE_OF = 'dist/runtime.json';
+const BUILD_RECORD = 'dist/runtime.json';
 
-interface MadeOf {
+interface BuildRecord {
   readonly files: readonly string[];
   readonly hash: string;
 }
@@ -21,13 +21,13 @@ function hashOf(files: readonly string[]): string {
 }
 
 function isCurrent(): boolean {
-  if (!existsSync(FOLDER) || !existsSync(MADE_OF)) return false;
-  const { files, hash }: MadeOf = JSON.parse(readFileSync(MADE_OF, 'utf8'));
+  if (!existsSync(FOLDER) || !existsSync(BUILD_RECORD)) return false;
+  const { files, hash }: BuildRecord = JSON.parse(readFileSync(BUILD_RECORD, 'utf8'));
   return hashOf(files) === hash;
 }
 
 if (!isCurrent()) {
-  rmSync(MADE_OF, { force: true });
+  rmSync(BUILD_RECORD, { force: true });
   const begunAtMs = Date.now();
   // Imported only when a build is needed, because esbuild is slow to load.
   const { buildRuntime } = await import('./build-runtime.ts');
@@ -35,6 +35,6 @@ if (!isCurrent()) {
   const files = ['scripts/build-runtime.ts', ...Object.keys(inputs).filter((file) => existsSync(file))];
   // A file saved during the build may not be in the output, so do not record such a build as current.
   if (files.every((file) => statSync(file).mtimeMs < begunAtMs)) {
-    writeFileSync(MADE_OF, JSON.stringify({ files, hash: hashOf(files) } satisfies MadeOf));
+    writeFileSync(BUILD_RECORD, JSON.stringify({ files, hash: hashOf(files) } satisfies BuildRecord));
   }
 }

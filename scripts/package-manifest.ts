@@ -53,7 +53,7 @@ export function packageManifest() {
   const { version, description, license }: RootManifest = JSON.parse(
     readFileSync(resolve(import.meta.dirname, '../package.json'), 'utf8'),
   );
-  const doors = Object.entries(ENTRY_POINTS);
+  const entryPoints = Object.entries(ENTRY_POINTS);
   return {
     name: 'oncehook',
     version,
@@ -80,13 +80,15 @@ export function packageManifest() {
     main: codeOf(ENTRY_POINTS['.']),
     types: typesOf(ENTRY_POINTS['.']),
     exports: {
-      ...Object.fromEntries(doors.map(([door, module]) => [door, conditionsOf(module)])),
+      ...Object.fromEntries(entryPoints.map(([subpath, module]) => [subpath, conditionsOf(module)])),
       './package.json': './package.json',
     },
     // For `moduleResolution: node10`, which does not read `exports`.
     typesVersions: {
       '*': Object.fromEntries(
-        doors.filter(([door]) => door !== '.').map(([door, module]) => [door.slice(2), [typesOf(module)]]),
+        entryPoints
+          .filter(([subpath]) => subpath !== '.')
+          .map(([subpath, module]) => [subpath.slice(2), [typesOf(module)]]),
       ),
     },
     peerDependencies: { 'aws-cdk-lib': `^${OLDEST_CDK}`, constructs: '^10.4.2', esbuild: '>=0.25' },

@@ -3,7 +3,7 @@ import { readFunctionSpecs } from './template/function-specs.ts';
 import { type ListedMapping, readListedMappings } from './template/listed-mappings.ts';
 import { type LogGroups, readLogGroups } from './template/log-groups.ts';
 import { type Output, readOutputs } from './template/outputs.ts';
-import type { Place } from './template/physical-names.ts';
+import type { StackLocation } from './template/physical-names.ts';
 import { createResolver, placeholderValue } from './template/resolver.ts';
 import { readManagedPolicy } from './template/role-specs.ts';
 import { stackIdOf } from './template/stack-id.ts';
@@ -36,27 +36,27 @@ export interface DeployedStack {
 /** @param before the previous deployment of this stack, if any */
 export function readDeployedStack(
   template: Template,
-  place: Place,
+  location: StackLocation,
   now: number,
   before: DeployedStack | undefined,
 ): DeployedStack {
-  const resolver = createResolver(template, place);
-  const functions = readFunctionSpecs(template, createResolver(template, place, placeholderValue), place);
+  const resolver = createResolver(template, location);
+  const functions = readFunctionSpecs(template, createResolver(template, location, placeholderValue), location);
   return {
     name: template.stackName,
     metadata: template.metadata,
-    id: stackIdOf(template.stackName, place),
+    id: stackIdOf(template.stackName, location),
     createdAtMs: before?.createdAtMs ?? now,
     updatedAtMs: before === undefined ? undefined : now,
     functions,
     mappings: readListedMappings(template, resolver, functions),
-    tables: readTableSpecs(template, resolver, place),
-    logGroups: readLogGroups(template, place, functions),
+    tables: readTableSpecs(template, resolver, location),
+    logGroups: readLogGroups(template, location, functions),
     outputs: (sqsUrl) =>
       readOutputs(
         template,
-        sqsUrl === undefined ? resolver : createResolver(template, { ...place, sqsUrl }),
-        place.apiUrl,
+        sqsUrl === undefined ? resolver : createResolver(template, { ...location, sqsUrl }),
+        location.apiUrl,
       ),
     managedPolicy: (idOrArn) => readManagedPolicy(template, resolver, idOrArn),
   };

@@ -15,7 +15,7 @@ import { seedUserSecrets } from './secrets/user-secrets.ts';
 import type { SqsServer } from './sqs/sqs-server.ts';
 import { readStackNames, type StackNames } from './stack-names.ts';
 import type { BuiltStack } from './synth/stack-source.ts';
-import type { Place } from './template/physical-names.ts';
+import type { StackLocation } from './template/physical-names.ts';
 import type { Receiver, SourceDescription } from './template/receiver.ts';
 import { createResolver, placeholderValue } from './template/resolver.ts';
 import { readStackSpec } from './template/stack-spec.ts';
@@ -23,9 +23,9 @@ import { importedTable, type TableKeys, type TableSpec } from './template/table-
 
 export interface DeploymentDeps {
   /** The account, region and URLs that the functions use. */
-  readonly place: Place;
+  readonly location: StackLocation;
   /** The account, region and URLs that users and their tools use. */
-  readonly peoplesPlace: Place;
+  readonly operatorLocation: StackLocation;
   readonly dynamodb: DynamoDBClient;
   /** Whether `dynamodb` points at the embedded DynamoDB. */
   readonly isEmbedded: boolean;
@@ -73,8 +73,8 @@ export interface Deployment {
 }
 
 export function createDeployment({
-  place,
-  peoplesPlace,
+  location,
+  operatorLocation,
   dynamodb,
   isEmbedded,
   secrets,
@@ -123,9 +123,9 @@ export function createDeployment({
 
   return {
     async deploy({ template, receiver }) {
-      const declared = readStackSpec(template, place);
+      const declared = readStackSpec(template, location);
       const spec = inspectPort === undefined ? declared : withInspector(declared, inspectPort);
-      names = readStackNames(receiver, createResolver(template, place, placeholderValue));
+      names = readStackNames(receiver, createResolver(template, location, placeholderValue));
       for (const warning of [...spec.warnings, ...(receiver.warnings ?? [])]) onWarning(warning);
       await makeTables(isEmbedded ? spec.tables.map((table) => withoutUnknownIndexes(table, onWarning)) : spec.tables);
       await sqs.createQueues(spec.queues);
@@ -142,7 +142,7 @@ export function createDeployment({
       await fleet.deploy(spec.functions);
       front.replace(spec.httpApi);
       await eventSources.replace(spec.mappings, spec.schedules);
-      deployed = readDeployedStack(template, peoplesPlace, Date.now(), deployed);
+      deployed = readDeployedStack(template, operatorLocation, Date.now(), deployed);
       described = receiver;
     },
     stack() {

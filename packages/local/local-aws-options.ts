@@ -1,6 +1,6 @@
 import type { Notice } from './follow-changes.ts';
 import type { PoolSettings } from './functions/function-pool.ts';
-import type { BeforeAnswer } from './functions/instance.ts';
+import type { BeforeResponse } from './functions/instance.ts';
 import type { AppStackOptions } from './synth/app-stack.ts';
 import type { StackSource } from './synth/stack-source.ts';
 import type { TableKeys } from './template/table-specs.ts';
@@ -41,7 +41,7 @@ export interface LocalAwsOptions {
   /**
    * A hook for fault tests that can kill an instance after its handler finishes and before its response is delivered.
    */
-  readonly beforeAnswer?: BeforeAnswer;
+  readonly beforeResponse?: BeforeResponse;
   /** Supplies a stack to run instead of the app in {@link directory}. */
   readonly stack?: (run: Pick<AppStackOptions, 'workDirectory' | 'context' | 'guardian'>) => StackSource;
   /** Called with progress messages, warnings and failures. */

@@ -1,7 +1,7 @@
 import type { Cleanup } from './cleanup.ts';
 import { createFunctionFleet, type FunctionFleet } from './functions/function-fleet.ts';
 import { DEFAULT_POOL, type PoolSettings } from './functions/function-pool.ts';
-import type { BeforeAnswer } from './functions/instance.ts';
+import type { BeforeResponse } from './functions/instance.ts';
 import { createLogFeed, type LogFeed } from './functions/log-feed.ts';
 import { type RunningGateway, startGateway } from './gateway/gateway.ts';
 import { dynamoDbService } from './gateway/services/dynamodb.ts';
@@ -12,15 +12,15 @@ import { collectWithGrant } from './iam/collect-logs.ts';
 import { type Authorizer, createIam, type Iam } from './iam/iam.ts';
 import type { Guardian } from './processes/guardian.ts';
 import type { Services } from './services.ts';
-import type { Place } from './template/physical-names.ts';
+import type { StackLocation } from './template/physical-names.ts';
 
 export interface PlatformOptions {
-  readonly place: Place;
+  readonly location: StackLocation;
   readonly services: Services;
   /** The folder that receives copies of the function bundles. */
   readonly codeDirectory: string;
   readonly pool: Partial<PoolSettings>;
-  readonly beforeAnswer: BeforeAnswer | undefined;
+  readonly beforeResponse: BeforeResponse | undefined;
   readonly guardian: Guardian;
   readonly cleanup: Cleanup;
 }
@@ -33,39 +33,39 @@ export interface Platform {
   /** The caller must close the fleet, because the order of shutdown matters. */
   readonly fleet: FunctionFleet;
   /** Writes a platform message about a function or one of its instances to the log. */
-  sayOf(instance: { readonly functionKey: string; readonly instanceId: string }, text: string): void;
+  logPlatformMessage(instance: { readonly functionKey: string; readonly instanceId: string }, text: string): void;
 }
 
 /** Starts the gateway in front of the services, and creates an empty fleet of functions that call through it. */
 export async function startPlatform(options: PlatformOptions): Promise<Platform> {
-  const { place, services, guardian, cleanup } = options;
+  const { location, services, guardian, cleanup } = options;
   const { credentials, endpoints } = services;
   const logs = createLogFeed();
-  const sayOf: Platform['sayOf'] = ({ functionKey, instanceId }, text) =>
+  const logPlatformMessage: Platform['logPlatformMessage'] = ({ functionKey, instanceId }, text) =>
     logs.write({ functionKey, instanceId, from: 'platform', text });
-  const iam = createIam(place, (denial) => sayOf(denial, `access denied: ${denial.message}`));
+  const iam = createIam(location, (denial) => logPlatformMessage(denial, `access denied: ${denial.message}`));
   const gateway = await startGateway({
     services: [
-      dynamoDbService(place, endpoints.dynamodb),
-      sqsService(place, endpoints.sqs, services.sqs.keepTrace),
+      dynamoDbService(location, endpoints.dynamodb),
+      sqsService(location, endpoints.sqs, services.sqs.keepTrace),
       s3Service(endpoints.s3),
-      secretsManagerService(place, endpoints.secretsmanager, services.secrets),
+      secretsManagerService(location, endpoints.secretsmanager, services.secrets),
     ],
     accessKeyId: credentials.accessKeyId,
     iam,
-    onTrouble: sayOf,
+    onWarning: logPlatformMessage,
   });
   cleanup.add(() => gateway.close());
   const fleet = createFunctionFleet(
     options.codeDirectory,
     { ...DEFAULT_POOL, ...options.pool },
     {
-      surroundings: { region: place.region, endpoints: gateway.endpoints },
+      surroundings: { region: location.region, endpoints: gateway.endpoints },
       callers: gateway.callers,
       guardian,
-      logs: collectWithGrant(logs, iam, place),
-      beforeAnswer: options.beforeAnswer,
+      logs: collectWithGrant(logs, iam, location),
+      beforeResponse: options.beforeResponse,
     },
   );
-  return { logs, iam, gateway, fleet, sayOf };
+  return { logs, iam, gateway, fleet, logPlatformMessage };
 }

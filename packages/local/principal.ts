@@ -15,7 +15,7 @@ import { sqsService } from './gateway/services/sqs.ts';
 import type { Access } from './iam/function-role.ts';
 import { createIam } from './iam/iam.ts';
 import type { SecretStore } from './secrets/secret-store.ts';
-import type { Place } from './template/physical-names.ts';
+import type { StackLocation } from './template/physical-names.ts';
 
 /** Describes an IAM principal, such as an operator, that has its own policy. */
 export interface PrincipalOptions {
@@ -25,7 +25,7 @@ export interface PrincipalOptions {
   readonly name?: string;
 }
 
-type Deed = Pick<Access, 'action' | 'resource'>;
+type ActionOnResource = Pick<Access, 'action' | 'resource'>;
 
 /** A principal's connection to the emulated services. */
 export interface Principal {
@@ -36,9 +36,9 @@ export interface Principal {
   readonly endpoints: Endpoints;
   readonly credentials: SessionCredentials;
   /** The distinct accesses that were allowed. */
-  readonly used: readonly Deed[];
+  readonly used: readonly ActionOnResource[];
   /** The distinct accesses that were denied. */
-  readonly denied: readonly Deed[];
+  readonly denied: readonly ActionOnResource[];
   /** Injects faults into this principal's calls. */
   readonly faults: Faults;
   /** Closes the endpoints. Stopping the emulator also closes them. */
@@ -46,21 +46,21 @@ export interface Principal {
 }
 
 export interface PrincipalDeps {
-  readonly place: Place;
+  readonly location: StackLocation;
   readonly accessKeyId: string;
   /** The operator endpoints, which do not enforce any policy. */
   readonly endpoints: Endpoints;
   readonly secrets: Pick<SecretStore, 'find'>;
   readonly stack: () => DeployedStack;
   /** Called with a warning when a call is unsupported or a service does not respond. */
-  readonly onTrouble: (text: string) => void;
+  readonly onWarning: (text: string) => void;
 }
 
 /** @throws UserError for a policy that the emulator cannot evaluate. */
 export async function startPrincipal(deps: PrincipalDeps, options: PrincipalOptions): Promise<Principal> {
-  const { place, accessKeyId, endpoints, stack } = deps;
+  const { location, accessKeyId, endpoints, stack } = deps;
   const { policy, name = 'operator' } = options;
-  const iam = createIam(place, () => {});
+  const iam = createIam(location, () => {});
   await iam.replace([
     {
       functionKey: name,
@@ -78,32 +78,32 @@ export async function startPrincipal(deps: PrincipalDeps, options: PrincipalOpti
   });
   const gateway = await startGateway({
     services: [
-      cloudFormationService(place, stacks.url),
-      dynamoDbService(place, endpoints.dynamodb),
-      lambdaService(place, endpoints.lambda),
-      logsService(place, endpoints.logs),
+      cloudFormationService(location, stacks.url),
+      dynamoDbService(location, endpoints.dynamodb),
+      lambdaService(location, endpoints.lambda),
+      logsService(location, endpoints.logs),
       monitoringService(endpoints.monitoring),
       s3Service(endpoints.s3),
-      secretsManagerService(place, endpoints.secretsmanager, deps.secrets),
-      sqsService(place, endpoints.sqs),
+      secretsManagerService(location, endpoints.secretsmanager, deps.secrets),
+      sqsService(location, endpoints.sqs),
     ],
     accessKeyId,
     iam,
-    onTrouble: (_, text) => deps.onTrouble(text),
+    onWarning: (_, text) => deps.onWarning(text),
   });
   const { credentials } = gateway.callers.admit({ functionKey: name, instanceId: name });
 
-  const deeds = (accesses: readonly Access[]): readonly Deed[] =>
+  const summarize = (accesses: readonly Access[]): readonly ActionOnResource[] =>
     accesses.map(({ action, resource }) => ({ action, resource }));
   return {
     endpoints: { ...endpoints, ...gateway.endpoints },
     credentials,
     faults: gateway.faults,
     get used() {
-      return deeds(iam.used);
+      return summarize(iam.used);
     },
     get denied() {
-      return deeds(iam.denied);
+      return summarize(iam.denied);
     },
     async stop() {
       await gateway.close();

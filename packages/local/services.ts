@@ -1,7 +1,7 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Cleanup } from './cleanup.ts';
 import { type EmbeddedDynamoDb, startEmbeddedDynamoDb } from './dynamodb/embedded/embedded-dynamodb.ts';
-import { type DynamoDbAccess, isAnswering } from './dynamodb/is-answering.ts';
+import { type DynamoDbAccess, isReachable } from './dynamodb/is-answering.ts';
 import type { FunctionEndpoints } from './endpoints.ts';
 import type { Credentials } from './local-aws.ts';
 import { type ObjectStore, openObjectStore } from './s3/object-store.ts';
@@ -9,10 +9,10 @@ import { generateCredentials, openDataFolder, saveDataFolder } from './secrets/d
 import { createSecretStore, type SecretStore } from './secrets/secret-store.ts';
 import { startSecretsServer } from './secrets/secrets-server.ts';
 import { type SqsServer, startSqsServer } from './sqs/sqs-server.ts';
-import type { Place } from './template/physical-names.ts';
+import type { StackLocation } from './template/physical-names.ts';
 
 export interface ServicesOptions {
-  readonly place: Place;
+  readonly location: StackLocation;
   /** The directory in which tables and secrets are persisted. If it is `undefined`, they are kept in memory. */
   readonly dataDirectory: string | undefined;
   /** The URL of an external DynamoDB to use instead of the embedded one. */
@@ -39,7 +39,7 @@ export interface Services {
  * @throws UserError if a service cannot start.
  */
 export async function startServices(options: ServicesOptions): Promise<Services> {
-  const { place, dataDirectory, cleanup, onWarning } = options;
+  const { location, dataDirectory, cleanup, onWarning } = options;
   const kept = dataDirectory === undefined ? undefined : openDataFolder(dataDirectory);
   const credentials = kept?.credentials ?? generateCredentials();
 
@@ -49,14 +49,14 @@ export async function startServices(options: ServicesOptions): Promise<Services>
   }
   const secretsServer = await startSecretsServer(secrets, credentials.accessKeyId);
   cleanup.add(() => secretsServer.close());
-  const sqs = await startSqsServer(place, credentials);
+  const sqs = await startSqsServer(location, credentials);
   cleanup.add(() => sqs.close());
-  const s3 = openObjectStore(sqs.url, place, credentials);
+  const s3 = openObjectStore(sqs.url, location, credentials);
   cleanup.add(() => s3.close());
 
   const dynamodb = await (options.dynamodbEndpoint === undefined
     ? startEmbeddedDynamoDb({ accessKeyId: credentials.accessKeyId, dataDirectory, onWarning })
-    : useDynamoDb(options.dynamodbEndpoint, { credentials, region: place.region }));
+    : useDynamoDb(options.dynamodbEndpoint, { credentials, region: location.region }));
   cleanup.add(() => dynamodb.close());
   return {
     credentials,
@@ -69,7 +69,7 @@ export async function startServices(options: ServicesOptions): Promise<Services>
 }
 
 async function useDynamoDb(url: string, access: DynamoDbAccess): Promise<EmbeddedDynamoDb> {
-  if (!(await isAnswering(url, access))) {
+  if (!(await isReachable(url, access))) {
     throw new UserError(`cannot reach DynamoDB at ${url}: start it, or omit --dynamodb and ONCEHOOK_DYNAMODB`);
   }
   return {

@@ -18,8 +18,8 @@ import { startPlatform } from './platform.ts';
 import { type Principal, type PrincipalOptions, startPrincipal } from './principal.ts';
 import { startGuardian } from './processes/guardian.ts';
 import { startServices } from './services.ts';
-import { sayLostMessages } from './sqs/lost-messages.ts';
-import { refuseSecondRunner, removeStateFile, STATE_FILE, stateOf, writeStateFile } from './state-file.ts';
+import { describeLostMessages } from './sqs/lost-messages.ts';
+import { removeStateFile, requireNoOtherEmulator, STATE_FILE, stateOf, writeStateFile } from './state-file.ts';
 import { createAppStack } from './synth/app-stack.ts';
 import type { BuiltStack } from './synth/stack-source.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from './template/physical-names.ts';
@@ -44,8 +44,8 @@ export async function startLocalAws(options: LocalAwsOptions = {}): Promise<Loca
 
 async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalAws> {
   const { stateFile = STATE_FILE, onNotice = () => {}, inspectPort } = options;
-  const onWarning = sayOnce((text) => onNotice({ kind: 'warning', text }));
-  if (stateFile !== false) await refuseSecondRunner(stateFile);
+  const onWarning = withoutRepeats((text) => onNotice({ kind: 'warning', text }));
+  if (stateFile !== false) await requireNoOtherEmulator(stateFile);
   if (inspectPort !== undefined) await requireInspectPorts(inspectPort);
   const pool = { ...options.pool, ...(inspectPort !== undefined && INSPECT_POOL) };
 
@@ -66,22 +66,22 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   const stack = options.stack?.(run) ?? createAppStack({ ...run, directory, receiver, sourcesFile });
   const [built, services] = await Promise.all([
     stack.build(),
-    startServices({ place: PLACE, dataDirectory, dynamodbEndpoint, cleanup, onWarning }),
+    startServices({ location: LOCATION, dataDirectory, dynamodbEndpoint, cleanup, onWarning }),
   ]);
 
   // Runs after the functions stop and before the SQS server closes, so it counts exactly the messages that are lost.
   cleanup.add(async () => {
-    const lost = sayLostMessages(await services.sqs.countMessages());
+    const lost = describeLostMessages(await services.sqs.countMessages());
     if (lost !== undefined) onNotice({ kind: 'warning', text: lost });
   });
 
   const { credentials } = services;
-  const { logs, iam, gateway, fleet, sayOf } = await startPlatform({
-    place: PLACE,
+  const { logs, iam, gateway, fleet, logPlatformMessage } = await startPlatform({
+    location: LOCATION,
     services,
     codeDirectory: join(workDirectory, 'code'),
     pool,
-    beforeAnswer: options.beforeAnswer,
+    beforeResponse: options.beforeResponse,
     guardian,
     cleanup,
   });
@@ -91,33 +91,33 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   // Copy the credentials for each client, because a client mutates the object that it receives.
   const access = () => ({
     endpoint: services.endpoints.dynamodb,
-    region: PLACE.region,
+    region: LOCATION.region,
     credentials: { ...credentials },
   });
   const dynamodb = new DynamoDBClient(access());
   cleanup.add(() => dynamodb.destroy());
   const streams = new DynamoDBStreamsClient(access());
   cleanup.add(() => streams.destroy());
-  const place = { ...PLACE, sqsUrl: gateway.endpoints['sqs'] ?? '', apiUrl: front.url };
+  const location = { ...LOCATION, sqsUrl: gateway.endpoints['sqs'] ?? '', apiUrl: front.url };
   const eventSources = connectEventSources({
-    place,
+    location,
     dynamodb,
     streams,
     iam,
     invoke: fleet.invoke,
     sqs: services.sqs,
-    mostBatches: Math.min(MOST_BATCHES, pool.maxInstances ?? MOST_BATCHES),
+    maxBatches: Math.min(MAX_BATCHES, pool.maxInstances ?? MAX_BATCHES),
     schedules: options.schedules ?? true,
     positionsFile: dataDirectory === undefined ? undefined : join(dataDirectory, 'stream-positions.json'),
     // AWS does not document this delay. 100 ms keeps retries from flooding the log.
     firstWaitMs: options.streamRetryMs ?? 100,
-    say: (functionKey, text) => sayOf({ functionKey, instanceId: '' }, text),
+    say: (functionKey, text) => logPlatformMessage({ functionKey, instanceId: '' }, text),
   });
   // Stop new batches first. In-flight batches end when the functions are stopped.
   cleanup.add(() => eventSources.stop());
   const deployment = createDeployment({
-    place,
-    peoplesPlace: { ...place, sqsUrl: services.sqs.url },
+    location,
+    operatorLocation: { ...location, sqsUrl: services.sqs.url },
     dynamodb,
     isEmbedded: dynamodbEndpoint === undefined,
     secrets: services.secrets,
@@ -144,12 +144,12 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   async function asPrincipal(principal: PrincipalOptions): Promise<Principal> {
     const started = await startPrincipal(
       {
-        place: PLACE,
+        location: LOCATION,
         accessKeyId: credentials.accessKeyId,
         endpoints,
         secrets: services.secrets,
         stack: deployment.stack,
-        onTrouble: (text) => onNotice({ kind: 'warning', text }),
+        onWarning: (text) => onNotice({ kind: 'warning', text }),
       },
       principal,
     );
@@ -166,7 +166,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     get consoleUrl() {
       return consoleUrl;
     },
-    region: PLACE.region,
+    region: LOCATION.region,
     credentials,
     endpoints,
     get stackName() {
@@ -216,14 +216,14 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     stop: cleanup.run,
   };
 
-  const sayWhereItIs = (): void => {
+  const saveState = (): void => {
     if (stateFile !== false) writeStateFile(stateFile, stateOf(aws));
   };
   /** @returns the webhook URLs of newly added sources. */
   async function deploy(stack: BuiltStack): Promise<readonly string[]> {
     const before = deployment.sources().map(({ name }) => name);
     await deployment.deploy(stack);
-    sayWhereItIs();
+    saveState();
     return stack.receiver.sources.flatMap(({ name }) => (before.includes(name) ? [] : [aws.webhookUrl(name)]));
   }
 
@@ -235,7 +235,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   if (stateFile !== false) cleanup.add(() => removeStateFile(stateFile));
   if (built.leftOut.length > 0) onNotice({ kind: 'warning', text: `not emulated: ${built.leftOut.join(', ')}` });
   await deploy(built);
-  services.secrets.onChange(sayWhereItIs);
+  services.secrets.onChange(saveState);
   if (options.watch === true) cleanup.add(await followChanges(stack, { redeploy: fleet.redeploy, deploy, onNotice }));
   return aws;
 }
@@ -243,12 +243,12 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
 export type { LocalAwsOptions };
 
 /** Limits each queue mapping to half of a function's instances. More batches would only wait for a free instance. */
-const MOST_BATCHES = DEFAULT_POOL.maxInstances / 2;
+const MAX_BATCHES = DEFAULT_POOL.maxInstances / 2;
 
-const PLACE = { region: LOCAL_REGION, accountId: LOCAL_ACCOUNT_ID };
+const LOCATION = { region: LOCAL_REGION, accountId: LOCAL_ACCOUNT_ID };
 
 /** Suppresses repeated warnings, which every redeploy after a code change would otherwise print again. */
-function sayOnce(say: (text: string) => void): (text: string) => void {
+function withoutRepeats(say: (text: string) => void): (text: string) => void {
   const said = new Set<string>();
   return (text) => {
     if (!said.has(text)) say(text);

@@ -80,11 +80,11 @@ export function removeStateFile(file: string): void {
  *
  * @throws UserError naming the running emulator.
  */
-export async function refuseSecondRunner(file: string): Promise<void> {
+export async function requireNoOtherEmulator(file: string): Promise<void> {
   const state = readState(file);
   if (state === undefined || state.pid === process.pid || !isAlive(state.pid)) return;
   // The process ID may have been reused, so also check that the recorded URL accepts connections.
-  if (!(await answers(state.apiUrl))) return;
+  if (!(await acceptsConnections(state.apiUrl))) return;
   throw new UserError(
     `the local emulator is already running at ${state.apiUrl} (process ${state.pid}): use it, or stop it with Ctrl-C or kill ${state.pid}`,
   );
@@ -108,13 +108,13 @@ function isAlive(pid: number): boolean {
   }
 }
 
-function answers(url: string): Promise<boolean> {
+function acceptsConnections(url: string): Promise<boolean> {
   const { hostname, port } = new URL(url);
   return new Promise((resolve) => {
     const socket = connect(Number(port), hostname);
-    const end = (answer: boolean) => {
+    const end = (isOpen: boolean) => {
       socket.destroy();
-      resolve(answer);
+      resolve(isOpen);
     };
     socket.once('connect', () => end(true));
     socket.once('error', () => end(false));

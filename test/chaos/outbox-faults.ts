@@ -17,7 +17,7 @@ export interface OutboxFaults {
   readonly troubles: (moment: MappingMoment) => boolean;
 }
 
-type SendCard = 'kill-before' | 'kill-after' | 'partial' | 'unanswered' | 'refuse' | 'drop-answer' | 'none';
+type SendCard = 'kill-before' | 'kill-after' | 'partial' | 'unanswered' | 'refuse' | 'drop-response' | 'none';
 const SENDS: readonly SendCard[] = [
   'kill-before',
   'kill-after',
@@ -25,15 +25,15 @@ const SENDS: readonly SendCard[] = [
   'partial',
   'unanswered',
   'refuse',
-  'drop-answer',
+  'drop-response',
   ...Array.from({ length: 13 }, () => 'none' as const),
 ];
 
-type RemoveCard = 'kill-before' | 'throttle' | 'drop-answer' | 'none';
+type RemoveCard = 'kill-before' | 'throttle' | 'drop-response' | 'none';
 const REMOVES: readonly RemoveCard[] = [
   'kill-before',
   'throttle',
-  'drop-answer',
+  'drop-response',
   ...Array.from({ length: 57 }, () => 'none' as const),
 ];
 

@@ -114,7 +114,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     ...(options.workSeconds === undefined ? {} : { workSeconds: options.workSeconds }),
     ...(options.dynamodbEndpoint === undefined ? {} : { dynamodbEndpoint: options.dynamodbEndpoint }),
     plugins: withoutGuards(without),
-    beforeAnswer: ({ payload }) => (chaos.killsBeforeResponse(appliedEvent(payload) ?? '') ? 'kill' : 'go on'),
+    beforeResponse: ({ payload }) => (chaos.killsBeforeResponse(appliedEvent(payload) ?? '') ? 'kill' : 'continue'),
     onNotice: ({ kind, text }) => kind === 'progress' && onStage(`${text} …`),
   });
   const clients = createClients(aws);

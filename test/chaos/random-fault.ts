@@ -11,7 +11,7 @@ interface Share {
 const delay = (place: number): number => 20 + Math.floor(place * 180);
 
 const IN_DYNAMODB: readonly Share[] = [
-  { share: 0.03, fault: () => ({ kind: 'drop-answer' }) },
+  { share: 0.03, fault: () => ({ kind: 'drop-response' }) },
   { share: 0.02, fault: () => ({ kind: 'cut' }) },
   { share: 0.03, fault: () => ({ kind: 'throttle' }) },
   { share: 0.04, fault: () => ({ kind: 'conflict' }) },
@@ -21,7 +21,7 @@ const IN_DYNAMODB: readonly Share[] = [
 ];
 
 const IN_SQS: readonly Share[] = [
-  { share: 0.05, fault: () => ({ kind: 'drop-answer' }) },
+  { share: 0.05, fault: () => ({ kind: 'drop-response' }) },
   { share: 0.05, fault: () => ({ kind: 'refuse', code: 'InternalFailure' }) },
   { share: 0.03, fault: () => ({ kind: 'throttle' }) },
   { share: 0.04, fault: (place) => ({ kind: 'delay-after', wait: delay(place) }) },

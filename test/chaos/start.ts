@@ -14,7 +14,7 @@ const WORK_CONCURRENCY = 4;
 
 export type DemoAwsOptions = Pick<
   LocalAwsOptions,
-  'beforeAnswer' | 'dataDirectory' | 'dynamodbEndpoint' | 'onNotice' | 'pool'
+  'beforeResponse' | 'dataDirectory' | 'dynamodbEndpoint' | 'onNotice' | 'pool'
 > & {
   readonly scale: Scale;
   /** Attempts before an event is parked. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type DynamoDbAccess, isAnswering } from '../../packages/local/dynamodb/is-answering.ts';
+import { type DynamoDbAccess, isReachable } from '../../packages/local/dynamodb/is-answering.ts';
 import type { Guardian } from '../../packages/local/processes/guardian.ts';
 import { freePort } from '../support/free-port.ts';
 
@@ -82,7 +82,7 @@ export async function startDynamoDbLocal(options: DynamoDbLocalOptions): Promise
 async function waitUntilItAnswers(url: string, access: DynamoDbAccess, hasEnded: () => boolean): Promise<boolean> {
   const giveUpAt = Date.now() + START_TIMEOUT_MS;
   while (Date.now() < giveUpAt && !hasEnded()) {
-    if (await isAnswering(url, access)) return true;
+    if (await isReachable(url, access)) return true;
     await delay(POLL_MS);
   }
   return false;

@@ -46,10 +46,10 @@ beforeAll(async () => {
     // An event is not claimed with less than two seconds left, and many concurrent cold starts are slow.
     receiveSeconds: 10,
     pool: { maxInstances: 3 },
-    beforeAnswer: ({ functionKey, payload }) =>
+    beforeResponse: ({ functionKey, payload }) =>
       functionKey === 'receive' && chaos.killsBeforeResponse(JSON.parse(JSON.parse(payload).body).eventId)
         ? 'kill'
-        : 'go on',
+        : 'continue',
   });
   const sent = noteSentMessages();
   aws.gateway.faults.use(sent.source);

@@ -1,8 +1,8 @@
 import type { DeployedStack } from '../deployed-stack.ts';
-import type { Answer } from '../gateway/gateway-service.ts';
+import type { ServiceResponse } from '../gateway/gateway-service.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { CLOUDFORMATION_XML, describeCloudFormationError } from '../gateway/services/cloudformation.ts';
-import { type Xml, xmlAnswer } from '../gateway/xml-answer.ts';
+import { type Xml, xmlResponse } from '../gateway/xml-answer.ts';
 import type { Output } from '../template/outputs.ts';
 
 export interface StacksServerDeps {
@@ -22,7 +22,7 @@ export const startStacksServer = ({ accessKeyId, stack, outputs }: StacksServerD
   startServiceServer({
     accessKeyId,
     describeError: describeCloudFormationError,
-    answer({ body }) {
+    handle({ body }) {
       const input = new URLSearchParams(body.toString('utf8'));
       const action = input.get('Action') ?? '';
       const asked = input.get('StackName');
@@ -31,7 +31,7 @@ export const startStacksServer = ({ accessKeyId, stack, outputs }: StacksServerD
       }
       switch (action) {
         case 'GetTemplateSummary':
-          return xmlAnswer(CLOUDFORMATION_XML, action, { Metadata: JSON.stringify(stack().metadata) });
+          return xmlResponse(CLOUDFORMATION_XML, action, { Metadata: JSON.stringify(stack().metadata) });
         case 'DescribeStacks':
           return describeStacks(stack(), outputs());
         case 'ListStacks':
@@ -45,15 +45,15 @@ export const startStacksServer = ({ accessKeyId, stack, outputs }: StacksServerD
     },
   });
 
-function describeStacks(stack: DeployedStack, outputs: readonly Output[]): Answer {
+function describeStacks(stack: DeployedStack, outputs: readonly Output[]): ServiceResponse {
   const listed = outputs.map(({ id, value }) => ({ OutputKey: id, OutputValue: value }));
-  return xmlAnswer(CLOUDFORMATION_XML, 'DescribeStacks', { Stacks: [{ ...summaryOf(stack), Outputs: listed }] });
+  return xmlResponse(CLOUDFORMATION_XML, 'DescribeStacks', { Stacks: [{ ...summaryOf(stack), Outputs: listed }] });
 }
 
-function listStacks(stack: DeployedStack, input: URLSearchParams): Answer {
+function listStacks(stack: DeployedStack, input: URLSearchParams): ServiceResponse {
   const wanted = [...input].flatMap(([name, value]) => (name.startsWith('StackStatusFilter.member.') ? [value] : []));
   const isWanted = wanted.length === 0 || wanted.includes(statusOf(stack));
-  return xmlAnswer(CLOUDFORMATION_XML, 'ListStacks', { StackSummaries: isWanted ? [summaryOf(stack)] : [] });
+  return xmlResponse(CLOUDFORMATION_XML, 'ListStacks', { StackSummaries: isWanted ? [summaryOf(stack)] : [] });
 }
 
 const statusOf = ({ updatedAtMs }: DeployedStack): string =>

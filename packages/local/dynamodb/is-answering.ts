@@ -8,7 +8,7 @@ export interface DynamoDbAccess {
 }
 
 /** Whether DynamoDB responds at a URL. Sends one request, without retries. */
-export async function isAnswering(url: string, { credentials, region }: DynamoDbAccess): Promise<boolean> {
+export async function isReachable(url: string, { credentials, region }: DynamoDbAccess): Promise<boolean> {
   // Copy the credentials, because the client mutates the object that it receives.
   const client = new DynamoDBClient({ endpoint: url, region, credentials: { ...credentials }, maxAttempts: 1 });
   try {

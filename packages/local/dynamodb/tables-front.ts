@@ -1,6 +1,6 @@
 import { createBackEnd } from '../gateway/back-end.ts';
-import type { Answer, ServiceError } from '../gateway/gateway-service.ts';
-import { jsonAnswer } from '../gateway/json-answer.ts';
+import type { ServiceError, ServiceResponse } from '../gateway/gateway-service.ts';
+import { jsonResponse } from '../gateway/json-answer.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { describeDynamoDbError } from '../gateway/services/dynamodb.ts';
 import { targetActionOf } from '../gateway/services/json-service.ts';
@@ -23,7 +23,7 @@ export async function startTablesFront({ accessKeyId, target, tables }: TablesFr
   const server = await startServiceServer({
     accessKeyId,
     describeError: describeDynamoDbError,
-    answer(request, rawHeaders) {
+    handle(request, rawHeaders) {
       if (targetActionOf(request) !== 'DescribeContinuousBackups') return backEnd.send(target, request, rawHeaders);
       return describeBackups(String(recordOf(JSON.parse(request.body.toString('utf8')))['TableName']), tables());
     },
@@ -37,11 +37,11 @@ export async function startTablesFront({ accessKeyId, target, tables }: TablesFr
   };
 }
 
-function describeBackups(nameOrArn: string, tables: readonly TableSpec[]): Answer | ServiceError {
+function describeBackups(nameOrArn: string, tables: readonly TableSpec[]): ServiceResponse | ServiceError {
   const name = nameOrArn.split('/').at(-1);
   const table = tables.find((each) => each.name === name);
   if (table === undefined) return { code: 'TableNotFoundException', message: `Table not found: ${name}` };
-  return jsonAnswer(200, 'application/x-amz-json-1.0', {
+  return jsonResponse(200, 'application/x-amz-json-1.0', {
     ContinuousBackupsDescription: {
       ContinuousBackupsStatus: 'ENABLED',
       PointInTimeRecoveryDescription: { PointInTimeRecoveryStatus: table.isRecoverable ? 'ENABLED' : 'DISABLED' },

@@ -1,6 +1,6 @@
 import { assertNever } from '../../../lambda/core/assert-never.ts';
 import type { Caller } from '../gateway/callers.ts';
-import type { Answer, GatewayService } from '../gateway/gateway-service.ts';
+import type { GatewayService, ServiceResponse } from '../gateway/gateway-service.ts';
 import type { Call, Wait } from './fault.ts';
 import type { ChosenFault } from './faults.ts';
 
@@ -10,7 +10,7 @@ export interface FaultyCall {
   readonly caller: Caller;
   readonly call: Call;
   /** Forwards the call to the service, optionally with a different body. */
-  readonly forward: (body?: Buffer) => Promise<Answer>;
+  readonly forward: (body?: Buffer) => Promise<ServiceResponse>;
   /** Waits, then returns whether the gateway has closed in the meantime. */
   readonly hasClosedAfter: (wait: Wait) => Promise<boolean>;
 }
@@ -19,7 +19,7 @@ export interface FaultyCall {
 export async function applyFault(
   chosen: ChosenFault,
   { service, caller, call, forward, hasClosedAfter }: FaultyCall,
-): Promise<Answer | 'none'> {
+): Promise<ServiceResponse | 'none'> {
   const { fault } = chosen;
   switch (fault.kind) {
     case 'refuse':
@@ -41,7 +41,7 @@ export async function applyFault(
       if (part === undefined) throw new Error(`cannot inject a partial failure: ${call.action} is not a batch`);
       const applied = part.body === undefined ? undefined : await forward(part.body);
       chosen.done();
-      return part.answer(applied);
+      return part.buildResponse(applied);
     }
     case 'cut':
       chosen.done();
@@ -54,11 +54,11 @@ export async function applyFault(
       chosen.done();
       return (await hasClosedAfter(fault.wait)) ? 'none' : forward();
     case 'delay-after': {
-      const answer = await forward();
+      const response = await forward();
       chosen.done();
-      return (await hasClosedAfter(fault.wait)) ? 'none' : answer;
+      return (await hasClosedAfter(fault.wait)) ? 'none' : response;
     }
-    case 'drop-answer':
+    case 'drop-response':
       await forward();
       chosen.done();
       return 'none';

@@ -42,7 +42,7 @@ export type Fault =
   /** The call is applied immediately, but the response is delayed. */
   | { readonly kind: 'delay-after'; readonly wait: Wait }
   /** The call is applied, but the connection is closed without a response. */
-  | { readonly kind: 'drop-answer' }
+  | { readonly kind: 'drop-response' }
   /** The instance is killed, and the call not applied. */
   | { readonly kind: 'kill-before' }
   /** The call is applied, and then the instance killed. */
@@ -58,7 +58,7 @@ export const FAULT_KINDS = [
   'cut',
   'delay-before',
   'delay-after',
-  'drop-answer',
+  'drop-response',
   'kill-before',
   'kill-after',
 ] as const satisfies readonly FaultKind[];

@@ -75,7 +75,7 @@ const noFaults = (): Record<FaultKind, number> => ({
   cut: 0,
   'delay-before': 0,
   'delay-after': 0,
-  'drop-answer': 0,
+  'drop-response': 0,
   'kill-before': 0,
   'kill-after': 0,
 });

@@ -66,7 +66,7 @@ function faultOf(kind: FaultKind, call: Call, random: () => number, options: See
     case 'delay-after':
       return { kind, wait: 1 + below(longestDelayMs) };
     case 'cut':
-    case 'drop-answer':
+    case 'drop-response':
     case 'kill-before':
     case 'kill-after':
       return { kind };

@@ -27,7 +27,7 @@ export const DEFAULT_POOL: PoolSettings = {
 };
 
 /** Starting an instance is CPU-bound, so too many concurrent starts delay all of them. */
-const STARTS_AT_ONCE = Math.max(4, 2 * availableParallelism());
+const MAX_CONCURRENT_STARTS = Math.max(4, 2 * availableParallelism());
 
 /** Every instance of one function. */
 export interface FunctionPool {
@@ -48,7 +48,7 @@ export type PoolDeps = Omit<InstanceDeps, 'spec' | 'events' | 'timers'>;
 interface Waiting {
   readonly payload: string;
   readonly trace: string | undefined;
-  readonly answer: (result: InvocationResult) => void;
+  readonly resolve: (result: InvocationResult) => void;
   /** Cancels the throttling timer. Called when the invocation leaves the queue. */
   stopWaiting: () => void;
 }
@@ -75,7 +75,7 @@ export function createFunctionPool(
   const alive = new Map<Instance, FunctionSpec>();
   const starting = new Set<Promise<unknown>>();
   /** The number of instances that are starting and not yet ready. */
-  let onTheWay = 0;
+  let notYetReady = 0;
   /** Code that failed to start is started again only for an invocation. */
   let failedToStart = false;
 
@@ -84,11 +84,16 @@ export function createFunctionPool(
       const instance = takeIdle();
       if (instance === undefined) break;
       const next = takeFirst();
-      if (next !== undefined) void instance.invoke(next.payload, next.trace).then(next.answer);
+      if (next !== undefined) void instance.invoke(next.payload, next.trace).then(next.resolve);
     }
     // A debugger needs a process to attach to before the first invocation.
     const spare = code.inspectPort !== undefined && alive.size === 0 && !failedToStart ? 1 : 0;
-    while (Math.max(waiting.length, spare) > onTheWay && onTheWay < STARTS_AT_ONCE && mayStart() > 0 && !closed)
+    while (
+      Math.max(waiting.length, spare) > notYetReady &&
+      notYetReady < MAX_CONCURRENT_STARTS &&
+      mayStart() > 0 &&
+      !closed
+    )
       start();
   }
 
@@ -108,20 +113,20 @@ export function createFunctionPool(
 
   /** Throttles a queued invocation, unless an instance is starting for it or can still be started. */
   function throttle(call: Waiting): void {
-    const place = waiting.indexOf(call);
-    if (place < onTheWay + mayStart()) return;
-    waiting.splice(place, 1);
+    const index = waiting.indexOf(call);
+    if (index < notYetReady + mayStart()) return;
+    waiting.splice(index, 1);
     deps.logs.write({
       functionKey: code.key,
       instanceId: '',
       from: 'platform',
       text: `throttled: all ${settings.maxInstances} instances are busy`,
     });
-    call.answer({ kind: 'throttled' });
+    call.resolve({ kind: 'throttled' });
   }
 
   function start(): void {
-    onTheWay += 1;
+    notYetReady += 1;
     const startedFor = code;
     const attempt = startInstance({ ...deps, timers, spec: startedFor, events: { onIdle, onEnded } })
       .then(
@@ -131,9 +136,9 @@ export function createFunctionPool(
           if (closed) void instance.kill();
         },
         (error: unknown) => {
-          onTheWay -= 1;
+          notYetReady -= 1;
           failedToStart = true;
-          takeFirst()?.answer({ kind: 'failed', reason: String(error) });
+          takeFirst()?.resolve({ kind: 'failed', reason: String(error) });
         },
       )
       .finally(() => {
@@ -148,7 +153,7 @@ export function createFunctionPool(
   function onIdle(instance: Instance): void {
     if (!ready.has(instance)) {
       ready.add(instance);
-      onTheWay -= 1;
+      notYetReady -= 1;
     }
     if (closed || (alive.get(instance) ?? code) !== code) {
       void instance.kill();
@@ -170,24 +175,24 @@ export function createFunctionPool(
     alive.delete(instance);
     leaveIdle(instance);
     if (initFailure !== undefined) {
-      onTheWay -= 1;
+      notYetReady -= 1;
       failedToStart = startedFor === code;
       // Each failed start fails one queued invocation, so a module that cannot load is not restarted forever.
-      takeFirst()?.answer(initFailure);
+      takeFirst()?.resolve(initFailure);
     }
     if (!closed) serve();
   }
 
   function leaveIdle(instance: Instance): void {
-    const place = idle.findIndex((each) => each.instance === instance);
-    for (const { cancelEnd } of place < 0 ? [] : idle.splice(place, 1)) cancelEnd();
+    const index = idle.findIndex((each) => each.instance === instance);
+    for (const { cancelEnd } of index < 0 ? [] : idle.splice(index, 1)) cancelEnd();
   }
 
   return {
     invoke(payload, trace) {
       if (closed) return Promise.resolve({ kind: 'throttled' });
-      return new Promise((answer) => {
-        const call: Waiting = { payload, trace, answer, stopWaiting: () => {} };
+      return new Promise((resolve) => {
+        const call: Waiting = { payload, trace, resolve, stopWaiting: () => {} };
         waiting.push(call);
         serve();
         if (waiting.includes(call)) call.stopWaiting = timers.after(settings.waitMs, () => throttle(call));
@@ -209,7 +214,7 @@ export function createFunctionPool(
       closed = true;
       await Promise.all(starting);
       await Promise.all([...alive.keys()].map((instance) => instance.kill()));
-      for (let call = takeFirst(); call !== undefined; call = takeFirst()) call.answer({ kind: 'throttled' });
+      for (let call = takeFirst(); call !== undefined; call = takeFirst()) call.resolve({ kind: 'throttled' });
     },
   };
 }

@@ -40,7 +40,7 @@ interface Running {
   /** Set when the runtime has reported it. */
   result: InvocationResult | undefined;
   /** Completes the invocation. The argument is used only if the runtime has not reported a result. */
-  readonly end: (ending?: InvocationResult) => void;
+  readonly end: (fallback?: InvocationResult) => void;
 }
 
 /** The callbacks through which an instance notifies its pool. */
@@ -62,16 +62,16 @@ export interface InstanceDeps {
   /**
    * Called after the runtime reports a result and before the caller receives it. Returning `kill` discards the result.
    */
-  readonly beforeAnswer?: BeforeAnswer | undefined;
+  readonly beforeResponse?: BeforeResponse | undefined;
   readonly events: InstanceEvents;
 }
 
 /** A hook that can kill an instance after its handler has finished and before its response is delivered. */
-export type BeforeAnswer = (answer: {
+export type BeforeResponse = (response: {
   readonly functionKey: string;
   /** The result as JSON. */
   readonly payload: string;
-}) => 'kill' | 'go on';
+}) => 'kill' | 'continue';
 
 const RUNTIME = fileURLToPath(new URL('runtime.mjs', import.meta.url));
 
@@ -107,7 +107,7 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
       if (state === 'idle' && !isInspected) child.kill('SIGSTOP');
     },
     onResponse(requestId, payload, memoryMb) {
-      if (deps.beforeAnswer?.({ functionKey: spec.key, payload }) === 'kill') child.kill('SIGKILL');
+      if (deps.beforeResponse?.({ functionKey: spec.key, payload }) === 'kill') child.kill('SIGKILL');
       else finish(requestId, { kind: 'returned', payload }, memoryMb);
     },
     onError: (requestId, reason) => finish(requestId, { kind: 'failed', reason }),
@@ -151,17 +151,17 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
     const before = state;
     state = 'ended';
     await api.close();
-    const ending: InvocationResult = timedOut ? { kind: 'timed-out' } : { kind: 'crashed', reason: initError ?? how };
+    const fallback: InvocationResult = timedOut ? { kind: 'timed-out' } : { kind: 'crashed', reason: initError ?? how };
     if (current !== undefined) {
       log(
         'platform',
         timedOut ? `Task timed out after ${(spec.timeoutMs / 1000).toFixed(2)} seconds` : `Runtime ${how}`,
       );
-      current.end(ending);
+      current.end(fallback);
     } else if (before === 'starting') {
       log('platform', `Init failed: ${initError ?? how}`);
     }
-    events.onEnded(instance, before === 'starting' ? ending : undefined);
+    events.onEnded(instance, before === 'starting' ? fallback : undefined);
   });
 
   function finish(requestId: string, result: InvocationResult, memoryMb = 0): void {
@@ -197,11 +197,11 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
         const running: Running = {
           requestId,
           result: undefined,
-          end(ending) {
+          end(fallback) {
             stopTimer();
             clearInterval(memoryTimer);
             current = undefined;
-            resolve(running.result ?? ending ?? { kind: 'failed', reason: 'the runtime gave no result' });
+            resolve(running.result ?? fallback ?? { kind: 'failed', reason: 'the runtime gave no result' });
           },
         };
         current = running;

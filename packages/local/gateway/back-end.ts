@@ -1,6 +1,6 @@
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import type { Answer, ServiceRequest } from './gateway-service.ts';
+import type { ServiceRequest, ServiceResponse } from './gateway-service.ts';
 
 /** Forwards requests to the servers behind the gateway, over keep-alive connections. */
 export interface BackEnd {
@@ -10,7 +10,7 @@ export interface BackEnd {
    * @param headers alternating names and values
    * @throws if the server does not respond.
    */
-  send(target: string, request: ServiceRequest, headers: readonly string[]): Promise<Answer>;
+  send(target: string, request: ServiceRequest, headers: readonly string[]): Promise<ServiceResponse>;
   close(): void;
 }
 
@@ -18,7 +18,14 @@ export interface BackEnd {
 const IDLE_MS = 4000;
 
 /** Headers that apply to a single connection and must not be forwarded. */
-const OF_CONNECTION = new Set(['connection', 'keep-alive', 'transfer-encoding', 'expect', 'host', 'content-length']);
+const CONNECTION_HEADERS = new Set([
+  'connection',
+  'keep-alive',
+  'transfer-encoding',
+  'expect',
+  'host',
+  'content-length',
+]);
 
 export function createBackEnd(): BackEnd {
   const agent = new Agent({ keepAlive: true, timeout: IDLE_MS });
@@ -39,11 +46,15 @@ export function createBackEnd(): BackEnd {
         outgoing.on('error', reject);
         outgoing.end(body);
       });
-      const answer = await buffer(response);
+      const responseBody = await buffer(response);
       return {
         status: response.statusCode ?? 502,
-        headers: [...withoutConnection(response.rawHeaders), 'Content-Length', lengthOf(response, answer, method)],
-        body: answer,
+        headers: [
+          ...withoutConnection(response.rawHeaders),
+          'Content-Length',
+          lengthOf(response, responseBody, method),
+        ],
+        body: responseBody,
       };
     },
     close: () => agent.destroy(),
@@ -51,14 +62,14 @@ export function createBackEnd(): BackEnd {
 }
 
 /** A HEAD response has no body, but keeps the `Content-Length` of the omitted body. */
-const lengthOf = (response: IncomingMessage, answer: Buffer, method: string): string =>
-  (method === 'HEAD' ? response.headers['content-length'] : undefined) ?? String(answer.length);
+const lengthOf = (response: IncomingMessage, responseBody: Buffer, method: string): string =>
+  (method === 'HEAD' ? response.headers['content-length'] : undefined) ?? String(responseBody.length);
 
 function withoutConnection(headers: readonly string[]): string[] {
   const kept: string[] = [];
   for (let n = 0; n + 1 < headers.length; n += 2) {
     const [name = '', value = ''] = headers.slice(n, n + 2);
-    if (!OF_CONNECTION.has(name.toLowerCase())) kept.push(name, value);
+    if (!CONNECTION_HEADERS.has(name.toLowerCase())) kept.push(name, value);
   }
   return kept;
 }

@@ -19,7 +19,7 @@ export interface ServiceCall {
   /**
    * The additional permission that the caller needs to get a 404 for a missing resource. Without it, access is denied.
    */
-  readonly toSeeAbsence?: { readonly action: string; readonly resource: string };
+  readonly notFoundPermission?: { readonly action: string; readonly resource: string };
   /** The request's fields. */
   readonly input: Readonly<Record<string, unknown>>;
   /** Identifies the call's target, such as an item key. It stays the same when the request is retried. */
@@ -37,7 +37,7 @@ export interface ServiceError {
 }
 
 /** A complete HTTP response. */
-export interface Answer {
+export interface ServiceResponse {
   readonly status: number;
   /** Alternating names and values, as sent on the wire. */
   readonly headers: readonly string[];
@@ -58,7 +58,7 @@ export interface PartialBatch {
   /** The request body with only the entries to apply, or `undefined` if there are none. */
   readonly body: Buffer | undefined;
   /** Builds the caller's response from the service's response for the applied entries. */
-  answer(applied: Answer | undefined): Answer;
+  buildResponse(applied: ServiceResponse | undefined): ServiceResponse;
 }
 
 /** One service behind the gateway. To add a service, implement this interface. */
@@ -70,13 +70,13 @@ export interface GatewayService {
   /** Parses a request. Returns `undefined` for an unsupported action, whose required permissions are unknown. */
   read(request: ServiceRequest): ServiceCall | undefined;
   /** Called with each response from the service. */
-  readonly onAnswer?: (request: ServiceRequest, answer: Answer) => void;
+  readonly onResponse?: (request: ServiceRequest, response: ServiceResponse) => void;
   /** Formats an error in the service's protocol. */
-  describeError(error: ServiceError): Answer;
+  describeError(error: ServiceError): ServiceResponse;
   /** Builds the response to a throttled call. In a transaction, `at` is the index of the throttled item. */
-  describeThrottling(call: ServiceCall, at: number | undefined): Answer;
+  describeThrottling(call: ServiceCall, at: number | undefined): ServiceResponse;
   /** Builds a transaction conflict response, or returns `undefined` if the call cannot conflict. */
-  describeConflict(call: ServiceCall, at: number): Answer | undefined;
+  describeConflict(call: ServiceCall, at: number): ServiceResponse | undefined;
   /** Makes part of a batch fail. Omitted by services that have no such batch actions. */
   readonly applyPart?: (call: ServiceCall, part: BatchPart) => PartialBatch | undefined;
 }

@@ -18,7 +18,7 @@ import { createBackEnd } from './back-end.ts';
 import { type CallLog, createCallLog } from './call-log.ts';
 import { type Caller, type Callers, createCallers } from './callers.ts';
 import { accessKeyOf, signedBy } from './credential.ts';
-import type { Answer, GatewayService, ServiceCall, ServiceRequest } from './gateway-service.ts';
+import type { GatewayService, ServiceCall, ServiceRequest, ServiceResponse } from './gateway-service.ts';
 
 /** The gateway's interface for tests and demos. */
 export interface Gateway {
@@ -44,17 +44,17 @@ export interface GatewayDeps {
   readonly accessKeyId: string;
   readonly iam: Iam & Authorizer;
   /** Called with a warning when a call is unsupported or a service does not respond. */
-  readonly onTrouble: (caller: Caller, text: string) => void;
+  readonly onWarning: (caller: Caller, text: string) => void;
 }
 
 export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
-  const { accessKeyId, iam, onTrouble } = deps;
+  const { accessKeyId, iam, onWarning } = deps;
   const callers = createCallers();
   const calls = createCallLog();
   const faults = createFaults();
   const backEnd = createBackEnd();
   const closing = Promise.withResolvers<'closed'>();
-  const underWay = new Set<Promise<unknown>>();
+  const inFlight = new Set<Promise<unknown>>();
 
   async function serve(service: GatewayService, incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { authorization = '', 'x-amz-security-token': sessionToken } = incoming.headers;
@@ -62,63 +62,63 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
     try {
       const { method = 'POST', url: path = '/', headers } = incoming;
       const request = { method, path, headers, body: await buffer(incoming) };
-      const answer =
+      const result =
         caller === undefined
-          ? service.describeError(strangerError(authorization))
-          : await judge(service, caller, request, incoming.rawHeaders);
-      if (answer === 'none') response.destroy();
-      else send(response, answer);
+          ? service.describeError(authenticationError(authorization))
+          : await handleCall(service, caller, request, incoming.rawHeaders);
+      if (result === 'none') response.destroy();
+      else send(response, result);
     } catch (error) {
       response.destroy();
       // An incomplete request means that the caller was killed while sending, which needs no warning.
       if (caller !== undefined && incoming.complete)
-        onTrouble(caller, `no response from ${service.name}: ${oneLine(error)}`);
+        onWarning(caller, `no response from ${service.name}: ${oneLine(error)}`);
     }
   }
 
-  async function judge(
+  async function handleCall(
     service: GatewayService,
     caller: Caller,
     request: ServiceRequest,
     rawHeaders: readonly string[],
-  ): Promise<Answer | 'none'> {
+  ): Promise<ServiceResponse | 'none'> {
     const call = readCall(service, request);
     if (call === undefined) return service.describeError(NOT_JSON);
     if (call === 'unknown') {
       const action = `${service.name} ${request.headers['x-amz-target'] ?? `${request.method} ${request.path}`}`;
       const message = `the local emulator does not support ${action}`;
-      onTrouble(caller, message);
+      onWarning(caller, message);
       return service.describeError({ code: 'UnknownOperationException', message });
     }
     const headers = signedBy(accessKeyId, rawHeaders);
-    return answerTo(service, caller, calls.add(caller, call), async (body = request.body) => {
-      const answer = await backEnd.send(service.target, { ...request, body }, headers);
-      service.onAnswer?.(request, answer);
-      return answer;
+    return authorizeAndForward(service, caller, calls.add(caller, call), async (body = request.body) => {
+      const result = await backEnd.send(service.target, { ...request, body }, headers);
+      service.onResponse?.(request, result);
+      return result;
     });
   }
 
-  async function answerTo(
+  async function authorizeAndForward(
     service: GatewayService,
     caller: Caller,
     call: Call,
-    send: (body?: Buffer) => Promise<Answer>,
-  ): Promise<Answer | 'none'> {
+    send: (body?: Buffer) => Promise<ServiceResponse>,
+  ): Promise<ServiceResponse | 'none'> {
     const { functionKey, instanceId } = caller;
-    const refusalOf = (need: Call['needs'][number]): Answer | undefined => {
+    const denialOf = (need: Call['needs'][number]): ServiceResponse | undefined => {
       const denial = iam.authorize({ functionKey, instanceId, ...need });
       if (denial === undefined) return undefined;
       return service.describeError({ code: 'AccessDeniedException', message: denial.message });
     };
     for (const need of call.needs) {
-      const refusal = refusalOf(need);
-      if (refusal !== undefined) return refusal;
+      const denied = denialOf(need);
+      if (denied !== undefined) return denied;
     }
 
-    const { toSeeAbsence } = call;
-    async function forward(body?: Buffer): Promise<Answer> {
-      const answer = await send(body);
-      return (answer.status === 404 && toSeeAbsence !== undefined && refusalOf(toSeeAbsence)) || answer;
+    const { notFoundPermission } = call;
+    async function forward(body?: Buffer): Promise<ServiceResponse> {
+      const result = await send(body);
+      return (result.status === 404 && notFoundPermission !== undefined && denialOf(notFoundPermission)) || result;
     }
     const chosen = faults.choose(call);
     return chosen === undefined ? forward() : applyFault(chosen, { service, caller, call, forward, hasClosedAfter });
@@ -131,8 +131,8 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
 
   async function start(service: GatewayService): Promise<{ readonly server: Server; readonly url: string }> {
     const server = createServer((incoming, response) => {
-      const served = serve(service, incoming, response).finally(() => underWay.delete(served));
-      underWay.add(served);
+      const served = serve(service, incoming, response).finally(() => inFlight.delete(served));
+      inFlight.add(served);
     });
     // Disable the idle timeout, so that a frozen instance keeps its connections.
     server.keepAliveTimeout = 0;
@@ -148,7 +148,7 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
     faults,
     iam,
     async settled() {
-      while (underWay.size > 0) await Promise.all(underWay);
+      while (inFlight.size > 0) await Promise.all(inFlight);
     },
     closeConnections() {
       for (const { server } of started) server.closeAllConnections();
@@ -164,7 +164,7 @@ export async function startGateway(deps: GatewayDeps): Promise<RunningGateway> {
 const NOT_JSON = { code: 'SerializationException', message: 'the request is not JSON' };
 
 /** The error that AWS returns for an unsigned request or for unknown credentials. */
-const strangerError = (authorization: string) =>
+const authenticationError = (authorization: string) =>
   authorization === ''
     ? { code: 'MissingAuthenticationTokenException', message: 'Request is missing Authentication Token' }
     : { code: 'UnrecognizedClientException', message: 'The security token included in the request is invalid.' };
@@ -178,7 +178,7 @@ function readCall(service: GatewayService, request: ServiceRequest): ServiceCall
   }
 }
 
-function send(response: ServerResponse, { status, headers, body }: Answer): void {
+function send(response: ServerResponse, { status, headers, body }: ServiceResponse): void {
   if (response.destroyed) return;
   response.writeHead(status, [...headers]);
   response.end(body);

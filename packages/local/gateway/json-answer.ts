@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import type { Answer } from './gateway-service.ts';
+import type { ServiceResponse } from './gateway-service.ts';
 
 /** Serializes JSON as AWS does, with binary values in base64. */
 export const writeJson = (value: object): string =>
@@ -9,7 +9,11 @@ export const writeJson = (value: object): string =>
   );
 
 /** Builds a response in the AWS JSON protocol, with the usual AWS headers. */
-export function jsonAnswer(status: number, contentType: string, fields: Readonly<Record<string, unknown>>): Answer {
+export function jsonResponse(
+  status: number,
+  contentType: string,
+  fields: Readonly<Record<string, unknown>>,
+): ServiceResponse {
   const body = Buffer.from(writeJson(fields));
   return {
     status,

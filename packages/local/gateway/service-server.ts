@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../http/loopback-server.ts';
 import { accessKeyOf } from './credential.ts';
-import type { Answer, ServiceError, ServiceRequest } from './gateway-service.ts';
+import type { ServiceError, ServiceRequest, ServiceResponse } from './gateway-service.ts';
 
 export interface ServiceServer {
   readonly url: string;
@@ -12,15 +12,15 @@ export interface ServiceServer {
 export interface ServiceServerDeps {
   readonly accessKeyId: string;
   /** Formats an error in the service's protocol. */
-  readonly describeError: (error: ServiceError) => Answer;
+  readonly describeError: (error: ServiceError) => ServiceResponse;
   /**
    * @param rawHeaders alternating names and values
    * @throws SyntaxError for a malformed body. Any other error closes the connection without a response.
    */
-  readonly answer: (
+  readonly handle: (
     request: ServiceRequest,
     rawHeaders: readonly string[],
-  ) => Answer | ServiceError | Promise<Answer | ServiceError>;
+  ) => ServiceResponse | ServiceError | Promise<ServiceResponse | ServiceError>;
 }
 
 /**
@@ -30,15 +30,15 @@ export interface ServiceServerDeps {
 export async function startServiceServer({
   accessKeyId,
   describeError,
-  answer,
+  handle,
 }: ServiceServerDeps): Promise<ServiceServer> {
-  async function answerTo(incoming: IncomingMessage): Promise<Answer> {
+  async function respondTo(incoming: IncomingMessage): Promise<ServiceResponse> {
     const { method = 'POST', url: path = '/', headers } = incoming;
     const request = { method, path, headers, body: await buffer(incoming) };
-    if (accessKeyOf(headers.authorization ?? '') !== accessKeyId) return describeError(STRANGER);
+    if (accessKeyOf(headers.authorization ?? '') !== accessKeyId) return describeError(UNKNOWN_ACCESS_KEY);
     try {
-      const answered = await answer(request, incoming.rawHeaders);
-      return 'code' in answered ? describeError(answered) : answered;
+      const result = await handle(request, incoming.rawHeaders);
+      return 'code' in result ? describeError(result) : result;
     } catch (error) {
       if (error instanceof SyntaxError) return describeError(UNREADABLE);
       throw error;
@@ -46,7 +46,7 @@ export async function startServiceServer({
   }
 
   const server = createServer((incoming, response) => {
-    answerTo(incoming).then(
+    respondTo(incoming).then(
       ({ status, headers, body }) => response.writeHead(status, [...headers]).end(body),
       () => response.destroy(),
     );
@@ -55,7 +55,7 @@ export async function startServiceServer({
   return { url: `http://${LOOPBACK}:${port}`, close: () => closeServer(server) };
 }
 
-const STRANGER: ServiceError = {
+const UNKNOWN_ACCESS_KEY: ServiceError = {
   code: 'UnrecognizedClientException',
   message: 'The security token included in the request is invalid.',
 };

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Answer, ServiceError } from './gateway-service.ts';
+import type { ServiceError, ServiceResponse } from './gateway-service.ts';
 
 /**
  * XML content: text, child elements, or a list, which is written as `<member>` elements as in the AWS query protocol.
@@ -20,24 +20,24 @@ const FORBIDDEN = new Set(['AccessDenied', 'InvalidClientTokenId', 'MissingAuthe
  * Builds a success response in the AWS query protocol.
  * @see https://smithy.io/2.0/aws/protocols/aws-query-protocol.html
  */
-export const xmlAnswer = (namespace: string, action: string, result: Xml): Answer =>
-  answer(200, namespace, `${action}Response`, {
+export const xmlResponse = (namespace: string, action: string, result: Xml): ServiceResponse =>
+  buildResponse(200, namespace, `${action}Response`, {
     [`${action}Result`]: result,
     ResponseMetadata: { RequestId: randomUUID() },
   });
 
 /** Builds an error response in the AWS query protocol. */
-export function xmlRefusal(namespace: string, { code, message }: ServiceError): Answer {
+export function xmlErrorResponse(namespace: string, { code, message }: ServiceError): ServiceResponse {
   const known = CODES[code] ?? code;
   const isOurs = code === 'InternalFailure' || code === 'ServiceUnavailable';
-  const refused = FORBIDDEN.has(known) ? 403 : 400;
-  return answer(isOurs ? 500 : refused, namespace, 'ErrorResponse', {
+  const clientStatus = FORBIDDEN.has(known) ? 403 : 400;
+  return buildResponse(isOurs ? 500 : clientStatus, namespace, 'ErrorResponse', {
     Error: { Type: isOurs ? 'Receiver' : 'Sender', Code: known, Message: message },
     RequestId: randomUUID(),
   });
 }
 
-function answer(status: number, namespace: string, root: string, content: Xml): Answer {
+function buildResponse(status: number, namespace: string, root: string, content: Xml): ServiceResponse {
   const body = Buffer.from(`<${root} xmlns="${namespace}">${write(content)}</${root}>`);
   return { status, headers: ['Content-Type', 'text/xml', 'Content-Length', String(body.length)], body };
 }

@@ -10,7 +10,7 @@ export interface FrontResponse {
 }
 
 /** Builds a response that API Gateway generates itself. */
-export const gatewayAnswer = (status: number, message: string): FrontResponse => ({
+export const gatewayResponse = (status: number, message: string): FrontResponse => ({
   status,
   headers: { 'content-type': 'application/json' },
   cookies: [],
@@ -31,8 +31,8 @@ export function buildFrontResponse(result: InvocationResult): FrontResponse {
   }
 }
 
-export const INTERNAL_SERVER_ERROR = gatewayAnswer(500, 'Internal Server Error');
-export const SERVICE_UNAVAILABLE = gatewayAnswer(503, 'Service Unavailable');
+export const INTERNAL_SERVER_ERROR = gatewayResponse(500, 'Internal Server Error');
+export const SERVICE_UNAVAILABLE = gatewayResponse(503, 'Service Unavailable');
 
 /**
  * Parses a function's result in payload format 2.0. A result without a status code becomes the JSON body of a 200

@@ -5,7 +5,7 @@ import { buildHttpApiEvent, splitTarget } from './http-api-event.ts';
 import {
   buildFrontResponse,
   type FrontResponse,
-  gatewayAnswer,
+  gatewayResponse,
   INTERNAL_SERVER_ERROR,
   SERVICE_UNAVAILABLE,
 } from './http-api-response.ts';
@@ -19,7 +19,7 @@ import { matchRoute, type Route } from './routes.ts';
 export const MAX_BODY_BYTES = 10 * 1024 * 1024;
 
 /** Also used for a request that is within API Gateway's limit but exceeds Lambda's, because Lambda returns 413 too. */
-const TOO_LARGE = gatewayAnswer(413, 'Request Entity Too Large');
+const TOO_LARGE = gatewayResponse(413, 'Request Entity Too Large');
 
 /** The function that a route invokes, and the integration timeout. */
 export interface RouteTarget {
@@ -55,12 +55,12 @@ export async function startHttpFront(
 
   const server = createServer((request, response) => {
     const requestId = randomBytes(12).toString('base64url');
-    void answer(request, requestId)
+    void reply(request, requestId)
       .catch(() => INTERNAL_SERVER_ERROR)
       .then((result) => send(response, result, requestId));
   });
 
-  async function answer(request: IncomingMessage, requestId: string): Promise<FrontResponse> {
+  async function reply(request: IncomingMessage, requestId: string): Promise<FrontResponse> {
     const receivedAtMs = Date.now();
     const { method = 'GET', url: target = '/' } = request;
     const body = await readBody(request);
@@ -71,7 +71,7 @@ export async function startHttpFront(
       if (path.endsWith('/') && matchRoute(api.routes, method, path.slice(0, -1)) !== undefined) {
         onWarning('A request got 404 because routes match exactly. Remove the trailing slash from the webhook URL.');
       }
-      return gatewayAnswer(404, 'Not Found');
+      return gatewayResponse(404, 'Not Found');
     }
 
     const event = buildHttpApiEvent(
@@ -108,13 +108,13 @@ export async function startHttpFront(
 }
 
 /** Returns the function's response, or API Gateway's 503 if the integration times out first. */
-async function within(timeoutMs: number, answer: Promise<FrontResponse>): Promise<FrontResponse> {
+async function within(timeoutMs: number, reply: Promise<FrontResponse>): Promise<FrontResponse> {
   let timer: NodeJS.Timeout | undefined;
   const tooLate = new Promise<FrontResponse>((resolve) => {
     timer = setTimeout(() => resolve(SERVICE_UNAVAILABLE), timeoutMs);
   });
   try {
-    return await Promise.race([answer, tooLate]);
+    return await Promise.race([reply, tooLate]);
   } finally {
     clearTimeout(timer);
   }
@@ -131,12 +131,12 @@ async function readBody(request: IncomingMessage): Promise<Buffer | 'too large'>
   return size > MAX_BODY_BYTES ? 'too large' : Buffer.concat(chunks);
 }
 
-function send(response: ServerResponse, answer: FrontResponse, requestId: string): void {
-  response.writeHead(answer.status, {
-    ...answer.headers,
-    'content-length': answer.body.length,
+function send(response: ServerResponse, reply: FrontResponse, requestId: string): void {
+  response.writeHead(reply.status, {
+    ...reply.headers,
+    'content-length': reply.body.length,
     'apigw-requestid': requestId,
-    ...(answer.cookies.length > 0 && { 'set-cookie': [...answer.cookies] }),
+    ...(reply.cookies.length > 0 && { 'set-cookie': [...reply.cookies] }),
   });
-  response.end(answer.body);
+  response.end(reply.body);
 }

@@ -1,5 +1,5 @@
 import type { WritableLogFeed } from '../functions/log-feed.ts';
-import type { Place } from '../template/physical-names.ts';
+import type { StackLocation } from '../template/physical-names.ts';
 import type { Authorizer } from './iam.ts';
 
 /**
@@ -10,10 +10,10 @@ import type { Authorizer } from './iam.ts';
 export function collectWithGrant(
   logs: WritableLogFeed,
   iam: Authorizer,
-  { region, accountId }: Place,
+  { region, accountId }: StackLocation,
 ): WritableLogFeed {
   /** Instances whose logging was denied, so that each denial is reported only once. */
-  const refused = new Set<string>();
+  const denied = new Set<string>();
 
   return {
     ...logs,
@@ -27,12 +27,12 @@ export function collectWithGrant(
 
   function mayWrite(functionKey: string, instanceId: string): boolean {
     const logGroup = iam.roleOf(functionKey)?.logGroup;
-    if (refused.has(instanceId)) return false;
+    if (denied.has(instanceId)) return false;
     const resource = `arn:aws:logs:${region}:${accountId}:log-group:${logGroup}:log-stream:local/[$LATEST]${instanceId}`;
     const denial = ['logs:CreateLogStream', 'logs:PutLogEvents'].find(
       (action) => iam.authorize({ functionKey, instanceId, action, resource }) !== undefined,
     );
-    if (denial !== undefined) refused.add(instanceId);
+    if (denial !== undefined) denied.add(instanceId);
     return denial === undefined;
   }
 }

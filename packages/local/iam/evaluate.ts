@@ -5,7 +5,7 @@
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
  */
 import { UserError } from '../../../lambda/core/user-error.ts';
-import type { Place } from '../template/physical-names.ts';
+import type { StackLocation } from '../template/physical-names.ts';
 import { recordOf } from '../template/template.ts';
 import { type Context, holds } from './condition.ts';
 import type { FunctionRole } from './function-role.ts';
@@ -14,11 +14,11 @@ import { matches, matchesArn, type Statement, statementsOf, textsOf } from './st
 export type Verdict = 'Allowed' | 'ExplicitlyDenied' | 'ImplicitlyDenied';
 
 /** Returns the assumed-role ARN that AWS shows in an access denied error. */
-export const sessionArn = ({ roleName, functionName }: FunctionRole, { accountId }: Place): string =>
+export const sessionArn = ({ roleName, functionName }: FunctionRole, { accountId }: StackLocation): string =>
   `arn:aws:sts::${accountId}:assumed-role/${roleName}/${functionName}`;
 
 /** The condition keys that are the same for every call. */
-export const contextOf = ({ roleName }: FunctionRole, { accountId, region }: Place): Context => ({
+export const contextOf = ({ roleName }: FunctionRole, { accountId, region }: StackLocation): Context => ({
   'aws:PrincipalAccount': accountId,
   'aws:PrincipalArn': `arn:aws:iam::${accountId}:role/${roleName}`,
   'aws:RequestedRegion': region,
@@ -28,12 +28,12 @@ export const contextOf = ({ roleName }: FunctionRole, { accountId, region }: Pla
 
 export function evaluate(
   role: FunctionRole,
-  place: Place,
+  location: StackLocation,
   action: string,
   resource: string,
   request: Context = {},
 ): Verdict {
-  const context = { ...contextOf(role, place), ...request };
+  const context = { ...contextOf(role, location), ...request };
   const effects = role.policies
     .flatMap(({ document }) => statementsOf(document))
     .filter(
@@ -55,14 +55,14 @@ export function evaluate(
 export function checkPolicies({ roleName, policies }: FunctionRole): void {
   for (const { name, document } of policies) {
     for (const statement of statementsOf(document)) {
-      const trouble = troubleOf(statement);
-      if (trouble !== undefined)
-        throw new UserError(`the local emulator cannot evaluate a policy of ${roleName}: ${name}: ${trouble}`);
+      const problem = problemOf(statement);
+      if (problem !== undefined)
+        throw new UserError(`the local emulator cannot evaluate a policy of ${roleName}: ${name}: ${problem}`);
     }
   }
 }
 
-function troubleOf(statement: Statement): string | undefined {
+function problemOf(statement: Statement): string | undefined {
   const effect = statement['Effect'];
   if (effect !== 'Allow' && effect !== 'Deny') return `Effect is ${JSON.stringify(effect)}`;
   if (JSON.stringify(statement).includes('${')) return 'a statement uses a policy variable';

@@ -1,4 +1,4 @@
-import type { Place } from '../template/physical-names.ts';
+import type { StackLocation } from '../template/physical-names.ts';
 import type { Context } from './condition.ts';
 import { checkPolicies, evaluate, sessionArn, type Verdict } from './evaluate.ts';
 import type { Access, FunctionRole } from './function-role.ts';
@@ -43,7 +43,7 @@ export interface Authorizer {
 }
 
 /** @param onDenial called for each refused call. */
-export function createIam(place: Place, onDenial: (denial: Denial) => void): Iam & Authorizer {
+export function createIam(location: StackLocation, onDenial: (denial: Denial) => void): Iam & Authorizer {
   let deployed: readonly FunctionRole[] = [];
   let roles = new Map<string, FunctionRole>();
   const withheld = new Set<Access>();
@@ -63,7 +63,7 @@ export function createIam(place: Place, onDenial: (denial: Denial) => void): Iam
     const key = JSON.stringify([role.functionKey, action, resource, context]);
     const known = verdicts.get(key);
     if (known !== undefined) return known;
-    const verdict = evaluate(role, place, action, resource, context);
+    const verdict = evaluate(role, location, action, resource, context);
     verdicts.set(key, verdict);
     return verdict;
   }
@@ -104,7 +104,7 @@ export function createIam(place: Place, onDenial: (denial: Denial) => void): Iam
         return undefined;
       }
       denied.set(key, access);
-      const who = role === undefined ? functionKey : sessionArn(role, place);
+      const who = role === undefined ? functionKey : sessionArn(role, location);
       const why =
         verdict === 'ExplicitlyDenied'
           ? 'with an explicit deny in an identity-based policy'

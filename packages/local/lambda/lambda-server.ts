@@ -1,9 +1,14 @@
 import type { DeployedStack } from '../deployed-stack.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import type { InvocationResult } from '../functions/invocation.ts';
-import type { Answer, ServiceError } from '../gateway/gateway-service.ts';
+import type { ServiceError, ServiceResponse } from '../gateway/gateway-service.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
-import { describeLambdaError, lambdaAnswer, plainFunctionName, readLambdaRequest } from '../gateway/services/lambda.ts';
+import {
+  describeLambdaError,
+  lambdaResponse,
+  plainFunctionName,
+  readLambdaRequest,
+} from '../gateway/services/lambda.ts';
 import type { EventSources } from '../mappings/event-sources.ts';
 import type { ListedMapping } from '../template/listed-mappings.ts';
 
@@ -37,7 +42,7 @@ export function startLambdaServer({
     LastModified: (stack().updatedAtMs ?? stack().createdAtMs) / 1000,
   });
 
-  function listMappings(parameters: URLSearchParams): Answer | ServiceError {
+  function listMappings(parameters: URLSearchParams): ServiceResponse | ServiceError {
     const { functions, mappings } = stack();
     const named = parameters.get('FunctionName');
     const name = named === null ? undefined : plainFunctionName(named);
@@ -49,20 +54,20 @@ export function startLambdaServer({
     );
     const from = Number(parameters.get('Marker') ?? 0);
     const to = from + Math.min(PAGE, Number(parameters.get('MaxItems') ?? PAGE));
-    return lambdaAnswer({
+    return lambdaResponse({
       EventSourceMappings: found.slice(from, to).map(describeMapping),
       ...(to < found.length && { NextMarker: String(to) }),
     });
   }
 
-  function getMapping(uuid: string): Answer | ServiceError {
+  function getMapping(uuid: string): ServiceResponse | ServiceError {
     const mapping = stack().mappings.find((each) => each.uuid === uuid);
     if (mapping === undefined)
       return { code: 'ResourceNotFoundException', message: 'The resource you requested does not exist.' };
-    return lambdaAnswer(describeMapping(mapping));
+    return lambdaResponse(describeMapping(mapping));
   }
 
-  function updateMapping(uuid: string, body: string): Answer | ServiceError {
+  function updateMapping(uuid: string, body: string): ServiceResponse | ServiceError {
     const mapping = stack().mappings.find((each) => each.uuid === uuid);
     if (mapping === undefined) return getMapping(uuid);
     const enabled = /^\s*\{\s*"Enabled"\s*:\s*(true|false)\s*\}\s*$/.exec(body)?.[1];
@@ -74,28 +79,28 @@ export function startLambdaServer({
       };
     const isUpdated = eventSources.setEnabled(mapping.logicalId, enabled === 'true');
     return isUpdated
-      ? { ...lambdaAnswer(describeMapping(mapping)), status: 202 }
+      ? { ...lambdaResponse(describeMapping(mapping)), status: 202 }
       : invalid('the template disables this mapping');
   }
 
-  function getFunction(name: string): Answer | ServiceError {
+  function getFunction(name: string): ServiceResponse | ServiceError {
     const found = stack().functions.find((each) => each.name === name);
-    return found === undefined ? noFunction(name) : lambdaAnswer(describeFunction(found, stack()));
+    return found === undefined ? noFunction(name) : lambdaResponse(describeFunction(found, stack()));
   }
 
-  async function invokeFunction(name: string, payload: string): Promise<Answer | ServiceError> {
+  async function invokeFunction(name: string, payload: string): Promise<ServiceResponse | ServiceError> {
     if (!stack().functions.some((each) => each.name === name)) return noFunction(name);
     const result = await invoke(name, payload || '{}');
     if (result.kind === 'throttled') return { code: 'TooManyRequestsException', message: 'Rate Exceeded.' };
-    if (result.kind === 'returned') return lambdaAnswer(JSON.parse(result.payload));
-    const response = lambdaAnswer({ errorMessage: result.kind === 'timed-out' ? 'Task timed out' : result.reason });
+    if (result.kind === 'returned') return lambdaResponse(JSON.parse(result.payload));
+    const response = lambdaResponse({ errorMessage: result.kind === 'timed-out' ? 'Task timed out' : result.reason });
     return { ...response, headers: [...response.headers, 'x-amz-function-error', 'Unhandled'] };
   }
 
   return startServiceServer({
     accessKeyId,
     describeError: describeLambdaError,
-    answer(request) {
+    handle(request) {
       const known = readLambdaRequest(request);
       switch (known?.action) {
         case undefined:
@@ -105,7 +110,7 @@ export function startLambdaServer({
           };
         case 'GetAccountSettings':
           // The default quota of an AWS account.
-          return lambdaAnswer({ AccountLimit: { ConcurrentExecutions: 1000, UnreservedConcurrentExecutions: 1000 } });
+          return lambdaResponse({ AccountLimit: { ConcurrentExecutions: 1000, UnreservedConcurrentExecutions: 1000 } });
         case 'ListEventSourceMappings':
           return listMappings(known.parameters);
         case 'GetEventSourceMapping':

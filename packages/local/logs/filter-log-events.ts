@@ -30,12 +30,12 @@ export function filterLogEvents(
 ): FoundEvents | ServiceError {
   const { startTime = 0, endTime = Number.POSITIVE_INFINITY, limit = MAX_LIMIT, nextToken = '0' } = input;
   if (!Number.isInteger(limit) || Number(limit) < 1 || Number(limit) > MAX_LIMIT)
-    return refusal(`limit must be a whole number from 1 to ${MAX_LIMIT}`);
-  if (!/^\d+$/.test(String(nextToken))) return refusal('The specified nextToken is invalid.');
-  if (Number(startTime) > Number(endTime)) return refusal('endTime must not be before startTime');
+    return invalidParameter(`limit must be a whole number from 1 to ${MAX_LIMIT}`);
+  if (!/^\d+$/.test(String(nextToken))) return invalidParameter('The specified nextToken is invalid.');
+  if (Number(startTime) > Number(endTime)) return invalidParameter('endTime must not be before startTime');
   const matches = readFilterPattern(String(input['filterPattern'] ?? ''));
   if (matches === undefined)
-    return refusal(
+    return invalidParameter(
       `Invalid filter pattern, or one that the local emulator does not support: ${input['filterPattern']}`,
     );
 
@@ -57,7 +57,7 @@ export function filterLogEvents(
   };
 }
 
-const refusal = (message: string): ServiceError => ({ code: 'InvalidParameterException', message });
+const invalidParameter = (message: string): ServiceError => ({ code: 'InvalidParameterException', message });
 
 const streamOf = ({ instanceId }: LogEntry): string => `local/[$LATEST]${instanceId}`;
 

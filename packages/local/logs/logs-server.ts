@@ -1,7 +1,7 @@
 import type { LogFeed } from '../functions/log-feed.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { targetActionOf } from '../gateway/services/json-service.ts';
-import { describeLogsError, logGroupOf, logsAnswer } from '../gateway/services/logs.ts';
+import { describeLogsError, logGroupOf, logsResponse } from '../gateway/services/logs.ts';
 import type { LogGroups } from '../template/log-groups.ts';
 import { recordOf } from '../template/template.ts';
 import { filterLogEvents } from './filter-log-events.ts';
@@ -17,7 +17,7 @@ export const startLogsServer = ({ accessKeyId, logs, logGroups }: LogsServerDeps
   startServiceServer({
     accessKeyId,
     describeError: describeLogsError,
-    answer(request) {
+    handle(request) {
       const action = targetActionOf(request);
       if (action !== 'FilterLogEvents') {
         return {
@@ -34,6 +34,6 @@ export const startLogsServer = ({ accessKeyId, logs, logGroups }: LogsServerDeps
         logs.entries.filter(({ from, functionKey }) => from === 'function' && functionKeys.includes(functionKey)),
         input,
       );
-      return 'code' in found ? found : logsAnswer({ ...found });
+      return 'code' in found ? found : logsResponse({ ...found });
     },
   });

@@ -2,7 +2,7 @@ import type { InvocationResult } from '../functions/invocation.ts';
 import { readItemFailures } from './item-failures.ts';
 
 /** The meaning of a function's response for the stream batch that it received. */
-export type BatchAnswer =
+export type BatchVerdict =
   | { readonly kind: 'done' }
   /** The records before `index` succeeded, and the rest are retried. */
   | { readonly kind: 'failed-from'; readonly index: number }
@@ -19,11 +19,11 @@ export type BatchAnswer =
  * @param sequenceNumbers the batch's sequence numbers, in order
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-ddb-batchfailurereporting.html
  */
-export function readBatchAnswer(
+export function readBatchResponse(
   result: InvocationResult,
   sequenceNumbers: readonly string[],
   reportsItemFailures: boolean,
-): BatchAnswer {
+): BatchVerdict {
   if (result.kind === 'throttled') return { kind: 'throttled' };
   if (result.kind !== 'returned') return { kind: 'failed' };
   if (!reportsItemFailures) return { kind: 'done' };

@@ -4,7 +4,7 @@ import type { InvocationResult } from '../functions/invocation.ts';
 import { systemTimers } from '../functions/timers.ts';
 import type { Authorizer } from '../iam/iam.ts';
 import type { SqsServer } from '../sqs/sqs-server.ts';
-import type { Place } from '../template/physical-names.ts';
+import type { StackLocation } from '../template/physical-names.ts';
 import { createEventSources, type EventSources } from './event-sources.ts';
 import { openPositions } from './positions.ts';
 import { requireQueueAccess } from './queue-access.ts';
@@ -15,14 +15,14 @@ import { startStreamMapping } from './stream-mapping.ts';
 import { createStreamSource } from './stream-source.ts';
 
 export interface EventSourceServices {
-  readonly place: Place;
+  readonly location: StackLocation;
   readonly dynamodb: DynamoDBClient;
   readonly streams: DynamoDBStreamsClient;
   readonly iam: Pick<Authorizer, 'authorize'>;
   readonly sqs: Pick<SqsServer, 'send' | 'receive' | 'deleteMessages'>;
   readonly invoke: (functionName: string, payload: string, trace?: string) => Promise<InvocationResult>;
   /** An upper limit on each queue mapping's concurrency, whatever the template says. */
-  readonly mostBatches: number;
+  readonly maxBatches: number;
   /** Whether schedules run automatically. */
   readonly schedules: boolean;
   /** The file that stores stream positions. If it is `undefined`, they are kept in memory. */
@@ -34,22 +34,22 @@ export interface EventSourceServices {
 
 /** Connects stream mappings, queue mappings and schedules to the local services. */
 export function connectEventSources(services: EventSourceServices): EventSources {
-  const { place, dynamodb, streams, iam, sqs, invoke, say, mostBatches } = services;
+  const { location, dynamodb, streams, iam, sqs, invoke, say, maxBatches } = services;
   const positionsOf = openPositions(services.positionsFile);
   const time = { now: Date.now, timers: systemTimers };
 
   return createEventSources({
-    startMapping(spec, troubles) {
+    startMapping(spec, injector) {
       const deps = {
         ...time,
-        region: place.region,
+        region: location.region,
         invoke,
-        troubles,
+        injector,
         say: (text: string) => say(spec.functionKey, text),
       };
       return spec.from === 'queue'
         ? startQueueMapping(
-            { ...spec, maxConcurrency: Math.min(spec.maxConcurrency, mostBatches) },
+            { ...spec, maxConcurrency: Math.min(spec.maxConcurrency, maxBatches) },
             { ...deps, queue: sqs, requireAccess: () => requireQueueAccess(iam, spec) },
           )
         : startStreamMapping(spec, {
@@ -61,6 +61,6 @@ export function connectEventSources(services: EventSourceServices): EventSources
             firstWaitMs: services.firstWaitMs,
           });
     },
-    startSchedule: (spec) => startSchedule(spec, { ...time, place, invoke, byItself: services.schedules }),
+    startSchedule: (spec) => startSchedule(spec, { ...time, location, invoke, isAutomatic: services.schedules }),
   });
 }

@@ -9,7 +9,7 @@
  */
 import { assertNever } from '../../../lambda/core/assert-never.ts';
 import type { InvocationResult } from '../functions/invocation.ts';
-import { readBatchAnswer } from './batch-answer.ts';
+import { readBatchResponse } from './batch-answer.ts';
 import type { DiscardCondition } from './discarded-batch.ts';
 import type { StreamMappingSpec } from './mapping-spec.ts';
 import type { StreamRecord } from './stream-record.ts';
@@ -17,7 +17,7 @@ import type { StreamRecord } from './stream-record.ts';
 export interface BatchDeps {
   readonly now: () => number;
   /** Resolves with `true` once the mapping is not paused, or with `false` if it has been stopped. */
-  readonly mayGoOn: () => Promise<boolean>;
+  readonly shouldContinue: () => Promise<boolean>;
   /** Resolves after `ms` milliseconds, or earlier if the mapping is stopped. */
   readonly wait: (ms: number) => Promise<void>;
   /** The delay before the first retry. It doubles with each retry. */
@@ -40,7 +40,7 @@ const LONGEST_WAIT_MS = 5000;
 /**
  * DynamoDB Local truncates record times to the minute. This margin prevents a record from being discarded too early.
  */
-const CUT_MS = 60_000;
+const TIMESTAMP_PRECISION_MS = 60_000;
 
 /** Resolves when the batch has succeeded or been discarded, or when the mapping is stopped. */
 export async function deliverBatch(
@@ -56,7 +56,7 @@ export async function deliverBatch(
   let repeated = false;
 
   while (batch.length > 0) {
-    if (!(await deps.mayGoOn())) return;
+    if (!(await deps.shouldContinue())) return;
     const young = batch.findIndex((record) => !isTooOld(record, limits, deps.now()));
     const tooOld = batch.slice(0, young < 0 ? batch.length : young);
     if (tooOld.length > 0) {
@@ -67,12 +67,12 @@ export async function deliverBatch(
 
     const result = await deps.invoke(batch);
     // An instance that is killed during shutdown does not count as a failure.
-    if (result.kind !== 'returned' && !(await deps.mayGoOn())) return;
-    const answer = readBatchAnswer(result, batch.map(sequenceNumberOf), limits.reportsItemFailures);
-    if (answer.kind !== 'throttled') invokeCount += 1;
+    if (result.kind !== 'returned' && !(await deps.shouldContinue())) return;
+    const verdict = readBatchResponse(result, batch.map(sequenceNumberOf), limits.reportsItemFailures);
+    if (verdict.kind !== 'throttled') invokeCount += 1;
     functionError = result.kind !== 'returned';
 
-    switch (answer.kind) {
+    switch (verdict.kind) {
       case 'done':
         if (!repeated && deps.repeats()) {
           repeated = true;
@@ -83,8 +83,8 @@ export async function deliverBatch(
       case 'throttled':
         break;
       case 'failed-from':
-        if (answer.index > 0) {
-          batch = pass(batch, answer.index, deps);
+        if (verdict.index > 0) {
+          batch = pass(batch, verdict.index, deps);
           failures = 0;
           invokeCount = 1;
           waits = 0;
@@ -101,7 +101,7 @@ export async function deliverBatch(
         failures += 1;
         break;
       default:
-        assertNever(answer);
+        assertNever(verdict);
     }
 
     if (limits.maxRetries !== undefined && failures > limits.maxRetries) {
@@ -123,4 +123,5 @@ function pass(batch: readonly StreamRecord[], count: number, deps: BatchDeps): r
 const sequenceNumberOf = (record: StreamRecord): string => record.dynamodb.SequenceNumber;
 
 const isTooOld = (record: StreamRecord, { maxAgeMs }: Limits, nowMs: number): boolean =>
-  maxAgeMs !== undefined && nowMs - record.dynamodb.ApproximateCreationDateTime * 1000 - CUT_MS > maxAgeMs;
+  maxAgeMs !== undefined &&
+  nowMs - record.dynamodb.ApproximateCreationDateTime * 1000 - TIMESTAMP_PRECISION_MS > maxAgeMs;

@@ -1,6 +1,6 @@
 import type { InvocationResult } from '../functions/invocation.ts';
 import type { Mapping } from './mapping.ts';
-import { createMappingFaults, type MappingFaults, type MappingTroubles } from './mapping-faults.ts';
+import { createMappingFaults, type MappingFaultInjector, type MappingFaults } from './mapping-faults.ts';
 import type { MappingSpec } from './mapping-spec.ts';
 import type { Schedule, ScheduleSpec } from './schedule.ts';
 
@@ -43,7 +43,7 @@ export interface EventSources extends Mappings {
 }
 
 export interface EventSourcesDeps {
-  readonly startMapping: (spec: MappingSpec, troubles: MappingTroubles) => Mapping;
+  readonly startMapping: (spec: MappingSpec, injector: MappingFaultInjector) => Mapping;
   readonly startSchedule: (spec: ScheduleSpec) => Schedule;
 }
 
@@ -59,7 +59,7 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
   /** The logical IDs of the paused mappings. */
   const paused = new Set<string>();
   const draining = new Set<string>();
-  const { faults, troublesOf } = createMappingFaults();
+  const { faults, injectorOf } = createMappingFaults();
   let stopped = false;
 
   function end({ mapping }: Running): Promise<void> {
@@ -72,7 +72,7 @@ export function createEventSources({ startMapping, startSchedule }: EventSources
   async function start(spec: MappingSpec, before: Running | undefined): Promise<Running> {
     // Wait for the old mapping to finish, so that its batches never overlap with the new mapping's.
     if (before !== undefined) await end(before);
-    const mapping = startMapping(spec, troublesOf(spec));
+    const mapping = startMapping(spec, injectorOf(spec));
     if (paused.has(spec.logicalId)) void mapping.pause();
     const running = { spec, mapping };
     if (stopped) void end(running);

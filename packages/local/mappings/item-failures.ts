@@ -9,10 +9,10 @@ import { recordOf } from '../template/template.ts';
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-ddb-batchfailurereporting.html
  */
 export function readItemFailures(payload: string): readonly string[] | 'malformed' {
-  const answer = parse(payload);
-  if (answer === undefined || answer === null) return [];
-  if (typeof answer !== 'object' || Array.isArray(answer)) return 'malformed';
-  const failures = recordOf(answer)['batchItemFailures'];
+  const response = parse(payload);
+  if (response === undefined || response === null) return [];
+  if (typeof response !== 'object' || Array.isArray(response)) return 'malformed';
+  const failures = recordOf(response)['batchItemFailures'];
   if (failures === undefined || failures === null) return [];
   if (!Array.isArray(failures)) return 'malformed';
   return failures.map((failure) => String(recordOf(failure)['itemIdentifier'] ?? ''));

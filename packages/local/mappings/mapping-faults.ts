@@ -30,13 +30,13 @@ export interface MappingFaults {
 }
 
 /** The interface through which a mapping checks whether to inject a fault. */
-export interface MappingTroubles {
-  befalls(kind: MappingFaultKind): boolean;
+export interface MappingFaultInjector {
+  shouldInject(kind: MappingFaultKind): boolean;
 }
 
 export function createMappingFaults(): {
   readonly faults: MappingFaults;
-  readonly troublesOf: (spec: MappingSpec) => MappingTroubles;
+  readonly injectorOf: (spec: MappingSpec) => MappingFaultInjector;
 } {
   type Source = (moment: MappingMoment) => boolean;
   const uses = new Map<Source, Record<MappingFaultKind, number>>();
@@ -51,11 +51,11 @@ export function createMappingFaults(): {
         return { injected, end: () => void uses.delete(source) };
       },
     },
-    troublesOf({ logicalId, functionKey, from }) {
+    injectorOf({ logicalId, functionKey, from }) {
       const counts = moments.get(logicalId) ?? none();
       moments.set(logicalId, counts);
       return {
-        befalls(kind) {
+        shouldInject(kind) {
           counts[kind] += 1;
           const moment = { kind, functionKey, from, n: counts[kind] };
           for (const [source, injected] of uses) {

@@ -7,7 +7,7 @@
  */
 
 /** The number of invocations after which Lambda stops a loop. AWS documents it as "approximately 16". */
-export const MOST_ROUNDS = 16;
+export const MAX_ROUNDS = 16;
 
 export interface Round {
   /** How many times the function has run in this chain, including this invocation. */
@@ -18,7 +18,9 @@ export interface Round {
 
 /** @param traces the trace headers of a batch's messages. The longest chain is continued. */
 export function nextRound(functionKey: string, traces: readonly (string | undefined)[]): Round {
-  const lineages = traces.map((trace = '') => new Map([...trace.matchAll(STATION)].map(([, key = '', n]) => [key, n])));
+  const lineages = traces.map(
+    (trace = '') => new Map([...trace.matchAll(LINEAGE_ENTRY)].map(([, key = '', n]) => [key, n])),
+  );
   const [longest = new Map()] = lineages.toSorted((a, b) => roundsIn(b, functionKey) - roundsIn(a, functionKey));
   const round = roundsIn(longest, functionKey) + 1;
   const lineage = [...longest.set(functionKey, String(round))].map(([key, rounds]) => `1:${key}:${rounds}`);
@@ -26,7 +28,7 @@ export function nextRound(functionKey: string, traces: readonly (string | undefi
 }
 
 /** Matches one lineage entry. AWS uses a hash where the emulator uses the function key. */
-const STATION = /1:([^:|]+):(\d+)/g;
+const LINEAGE_ENTRY = /1:([^:|]+):(\d+)/g;
 
 const roundsIn = (lineage: ReadonlyMap<string, string | undefined>, functionKey: string): number =>
   Number(lineage.get(functionKey) ?? 0);

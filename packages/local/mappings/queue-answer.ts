@@ -8,7 +8,7 @@ import { readItemFailures } from './item-failures.ts';
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-errorhandling.html
  */
-export function readQueueAnswer(
+export function readQueueResponse(
   result: InvocationResult,
   messageIds: readonly string[],
   reportsItemFailures: boolean,

@@ -10,11 +10,11 @@ import { oneLine } from '../../../lambda/core/user-error.ts';
 import type { InvocationResult } from '../functions/invocation.ts';
 import type { Timers } from '../functions/timers.ts';
 import type { Mapping } from './mapping.ts';
-import type { MappingTroubles } from './mapping-faults.ts';
+import type { MappingFaultInjector } from './mapping-faults.ts';
 import type { QueueMappingSpec } from './mapping-spec.ts';
-import { MOST_ROUNDS, nextRound } from './next-round.ts';
+import { MAX_ROUNDS, nextRound } from './next-round.ts';
 import { createPausable } from './pausable.ts';
-import { readQueueAnswer } from './queue-answer.ts';
+import { readQueueResponse } from './queue-answer.ts';
 import { splitToFit } from './queue-batches.ts';
 import { buildQueueRecord, type QueueRecord } from './queue-record.ts';
 
@@ -37,7 +37,7 @@ export interface QueueMappingDeps {
   readonly now: () => number;
   readonly timers: Timers;
   /** The faults to inject. */
-  readonly troubles: MappingTroubles;
+  readonly injector: MappingFaultInjector;
   readonly say: (text: string) => void;
 }
 
@@ -52,17 +52,17 @@ const POLL_SECONDS = 1;
  */
 const MAX_PER_POLL = 10;
 /** The delay after a failed poll, which usually means a missing permission. */
-const TROUBLE_MS = 1000;
+const RETRY_MS = 1000;
 
 export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps): Mapping {
-  const { queue, timers, troubles } = deps;
+  const { queue, timers, injector } = deps;
   const breakOff = new AbortController();
   const running = new Set<Promise<void>>();
   const flow = createPausable(timers);
   let polling: Promise<unknown> = Promise.resolve();
-  let trouble: string | undefined;
+  let lastProblem: string | undefined;
 
-  async function mayGoOn(): Promise<boolean> {
+  async function shouldContinue(): Promise<boolean> {
     while (!flow.isStopped && (flow.resumed !== undefined || running.size >= spec.maxConcurrency)) {
       await (flow.resumed ?? Promise.race(running));
     }
@@ -70,7 +70,7 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
   }
 
   async function run(): Promise<void> {
-    while (await mayGoOn()) {
+    while (await shouldContinue()) {
       polling = poll();
       await polling;
     }
@@ -81,13 +81,13 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
   async function poll(): Promise<void> {
     try {
       deps.requireAccess();
-      if (troubles.befalls('read-fails')) throw new Error('injected fault');
+      if (injector.shouldInject('read-fails')) throw new Error('injected fault');
       const messages = await collect();
-      trouble = undefined;
+      lastProblem = undefined;
       if (messages.length > 0) begin(messages.map((each) => buildQueueRecord(each, spec.queueArn, deps.region)));
     } catch (error) {
-      sayOnce(oneLine(error));
-      if (flow.resumed === undefined) await flow.wait(TROUBLE_MS);
+      reportStall(oneLine(error));
+      if (flow.resumed === undefined) await flow.wait(RETRY_MS);
     }
   }
 
@@ -120,10 +120,10 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
 
   async function deliver(records: readonly QueueRecord[]): Promise<void> {
     for (const batch of splitToFit(records)) {
-      const done = await answerTo(batch);
+      const done = await invokeBatch(batch);
       if (done.length === 0) continue;
       try {
-        if (troubles.befalls('delete-fails')) throw new Error('injected fault');
+        if (injector.shouldInject('delete-fails')) throw new Error('injected fault');
         await queue.deleteMessages(
           spec.queueName,
           batch.filter(({ messageId }) => done.includes(messageId)).map(({ receiptHandle }) => receiptHandle),
@@ -135,28 +135,28 @@ export function startQueueMapping(spec: QueueMappingSpec, deps: QueueMappingDeps
     }
   }
 
-  async function answerTo(batch: readonly QueueRecord[]): Promise<readonly string[]> {
+  async function invokeBatch(batch: readonly QueueRecord[]): Promise<readonly string[]> {
     const payload = JSON.stringify({ Records: batch });
     const ids = batch.map(({ messageId }) => messageId);
     const { round, trace } = nextRound(
       spec.functionKey,
       batch.map(({ attributes }) => attributes['AWSTraceHeader']),
     );
-    if (round > MOST_ROUNDS && !spec.mayLoop) {
+    if (round > MAX_ROUNDS && !spec.mayLoop) {
       deps.say(
-        `recursive loop stopped after ${MOST_ROUNDS} rounds, as in Lambda. Set \`RecursiveLoop: Allow\` to permit it.`,
+        `recursive loop stopped after ${MAX_ROUNDS} rounds, as in Lambda. Set \`RecursiveLoop: Allow\` to permit it.`,
       );
       return [];
     }
     const invoke = async (): Promise<readonly string[]> =>
-      readQueueAnswer(await deps.invoke(spec.functionName, payload, trace), ids, spec.reportsItemFailures);
+      readQueueResponse(await deps.invoke(spec.functionName, payload, trace), ids, spec.reportsItemFailures);
     const done = await invoke();
-    return done.length === ids.length && troubles.befalls('batch-repeats') ? invoke() : done;
+    return done.length === ids.length && injector.shouldInject('batch-repeats') ? invoke() : done;
   }
 
-  function sayOnce(text: string): void {
-    if (flow.isStopped || text === trouble) return;
-    trouble = text;
+  function reportStall(text: string): void {
+    if (flow.isStopped || text === lastProblem) return;
+    lastProblem = text;
     deps.say(`the queue mapping of ${spec.functionKey} is stalled: ${text}`);
   }
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { InvocationResult } from '../functions/invocation.ts';
 import type { Timers } from '../functions/timers.ts';
-import type { Place } from '../template/physical-names.ts';
+import type { StackLocation } from '../template/physical-names.ts';
 
 /** An EventBridge rule that invokes a function at a fixed rate. */
 export interface ScheduleSpec {
@@ -23,10 +23,10 @@ export interface Schedule {
 }
 
 export interface ScheduleDeps {
-  readonly place: Place;
+  readonly location: StackLocation;
   readonly invoke: (functionName: string, payload: string) => Promise<InvocationResult>;
   /** With `false`, the schedule runs only when `fire` is called. */
-  readonly byItself: boolean;
+  readonly isAutomatic: boolean;
   readonly now: () => number;
   readonly timers: Timers;
 }
@@ -52,10 +52,10 @@ export function startSchedule(spec: ScheduleSpec, deps: ScheduleDeps): Schedule 
 
   const invoke = (payload: string): Promise<InvocationResult> => deps.invoke(spec.functionName, payload);
 
-  const nextPayload = (): string => spec.input ?? JSON.stringify(buildScheduledEvent(spec, deps.place, deps.now()));
+  const nextPayload = (): string => spec.input ?? JSON.stringify(buildScheduledEvent(spec, deps.location, deps.now()));
 
-  function runByItself(): void {
-    after(spec.everyMs, runByItself);
+  function runOnTimer(): void {
+    after(spec.everyMs, runOnTimer);
     void tryUntilDone(nextPayload(), 0);
   }
 
@@ -65,7 +65,7 @@ export function startSchedule(spec: ScheduleSpec, deps: ScheduleDeps): Schedule 
     after(RETRY_AFTER_MS[retries === 0 ? 0 : 1], () => void tryUntilDone(payload, retries + 1));
   }
 
-  if (deps.byItself) after(spec.everyMs, runByItself);
+  if (deps.isAutomatic) after(spec.everyMs, runOnTimer);
   return {
     fire: () => invoke(nextPayload()),
     stop() {
@@ -80,7 +80,7 @@ export function startSchedule(spec: ScheduleSpec, deps: ScheduleDeps): Schedule 
  *
  * @see https://docs.aws.amazon.com/eventbridge/latest/userguide/eb-create-rule-schedule.html
  */
-const buildScheduledEvent = ({ ruleArn }: ScheduleSpec, { accountId, region }: Place, nowMs: number) => ({
+const buildScheduledEvent = ({ ruleArn }: ScheduleSpec, { accountId, region }: StackLocation, nowMs: number) => ({
   version: '0',
   id: randomUUID(),
   'detail-type': 'Scheduled Event',

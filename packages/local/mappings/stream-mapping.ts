@@ -12,7 +12,7 @@ import { deliverBatch } from './deliver-batch.ts';
 import { buildDiscardMessage } from './discarded-batch.ts';
 import { readFilter } from './filter.ts';
 import type { Mapping } from './mapping.ts';
-import type { MappingTroubles } from './mapping-faults.ts';
+import type { MappingFaultInjector } from './mapping-faults.ts';
 import type { StreamMappingSpec } from './mapping-spec.ts';
 import { createPausable } from './pausable.ts';
 import type { Positions } from './positions.ts';
@@ -34,23 +34,23 @@ export interface StreamMappingDeps {
   readonly firstWaitMs: number;
   readonly timers: Timers;
   /** The faults to inject. */
-  readonly troubles: MappingTroubles;
+  readonly injector: MappingFaultInjector;
   readonly say: (text: string) => void;
 }
 
 /** The polling interval for an idle shard. Lambda uses 250 ms, but a local poll takes only about 2 ms. */
 const IDLE_MS = 100;
 /** The delay after a failed poll, which usually means a restarting service or a missing permission. */
-const TROUBLE_MS = 1000;
+const RETRY_MS = 1000;
 
 export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingDeps): Mapping {
   const { source, positions, timers } = deps;
   const passes = readFilter(spec.patterns, spec.logicalId);
   const flow = createPausable(timers);
   let running: Promise<unknown> = Promise.resolve();
-  let trouble: string | undefined;
+  let lastProblem: string | undefined;
 
-  async function mayGoOn(): Promise<boolean> {
+  async function shouldContinue(): Promise<boolean> {
     while (flow.resumed !== undefined && !flow.isStopped) await flow.resumed;
     return !flow.isStopped;
   }
@@ -58,7 +58,7 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
   async function run(): Promise<void> {
     const iterators = new Map<string, string>();
     let shards: readonly Shard[] = [];
-    while (await mayGoOn()) {
+    while (await shouldContinue()) {
       try {
         deps.access.requireRead();
         if (shards.length === 0) shards = await source.shards();
@@ -68,21 +68,21 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
           sawRecords ||= poll === 'records';
           if (poll === 'ended') shards = [];
         }
-        trouble = undefined;
+        lastProblem = undefined;
         if (!sawRecords && shards.length > 0) await flow.wait(IDLE_MS);
       } catch (error) {
         // Start over, because the iterators may have expired or the stream may have been replaced.
         iterators.clear();
         shards = [];
-        sayOnce(oneLine(error));
-        await flow.wait(TROUBLE_MS);
+        reportStall(oneLine(error));
+        await flow.wait(RETRY_MS);
       }
     }
   }
 
-  function sayOnce(text: string): void {
-    if (flow.isStopped || text === trouble) return;
-    trouble = text;
+  function reportStall(text: string): void {
+    if (flow.isStopped || text === lastProblem) return;
+    lastProblem = text;
     deps.say(`the stream mapping of ${spec.functionKey} is stalled: ${text}`);
   }
 
@@ -98,16 +98,16 @@ export function startStreamMapping(spec: StreamMappingSpec, deps: StreamMappingD
     if (position === 'ended') return 'ended';
     const iterator = iterators.get(shard.id) ?? (await openShard(shard.id, position));
     if (iterator === undefined) return end(shard, iterators);
-    if (deps.troubles.befalls('read-fails')) throw new Error('injected fault');
+    if (deps.injector.shouldInject('read-fails')) throw new Error('injected fault');
     const { records, next } = await readRecords(shard, position, iterator);
     const all = records.map((record) => buildStreamRecord(record, spec.streamArn, deps.region));
     await deliverBatch(all.filter(passes), spec, {
       now: deps.now,
       firstWaitMs: deps.firstWaitMs,
-      mayGoOn,
+      shouldContinue,
       wait: flow.wait,
       invoke: (batch) => invoke(batch),
-      repeats: () => deps.troubles.befalls('batch-repeats'),
+      repeats: () => deps.injector.shouldInject('batch-repeats'),
       passed: (last) => positions.set(shard.id, { after: last.dynamodb.SequenceNumber }),
       discard: (batch, why) => discard(shard.id, batch, why),
     });

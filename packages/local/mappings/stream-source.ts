@@ -56,12 +56,12 @@ export function createStreamSource(
       return shards;
     },
     async iterator(shardId, position) {
-      const place =
+      const start =
         typeof position === 'string'
           ? { ShardIteratorType: position }
           : { ShardIteratorType: 'AFTER_SEQUENCE_NUMBER' as const, SequenceNumber: position.after };
       const { ShardIterator: iterator } = await streams.send(
-        new GetShardIteratorCommand({ StreamArn: streamArn, ShardId: shardId, ...place }),
+        new GetShardIteratorCommand({ StreamArn: streamArn, ShardId: shardId, ...start }),
       );
       return iterator;
     },

@@ -21,15 +21,16 @@ const SHORT_PERIODS = [1, 5, 10, 20, 30];
 /** Parses a `MetricDataQuery`. Returns an error if it is invalid or uses metric math, which is unsupported. */
 export function readMetricQuery(query: Readonly<Record<string, unknown>>): MetricQuery | ServiceError {
   const id = String(query['Id']);
-  if (!/^[a-z]\w*$/.test(id)) return refusal(`the id ${id} must begin with a lower-case letter`);
+  if (!/^[a-z]\w*$/.test(id)) return validationError(`the id ${id} must begin with a lower-case letter`);
   if (query['MetricStat'] === undefined)
-    return refusal(`${id}: the local emulator does not support metric math or SEARCH`);
+    return validationError(`${id}: the local emulator does not support metric math or SEARCH`);
   const { Metric: asked, Period: period, Stat: stat, Unit: unit } = recordOf(query['MetricStat']);
   const seconds = Number(period);
   if (!SHORT_PERIODS.includes(seconds) && !(seconds > 0 && seconds % 60 === 0))
-    return refusal(`${id}: a period is ${SHORT_PERIODS.join(', ')} or a multiple of 60 seconds`);
+    return validationError(`${id}: a period is ${SHORT_PERIODS.join(', ')} or a multiple of 60 seconds`);
   const statistic = statisticOf(String(stat));
-  if (statistic === undefined) return refusal(`${id}: the local emulator does not support the statistic ${stat}`);
+  if (statistic === undefined)
+    return validationError(`${id}: the local emulator does not support the statistic ${stat}`);
 
   const { Namespace: namespace, MetricName: name, Dimensions: dimensions } = recordOf(asked);
   const pairs = listOf(dimensions)
@@ -49,4 +50,4 @@ export function readMetricQuery(query: Readonly<Record<string, unknown>>): Metri
   };
 }
 
-const refusal = (message: string): ServiceError => ({ code: 'ValidationException', message });
+const validationError = (message: string): ServiceError => ({ code: 'ValidationException', message });

@@ -1,7 +1,7 @@
 import type { LogFeed } from '../functions/log-feed.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { targetActionOf } from '../gateway/services/json-service.ts';
-import { describeMonitoringError, monitoringAnswer } from '../gateway/services/monitoring.ts';
+import { describeMonitoringError, monitoringResponse } from '../gateway/services/monitoring.ts';
 import { recordOf } from '../template/template.ts';
 import { embeddedValues } from './embedded-metrics.ts';
 import { getMetricData } from './get-metric-data.ts';
@@ -35,7 +35,7 @@ export function startMetricsServer({ accessKeyId, logs, countVisible }: MetricsS
   return startServiceServer({
     accessKeyId,
     describeError: describeMonitoringError,
-    async answer(request) {
+    async handle(request) {
       const action = targetActionOf(request);
       if (action !== 'GetMetricData')
         return {
@@ -43,7 +43,7 @@ export function startMetricsServer({ accessKeyId, logs, countVisible }: MetricsS
           message: `the local emulator does not support ${action} of CloudWatch`,
         };
       const found = await getMetricData(recordOf(JSON.parse(request.body.toString('utf8'))), valuesOf);
-      return isError(found) ? found : monitoringAnswer(found);
+      return isError(found) ? found : monitoringResponse(found);
     },
   });
 }

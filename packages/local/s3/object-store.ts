@@ -1,7 +1,7 @@
 import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
 import type { Credentials } from '../local-aws.ts';
 import type { BucketSpec } from '../template/bucket-specs.ts';
-import type { Place } from '../template/physical-names.ts';
+import type { StackLocation } from '../template/physical-names.ts';
 
 /** Manages the stack's buckets. Objects are kept in memory and lost when the emulator stops. */
 export interface ObjectStore {
@@ -12,9 +12,9 @@ export interface ObjectStore {
 }
 
 /** @param url the URL of an S3-compatible server */
-export function openObjectStore(url: string, place: Place, credentials: Credentials): ObjectStore {
+export function openObjectStore(url: string, location: StackLocation, credentials: Credentials): ObjectStore {
   // Copy the credentials, because the client mutates the object that it receives.
-  const client = new S3Client({ endpoint: url, region: place.region, credentials: { ...credentials } });
+  const client = new S3Client({ endpoint: url, region: location.region, credentials: { ...credentials } });
   const known = new Set<string>();
 
   return {

@@ -9,7 +9,7 @@ import type { StoredSecret } from './secret-store.ts';
  * The state that is persisted between runs in addition to the tables. It includes the credentials because DynamoDB
  * Local keeps a separate database for each access key.
  */
-export interface KeptState {
+export interface PersistedState {
   readonly credentials: Credentials;
   readonly secrets: readonly StoredSecret[];
 }
@@ -27,22 +27,22 @@ export const generateCredentials = (): Credentials => ({
  *
  * @throws UserError if its state file is unreadable.
  */
-export function openDataFolder(directory: string): KeptState {
+export function openDataFolder(directory: string): PersistedState {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const file = join(directory, FILE);
   if (!existsSync(file)) {
-    const fresh: KeptState = { credentials: generateCredentials(), secrets: [] };
+    const fresh: PersistedState = { credentials: generateCredentials(), secrets: [] };
     saveDataFolder(directory, fresh);
     return fresh;
   }
-  const state: KeptState & { readonly v?: number } = Object(readDataFile(file));
+  const state: PersistedState & { readonly v?: number } = Object(readDataFile(file));
   requireVersion(file, state.v);
   if (state.credentials === undefined || !Array.isArray(state.secrets)) throw damagedFile(file);
   return { credentials: state.credentials, secrets: state.secrets };
 }
 
 /** Writes a temporary file and renames it, so that a crash leaves either the old or the new state. The mode is 0600. */
-export function saveDataFolder(directory: string, state: KeptState): void {
+export function saveDataFolder(directory: string, state: PersistedState): void {
   const file = join(directory, FILE);
   writeFileSync(`${file}.new`, JSON.stringify({ v: DATA_VERSION, ...state }, null, 2), { mode: 0o600 });
   renameSync(`${file}.new`, file);

@@ -10,12 +10,12 @@ export interface SecretsServer {
 }
 
 /** A Secrets Manager error. */
-interface Refusal {
+interface SecretsError {
   readonly error: string;
   readonly message: string;
 }
 
-type Answer = Readonly<Record<string, unknown>> | Refusal;
+type SecretsResponse = Readonly<Record<string, unknown>> | SecretsError;
 
 /**
  * Serves Secrets Manager's `GetSecretValue`, `PutSecretValue` and `DescribeSecret` from a store. Requests must use the
@@ -25,12 +25,12 @@ type Answer = Readonly<Record<string, unknown>> | Refusal;
  */
 export async function startSecretsServer(store: SecretStore, accessKeyId: string): Promise<SecretsServer> {
   const server = createServer((request, response) => {
-    void answer(request)
-      .catch((): Answer => ({ error: 'SerializationException', message: 'the request is not JSON' }))
+    void reply(request)
+      .catch((): SecretsResponse => ({ error: 'SerializationException', message: 'the request is not JSON' }))
       .then((result) => send(response, result));
   });
 
-  async function answer(request: IncomingMessage): Promise<Answer> {
+  async function reply(request: IncomingMessage): Promise<SecretsResponse> {
     if (!request.headers.authorization?.includes(`Credential=${accessKeyId}/`)) {
       return {
         error: 'UnrecognizedClientException',
@@ -52,7 +52,7 @@ export async function startSecretsServer(store: SecretStore, accessKeyId: string
   return { url: `http://${LOOPBACK}:${port}`, close: () => closeServer(server) };
 }
 
-type Action = (secret: StoredSecret, input: Readonly<Record<string, unknown>>, store: SecretStore) => Answer;
+type Action = (secret: StoredSecret, input: Readonly<Record<string, unknown>>, store: SecretStore) => SecretsResponse;
 
 const ACTIONS: Readonly<Record<string, Action | undefined>> = {
   GetSecretValue: (secret, input) => {
@@ -100,11 +100,11 @@ const ACTIONS: Readonly<Record<string, Action | undefined>> = {
   }),
 };
 
-const isRefusal = (answer: Answer): answer is Refusal => 'error' in answer;
+const isError = (reply: SecretsResponse): reply is SecretsError => 'error' in reply;
 
-function send(response: ServerResponse, answer: Answer): void {
-  const refused = isRefusal(answer);
-  const body = refused ? { __type: answer.error, message: answer.message, Message: answer.message } : answer;
-  response.writeHead(refused ? 400 : 200, { 'content-type': 'application/x-amz-json-1.1' });
+function send(response: ServerResponse, reply: SecretsResponse): void {
+  const hasFailed = isError(reply);
+  const body = hasFailed ? { __type: reply.error, message: reply.message, Message: reply.message } : reply;
+  response.writeHead(hasFailed ? 400 : 200, { 'content-type': 'application/x-amz-json-1.1' });
   response.end(JSON.stringify(body));
 }

@@ -1,5 +1,5 @@
 /** Returns the shutdown warning about discarded queue messages, or `undefined` if the queues are empty. */
-export function sayLostMessages(counts: Readonly<Record<string, number>>): string | undefined {
+export function describeLostMessages(counts: Readonly<Record<string, number>>): string | undefined {
   const queues = Object.entries(counts);
   if (queues.length === 0) return undefined;
   const total = queues.reduce((sum, [, count]) => sum + count, 0);

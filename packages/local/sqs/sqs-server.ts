@@ -11,10 +11,10 @@ import { buildApp } from 'fauxqs';
 import { LOOPBACK } from '../http/loopback-server.ts';
 import type { Credentials } from '../local-aws.ts';
 import type { PolledQueue } from '../mappings/queue-mapping.ts';
-import type { Place } from '../template/physical-names.ts';
+import type { StackLocation } from '../template/physical-names.ts';
 import type { QueueSpec } from '../template/queue-specs.ts';
 import { allowSqsCharacters } from './message-characters.ts';
-import { refuseStrangers } from './refuse-strangers.ts';
+import { requireAccessKey } from './refuse-strangers.ts';
 
 /** Hosts the stack's queues. Messages are kept in memory and lost when the emulator stops. */
 export interface SqsServer extends PolledQueue {
@@ -56,16 +56,16 @@ const COUNTS = [
  * Starts the SQS server on the loopback address. Requests must use the emulator's access key, because other users of
  * this machine can also reach the port.
  */
-export async function startSqsServer(place: Place, credentials: Credentials): Promise<SqsServer> {
+export async function startSqsServer(location: StackLocation, credentials: Credentials): Promise<SqsServer> {
   allowSqsCharacters();
-  const app = buildApp({ logger: false, defaultRegion: place.region });
-  refuseStrangers(app, credentials.accessKeyId);
+  const app = buildApp({ logger: false, defaultRegion: location.region });
+  requireAccessKey(app, credentials.accessKeyId);
   const url = await app.listen({ port: 0, host: LOOPBACK });
   // Copy the credentials, because the client mutates the object that it receives.
-  const client = new SQSClient({ endpoint: url, region: place.region, credentials: { ...credentials } });
+  const client = new SQSClient({ endpoint: url, region: location.region, credentials: { ...credentials } });
   const known = new Set<string>();
   const traces = new Map<string, string>();
-  const urlOf = (queueName: string): string => `${url}/${place.accountId}/${queueName}`;
+  const urlOf = (queueName: string): string => `${url}/${location.accountId}/${queueName}`;
 
   async function count(queueName: string, names: readonly (typeof COUNTS)[number][] = COUNTS): Promise<number> {
     const { Attributes: attributes = {} } = await client.send(

@@ -42,7 +42,7 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
       CDK_OUTDIR: outDir,
       CDK_DEFAULT_ACCOUNT: LOCAL_ACCOUNT_ID,
       CDK_DEFAULT_REGION: LOCAL_REGION,
-      CDK_CONTEXT_JSON: JSON.stringify({ ...context, ...options.context, ...HOW_TO_WRITE }),
+      CDK_CONTEXT_JSON: JSON.stringify({ ...context, ...options.context, ...SYNTH_CONTEXT }),
       // Skip the CDK's schema validation, which takes twice as long as the rest of synthesis. `npx cdk` still runs it.
       CDK_VALIDATION: 'false',
     },
@@ -59,7 +59,7 @@ export async function synthesize(options: SynthesisOptions, guardian: Guardian):
  * Context that makes the CDK record construct paths, which identify the receiver's resources, and each function's code
  * folder.
  */
-const HOW_TO_WRITE = {
+const SYNTH_CONTEXT = {
   'aws:cdk:enable-path-metadata': true,
   'aws:cdk:enable-asset-metadata': true,
   'aws:cdk:disable-asset-staging': true,

@@ -30,11 +30,11 @@ export async function readAssembly(folder: string): Promise<readonly Synthesized
       case 'aws:cloudformation:stack': {
         const stackName = String(properties['stackName'] ?? name);
         const [, accountId, region] = /^aws:\/\/(\d+)\/([\w-]+)$/.exec(String(artifact['environment'])) ?? [];
-        const place = accountId === undefined || region === undefined ? undefined : { accountId, region };
+        const location = accountId === undefined || region === undefined ? undefined : { accountId, region };
         const [template, ...nested] = await readTemplates(String(properties['templateFile']), {
           stackName,
           directory: folder,
-          place,
+          location,
         });
         return [
           { template, metadata: await readMetadata(artifact, folder) },
@@ -51,12 +51,12 @@ export async function readAssembly(folder: string): Promise<readonly Synthesized
 /** Reads a template and the templates of its nested stacks. */
 async function readTemplates(
   file: string,
-  place: Parameters<typeof parseTemplate>[1],
+  location: Parameters<typeof parseTemplate>[1],
 ): Promise<readonly [Template, ...Template[]]> {
-  const template = parseTemplate(await readJson(join(place.directory, file)), place);
+  const template = parseTemplate(await readJson(join(location.directory, file)), location);
   const nested = [...template.resources.values()].filter(isNestedStack).map(({ logicalId, properties, metadata }) =>
     readTemplates(String(metadata['aws:asset:path']), {
-      ...place,
+      ...location,
       stackName: nestedStackName(template, logicalId),
       outer: { template, parameters: recordOf(properties['Parameters']) },
     }),

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
-import { type Place, physicalAttribute, physicalId } from './physical-names.ts';
+import { physicalAttribute, physicalId, type StackLocation } from './physical-names.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import { type Resource, recordOf, type Template } from './template.ts';
@@ -17,14 +17,18 @@ const DEFAULT_MEMORY_MB = 128;
  *
  * @throws UserError for a function that is not plain Node.js code from a folder.
  */
-export function readFunctionSpecs(template: Template, resolver: Resolver, place: Place): readonly FunctionSpec[] {
+export function readFunctionSpecs(
+  template: Template,
+  resolver: Resolver,
+  location: StackLocation,
+): readonly FunctionSpec[] {
   return resourcesOf(template, 'AWS::Lambda::Function').map((resource) => {
     const { logicalId, properties } = resource;
     const runtime = properties['Runtime'];
     if (runtime !== RUNTIME)
       throw new UserError(`${logicalId} has the runtime ${runtime}: the local emulator runs ${RUNTIME}`);
     const codeDirectory = resolve(template.directory, assetPathOf(resource));
-    const name = physicalId(template, resource, place);
+    const name = physicalId(template, resource, location);
     const logging = recordOf(properties['LoggingConfig']);
     const logGroup = logging['LogGroup'];
     const logLevel = logging['ApplicationLogLevel'];
@@ -32,7 +36,7 @@ export function readFunctionSpecs(template: Template, resolver: Resolver, place:
       logicalId,
       key: basename(codeDirectory),
       name,
-      arn: physicalAttribute(template, resource, 'Arn', place),
+      arn: physicalAttribute(template, resource, 'Arn', location),
       codeDirectory,
       handler: resolver.text(properties['Handler'], `${logicalId}.Handler`),
       timeoutMs: Number(properties['Timeout'] ?? DEFAULT_TIMEOUT_SECONDS) * 1000,

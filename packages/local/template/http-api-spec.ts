@@ -1,7 +1,7 @@
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { HttpApiSpec, RouteTarget } from '../http/http-front.ts';
 import type { Route } from '../http/routes.ts';
-import type { Place } from './physical-names.ts';
+import type { StackLocation } from './physical-names.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import type { Resource, Template } from './template.ts';
@@ -17,7 +17,7 @@ const DEFAULT_INTEGRATION_TIMEOUT_MS = 30_000;
  *
  * @throws UserError unless there is exactly one HTTP API, and every route invokes a function with payload format 2.0.
  */
-export function readHttpApiSpec(template: Template, resolver: Resolver, place: Place): HttpApiSpec {
+export function readHttpApiSpec(template: Template, resolver: Resolver, location: StackLocation): HttpApiSpec {
   const [api, ...others] = resourcesOf(template, 'AWS::ApiGatewayV2::Api');
   if (api === undefined || others.length > 0) {
     throw new UserError(
@@ -28,7 +28,7 @@ export function readHttpApiSpec(template: Template, resolver: Resolver, place: P
   const [stage] = resourcesOf(template, 'AWS::ApiGatewayV2::Stage');
   return {
     apiId: api.logicalId,
-    accountId: place.accountId,
+    accountId: location.accountId,
     stage: String(stage?.properties['StageName'] ?? '$default'),
     routes: resourcesOf(template, 'AWS::ApiGatewayV2::Route').map((route) => readRoute(route, template, resolver)),
   };

@@ -2,7 +2,7 @@ import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Resource, Template } from './template.ts';
 
 /** The account, region and service URLs that a stack's references resolve to. */
-export interface Place {
+export interface StackLocation {
   readonly region: string;
   readonly accountId: string;
   /** The SQS endpoint, which is the prefix of queue URLs. @default the AWS endpoint */
@@ -28,19 +28,19 @@ const plainName: NameReader = (value, where) => {
 export function physicalId(
   template: Template,
   resource: Resource,
-  place: Place,
+  location: StackLocation,
   readName: NameReader = plainName,
 ): string {
   const name = `${template.stackName}-${resource.logicalId}`;
   switch (resource.type) {
     case 'AWS::SQS::Queue':
-      return `${place.sqsUrl ?? `https://sqs.${place.region}.amazonaws.com`}/${place.accountId}/${queueName(template, resource, readName)}`;
+      return `${location.sqsUrl ?? `https://sqs.${location.region}.amazonaws.com`}/${location.accountId}/${queueName(template, resource, readName)}`;
     case 'AWS::S3::Bucket':
       return bucketName(template, resource, readName);
     case 'AWS::IAM::ManagedPolicy':
     case 'AWS::SecretsManager::Secret':
     case 'AWS::SNS::Topic':
-      return arnOf(template, resource, place) ?? name;
+      return arnOf(template, resource, location) ?? name;
     case 'AWS::ApiGatewayV2::Api':
     case 'AWS::ApiGatewayV2::Route':
     case 'AWS::ApiGatewayV2::Integration':
@@ -61,12 +61,12 @@ export function physicalAttribute(
   template: Template,
   resource: Resource,
   attribute: string,
-  place: Place,
+  location: StackLocation,
   readName: NameReader = plainName,
 ): string {
-  if (resource.type === 'AWS::ApiGatewayV2::Api' && attribute === 'ApiEndpoint' && place.apiUrl !== undefined)
-    return place.apiUrl;
-  const arn = arnOf(template, resource, place, readName);
+  if (resource.type === 'AWS::ApiGatewayV2::Api' && attribute === 'ApiEndpoint' && location.apiUrl !== undefined)
+    return location.apiUrl;
+  const arn = arnOf(template, resource, location, readName);
   if (arn !== undefined) {
     if (attribute === 'Arn' || attribute === 'Id') return arn;
     if (resource.type === 'AWS::SQS::Queue' && attribute === 'QueueName')
@@ -82,7 +82,7 @@ export const streamArnOf = (tableArn: string): string => `${tableArn}/stream/200
 function arnOf(
   template: Template,
   resource: Resource,
-  { region, accountId }: Place,
+  { region, accountId }: StackLocation,
   readName: NameReader = plainName,
 ): string | undefined {
   const name = `${template.stackName}-${resource.logicalId}`;

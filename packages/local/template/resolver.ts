@@ -1,5 +1,5 @@
 import { UserError } from '../../../lambda/core/user-error.ts';
-import { type Place, physicalAttribute, physicalId } from './physical-names.ts';
+import { physicalAttribute, physicalId, type StackLocation } from './physical-names.ts';
 import { stackIdOf } from './stack-id.ts';
 import type { Template } from './template.ts';
 
@@ -24,12 +24,12 @@ export const placeholderValue = (name: string): string => `unknown-${name}`;
  * @param placeholder replaces unresolvable references in values that the emulator only passes on. Without it, they are
  * errors.
  */
-export function createResolver(template: Template, place: Place, placeholder?: Placeholder): Resolver {
+export function createResolver(template: Template, location: StackLocation, placeholder?: Placeholder): Resolver {
   const pseudo: Readonly<Record<string, string>> = {
-    'AWS::AccountId': place.accountId,
+    'AWS::AccountId': location.accountId,
     'AWS::Partition': 'aws',
-    'AWS::Region': place.region,
-    'AWS::StackId': stackIdOf(template.stackName, place),
+    'AWS::Region': location.region,
+    'AWS::StackId': stackIdOf(template.stackName, location),
     'AWS::StackName': template.stackName,
     'AWS::URLSuffix': 'amazonaws.com',
   };
@@ -37,11 +37,11 @@ export function createResolver(template: Template, place: Place, placeholder?: P
   function reference(name: string, where: string): string {
     const known = pseudo[name];
     if (known !== undefined) return known;
-    return physicalId(template, resourceOf(name, where), place, text);
+    return physicalId(template, resourceOf(name, where), location, text);
   }
 
   function attribute(name: string, path: string, where: string): string {
-    return physicalAttribute(template, resourceOf(name, where), path, place, text);
+    return physicalAttribute(template, resourceOf(name, where), path, location, text);
   }
 
   function resourceOf(name: string, where: string) {
@@ -52,11 +52,11 @@ export function createResolver(template: Template, place: Place, placeholder?: P
 
   /** Rewrites literal ARNs from the stack's target account and Region to the local ones. */
   const placed = (value: string): string =>
-    template.place === undefined
+    template.location === undefined
       ? value
       : value.replaceAll(
-          `:${template.place.region}:${template.place.accountId}:`,
-          `:${place.region}:${place.accountId}:`,
+          `:${template.location.region}:${template.location.accountId}:`,
+          `:${location.region}:${location.accountId}:`,
         );
 
   function resolve(value: unknown, where: string): unknown {

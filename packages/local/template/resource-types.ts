@@ -1,7 +1,7 @@
 import type { Resource, Template } from './template.ts';
 
 /** Resource types that the emulator creates or reads settings from. */
-const RUN = new Set([
+const EMULATED = new Set([
   'AWS::DynamoDB::GlobalTable',
   'AWS::DynamoDB::Table',
   'AWS::S3::Bucket',
@@ -46,7 +46,7 @@ const KNOWINGLY_IGNORED = new Set([
 ]);
 
 /** Whether the emulator either supports this resource or can safely ignore it. */
-export const isKnown = ({ type }: Resource): boolean => RUN.has(type) || KNOWINGLY_IGNORED.has(type);
+export const isKnown = ({ type }: Resource): boolean => EMULATED.has(type) || KNOWINGLY_IGNORED.has(type);
 
 /** Every resource of one of the types, in the template's order. */
 export const resourcesOf = (template: Template, ...types: readonly string[]): readonly Resource[] =>

@@ -2,7 +2,7 @@ import { UserError } from '../../../lambda/core/user-error.ts';
 import type { FunctionSpec } from '../functions/function-spec.ts';
 import type { ScheduleSpec } from '../mappings/schedule.ts';
 import { functionOf } from './function-of.ts';
-import { type Place, physicalAttribute } from './physical-names.ts';
+import { physicalAttribute, type StackLocation } from './physical-names.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import { listOf, type Resource, recordOf, type Template } from './template.ts';
@@ -10,7 +10,7 @@ import { listOf, type Resource, recordOf, type Template } from './template.ts';
 const UNIT_MS: Readonly<Record<string, number>> = { minute: 60_000, hour: 3_600_000, day: 86_400_000 };
 
 /** The supported properties of a rule target. `RetryPolicy` is accepted but has no local effect. */
-const OF_TARGET = new Set(['Arn', 'Id', 'Input', 'RetryPolicy']);
+const TARGET_PROPERTIES = new Set(['Arn', 'Id', 'Input', 'RetryPolicy']);
 
 /**
  * Lambda's default number of retries for an asynchronous invocation.
@@ -27,17 +27,17 @@ export function readScheduleSpecs(
   template: Template,
   resolver: Resolver,
   functions: readonly FunctionSpec[],
-  place: Place,
+  location: StackLocation,
 ): readonly ScheduleSpec[] {
   return resourcesOf(template, 'AWS::Events::Rule')
     .filter(({ properties }) => properties['State'] !== 'DISABLED')
     .flatMap((rule) => {
-      const ruleArn = physicalAttribute(template, rule, 'Arn', place);
+      const ruleArn = physicalAttribute(template, rule, 'Arn', location);
       const everyMs = readRate(rule);
       return listOf(resolver.resolve(rule.properties['Targets'], `${rule.logicalId}.Targets`))
         .map(recordOf)
         .map((target) => {
-          const unknown = Object.keys(target).find((name) => !OF_TARGET.has(name));
+          const unknown = Object.keys(target).find((name) => !TARGET_PROPERTIES.has(name));
           if (unknown !== undefined) {
             throw new UserError(
               `${rule.logicalId} has a target with ${unknown}, which the local emulator does not support`,

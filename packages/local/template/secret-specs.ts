@@ -1,5 +1,5 @@
 import { generateSecretString } from '../secrets/generate-secret-string.ts';
-import { type Place, physicalId } from './physical-names.ts';
+import { physicalId, type StackLocation } from './physical-names.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import { recordOf, type Template } from './template.ts';
@@ -13,7 +13,11 @@ export interface SecretSpec {
   readonly makeValue: (() => string) | undefined;
 }
 
-export function readSecretSpecs(template: Template, resolver: Resolver, place: Place): readonly SecretSpec[] {
+export function readSecretSpecs(
+  template: Template,
+  resolver: Resolver,
+  location: StackLocation,
+): readonly SecretSpec[] {
   return resourcesOf(template, 'AWS::SecretsManager::Secret').map((resource) => {
     const { logicalId, properties } = resource;
     const { SecretString: value, GenerateSecretString: generated } = {
@@ -24,7 +28,7 @@ export function readSecretSpecs(template: Template, resolver: Resolver, place: P
     return {
       logicalId,
       name: `${template.stackName}-${logicalId}`,
-      arn: physicalId(template, resource, place),
+      arn: physicalId(template, resource, location),
       makeValue:
         value !== undefined
           ? () => resolver.text(value, `${logicalId}.SecretString`)

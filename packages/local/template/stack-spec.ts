@@ -8,7 +8,7 @@ import { readFunctionSpecs } from './function-specs.ts';
 import { readHttpApiSpec } from './http-api-spec.ts';
 import { readMappingSpecs } from './mapping-specs.ts';
 import { type Output, readOutputs } from './outputs.ts';
-import type { Place } from './physical-names.ts';
+import type { StackLocation } from './physical-names.ts';
 import { type QueueSpec, readQueueSpecs } from './queue-specs.ts';
 import { createResolver, placeholderValue } from './resolver.ts';
 import { readFunctionRoles } from './role-specs.ts';
@@ -40,30 +40,30 @@ export interface StackSpec {
  *
  * @throws UserError naming the logical ID of an unsupported resource.
  */
-export function readStackSpec(template: Template, place: Place): StackSpec {
+export function readStackSpec(template: Template, location: StackLocation): StackSpec {
   const warnings = new Set<string>();
   const warn = (text: string): void => void warnings.add(text);
-  const resolver = createResolver(template, place);
-  const forValues = createResolver(template, place, (name, problem) => {
+  const resolver = createResolver(template, location);
+  const forValues = createResolver(template, location, (name, problem) => {
     const value = placeholderValue(name);
     warn(`${problem}: using the placeholder ${value}`);
     return value;
   });
-  const forPolicies = createResolver(template, place, (name) => `arn:aws:unknown:::${name}`);
-  const functions = readFunctionSpecs(template, forValues, place);
-  const tables = readTableSpecs(template, resolver, place);
+  const forPolicies = createResolver(template, location, (name) => `arn:aws:unknown:::${name}`);
+  const functions = readFunctionSpecs(template, forValues, location);
+  const tables = readTableSpecs(template, resolver, location);
   const queues = readQueueSpecs(template, resolver);
   return {
     name: template.stackName,
     tables,
-    secrets: readSecretSpecs(template, forValues, place),
+    secrets: readSecretSpecs(template, forValues, location),
     functions,
     roles: readFunctionRoles(template, forPolicies, functions, warn),
-    httpApi: readHttpApiSpec(template, resolver, place),
+    httpApi: readHttpApiSpec(template, resolver, location),
     queues,
     buckets: readBucketSpecs(template, resolver),
     mappings: readMappingSpecs(template, resolver, { functions, tables, queues }),
-    schedules: readScheduleSpecs(template, resolver, functions, place),
+    schedules: readScheduleSpecs(template, resolver, functions, location),
     outputs: readOutputs(template, resolver),
     warnings: [...warnings],
   };

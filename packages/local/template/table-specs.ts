@@ -1,5 +1,5 @@
 import type { CreateTableCommandInput, KeySchemaElement } from '@aws-sdk/client-dynamodb';
-import { type Place, physicalId } from './physical-names.ts';
+import { physicalId, type StackLocation } from './physical-names.ts';
 import type { Resolver } from './resolver.ts';
 import { resourcesOf } from './resource-types.ts';
 import { listOf, recordOf, type Template } from './template.ts';
@@ -15,11 +15,11 @@ export interface TableSpec {
 }
 
 /** Reads the stack's tables with their keys, indexes, stream and TTL. Billing is always on-demand. */
-export function readTableSpecs(template: Template, resolver: Resolver, place: Place): readonly TableSpec[] {
+export function readTableSpecs(template: Template, resolver: Resolver, location: StackLocation): readonly TableSpec[] {
   return resourcesOf(template, 'AWS::DynamoDB::GlobalTable', 'AWS::DynamoDB::Table').map((resource) => {
     const { logicalId, properties } = resource;
     const read = (property: string) => resolver.resolve(properties[property], `${logicalId}.${property}`);
-    const name = physicalId(template, resource, place);
+    const name = physicalId(template, resource, location);
     const indexes = indexesOf(read('GlobalSecondaryIndexes'));
     const localIndexes = indexesOf(read('LocalSecondaryIndexes'));
     const stream = recordOf(read('StreamSpecification'))['StreamViewType'];

@@ -13,12 +13,12 @@ export interface TakenReceiver {
 }
 
 /** Functions and their triggers outside the receiver are not emulated. */
-const OTHERS_CODE = /^AWS::(?:Lambda|Events)::/;
+const NOT_EMULATED = /^AWS::(?:Lambda|Events)::/;
 
 /**
  * Resource types that point at their owner instead of being referenced by it, with the property that names the owner.
  */
-const BELONGS: Readonly<Record<string, string>> = {
+const OWNER_PROPERTIES: Readonly<Record<string, string>> = {
   'AWS::ApiGatewayV2::Stage': 'ApiId',
   'AWS::IAM::ManagedPolicy': 'Roles',
   'AWS::IAM::Policy': 'Roles',
@@ -56,7 +56,7 @@ export function takeReceiver(
     // The name is a pseudo parameter, a template parameter, or a resource in the parent of a nested stack.
     if (resource === undefined)
       return template.outer === undefined ? logicalId : follow(template.outer.template, logicalId);
-    if (isKnown(resource) && !OTHERS_CODE.test(resource.type)) take(template, resource);
+    if (isKnown(resource) && !NOT_EMULATED.test(resource.type)) take(template, resource);
     return idIn(template, logicalId);
   }
 
@@ -120,7 +120,7 @@ export function takeReceiver(
   }
   for (const template of templates) {
     for (const resource of template.resources.values()) {
-      const owners = referencesIn(resource.properties[BELONGS[resource.type] ?? '']);
+      const owners = referencesIn(resource.properties[OWNER_PROPERTIES[resource.type] ?? '']);
       if (owners.some((owner) => taken.has(idIn(template, owner)))) take(template, resource);
     }
   }

@@ -12,7 +12,7 @@ export interface Template {
   /** The folder that asset paths are relative to. */
   readonly directory: string;
   /** The target account and Region, if known. ARNs in the template then contain them literally. */
-  readonly place?: { readonly region: string; readonly accountId: string } | undefined;
+  readonly location?: { readonly region: string; readonly accountId: string } | undefined;
   readonly resources: ReadonlyMap<string, Resource>;
   readonly metadata?: unknown;
   /** The values of the outputs by their ids, unresolved. */
@@ -26,7 +26,7 @@ export interface Template {
 /** Reads a template from its parsed JSON. */
 export function parseTemplate(
   body: Readonly<Record<string, unknown>>,
-  place: Pick<Template, 'stackName' | 'directory' | 'place' | 'outer'>,
+  location: Pick<Template, 'stackName' | 'directory' | 'location' | 'outer'>,
 ): Template {
   const resources = Object.entries(recordOf(body['Resources'])).map(([logicalId, value]): [string, Resource] => {
     const resource = recordOf(value);
@@ -46,7 +46,7 @@ export function parseTemplate(
     exportName: recordOf(recordOf(output)['Export'])['Name'],
   }));
   return {
-    ...place,
+    ...location,
     metadata: body['Metadata'],
     resources: new Map(resources),
     outputs: new Map(outputs.map(({ id, value }) => [id, value])),

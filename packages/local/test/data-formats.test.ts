@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DeleteItemCommand, DynamoDBClient, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { startEmbeddedDynamoDb } from '../dynamodb/embedded/embedded-dynamodb.ts';
-import { openKeptStore } from '../dynamodb/embedded/kept-store.ts';
+import { openPersistentStore } from '../dynamodb/embedded/kept-store.ts';
 import { writeJson } from '../gateway/json-answer.ts';
 import { openPositions } from '../mappings/positions.ts';
 import { openDataFolder } from '../secrets/data-folder.ts';
@@ -61,7 +61,7 @@ describe('a DynamoDB Local database', () => {
     const folder = copyOf('f4b8760');
     const journal = join(folder, 'dynamodb.jsonl');
     cpSync(join(FIXTURES, '7e2a0ef/data/dynamodb.jsonl'), journal);
-    const store = openKeptStore(journal);
+    const store = openPersistentStore(journal);
     store.run('DeleteItem', { TableName, Key: { accountId: { S: 'types' } } });
     store.run('PutItem', { TableName, Item: { ...Key, balance: { N: '99' } } });
 
@@ -84,7 +84,7 @@ describe('a DynamoDB Local database', () => {
 
 describe.each([
   ['local-aws.json', (file: string) => openDataFolder(join(file, '..'))],
-  ['dynamodb.jsonl', (file: string) => openKeptStore(file)],
+  ['dynamodb.jsonl', (file: string) => openPersistentStore(file)],
   ['stream-positions.json', (file: string) => openPositions(file)('Mapping').set('shard', 'ended')],
 ])('%s', (name, use) => {
   it.each([

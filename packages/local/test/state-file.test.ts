@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { closeServer, listenOnLoopback } from '../http/loopback-server.ts';
-import { refuseSecondRunner, removeStateFile, writeStateFile } from '../state-file.ts';
+import { removeStateFile, requireNoOtherEmulator, writeStateFile } from '../state-file.ts';
 
 const aState = (changes: { readonly pid?: number; readonly apiUrl?: string } = {}) => ({
   apiUrl: 'http://127.0.0.1:3000',
@@ -93,7 +93,7 @@ describe('the state file', () => {
     const other = await otherRunner();
     writeStateFile(file, other.state);
 
-    const refused = refuseSecondRunner(file);
+    const refused = requireNoOtherEmulator(file);
 
     await expect(refused).rejects.toThrow(
       `the local emulator is already running at ${other.state.apiUrl} (process ${other.state.pid})`,
@@ -106,18 +106,18 @@ describe('the state file', () => {
     writeStateFile(file, other.state);
 
     await other.closePort();
-    await expect(refuseSecondRunner(file)).resolves.toBeUndefined();
+    await expect(requireNoOtherEmulator(file)).resolves.toBeUndefined();
     await other.kill();
-    await expect(refuseSecondRunner(file)).resolves.toBeUndefined();
+    await expect(requireNoOtherEmulator(file)).resolves.toBeUndefined();
   });
 
   it('does not block startup if it has no API URL', async () => {
     writeStateFile(file, aState({ pid: process.ppid, apiUrl: '' }));
 
-    await expect(refuseSecondRunner(file)).resolves.toBeUndefined();
+    await expect(requireNoOtherEmulator(file)).resolves.toBeUndefined();
   });
 
   it('does not block startup if it is missing', async () => {
-    await expect(refuseSecondRunner(file)).resolves.toBeUndefined();
+    await expect(requireNoOtherEmulator(file)).resolves.toBeUndefined();
   });
 });

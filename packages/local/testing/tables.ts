@@ -1,7 +1,7 @@
 import { type CreateTableCommandInput, DynamoDBClient, type KeySchemaElement } from '@aws-sdk/client-dynamodb';
 import { serveRequest } from '../dynamodb/embedded/serve-request.ts';
 import type { Store } from '../dynamodb/embedded/store.ts';
-import type { Answer } from '../gateway/gateway-service.ts';
+import type { ServiceResponse } from '../gateway/gateway-service.ts';
 import { LOCAL_REGION } from '../template/physical-names.ts';
 import type { TestKey, TestKeys, TestTable } from './api.ts';
 
@@ -28,8 +28,11 @@ export const buildCreateTable = (TableName: string, { indexes = {}, ...keys }: T
 });
 
 /** Serves an SDK request, whose `X-Amz-Target` header names the action. */
-export const serveSdkRequest = (store: Store, headers: Readonly<Record<string, unknown>>, body: string): Answer =>
-  serveRequest(store, String(headers['x-amz-target']).replace(/^.*\./, ''), body);
+export const serveSdkRequest = (
+  store: Store,
+  headers: Readonly<Record<string, unknown>>,
+  body: string,
+): ServiceResponse => serveRequest(store, String(headers['x-amz-target']).replace(/^.*\./, ''), body);
 
 /** A real SDK client, with its serialization and error types, that calls `store` without a socket. */
 export const createStoreClient = (store: Store, onUnknownTable: (name: string) => void): DynamoDBClient =>

@@ -6,7 +6,7 @@ import type { MessageHandler } from '../../../lambda/authoring/once-consumer.ts'
 import { epochMs } from '../../../lambda/core/time.ts';
 import { Permanent, RetryLater } from '../../../lambda/oncehook.ts';
 import { buildQueueRecord } from '../../../packages/local/mappings/queue-record.ts';
-import { A_PLACE } from '../../../packages/local/test/fixtures/a-template.ts';
+import { A_LOCATION } from '../../../packages/local/test/fixtures/a-template.ts';
 import { aQueue, type RunningSqs, startSqs } from '../../../packages/local/test/sqs/running-sqs.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 import { aMessage } from '../../support/outbox.ts';
@@ -52,7 +52,7 @@ describe('a FIFO group on an SQS server', () => {
     });
     const round = async (): Promise<void> => {
       const messages = await receive(OUTBOX);
-      const Records = messages.map((message) => buildQueueRecord(message, arnOf(OUTBOX), A_PLACE.region));
+      const Records = messages.map((message) => buildQueueRecord(message, arnOf(OUTBOX), A_LOCATION.region));
       const { batchItemFailures } = await consume({ Records });
       const kept = batchItemFailures.map(({ itemIdentifier }) => itemIdentifier);
       await sqs.server.deleteMessages(

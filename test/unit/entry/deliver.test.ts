@@ -4,7 +4,7 @@ import { writeEnvironment } from '../../../lambda/environment.ts';
 import { createSecretStore } from '../../../packages/local/secrets/secret-store.ts';
 import { type SecretsServer, startSecretsServer } from '../../../packages/local/secrets/secrets-server.ts';
 import { type SqsServer, startSqsServer } from '../../../packages/local/sqs/sqs-server.ts';
-import { A_PLACE } from '../../../packages/local/test/fixtures/a-template.ts';
+import { A_LOCATION } from '../../../packages/local/test/fixtures/a-template.ts';
 import { aQueue } from '../../../packages/local/test/sqs/running-sqs.ts';
 
 const ACCESS_KEY = 'LOCALSHARED';
@@ -23,7 +23,7 @@ beforeAll(async () => {
   const store = createSecretStore();
   store.create('signing', 'arn:aws:secretsmanager:us-east-1:000000000000:secret:signing');
   store.put('signing', JSON.stringify({ 'deliver:billing': [SECRET] }));
-  sqs = await startSqsServer(A_PLACE, { accessKeyId: ACCESS_KEY, secretAccessKey: 'secret' });
+  sqs = await startSqsServer(A_LOCATION, { accessKeyId: ACCESS_KEY, secretAccessKey: 'secret' });
   secrets = await startSecretsServer(store, ACCESS_KEY);
   await sqs.createQueues([aQueue('deliveries')]);
 
@@ -35,7 +35,7 @@ beforeAll(async () => {
       outboxFifo: false,
       signingSecretId: 'signing',
     }),
-    AWS_REGION: A_PLACE.region,
+    AWS_REGION: A_LOCATION.region,
     AWS_ACCESS_KEY_ID: ACCESS_KEY,
     AWS_SECRET_ACCESS_KEY: 'secret',
     AWS_ENDPOINT_URL_SQS: sqs.url,

@@ -6,7 +6,7 @@ import { describeDynamoDbError } from '../../gateway/services/dynamodb.ts';
 import { targetActionOf } from '../../gateway/services/json-service.ts';
 import { LOCAL_REGION } from '../../template/physical-names.ts';
 import { importDynamoDbLocal } from './import-dynamodb-local.ts';
-import { openKeptStore } from './kept-store.ts';
+import { openPersistentStore } from './kept-store.ts';
 import { serveRequest } from './serve-request.ts';
 import { createStore, type Store } from './store.ts';
 
@@ -36,17 +36,17 @@ const EXPIRY_MS = 10_000;
 export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): Promise<EmbeddedDynamoDb> {
   const file = options.dataDirectory === undefined ? undefined : join(options.dataDirectory, 'dynamodb.jsonl');
   let store = file === undefined ? createStore() : openWithImport(file, options);
-  let isAway = false;
+  let isRestarting = false;
 
   const server = await startServiceServer({
     accessKeyId: options.accessKeyId,
     describeError: describeDynamoDbError,
-    answer(request) {
-      if (isAway) throw new Error('DynamoDB is restarting');
+    handle(request) {
+      if (isRestarting) throw new Error('DynamoDB is restarting');
       return serveRequest(store, targetActionOf(request), request.body.toString('utf8'));
     },
   });
-  const expiry = setInterval(() => isAway || store.expire(), EXPIRY_MS).unref();
+  const expiry = setInterval(() => isRestarting || store.expire(), EXPIRY_MS).unref();
 
   return {
     url: server.url,
@@ -57,10 +57,10 @@ export async function startEmbeddedDynamoDb(options: EmbeddedDynamoDbOptions): P
     async restart() {
       if (file === undefined)
         throw new Error('restarting an in-memory DynamoDB would lose its data: set a data directory');
-      isAway = true;
+      isRestarting = true;
       await sleep(RESTART_MS);
-      store = openKeptStore(file);
-      isAway = false;
+      store = openPersistentStore(file);
+      isRestarting = false;
     },
   };
 }
@@ -70,6 +70,6 @@ function openWithImport(
   { accessKeyId, onWarning = () => {} }: EmbeddedDynamoDbOptions,
 ): Pick<Store, 'run' | 'expire'> {
   const database = join(dirname(file), `${accessKeyId}_${LOCAL_REGION}.db`);
-  if (!existsSync(database)) return openKeptStore(file);
-  return openKeptStore(file, Date.now, (run) => onWarning(importDynamoDbLocal(database, run)));
+  if (!existsSync(database)) return openPersistentStore(file);
+  return openPersistentStore(file, Date.now, (run) => onWarning(importDynamoDbLocal(database, run)));
 }

@@ -79,9 +79,9 @@ export function compact(entries: readonly Entry[], oldest: number): readonly Ent
       // Always keep the last entry. Sequence numbers continue from it, and stream consumers store their position by
       // number.
       if (entry.kind === 'action' || entry.atMs > oldest || n === 0) return true;
-      const place = JSON.stringify([entry.table, entry.key]);
-      if (seen.has(place)) return false;
-      seen.add(place);
+      const itemId = JSON.stringify([entry.table, entry.key]);
+      if (seen.has(itemId)) return false;
+      seen.add(itemId);
       return entry.item !== undefined;
     })
     .reverse();

@@ -3,7 +3,7 @@ import { createStore, type Store } from './store.ts';
 import { RETENTION_MS } from './stream.ts';
 
 /** Actions that define a table. They are journaled in addition to item changes. */
-const OF_TABLES = new Set(['CreateTable', 'UpdateTimeToLive']);
+const TABLE_ACTIONS = new Set(['CreateTable', 'UpdateTimeToLive']);
 
 /**
  * Opens a persistent store. Each request's changes are written to the file before the response is returned. Client
@@ -11,7 +11,7 @@ const OF_TABLES = new Set(['CreateTable', 'UpdateTimeToLive']);
  *
  * @param importOnce imports external data atomically, at most once per file
  */
-export function openKeptStore(
+export function openPersistentStore(
   file: string,
   now: () => number = Date.now,
   importOnce?: (run: Store['run']) => void,
@@ -25,7 +25,7 @@ export function openKeptStore(
 
   const run: Store['run'] = (action, input) => {
     const output = store.run(action, input);
-    if (OF_TABLES.has(action)) written.push({ kind: 'action', action, input });
+    if (TABLE_ACTIONS.has(action)) written.push({ kind: 'action', action, input });
     return output;
   };
 

@@ -23,14 +23,14 @@ export interface PageRequest {
 export type Page = Omit<QueryCommandOutput, '$metadata'>;
 
 /** Reads `ExclusiveStartKey`. @throws ValidationException if it does not match the keys of the table or index. */
-export function readStart({ placeNames }: View, start: Item | undefined): Item | undefined {
+export function readStart({ positionNames }: View, start: Item | undefined): Item | undefined {
   if (start === undefined) return undefined;
-  const place = readItem(start);
-  const isPlace = placeNames.every((name) => place[name] !== undefined);
-  if (!isPlace || Object.keys(place).length !== placeNames.length) {
+  const position = readItem(start);
+  const isPosition = positionNames.every((name) => position[name] !== undefined);
+  if (!isPosition || Object.keys(position).length !== positionNames.length) {
     throw validationException('The provided starting key is invalid');
   }
-  return place;
+  return position;
 }
 
 const pick = (item: Item, names: readonly string[]): Item =>
@@ -55,7 +55,7 @@ export function readPage(view: View, candidates: readonly Item[], request: PageR
   }
   if (request.select !== undefined && request.select !== 'COUNT') throw new NotModelled(`Select: ${request.select}`);
   const read = take(candidates, request.limit);
-  const { visible, placeNames } = view;
+  const { visible, positionNames } = view;
   const seen = visible === undefined ? read : read.map((item) => pick(item, visible));
   const { filter, projection } = request;
   const matching = filter === undefined ? seen : seen.filter((item) => evaluate(filter, item));
@@ -66,6 +66,6 @@ export function readPage(view: View, candidates: readonly Item[], request: PageR
     ...(request.select === 'COUNT' ? {} : { Items: shown.map(copyItem) }),
     Count: matching.length,
     ScannedCount: read.length,
-    ...(last === undefined || isEnd ? {} : { LastEvaluatedKey: copyItem(pick(last, placeNames)) }),
+    ...(last === undefined || isEnd ? {} : { LastEvaluatedKey: copyItem(pick(last, positionNames)) }),
   };
 }

@@ -99,8 +99,8 @@ interface Parsed {
 /**
  * Caches parse results. Programs reuse a few expressions, and parsing one takes longer than the rest of the request.
  */
-const parsedBefore = new Map<string, Parsed>();
-const MOST_REMEMBERED = 1000;
+const parseCache = new Map<string, Parsed>();
+const MAX_CACHED = 1000;
 
 /** Expressions with these operators are not cached, because the parser checks their values as well as their types. */
 const BY_VALUE = /between|attribute_type/i;
@@ -109,7 +109,7 @@ function parse(input: ExpressionInput, values: Item): Parsed {
   const texts = EXPRESSIONS.map((name) => input[name]);
   const types = Object.entries(values).map(([name, value]) => [name, value === undefined ? '' : typeOf(value)]);
   const key = JSON.stringify([texts, input.ExpressionAttributeNames, input.ExpressionAttributeValues && types]);
-  const known = parsedBefore.get(key);
+  const known = parseCache.get(key);
   if (known !== undefined) return known;
 
   const outlines = Object.fromEntries(
@@ -122,7 +122,7 @@ function parse(input: ExpressionInput, values: Item): Parsed {
   };
   const problem = validateExpressions(trees);
   if (problem !== undefined) throw validationException(problem);
-  if (parsedBefore.size < MOST_REMEMBERED && !BY_VALUE.test(texts.join())) parsedBefore.set(key, { trees, outlines });
+  if (parseCache.size < MAX_CACHED && !BY_VALUE.test(texts.join())) parseCache.set(key, { trees, outlines });
   return { trees, outlines };
 }
 

@@ -11,7 +11,7 @@ import { validationException } from './errors.ts';
 import type { Condition } from './expression.ts';
 import { attributesOfKey, checkKeyNames, checkKeyValues, encodeKey } from './key-schema.ts';
 import { type Page, readPage, readStart } from './page.ts';
-import { refuseUnknown } from './parameters.ts';
+import { rejectUnsupported } from './parameters.ts';
 import { type Expressions, parseExpressions } from './parse-expressions.ts';
 import { checkKeyCondition } from './query-key.ts';
 import { findTable, findView, type Tables } from './table.ts';
@@ -31,7 +31,7 @@ const COLLECTION_PARAMETERS = [
 ];
 
 export function getItem(tables: Tables, input: GetItemCommandInput): { readonly Item?: ReturnType<typeof copyItem> } {
-  refuseUnknown('GetItem', input, [
+  rejectUnsupported('GetItem', input, [
     'TableName',
     'Key',
     'ConsistentRead',
@@ -53,7 +53,7 @@ const MAX_KEYS_PER_BATCH = 100;
 
 /** Always returns every requested item. DynamoDB's 16 MB response limit is not modelled. */
 export function batchGetItem(tables: Tables, input: BatchGetItemCommandInput): object {
-  refuseUnknown('BatchGetItem', input, ['RequestItems']);
+  rejectUnsupported('BatchGetItem', input, ['RequestItems']);
   const requests = Object.entries(input.RequestItems ?? {});
   const names = requests.flatMap(([table, { Keys: keys = [] }]) =>
     keys.map((key) => `${table} ${encodeKey(findTable(tables, table).schema, readItem(key))}`),
@@ -110,7 +110,7 @@ function pageOf(
 }
 
 export function scan(tables: Tables, input: ScanCommandInput): Page {
-  refuseUnknown('Scan', input, COLLECTION_PARAMETERS);
+  rejectUnsupported('Scan', input, COLLECTION_PARAMETERS);
   const expressions = parseExpressions(input);
   const view = openView(tables, input, expressions);
   const after = readStart(view, input.ExclusiveStartKey);
@@ -128,7 +128,7 @@ function checkFilter(view: View, filter: Condition | undefined): void {
 }
 
 export function query(tables: Tables, input: QueryCommandInput): Page {
-  refuseUnknown('Query', input, [...COLLECTION_PARAMETERS, 'KeyConditionExpression', 'ScanIndexForward']);
+  rejectUnsupported('Query', input, [...COLLECTION_PARAMETERS, 'KeyConditionExpression', 'ScanIndexForward']);
   const expressions = parseExpressions(input);
   const view = openView(tables, input, expressions);
   const { condition, partition } = checkKeyCondition(view.schema, expressions.keyCondition);

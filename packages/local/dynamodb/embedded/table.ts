@@ -8,7 +8,7 @@ import { type Item, typeOf } from './attribute-value.ts';
 import type { Change, Circumstances } from './change.ts';
 import { NotModelled, resourceNotFound, validationException } from './errors.ts';
 import { attributesOfKey, checkKeySizes, type KeyAttribute, type KeySchema } from './key-schema.ts';
-import { refuseUnknown } from './parameters.ts';
+import { rejectUnsupported } from './parameters.ts';
 import { createStream, type Stream } from './stream.ts';
 import { createView, type View } from './view.ts';
 
@@ -68,7 +68,7 @@ function readKeySchema(
 }
 
 function readIndex(table: KeySchema, index: GlobalSecondaryIndex, definitions: readonly AttributeDefinition[]): Index {
-  refuseUnknown('GlobalSecondaryIndex', index, ['IndexName', 'KeySchema', 'Projection', 'ProvisionedThroughput']);
+  rejectUnsupported('GlobalSecondaryIndex', index, ['IndexName', 'KeySchema', 'Projection', 'ProvisionedThroughput']);
   const projection = index.Projection?.ProjectionType;
   if (projection !== 'ALL' && projection !== 'KEYS_ONLY') throw new NotModelled(`an index projection of ${projection}`);
   if (index.IndexName === undefined) throw validationException('IndexName must not be null');
@@ -81,7 +81,7 @@ export function createTable(
   input: CreateTableCommandInput,
   noteChange: (change: Omit<Change, keyof Circumstances>, known: Partial<Circumstances>) => Change,
 ): Table {
-  refuseUnknown('CreateTable', input, KNOWN_PARAMETERS);
+  rejectUnsupported('CreateTable', input, KNOWN_PARAMETERS);
   if (input.TableName === undefined) throw validationException('TableName must not be null');
   const { TableName: name, AttributeDefinitions: definitions = [] } = input;
   const schema = readKeySchema(input.KeySchema, definitions);

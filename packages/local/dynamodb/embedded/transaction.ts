@@ -2,7 +2,7 @@ import type { CancellationReason, TransactWriteItem, TransactWriteItemsCommandIn
 import { copyItem, type Item } from './attribute-value.ts';
 import { isValidationException, transactionCanceled, validationException } from './errors.ts';
 import { itemSize } from './item-size.ts';
-import { refuseUnknown } from './parameters.ts';
+import { rejectUnsupported } from './parameters.ts';
 import type { Tables } from './table.ts';
 import {
   conditionHolds,
@@ -28,25 +28,25 @@ const CONDITIONAL_PARAMETERS = [
 ];
 
 function prepare(tables: Tables, action: TransactWriteItem): Write {
-  refuseUnknown('TransactWriteItem', action, ['Put', 'Update', 'Delete', 'ConditionCheck']);
+  rejectUnsupported('TransactWriteItem', action, ['Put', 'Update', 'Delete', 'ConditionCheck']);
   const { Put: put, Update: update, Delete: remove, ConditionCheck: check } = action;
   if ([put, update, remove, check].filter((one) => one !== undefined).length !== 1) {
     throw validationException('TransactItems can only contain one of Check, Put, Update or Delete');
   }
   if (put !== undefined) {
-    refuseUnknown('Put', put, [...CONDITIONAL_PARAMETERS, 'Item']);
+    rejectUnsupported('Put', put, [...CONDITIONAL_PARAMETERS, 'Item']);
     return preparePut(tables, put);
   }
   if (update !== undefined) {
-    refuseUnknown('Update', update, [...CONDITIONAL_PARAMETERS, 'Key', 'UpdateExpression']);
+    rejectUnsupported('Update', update, [...CONDITIONAL_PARAMETERS, 'Key', 'UpdateExpression']);
     if (update.UpdateExpression === undefined) throw validationException('UpdateExpression must not be null');
     return prepareUpdate(tables, update);
   }
   if (remove !== undefined) {
-    refuseUnknown('Delete', remove, [...CONDITIONAL_PARAMETERS, 'Key']);
+    rejectUnsupported('Delete', remove, [...CONDITIONAL_PARAMETERS, 'Key']);
     return prepareDelete(tables, remove);
   }
-  refuseUnknown('ConditionCheck', check ?? {}, [...CONDITIONAL_PARAMETERS, 'Key']);
+  rejectUnsupported('ConditionCheck', check ?? {}, [...CONDITIONAL_PARAMETERS, 'Key']);
   return prepareCheck(tables, check ?? {});
 }
 
@@ -82,7 +82,7 @@ function attempt(write: Write): Trial {
  * @throws TransactionCanceledException with one reason per action, in order, when any of them is refused.
  */
 export function transactWriteItems(tables: Tables, input: TransactWriteItemsCommandInput): void {
-  refuseUnknown('TransactWriteItems', input, ['TransactItems', 'ClientRequestToken']);
+  rejectUnsupported('TransactWriteItems', input, ['TransactItems', 'ClientRequestToken']);
   const actions = input.TransactItems ?? [];
   if (actions.length < 1 || actions.length > MAX_TRANSACTION_ITEMS) {
     throw validationException(

@@ -8,7 +8,7 @@ import { assertNever } from '../../../../lambda/core/assert-never.ts';
 import { copyItem, type Item } from './attribute-value.ts';
 import { project } from './document-path.ts';
 import { conditionalCheckFailed, validationException } from './errors.ts';
-import { refuseUnknown } from './parameters.ts';
+import { rejectUnsupported } from './parameters.ts';
 import type { Tables } from './table.ts';
 import { conditionHolds, currentItem, prepareDelete, preparePut, prepareUpdate, type Write } from './write.ts';
 
@@ -60,16 +60,16 @@ function allOldOrNone(wanted: ReturnValue | undefined): ReturnValue {
 }
 
 export function putItem(tables: Tables, input: PutItemCommandInput): WriteOutput {
-  refuseUnknown('PutItem', input, [...CONDITIONAL_PARAMETERS, 'Item']);
+  rejectUnsupported('PutItem', input, [...CONDITIONAL_PARAMETERS, 'Item']);
   return runWrite(preparePut(tables, input), allOldOrNone(input.ReturnValues));
 }
 
 export function deleteItem(tables: Tables, input: DeleteItemCommandInput): WriteOutput {
-  refuseUnknown('DeleteItem', input, [...CONDITIONAL_PARAMETERS, 'Key']);
+  rejectUnsupported('DeleteItem', input, [...CONDITIONAL_PARAMETERS, 'Key']);
   return runWrite(prepareDelete(tables, input), allOldOrNone(input.ReturnValues));
 }
 
 export function updateItem(tables: Tables, input: UpdateItemCommandInput): WriteOutput {
-  refuseUnknown('UpdateItem', input, [...CONDITIONAL_PARAMETERS, 'Key', 'UpdateExpression']);
+  rejectUnsupported('UpdateItem', input, [...CONDITIONAL_PARAMETERS, 'Key', 'UpdateExpression']);
   return runWrite(prepareUpdate(tables, input), input.ReturnValues ?? 'NONE');
 }

@@ -3,15 +3,16 @@
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awscloudformation.html
  */
-import type { Place } from '../../template/physical-names.ts';
-import type { Answer, GatewayService, ServiceError } from '../gateway-service.ts';
-import { xmlRefusal } from '../xml-answer.ts';
+import type { StackLocation } from '../../template/physical-names.ts';
+import type { GatewayService, ServiceError, ServiceResponse } from '../gateway-service.ts';
+import { xmlErrorResponse } from '../xml-answer.ts';
 
 export const CLOUDFORMATION_XML = 'http://cloudformation.amazonaws.com/doc/2010-05-15/';
 
-export const describeCloudFormationError = (error: ServiceError): Answer => xmlRefusal(CLOUDFORMATION_XML, error);
+export const describeCloudFormationError = (error: ServiceError): ServiceResponse =>
+  xmlErrorResponse(CLOUDFORMATION_XML, error);
 
-export function cloudFormationService({ region, accountId }: Place, target: string): GatewayService {
+export function cloudFormationService({ region, accountId }: StackLocation, target: string): GatewayService {
   /** A request by name is authorized against a wildcard ARN that covers any stack with that name. */
   const stackArn = (nameOrId: string): string =>
     nameOrId.startsWith('arn:') ? nameOrId : `arn:aws:cloudformation:${region}:${accountId}:stack/${nameOrId}/*`;

@@ -4,10 +4,10 @@
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazondynamodb.html
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Programming.LowLevelAPI.html
  */
-import type { Place } from '../../template/physical-names.ts';
+import type { StackLocation } from '../../template/physical-names.ts';
 import { listOf, recordOf } from '../../template/template.ts';
-import type { Answer, GatewayService, ServiceCall, ServiceError } from '../gateway-service.ts';
-import { jsonAnswer, statusOf } from '../json-answer.ts';
+import type { GatewayService, ServiceCall, ServiceError, ServiceResponse } from '../gateway-service.ts';
+import { jsonResponse, statusOf } from '../json-answer.ts';
 import { dynamoDbContext } from './dynamodb-context.ts';
 
 type Input = Readonly<Record<string, unknown>>;
@@ -28,7 +28,7 @@ const CORAL_ERRORS = new Set([
 ]);
 
 /** Single-table actions that require the IAM action of the same name. */
-const ON_TABLE = new Set([
+const TABLE_ACTIONS = new Set([
   'GetItem',
   'PutItem',
   'UpdateItem',
@@ -38,9 +38,9 @@ const ON_TABLE = new Set([
   'DescribeTimeToLive',
 ]);
 /** Single-item actions that can conflict with a concurrent transaction. */
-const WRITES_ITEM = new Set(['PutItem', 'UpdateItem', 'DeleteItem']);
+const ITEM_WRITES = new Set(['PutItem', 'UpdateItem', 'DeleteItem']);
 /** Actions on a table or on one of its indexes. */
-const ON_INDEX = new Set(['Query', 'Scan']);
+const INDEX_ACTIONS = new Set(['Query', 'Scan']);
 const BATCHES = new Set(['BatchGetItem', 'BatchWriteItem']);
 
 /** The IAM action that each operation in a transaction requires. IAM has no action for the transaction itself. */
@@ -54,16 +54,16 @@ const TRANSACTIONS: Readonly<Record<string, Readonly<Record<string, string>> | u
   TransactGetItems: { Get: 'GetItem' },
 };
 
-const TOO_FAST = 'Throughput exceeds the current capacity of your table or index.';
-const HELD = 'Transaction is ongoing for the item';
+const THROTTLED_MESSAGE = 'Throughput exceeds the current capacity of your table or index.';
+const CONFLICT_MESSAGE = 'Transaction is ongoing for the item';
 
-export function describeDynamoDbError({ code, message, fields }: ServiceError): Answer {
+export function describeDynamoDbError({ code, message, fields }: ServiceError): ServiceResponse {
   const prefix = CORAL_ERRORS.has(code) ? CORAL : MODELLED;
   const field = code === 'AccessDeniedException' ? 'Message' : 'message';
-  return answer(statusOf(code), { __type: `${prefix}${code}`, [field]: message, ...fields });
+  return buildResponse(statusOf(code), { __type: `${prefix}${code}`, [field]: message, ...fields });
 }
 
-export function dynamoDbService({ region, accountId }: Place, target: string): GatewayService {
+export function dynamoDbService({ region, accountId }: StackLocation, target: string): GatewayService {
   const tableArn = (table: unknown): string =>
     String(table).startsWith('arn:') ? String(table) : `arn:aws:dynamodb:${region}:${accountId}:table/${table}`;
   const need = (action: string, input: Input): Need => ({
@@ -73,8 +73,8 @@ export function dynamoDbService({ region, accountId }: Place, target: string): G
   });
 
   function needsOf(action: string, input: Input): readonly Need[] | undefined {
-    if (ON_TABLE.has(action)) return [need(action, input)];
-    if (ON_INDEX.has(action)) {
+    if (TABLE_ACTIONS.has(action)) return [need(action, input)];
+    if (INDEX_ACTIONS.has(action)) {
       const { resource, ...rest } = need(action, input);
       const index = input['IndexName'];
       return [{ ...rest, resource: index === undefined ? resource : `${resource}/index/${index}` }];
@@ -106,26 +106,26 @@ export function dynamoDbService({ region, accountId }: Place, target: string): G
     describeError: describeDynamoDbError,
     describeThrottling: ({ items }, at) =>
       at !== undefined && items > 1
-        ? cancelled(items, at, 'ThrottlingError', TOO_FAST)
-        : answer(400, { __type: `${MODELLED}ThrottlingException`, message: TOO_FAST }),
+        ? cancelled(items, at, 'ThrottlingError', THROTTLED_MESSAGE)
+        : buildResponse(400, { __type: `${MODELLED}ThrottlingException`, message: THROTTLED_MESSAGE }),
     describeConflict({ action, items }, at) {
       if (items === 0) return undefined;
       return action in TRANSACTIONS
-        ? cancelled(items, at, 'TransactionConflict', HELD)
-        : answer(400, { __type: `${MODELLED}TransactionConflictException`, message: HELD });
+        ? cancelled(items, at, 'TransactionConflict', CONFLICT_MESSAGE)
+        : buildResponse(400, { __type: `${MODELLED}TransactionConflictException`, message: CONFLICT_MESSAGE });
     },
   };
 }
 
-const answer = (status: number, fields: Input): Answer => jsonAnswer(status, CONTENT_TYPE, fields);
+const buildResponse = (status: number, fields: Input): ServiceResponse => jsonResponse(status, CONTENT_TYPE, fields);
 
 /** Builds the response for a transaction that was cancelled because of the item at index `at`. */
-function cancelled(items: number, at: number, code: string, message: string): Answer {
+function cancelled(items: number, at: number, code: string, message: string): ServiceResponse {
   if (at < 0 || at >= items) throw new RangeError(`a transaction of ${items} items has no index ${at}`);
   const reasons = Array.from({ length: items }, (_, n) =>
     n === at ? { Code: code, Message: message } : { Code: 'None' },
   );
-  return answer(400, {
+  return buildResponse(400, {
     __type: `${MODELLED}TransactionCanceledException`,
     CancellationReasons: reasons,
     Message: `Transaction cancelled, please refer cancellation reasons for specific reasons [${reasons.map(({ Code }) => Code).join(', ')}]`,
@@ -139,7 +139,7 @@ const partsOf = (input: Input): readonly (readonly [string, Input])[] =>
   );
 
 function itemsOf(action: string, input: Input): number {
-  if (WRITES_ITEM.has(action)) return 1;
+  if (ITEM_WRITES.has(action)) return 1;
   return action in TRANSACTIONS ? listOf(input['TransactItems']).length : 0;
 }
 

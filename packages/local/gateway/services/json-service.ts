@@ -1,4 +1,4 @@
-import type { Answer, GatewayService, ServiceCall, ServiceError, ServiceRequest } from '../gateway-service.ts';
+import type { GatewayService, ServiceCall, ServiceError, ServiceRequest, ServiceResponse } from '../gateway-service.ts';
 
 /**
  * The service-specific parts of an adapter for a service that uses `x-amz-target` and has no batches or transactions.
@@ -11,7 +11,7 @@ export interface JsonServiceParts {
     action: string,
     request: ServiceRequest,
   ) => Pick<ServiceCall, 'needs' | 'input' | 'subject'> | undefined;
-  readonly describeError: (error: ServiceError) => Answer;
+  readonly describeError: (error: ServiceError) => ServiceResponse;
 }
 
 /** Creates a gateway adapter for a service that uses the AWS JSON protocol. */

@@ -3,9 +3,9 @@
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awslambda.html
  */
-import type { Place } from '../../template/physical-names.ts';
-import type { Answer, GatewayService, ServiceCall, ServiceError, ServiceRequest } from '../gateway-service.ts';
-import { jsonAnswer } from '../json-answer.ts';
+import type { StackLocation } from '../../template/physical-names.ts';
+import type { GatewayService, ServiceCall, ServiceError, ServiceRequest, ServiceResponse } from '../gateway-service.ts';
+import { jsonResponse } from '../json-answer.ts';
 
 const CONTENT_TYPE = 'application/json';
 
@@ -51,16 +51,16 @@ export function readLambdaRequest({ method, path }: ServiceRequest): LambdaReque
 export const plainFunctionName = (nameOrArn: string): string =>
   /(?:^|:)function:([^:]+)/.exec(nameOrArn)?.[1] ?? nameOrArn;
 
-export function describeLambdaError({ code, message }: ServiceError): Answer {
+export function describeLambdaError({ code, message }: ServiceError): ServiceResponse {
   const status = STATUS[code] ?? 400;
-  const answer = jsonAnswer(status, CONTENT_TYPE, { Type: status < 500 ? 'User' : 'Service', Message: message });
-  return { ...answer, headers: [...answer.headers, 'x-amzn-ErrorType', code] };
+  const response = jsonResponse(status, CONTENT_TYPE, { Type: status < 500 ? 'User' : 'Service', Message: message });
+  return { ...response, headers: [...response.headers, 'x-amzn-ErrorType', code] };
 }
 
-export const lambdaAnswer = (fields: Readonly<Record<string, unknown>>): Answer =>
-  jsonAnswer(200, CONTENT_TYPE, fields);
+export const lambdaResponse = (fields: Readonly<Record<string, unknown>>): ServiceResponse =>
+  jsonResponse(200, CONTENT_TYPE, fields);
 
-export function lambdaService({ region, accountId }: Place, target: string): GatewayService {
+export function lambdaService({ region, accountId }: StackLocation, target: string): GatewayService {
   const arnOf = (resource: string): string => `arn:aws:lambda:${region}:${accountId}:${resource}`;
 
   function needOf(request: LambdaRequest): { readonly resource: string; readonly subject: string } {

@@ -3,23 +3,24 @@
  *
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatchlogs.html
  */
-import type { Place } from '../../template/physical-names.ts';
+import type { StackLocation } from '../../template/physical-names.ts';
 import { recordOf } from '../../template/template.ts';
-import type { Answer, GatewayService, ServiceError } from '../gateway-service.ts';
-import { jsonAnswer, statusOf } from '../json-answer.ts';
+import type { GatewayService, ServiceError, ServiceResponse } from '../gateway-service.ts';
+import { jsonResponse, statusOf } from '../json-answer.ts';
 import { jsonService } from './json-service.ts';
 
 const CONTENT_TYPE = 'application/x-amz-json-1.1';
 
-export const describeLogsError = ({ code, message }: ServiceError): Answer =>
-  jsonAnswer(statusOf(code), CONTENT_TYPE, {
+export const describeLogsError = ({ code, message }: ServiceError): ServiceResponse =>
+  jsonResponse(statusOf(code), CONTENT_TYPE, {
     __type: code,
     [code === 'AccessDeniedException' ? 'Message' : 'message']: message,
   });
 
-export const logsAnswer = (fields: Readonly<Record<string, unknown>>): Answer => jsonAnswer(200, CONTENT_TYPE, fields);
+export const logsResponse = (fields: Readonly<Record<string, unknown>>): ServiceResponse =>
+  jsonResponse(200, CONTENT_TYPE, fields);
 
-export const logsService = ({ region, accountId }: Place, target: string): GatewayService =>
+export const logsService = ({ region, accountId }: StackLocation, target: string): GatewayService =>
   jsonService({
     name: 'logs',
     target,

@@ -4,17 +4,17 @@
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoncloudwatch.html
  */
 import { recordOf } from '../../template/template.ts';
-import type { Answer, GatewayService, ServiceError } from '../gateway-service.ts';
-import { jsonAnswer, statusOf } from '../json-answer.ts';
+import type { GatewayService, ServiceError, ServiceResponse } from '../gateway-service.ts';
+import { jsonResponse, statusOf } from '../json-answer.ts';
 import { jsonService } from './json-service.ts';
 
 const CONTENT_TYPE = 'application/x-amz-json-1.0';
 
-export const describeMonitoringError = ({ code, message }: ServiceError): Answer =>
-  jsonAnswer(statusOf(code), CONTENT_TYPE, { __type: `com.amazonaws.cloudwatch#${code}`, message });
+export const describeMonitoringError = ({ code, message }: ServiceError): ServiceResponse =>
+  jsonResponse(statusOf(code), CONTENT_TYPE, { __type: `com.amazonaws.cloudwatch#${code}`, message });
 
-export const monitoringAnswer = (fields: Readonly<Record<string, unknown>>): Answer =>
-  jsonAnswer(200, CONTENT_TYPE, fields);
+export const monitoringResponse = (fields: Readonly<Record<string, unknown>>): ServiceResponse =>
+  jsonResponse(200, CONTENT_TYPE, fields);
 
 export const monitoringService = (target: string): GatewayService =>
   jsonService({

@@ -7,21 +7,21 @@
  * @see https://docs.aws.amazon.com/AmazonS3/latest/API/ErrorResponses.html
  */
 
-import type { Answer, GatewayService, ServiceRequest } from '../gateway-service.ts';
+import type { GatewayService, ServiceRequest, ServiceResponse } from '../gateway-service.ts';
 import { xmlError } from '../xml-error.ts';
 
 /** The object action and its required IAM permission, by HTTP method. */
-const ON_OBJECT: Readonly<Record<string, { readonly action: string; readonly needed: string } | undefined>> = {
+const OBJECT_ACTIONS: Readonly<Record<string, { readonly action: string; readonly needed: string } | undefined>> = {
   PUT: { action: 'PutObject', needed: 's3:PutObject' },
   GET: { action: 'GetObject', needed: 's3:GetObject' },
   HEAD: { action: 'HeadObject', needed: 's3:GetObject' },
   DELETE: { action: 'DeleteObject', needed: 's3:DeleteObject' },
 };
-const ON_BUCKET: Readonly<Record<string, string | undefined>> = { GET: 'ListObjectsV2', HEAD: 'HeadBucket' };
+const BUCKET_ACTIONS: Readonly<Record<string, string | undefined>> = { GET: 'ListObjectsV2', HEAD: 'HeadBucket' };
 
 /** The supported query parameters. Any other parameter could select a different S3 action. */
-const OF_OBJECT = new Set(['x-id']);
-const OF_LIST = new Set([
+const OBJECT_PARAMETERS = new Set(['x-id']);
+const LIST_PARAMETERS = new Set([
   'continuation-token',
   'delimiter',
   'encoding-type',
@@ -59,9 +59,9 @@ export function s3Service(target: string): GatewayService {
       const key = decodeURIComponent(rest.join('/'));
       const bucketArn = `arn:aws:s3:::${bucket}`;
       const known = key === '' ? readBucketAction(request) : readObjectAction(request);
-      const parameters = key === '' ? OF_LIST : OF_OBJECT;
+      const parameters = key === '' ? LIST_PARAMETERS : OBJECT_PARAMETERS;
       if (known === undefined || ![...searchParams.keys()].every((name) => parameters.has(name))) return undefined;
-      const absence = { toSeeAbsence: { action: 's3:ListBucket', resource: bucketArn } };
+      const absence = { notFoundPermission: { action: 's3:ListBucket', resource: bucketArn } };
       return {
         service: 's3',
         action: known.action,
@@ -75,24 +75,24 @@ export function s3Service(target: string): GatewayService {
 
     describeError({ code, message }) {
       const [known, status] = CODES[code] ?? [code, 400];
-      return refusal(status, known, message);
+      return errorResponse(status, known, message);
     },
-    describeThrottling: () => refusal(503, 'SlowDown', 'Please reduce your request rate.'),
+    describeThrottling: () => errorResponse(503, 'SlowDown', 'Please reduce your request rate.'),
     describeConflict: () => undefined,
   };
 }
 
 function readBucketAction({ method, path }: ServiceRequest) {
-  const action = ON_BUCKET[method];
+  const action = BUCKET_ACTIONS[method];
   const isKnown = action === 'HeadBucket' || path.includes('list-type=2');
   return action !== undefined && isKnown ? { action, needed: 's3:ListBucket' } : undefined;
 }
 
 /** `CopyObject` is unsupported. It looks like a PUT, but also reads the source object. */
 const readObjectAction = ({ method, headers }: ServiceRequest) =>
-  headers['x-amz-copy-source'] === undefined ? ON_OBJECT[method] : undefined;
+  headers['x-amz-copy-source'] === undefined ? OBJECT_ACTIONS[method] : undefined;
 
-function refusal(status: number, code: string, message: string): Answer {
+function errorResponse(status: number, code: string, message: string): ServiceResponse {
   const body = Buffer.from(xmlError(code, message));
   return { status, headers: ['Content-Type', 'application/xml', 'Content-Length', String(body.length)], body };
 }

@@ -4,10 +4,10 @@
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awssecretsmanager.html
  */
 import type { SecretStore } from '../../secrets/secret-store.ts';
-import type { Place } from '../../template/physical-names.ts';
+import type { StackLocation } from '../../template/physical-names.ts';
 import { recordOf } from '../../template/template.ts';
 import type { GatewayService } from '../gateway-service.ts';
-import { jsonAnswer, statusOf } from '../json-answer.ts';
+import { jsonResponse, statusOf } from '../json-answer.ts';
 
 const CONTENT_TYPE = 'application/x-amz-json-1.1';
 
@@ -15,7 +15,7 @@ const CONTENT_TYPE = 'application/x-amz-json-1.1';
 const ACTIONS = new Set(['GetSecretValue', 'PutSecretValue', 'DescribeSecret']);
 
 export function secretsManagerService(
-  { region, accountId }: Place,
+  { region, accountId }: StackLocation,
   target: string,
   secrets: Pick<SecretStore, 'find'>,
 ): GatewayService {
@@ -37,12 +37,12 @@ export function secretsManagerService(
     },
 
     describeError: ({ code, message }) =>
-      jsonAnswer(statusOf(code), CONTENT_TYPE, {
+      jsonResponse(statusOf(code), CONTENT_TYPE, {
         __type: code,
         [code === 'AccessDeniedException' ? 'Message' : 'message']: message,
       }),
     describeThrottling: () =>
-      jsonAnswer(400, CONTENT_TYPE, { __type: 'ThrottlingException', message: 'Rate exceeded' }),
+      jsonResponse(400, CONTENT_TYPE, { __type: 'ThrottlingException', message: 'Rate exceeded' }),
     describeConflict: () => undefined,
   };
 }

@@ -4,10 +4,10 @@
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonsqs.html
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-making-api-requests-json.html
  */
-import type { Place } from '../../template/physical-names.ts';
+import type { StackLocation } from '../../template/physical-names.ts';
 import { listOf, recordOf } from '../../template/template.ts';
-import type { Answer, BatchPart, GatewayService, PartialBatch, ServiceCall } from '../gateway-service.ts';
-import { jsonAnswer, statusOf } from '../json-answer.ts';
+import type { BatchPart, GatewayService, PartialBatch, ServiceCall, ServiceResponse } from '../gateway-service.ts';
+import { jsonResponse, statusOf } from '../json-answer.ts';
 
 type Input = Readonly<Record<string, unknown>>;
 
@@ -47,7 +47,7 @@ const ACTIONS: Readonly<Record<string, string | undefined>> = {
 
 /** @param onSent called with the IDs of the messages that were sent with a trace header */
 export function sqsService(
-  { region, accountId }: Place,
+  { region, accountId }: StackLocation,
   target: string,
   onSent: (messageIds: readonly string[], trace: string) => void = () => {},
 ): GatewayService {
@@ -65,7 +65,7 @@ export function sqsService(
       return { service: 'sqs', action, needs: [{ action: `sqs:${needed}`, resource }], input, subject, items: 0 };
     },
 
-    onAnswer({ headers }, { status, body }) {
+    onResponse({ headers }, { status, body }) {
       const trace = headers['x-amzn-trace-id'];
       if (typeof trace !== 'string' || status !== 200) return;
       const sent = recordOf(JSON.parse(body.toString('utf8')));
@@ -77,8 +77,9 @@ export function sqsService(
       );
     },
 
-    describeError: ({ code, message }) => refusal(`${CORAL_ERRORS.has(code) ? CORAL : MODELLED}${code}`, code, message),
-    describeThrottling: () => refusal(`${MODELLED}RequestThrottled`, 'RequestThrottled', 'Request is throttled.'),
+    describeError: ({ code, message }) =>
+      errorResponse(`${CORAL_ERRORS.has(code) ? CORAL : MODELLED}${code}`, code, message),
+    describeThrottling: () => errorResponse(`${MODELLED}RequestThrottled`, 'RequestThrottled', 'Request is throttled.'),
     describeConflict: () => undefined,
     applyPart,
   };
@@ -88,19 +89,19 @@ export function sqsService(
 function applyPart({ input }: ServiceCall, { failed, unanswered, code }: BatchPart): PartialBatch | undefined {
   const entries = listOf(input['Entries']).map(recordOf);
   if (entries.length === 0) return undefined;
-  const stranger = [...failed, ...unanswered].find((place) => entries[place] === undefined);
-  if (stranger !== undefined) throw new RangeError(`a batch of ${entries.length} entries has no index ${stranger}`);
-  const idsAt = (places: readonly number[]) => places.map((place) => entries[place]?.['Id']);
-  const applied = entries.filter((_, place) => !failed.includes(place));
+  const outOfRange = [...failed, ...unanswered].find((index) => entries[index] === undefined);
+  if (outOfRange !== undefined) throw new RangeError(`a batch of ${entries.length} entries has no index ${outOfRange}`);
+  const idsAt = (indexes: readonly number[]) => indexes.map((index) => entries[index]?.['Id']);
+  const applied = entries.filter((_, index) => !failed.includes(index));
   const silent = idsAt(unanswered);
 
   return {
     body: applied.length === 0 ? undefined : Buffer.from(JSON.stringify({ ...input, Entries: applied })),
-    answer(said) {
-      if (said !== undefined && said.status !== 200) return said;
-      const lists = said === undefined ? {} : recordOf(JSON.parse(said.body.toString('utf8')));
+    buildResponse(received) {
+      if (received !== undefined && received.status !== 200) return received;
+      const lists = received === undefined ? {} : recordOf(JSON.parse(received.body.toString('utf8')));
       const made = idsAt(failed).map((Id) => ({ Id, Code: code, Message: FAILED, SenderFault: false }));
-      return jsonAnswer(200, CONTENT_TYPE, {
+      return jsonResponse(200, CONTENT_TYPE, {
         Successful: listOf(lists['Successful']).filter((entry) => !silent.includes(recordOf(entry)['Id'])),
         Failed: [...listOf(lists['Failed']), ...made],
       });
@@ -110,11 +111,11 @@ function applyPart({ input }: ServiceCall, { failed, unanswered, code }: BatchPa
 
 const FAILED = 'injected fault';
 
-function refusal(type: string, code: string, message: string): Answer {
+function errorResponse(type: string, code: string, message: string): ServiceResponse {
   const status = statusOf(code);
-  const answer = jsonAnswer(status, CONTENT_TYPE, { __type: type, message });
+  const response = jsonResponse(status, CONTENT_TYPE, { __type: type, message });
   const queryError = `${QUERY_CODES[code] ?? code};${status < 500 ? 'Sender' : 'Receiver'}`;
-  return { ...answer, headers: [...answer.headers, 'x-amzn-query-error', queryError] };
+  return { ...response, headers: [...response.headers, 'x-amzn-query-error', queryError] };
 }
 
 /** Returns the queue name, from the last segment of `QueueUrl` or from `QueueName`. */

@@ -3,10 +3,10 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startStacksServer } from '../../cloudformation/stacks-server.ts';
 import { type DeployedStack, readDeployedStack } from '../../deployed-stack.ts';
 import type { ServiceServer } from '../../gateway/service-server.ts';
-import { A_PLACE, aTemplate } from '../fixtures/a-template.ts';
+import { A_LOCATION, aTemplate } from '../fixtures/a-template.ts';
 import { clientOptions } from '../fixtures/client-options.ts';
 
-const PEOPLES_PLACE = { ...A_PLACE, sqsUrl: 'http://127.0.0.1:1', apiUrl: 'http://127.0.0.1:2' };
+const OPERATOR_LOCATION = { ...A_LOCATION, sqsUrl: 'http://127.0.0.1:1', apiUrl: 'http://127.0.0.1:2' };
 const STACK_ID =
   'arn:aws:cloudformation:us-east-1:000000000000:stack/Oncehook-dev/00000000-0000-4000-8000-000000000000';
 
@@ -28,7 +28,7 @@ let client: CloudFormationClient;
 const clientWith = (accessKeyId: string) => new CloudFormationClient(clientOptions(server.url, accessKeyId));
 
 beforeEach(async () => {
-  stack = readDeployedStack(TEMPLATE, PEOPLES_PLACE, 1000, undefined);
+  stack = readDeployedStack(TEMPLATE, OPERATOR_LOCATION, 1000, undefined);
   server = await startStacksServer({ accessKeyId: 'LOCAL1', stack: () => stack, outputs: () => stack.outputs() });
   client = clientWith('LOCAL1');
 });
@@ -47,7 +47,7 @@ describe('the emulated CloudFormation API', () => {
         Elsewhere: { Value: 'https://hooks.example.community/x' },
       },
     );
-    stack = readDeployedStack(template, PEOPLES_PLACE, 1000, undefined);
+    stack = readDeployedStack(template, OPERATOR_LOCATION, 1000, undefined);
 
     const { Stacks: [described] = [] } = await client.send(new DescribeStacksCommand({ StackName: 'Oncehook-dev' }));
 
@@ -94,7 +94,7 @@ describe('the emulated CloudFormation API', () => {
   });
 
   it('reports UPDATE_COMPLETE after a second deploy and keeps the creation time', async () => {
-    stack = readDeployedStack(TEMPLATE, PEOPLES_PLACE, 5000, stack);
+    stack = readDeployedStack(TEMPLATE, OPERATOR_LOCATION, 5000, stack);
 
     const { StackSummaries: listed } = await client.send(new ListStacksCommand({}));
     const created = await client.send(new ListStacksCommand({ StackStatusFilter: ['CREATE_COMPLETE'] }));

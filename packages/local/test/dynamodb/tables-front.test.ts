@@ -6,7 +6,7 @@ import { startTablesFront } from '../../dynamodb/tables-front.ts';
 import type { ServiceServer } from '../../gateway/service-server.ts';
 import { closeServer, listenOnLoopback } from '../../http/loopback-server.ts';
 import { readStackSpec } from '../../template/stack-spec.ts';
-import { A_PLACE, aTemplate } from '../fixtures/a-template.ts';
+import { A_LOCATION, aTemplate } from '../fixtures/a-template.ts';
 import { clientOptions } from '../fixtures/client-options.ts';
 
 const arrived: string[] = [];
@@ -22,7 +22,7 @@ const clientWith = (accessKeyId: string) => new DynamoDBClient(clientOptions(fro
 
 beforeEach(async () => {
   const target = `http://127.0.0.1:${await listenOnLoopback(behind, 0)}`;
-  const { tables } = readStackSpec(aTemplate(), A_PLACE);
+  const { tables } = readStackSpec(aTemplate(), A_LOCATION);
   front = await startTablesFront({ accessKeyId: 'LOCAL1', target, tables: () => tables });
   client = clientWith('LOCAL1');
 });

@@ -30,7 +30,7 @@ const GET = new GetItemCommand({ TableName: 'Inbox', Key: { id: { S: 'a' } } });
 const Put = { TableName: 'Inbox', Item: { id: { S: 'a' } } };
 const TRANSACTION = new TransactWriteItemsCommand({ TransactItems: [{ Put }, { Put }, { Put }] });
 
-const meet = (fault: Fault) => opened.gateway.faults.use(faultRule({ fault }));
+const inject = (fault: Fault) => opened.gateway.faults.use(faultRule({ fault }));
 const put = () => opened.clientOf(caller).send(PUT);
 
 describe('a call with an injected fault', () => {
@@ -41,7 +41,7 @@ describe('a call with an injected fault', () => {
     ['RequestLimitExceeded', 400],
     ['TransactionInProgressException', 400],
   ])('fails with %s and status %d, and is not applied', async (code, status) => {
-    const { injected } = meet({ kind: 'refuse', code });
+    const { injected } = inject({ kind: 'refuse', code });
 
     await expect(put()).rejects.toMatchObject({
       name: code,
@@ -54,7 +54,7 @@ describe('a call with an injected fault', () => {
   });
 
   it('is throttled, and not applied', async () => {
-    meet({ kind: 'throttle' });
+    inject({ kind: 'throttle' });
 
     await expect(put()).rejects.toMatchObject({ name: 'ThrottlingException' });
 
@@ -65,7 +65,7 @@ describe('a call with an injected fault', () => {
     { fault: { kind: 'conflict', at: 1 }, code: 'TransactionConflict' },
     { fault: { kind: 'throttle', at: 1 }, code: 'ThrottlingError' },
   ] as const)('cancels a transaction with a reason for the selected item: $fault', async ({ fault, code }) => {
-    meet(fault);
+    inject(fault);
 
     const asked = opened.clientOf(caller).send(TRANSACTION);
 
@@ -78,7 +78,7 @@ describe('a call with an injected fault', () => {
   });
 
   it('fails with TransactionConflictException if it is a single-item write', async () => {
-    meet({ kind: 'conflict' });
+    inject({ kind: 'conflict' });
 
     await expect(put()).rejects.toMatchObject({ name: 'TransactionConflictException' });
 
@@ -86,16 +86,16 @@ describe('a call with an injected fault', () => {
   });
 
   it('is dropped with a warning if a conflict is injected into a read', async () => {
-    const { injected } = meet({ kind: 'conflict' });
+    const { injected } = inject({ kind: 'conflict' });
 
     await expect(opened.clientOf(caller).send(GET)).rejects.toMatchObject({ code: 'ECONNRESET' });
 
-    expect(opened.troubles).toEqual([expect.stringContaining('GetItem cannot conflict with a transaction')]);
+    expect(opened.warnings).toEqual([expect.stringContaining('GetItem cannot conflict with a transaction')]);
     expect(injected.conflict).toBe(0);
   });
 
   it('loses its connection and is not applied on a cut fault', async () => {
-    meet({ kind: 'cut' });
+    inject({ kind: 'cut' });
 
     await expect(put()).rejects.toMatchObject({ code: 'ECONNRESET' });
 
@@ -104,7 +104,7 @@ describe('a call with an injected fault', () => {
 
   it('gets no response until a delayed cut ends, and is not applied', async () => {
     const { promise: silence, resolve: end } = Promise.withResolvers<void>();
-    meet({ kind: 'cut', wait: silence });
+    inject({ kind: 'cut', wait: silence });
     let isAnswered = false;
     const refused = expect(
       put().finally(() => {
@@ -121,8 +121,8 @@ describe('a call with an injected fault', () => {
     expect(opened.arrived).toHaveLength(1);
   });
 
-  it('is applied but gets no response on a drop-answer fault', async () => {
-    meet({ kind: 'drop-answer' });
+  it('is applied but gets no response on a drop-response fault', async () => {
+    inject({ kind: 'drop-response' });
 
     await expect(put()).rejects.toMatchObject({ code: 'ECONNRESET' });
 
@@ -131,7 +131,7 @@ describe('a call with an injected fault', () => {
 
   it('is applied only after a delay-before fault ends', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
-    meet({ kind: 'delay-before', wait });
+    inject({ kind: 'delay-before', wait });
     const coming = opened.gateway.calls.next(() => true);
 
     const asked = put();
@@ -146,7 +146,7 @@ describe('a call with an injected fault', () => {
 
   it('is applied after a delay-before fault even if the sender has aborted', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
-    meet({ kind: 'delay-before', wait });
+    inject({ kind: 'delay-before', wait });
     const coming = opened.gateway.calls.next(() => true);
     const giveUp = new AbortController();
 
@@ -162,7 +162,7 @@ describe('a call with an injected fault', () => {
 
   it('is applied immediately but responds late on a delay-after fault', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
-    meet({ kind: 'delay-after', wait });
+    inject({ kind: 'delay-after', wait });
 
     const asked = put().then(() => 'answered');
     await expect.poll(() => opened.arrived.length).toBe(1);
@@ -174,7 +174,7 @@ describe('a call with an injected fault', () => {
   });
 
   it('takes at least 40 ms with a 40 ms delay', async () => {
-    const { injected } = meet({ kind: 'delay-before', wait: 40 });
+    const { injected } = inject({ kind: 'delay-before', wait: 40 });
     const begun = performance.now();
 
     await put();
@@ -185,7 +185,7 @@ describe('a call with an injected fault', () => {
   });
 
   it('returns the service’s own error when no fault matches', async () => {
-    opened.answerWith({
+    opened.respondWith({
       status: 400,
       body: '{"__type":"com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException","Message":"The conditional request failed"}',
     });
@@ -209,7 +209,7 @@ describe('a kill fault', () => {
   ] as const)('$kind kills the caller $when its call is applied', async ({ kind, when, applied }) => {
     const child = startProcess();
     const exited = once(child, 'exit');
-    const { injected } = meet({ kind });
+    const { injected } = inject({ kind });
 
     await expect(put()).rejects.toMatchObject({ code: 'ECONNRESET' });
 
@@ -225,7 +225,7 @@ describe('a kill fault', () => {
     const child = startProcess();
     child.kill('SIGKILL');
     await once(child, 'exit');
-    const { injected } = meet({ kind: 'kill-after' });
+    const { injected } = inject({ kind: 'kill-after' });
 
     await expect(put()).rejects.toMatchObject({ code: 'ECONNRESET' });
 
@@ -254,7 +254,7 @@ describe('multiple fault sources', () => {
 describe('closing the gateway', () => {
   it('drops a delayed call without waiting for it or applying it', async () => {
     const { promise: wait, resolve: release } = Promise.withResolvers<void>();
-    meet({ kind: 'delay-before', wait });
+    inject({ kind: 'delay-before', wait });
     const coming = opened.gateway.calls.next(() => true);
     const asked = put();
     await coming;

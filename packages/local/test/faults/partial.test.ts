@@ -6,7 +6,7 @@ import { type RunningGateway, startGateway } from '../../gateway/gateway.ts';
 import { sqsService } from '../../gateway/services/sqs.ts';
 import { createIam } from '../../iam/iam.ts';
 import { type SqsServer, startSqsServer } from '../../sqs/sqs-server.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { allow, aRole } from '../iam/a-role.ts';
 import { aQueue } from '../sqs/running-sqs.ts';
 
@@ -16,22 +16,22 @@ let server: SqsServer;
 let gateway: RunningGateway;
 let client: SQSClient;
 let QueueUrl: string;
-const troubles: string[] = [];
+const warnings: string[] = [];
 let queues = 0;
 beforeAll(async () => {
-  server = await startSqsServer(A_PLACE, SHARED);
-  const iam = createIam(A_PLACE, () => {});
+  server = await startSqsServer(A_LOCATION, SHARED);
+  const iam = createIam(A_LOCATION, () => {});
   await iam.replace([aRole(allow('sqs:*', 'arn:aws:sqs:us-east-1:000000000000:*'))]);
   gateway = await startGateway({
-    services: [sqsService(A_PLACE, server.url)],
+    services: [sqsService(A_LOCATION, server.url)],
     accessKeyId: SHARED.accessKeyId,
     iam,
-    onTrouble: (_, text) => troubles.push(text),
+    onWarning: (_, text) => warnings.push(text),
   });
   const { credentials } = gateway.callers.admit({ functionKey: 'receive', instanceId: 'i-1' });
   client = new SQSClient({
     endpoint: gateway.endpoints['sqs'] ?? '',
-    region: A_PLACE.region,
+    region: A_LOCATION.region,
     credentials: { ...credentials },
     maxAttempts: 1,
   });
@@ -48,7 +48,7 @@ beforeEach(async () => {
   QueueUrl = server.urlOf(name);
 });
 
-const meet = (fault: Fault) => gateway.faults.use(faultRule({ fault }));
+const inject = (fault: Fault) => gateway.faults.use(faultRule({ fault }));
 
 const sendAll = (...ids: readonly string[]) =>
   client.send(
@@ -64,12 +64,12 @@ async function bodies(): Promise<readonly (string | undefined)[]> {
 
 describe('a partial fault on SendMessageBatch', () => {
   it('reports the selected entry as a server error and enqueues the others', async () => {
-    const { injected } = meet({ kind: 'partial', failed: [1], code: 'ThrottlingException' });
+    const { injected } = inject({ kind: 'partial', failed: [1], code: 'ThrottlingException' });
 
-    const answer = await sendAll('a', 'b', 'c');
+    const response = await sendAll('a', 'b', 'c');
 
-    expect(answer.Successful?.map(({ Id }) => Id)).toEqual(['a', 'c']);
-    expect(answer.Failed).toEqual([
+    expect(response.Successful?.map(({ Id }) => Id)).toEqual(['a', 'c']);
+    expect(response.Failed).toEqual([
       { Id: 'b', Code: 'ThrottlingException', Message: 'injected fault', SenderFault: false },
     ]);
     expect(await bodies()).toEqual(['body of a', 'body of c']);
@@ -77,7 +77,7 @@ describe('a partial fault on SendMessageBatch', () => {
   });
 
   it('enqueues nothing when every entry fails', async () => {
-    meet({ kind: 'partial', failed: [0, 1] });
+    inject({ kind: 'partial', failed: [0, 1] });
 
     const { Successful, Failed } = await sendAll('a', 'b');
 
@@ -87,7 +87,7 @@ describe('a partial fault on SendMessageBatch', () => {
   });
 
   it('enqueues the entries that it omits from the response', async () => {
-    meet({ kind: 'partial', failed: [0], unanswered: [2] });
+    inject({ kind: 'partial', failed: [0], unanswered: [2] });
 
     const { Successful, Failed } = await sendAll('a', 'b', 'c');
 
@@ -112,11 +112,11 @@ describe('a partial fault on SendMessageBatch', () => {
   });
 
   it('fails with a warning for a non-batch request or an out-of-range index', async () => {
-    meet({ kind: 'partial', failed: [0] });
+    inject({ kind: 'partial', failed: [0] });
     await expect(client.send(new SendMessageCommand({ QueueUrl, MessageBody: 'x' }))).rejects.toThrow();
-    expect(troubles.at(-1)).toContain('SendMessage is not a batch');
-    meet({ kind: 'partial', failed: [2] });
+    expect(warnings.at(-1)).toContain('SendMessage is not a batch');
+    inject({ kind: 'partial', failed: [2] });
     await expect(sendAll('a', 'b')).rejects.toThrow();
-    expect(troubles.at(-1)).toContain('a batch of 2 entries has no index 2');
+    expect(warnings.at(-1)).toContain('a batch of 2 entries has no index 2');
   });
 });

@@ -7,7 +7,7 @@ import { dynamoDbService } from '../../gateway/services/dynamodb.ts';
 import { closeServer, listenOnLoopback } from '../../http/loopback-server.ts';
 import type { FunctionRole } from '../../iam/function-role.ts';
 import { createIam, type Denial } from '../../iam/iam.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { allow, aRole } from '../iam/a-role.ts';
 
 /** A request as received by the service behind the gateway. */
@@ -25,8 +25,8 @@ export interface TestGateway {
   /** Counts the connections opened to the service. */
   connections(): number;
   /** Sets the service's response to all later requests. */
-  answerWith(answer: { status?: number; headers?: Record<string, string>; body: Buffer | string }): void;
-  readonly troubles: string[];
+  respondWith(stub: { status?: number; headers?: Record<string, string>; body: Buffer | string }): void;
+  readonly warnings: string[];
   readonly denials: Denial[];
   admit(instanceId?: string): Caller;
   /** Creates an SDK client with an instance's credentials and no retries. */
@@ -36,17 +36,17 @@ export interface TestGateway {
 }
 
 /** A role that allows every DynamoDB action on every table. */
-const GENEROUS = aRole(allow('dynamodb:*', 'arn:aws:dynamodb:us-east-1:000000000000:table/*'));
+const FULL_ACCESS = aRole(allow('dynamodb:*', 'arn:aws:dynamodb:us-east-1:000000000000:table/*'));
 
 /** Starts a gateway in front of a stub service that records requests and returns a fixed response. */
-export async function openGateway(role: FunctionRole = GENEROUS): Promise<TestGateway> {
+export async function openGateway(role: FunctionRole = FULL_ACCESS): Promise<TestGateway> {
   const arrived: Arrived[] = [];
   let connections = 0;
-  let answer: Parameters<TestGateway['answerWith']>[0] = { body: '{}' };
+  let stub: Parameters<TestGateway['respondWith']>[0] = { body: '{}' };
   const service = createServer(async (request, response) => {
     arrived.push({ headers: request.headers, body: await buffer(request) });
-    response.writeHead(answer.status ?? 200, { 'content-type': 'application/x-amz-json-1.0', ...answer.headers });
-    response.end(answer.body);
+    response.writeHead(stub.status ?? 200, { 'content-type': 'application/x-amz-json-1.0', ...stub.headers });
+    response.end(stub.body);
   });
   service.on('connection', () => {
     connections += 1;
@@ -54,14 +54,14 @@ export async function openGateway(role: FunctionRole = GENEROUS): Promise<TestGa
   const port = await listenOnLoopback(service, 0);
 
   const denials: Denial[] = [];
-  const troubles: string[] = [];
-  const iam = createIam(A_PLACE, (denial) => denials.push(denial));
+  const warnings: string[] = [];
+  const iam = createIam(A_LOCATION, (denial) => denials.push(denial));
   await iam.replace([role]);
   const gateway = await startGateway({
-    services: [dynamoDbService(A_PLACE, `http://127.0.0.1:${port}`)],
+    services: [dynamoDbService(A_LOCATION, `http://127.0.0.1:${port}`)],
     accessKeyId: 'LOCALSHARED',
     iam,
-    onTrouble: (_, text) => troubles.push(text),
+    onWarning: (_, text) => warnings.push(text),
   });
   const clients: DynamoDBClient[] = [];
 
@@ -70,16 +70,16 @@ export async function openGateway(role: FunctionRole = GENEROUS): Promise<TestGa
     serviceUrl: `http://127.0.0.1:${port}`,
     arrived,
     connections: () => connections,
-    answerWith(next) {
-      answer = next;
+    respondWith(next) {
+      stub = next;
     },
-    troubles,
+    warnings,
     denials,
     admit: (instanceId = 'i-1') => gateway.callers.admit({ functionKey: role.functionKey, instanceId }),
     clientOf({ credentials }) {
       const client = new DynamoDBClient({
         endpoint: gateway.endpoints['dynamodb'] ?? '',
-        region: A_PLACE.region,
+        region: A_LOCATION.region,
         credentials: { ...credentials },
         maxAttempts: 1,
       });

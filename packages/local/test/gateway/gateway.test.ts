@@ -26,14 +26,14 @@ async function openWith(...statements: readonly object[]): Promise<void> {
 const PUT = new PutItemCommand({ TableName: 'Inbox', Item: { id: { S: 'a' } } });
 const GET = new GetItemCommand({ TableName: 'Inbox', Key: { id: { S: 'a' } } });
 
-interface RawAnswer {
+interface RawResponse {
   readonly status: number | undefined;
   readonly headers: readonly string[];
   readonly body: Buffer;
 }
 
 /** Sends a raw request, without the SDK. */
-function post(headers: Readonly<Record<string, string>>, body: string | Buffer): Promise<RawAnswer> {
+function post(headers: Readonly<Record<string, string>>, body: string | Buffer): Promise<RawResponse> {
   return new Promise((resolve, reject) => {
     const url = new URL(opened.gateway.endpoints['dynamodb'] ?? '');
     const outgoing = request(url, { method: 'POST', headers }, async (response) => {
@@ -67,13 +67,13 @@ describe('a call through the gateway', () => {
 
   it('returns the service’s status, headers and body unchanged', async () => {
     const body = Buffer.from([0x7b, 0x7d, 0x0a, 0xff, 0x00]);
-    opened.answerWith({ status: 418, headers: { 'x-amzn-RequestId': 'r-1', 'x-amz-crc32': '77' }, body });
+    opened.respondWith({ status: 418, headers: { 'x-amzn-RequestId': 'r-1', 'x-amz-crc32': '77' }, body });
 
-    const answer = await post(signedFor(opened.admit()), '{"TableName":"Inbox"}');
+    const received = await post(signedFor(opened.admit()), '{"TableName":"Inbox"}');
 
-    expect(answer.status).toBe(418);
-    expect(answer.body).toEqual(body);
-    expect(answer.headers.join(' ')).toContain('x-amzn-RequestId r-1 x-amz-crc32 77');
+    expect(received.status).toBe(418);
+    expect(received.body).toEqual(body);
+    expect(received.headers.join(' ')).toContain('x-amzn-RequestId r-1 x-amz-crc32 77');
   });
 
   it('is forwarded with the shared access key and without its session token', async () => {
@@ -102,7 +102,7 @@ describe('a call through the gateway', () => {
     const asked = client.send(GET);
 
     await expect(asked).rejects.toMatchObject({ code: 'ECONNRESET' });
-    expect(opened.troubles).toEqual([expect.stringMatching(/^no response from dynamodb: .*ECONNREFUSED/)]);
+    expect(opened.warnings).toEqual([expect.stringMatching(/^no response from dynamodb: .*ECONNREFUSED/)]);
   });
 });
 
@@ -126,10 +126,10 @@ describe('an unknown caller', () => {
     },
     { who: 'without a signature', headers: () => ({}), error: 'MissingAuthenticationTokenException' },
   ])('$who is rejected with the AWS error and is not logged', async ({ headers, error }) => {
-    const answer = await post(headers(), '{"TableName":"Inbox"}');
+    const received = await post(headers(), '{"TableName":"Inbox"}');
 
-    expect(answer.status).toBe(400);
-    expect(JSON.parse(answer.body.toString())['__type']).toBe(`com.amazon.coral.service#${error}`);
+    expect(received.status).toBe(400);
+    expect(JSON.parse(received.body.toString())['__type']).toBe(`com.amazon.coral.service#${error}`);
     expect(opened.arrived).toEqual([]);
     expect(opened.gateway.calls.total).toBe(0);
   });
@@ -140,13 +140,13 @@ describe('a call that the function’s role does not allow', () => {
     await openWith(allow('dynamodb:GetItem', INBOX));
     const caller = opened.admit('i-7');
 
-    const answer = await post(signedFor(caller, 'PutItem'), '{"TableName":"Inbox","Item":{}}');
+    const received = await post(signedFor(caller, 'PutItem'), '{"TableName":"Inbox","Item":{}}');
 
     const message =
       'User: arn:aws:sts::000000000000:assumed-role/Oncehook-dev-ReceiveRole/Oncehook-dev-Receive is not authorized ' +
       `to perform: dynamodb:PutItem on resource: ${INBOX} because no identity-based policy allows the dynamodb:PutItem action`;
-    expect(answer.status).toBe(400);
-    expect(answer.body.toString()).toBe(
+    expect(received.status).toBe(400);
+    expect(received.body.toString()).toBe(
       JSON.stringify({ __type: 'com.amazon.coral.service#AccessDeniedException', Message: message }),
     );
     expect(opened.arrived).toEqual([]);
@@ -186,20 +186,20 @@ describe('a call that the gateway cannot parse', () => {
   it.each(['ExecuteStatement', 'DropEverything'])(
     'is rejected with a warning if its action is the unsupported %s',
     async (action) => {
-      const answer = await post(signedFor(opened.admit(), action), '{}');
+      const received = await post(signedFor(opened.admit(), action), '{}');
 
-      expect(answer.status).toBe(400);
-      expect(answer.body.toString()).toContain('com.amazon.coral.service#UnknownOperationException');
-      expect(opened.troubles).toEqual([`the local emulator does not support dynamodb DynamoDB_20120810.${action}`]);
+      expect(received.status).toBe(400);
+      expect(received.body.toString()).toContain('com.amazon.coral.service#UnknownOperationException');
+      expect(opened.warnings).toEqual([`the local emulator does not support dynamodb DynamoDB_20120810.${action}`]);
       expect(opened.arrived).toEqual([]);
     },
   );
 
   it('is rejected with SerializationException if its body is not JSON', async () => {
-    const answer = await post(signedFor(opened.admit()), '{"TableName":');
+    const received = await post(signedFor(opened.admit()), '{"TableName":');
 
-    expect(answer.status).toBe(400);
-    expect(answer.body.toString()).toContain('com.amazon.coral.service#SerializationException');
+    expect(received.status).toBe(400);
+    expect(received.body.toString()).toContain('com.amazon.coral.service#SerializationException');
   });
 });
 

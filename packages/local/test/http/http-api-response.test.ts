@@ -1,16 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { buildFrontResponse } from '../../http/http-api-response.ts';
 
-const answerTo = (result: unknown) => {
+const responseTo = (result: unknown) => {
   const { body, ...rest } = buildFrontResponse({ kind: 'returned', payload: JSON.stringify(result) });
   return { ...rest, body: body.toString('utf8') };
 };
 
 describe('the HTTP API’s response', () => {
   it('has the status, headers, cookies and body that the function returns', () => {
-    const answer = answerTo({ statusCode: 202, headers: { 'X-Outcome': 'queued' }, cookies: ['a=1'], body: 'later' });
+    const response = responseTo({
+      statusCode: 202,
+      headers: { 'X-Outcome': 'queued' },
+      cookies: ['a=1'],
+      body: 'later',
+    });
 
-    expect(answer).toEqual({
+    expect(response).toEqual({
       status: 202,
       headers: { 'content-type': 'text/plain;charset=UTF-8', 'x-outcome': 'queued' },
       cookies: ['a=1'],
@@ -19,16 +24,16 @@ describe('the HTTP API’s response', () => {
   });
 
   it('has a decoded body when the function sets isBase64Encoded', () => {
-    expect(answerTo({ statusCode: 200, isBase64Encoded: true, body: 'aGk=' }).body).toBe('hi');
+    expect(responseTo({ statusCode: 200, isBase64Encoded: true, body: 'aGk=' }).body).toBe('hi');
   });
 
   it('is a 200 with the result as JSON when the result has no status code', () => {
-    expect(answerTo({ ok: true })).toMatchObject({
+    expect(responseTo({ ok: true })).toMatchObject({
       status: 200,
       headers: { 'content-type': 'application/json' },
       body: '{"ok":true}',
     });
-    expect(answerTo('hello').body).toBe('hello');
+    expect(responseTo('hello').body).toBe('hello');
   });
 
   it.each([
@@ -36,7 +41,7 @@ describe('the HTTP API’s response', () => {
     ['a body that is not a string', { statusCode: 200, body: { ok: true } }],
     ['headers that are a list', { statusCode: 200, headers: ['a'] }],
   ])('is a 500 for a result with %s', (_, result) => {
-    expect(answerTo(result)).toMatchObject({ status: 500, body: '{"message":"Internal Server Error"}' });
+    expect(responseTo(result)).toMatchObject({ status: 500, body: '{"message":"Internal Server Error"}' });
   });
 
   it.each([
@@ -45,9 +50,9 @@ describe('the HTTP API’s response', () => {
     ['timed out', { kind: 'timed-out' }, 503, 'Service Unavailable'],
     ['was throttled', { kind: 'throttled' }, 503, 'Service Unavailable'],
   ] as const)('is API Gateway’s own error for a function that %s', (_, result, status, message) => {
-    const answer = buildFrontResponse(result);
+    const response = buildFrontResponse(result);
 
-    expect(answer.status).toBe(status);
-    expect(JSON.parse(answer.body.toString())).toEqual({ message });
+    expect(response.status).toBe(status);
+    expect(JSON.parse(response.body.toString())).toEqual({ message });
   });
 });

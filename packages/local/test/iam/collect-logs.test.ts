@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { createLogFeed } from '../../functions/log-feed.ts';
 import { collectWithGrant } from '../../iam/collect-logs.ts';
 import { createIam } from '../../iam/iam.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { allow, aRole } from './a-role.ts';
 
 const GROUP = 'arn:aws:logs:us-east-1:000000000000:log-group:Oncehook-dev-ReceiveLogs';
 
 async function feedWith(...statements: readonly object[]) {
   const denials: string[] = [];
-  const iam = createIam(A_PLACE, ({ message }) => denials.push(message));
+  const iam = createIam(A_LOCATION, ({ message }) => denials.push(message));
   await iam.replace([aRole(...statements)]);
   const logs = createLogFeed();
   const write = (from: 'function' | 'platform', instanceId: string) =>
     collected.write({ functionKey: 'receive', instanceId, from, text: `${from} of ${instanceId}` });
-  const collected = collectWithGrant(logs, iam, A_PLACE);
+  const collected = collectWithGrant(logs, iam, A_LOCATION);
   return { iam, logs, write, denials, collected };
 }
 

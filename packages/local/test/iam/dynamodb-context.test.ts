@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { dynamoDbContext } from '../../gateway/services/dynamodb-context.ts';
 import { createIam } from '../../iam/iam.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { allow, aRole, INBOX } from './a-role.ts';
 import { judge } from './judge.ts';
 
@@ -14,7 +14,7 @@ const role = aRole(
   }),
 );
 // All cases share one instance, to check that a cached verdict does not leak from one case into the next.
-const iam = createIam(A_PLACE, () => {});
+const iam = createIam(A_LOCATION, () => {});
 await iam.replace([role]);
 
 it.each([
@@ -35,5 +35,5 @@ it.each([
   const denial = iam.authorize({ functionKey: 'receive', instanceId: '', action, resource: INBOX, context });
 
   expect(denial === undefined).toBe(isAllowed);
-  expect(judge(role, A_PLACE, action, INBOX, context) === 'Allowed').toBe(isAllowed);
+  expect(judge(role, A_LOCATION, action, INBOX, context) === 'Allowed').toBe(isAllowed);
 });

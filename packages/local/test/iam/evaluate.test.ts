@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { evaluate } from '../../iam/evaluate.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { aRole, INBOX, OUTBOX } from './a-role.ts';
 import { judge } from './judge.ts';
 
@@ -109,9 +109,9 @@ describe('policy evaluation', () => {
         fc.constantFrom(...RESOURCES),
         (statements, action, resource) => {
           const role = aRole(...statements);
-          const verdict = evaluate(role, A_PLACE, action, resource);
+          const verdict = evaluate(role, A_LOCATION, action, resource);
           verdicts.add(verdict);
-          expect(verdict).toBe(judge(role, A_PLACE, action, resource));
+          expect(verdict).toBe(judge(role, A_LOCATION, action, resource));
         },
       ),
       { numRuns: 500 },

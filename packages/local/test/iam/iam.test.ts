@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { createIam, type Denial } from '../../iam/iam.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { allow, aRole, deny, INBOX, OUTBOX } from './a-role.ts';
 
 async function iamWith(...statements: readonly object[]) {
   const denials: Denial[] = [];
-  const iam = createIam(A_PLACE, (denial) => denials.push(denial));
+  const iam = createIam(A_LOCATION, (denial) => denials.push(denial));
   await iam.replace([aRole(...statements)]);
   const ask = (action: string, resource: string, functionKey = 'receive'): boolean =>
     iam.authorize({ functionKey, instanceId: 'i-1', action, resource }) === undefined;

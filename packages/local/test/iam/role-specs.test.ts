@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { grantsOf } from '../../iam/grants.ts';
 import { readStackSpec } from '../../template/stack-spec.ts';
-import { A_PLACE, aTemplate } from '../fixtures/a-template.ts';
+import { A_LOCATION, aTemplate } from '../fixtures/a-template.ts';
 
-const rolesOf = (resources: Readonly<Record<string, unknown>>) => readStackSpec(aTemplate(resources), A_PLACE).roles;
+const rolesOf = (resources: Readonly<Record<string, unknown>>) => readStackSpec(aTemplate(resources), A_LOCATION).roles;
 
 const policy = (Action: string, Resource: unknown) => ({
   PolicyDocument: { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Action, Resource }] },
@@ -104,7 +104,7 @@ describe('the role of a function', () => {
           },
         },
       }),
-      A_PLACE,
+      A_LOCATION,
     );
 
     expect(roles.flatMap(grantsOf)).toMatchObject([{ resource: 'arn:aws:unknown:::Database-Arn' }]);

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readDeployedStack } from '../../deployed-stack.ts';
 import type { ServiceServer } from '../../gateway/service-server.ts';
 import { startLambdaServer } from '../../lambda/lambda-server.ts';
-import { A_PLACE, aTemplate } from '../fixtures/a-template.ts';
+import { A_LOCATION, aTemplate } from '../fixtures/a-template.ts';
 import { clientOptions } from '../fixtures/client-options.ts';
 
 const mapping = (properties: object = {}) => ({
@@ -22,7 +22,7 @@ const mapping = (properties: object = {}) => ({
 });
 const STACK = readDeployedStack(
   aTemplate({ Events: { Type: 'AWS::SQS::Queue' }, On: mapping(), Off: mapping({ Enabled: false }) }),
-  A_PLACE,
+  A_LOCATION,
   1000,
   undefined,
 );

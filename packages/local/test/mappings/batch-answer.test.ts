@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { readBatchAnswer } from '../../mappings/batch-answer.ts';
+import { readBatchResponse } from '../../mappings/batch-answer.ts';
 
 const BATCH = ['100', '200', '300'];
-const answerTo = (payload: string, reports = true) => readBatchAnswer({ kind: 'returned', payload }, BATCH, reports);
+const responseTo = (payload: string, reports = true) =>
+  readBatchResponse({ kind: 'returned', payload }, BATCH, reports);
 const failures = (...itemIdentifiers: unknown[]) =>
   JSON.stringify({ batchItemFailures: itemIdentifiers.map((itemIdentifier) => ({ itemIdentifier })) });
 
@@ -10,7 +11,7 @@ describe('a function’s response to a stream batch', () => {
   it.each(['', 'null', '{}', '{"batchItemFailures":null}', '{"batchItemFailures":[]}'])(
     '%j means success',
     (payload) => {
-      expect(answerTo(payload)).toEqual({ kind: 'done' });
+      expect(responseTo(payload)).toEqual({ kind: 'done' });
     },
   );
 
@@ -27,19 +28,19 @@ describe('a function’s response to a stream batch', () => {
     ['a string body', '"done"', 0],
     ['an array body', '[]', 0],
   ])('with %s retries the batch from the expected record', (_, payload, index) => {
-    expect(answerTo(payload)).toEqual({ kind: 'failed-from', index });
+    expect(responseTo(payload)).toEqual({ kind: 'failed-from', index });
   });
 
   it('is ignored without ReportBatchItemFailures', () => {
-    expect(answerTo(failures('200'), false)).toEqual({ kind: 'done' });
+    expect(responseTo(failures('200'), false)).toEqual({ kind: 'done' });
   });
 
   it.each(['failed', 'crashed'] as const)('fails the entire batch when the function has %s', (kind) => {
-    expect(readBatchAnswer({ kind, reason: 'x' }, BATCH, true)).toEqual({ kind: 'failed' });
+    expect(readBatchResponse({ kind, reason: 'x' }, BATCH, true)).toEqual({ kind: 'failed' });
   });
 
   it('counts as a failure after a timeout, but not after throttling', () => {
-    expect(readBatchAnswer({ kind: 'timed-out' }, BATCH, true)).toEqual({ kind: 'failed' });
-    expect(readBatchAnswer({ kind: 'throttled' }, BATCH, true)).toEqual({ kind: 'throttled' });
+    expect(readBatchResponse({ kind: 'timed-out' }, BATCH, true)).toEqual({ kind: 'failed' });
+    expect(readBatchResponse({ kind: 'throttled' }, BATCH, true)).toEqual({ kind: 'throttled' });
   });
 });

@@ -3,7 +3,7 @@ import type { InvocationResult } from '../../functions/invocation.ts';
 import { type BatchDeps, deliverBatch } from '../../mappings/deliver-batch.ts';
 import { aRecord, numbersOf } from './a-record.ts';
 
-type Answer = InvocationResult | ((numbers: string) => InvocationResult);
+type FakeResponse = InvocationResult | ((numbers: string) => InvocationResult);
 
 const DONE: InvocationResult = { kind: 'returned', payload: '{"batchItemFailures":[]}' };
 const ERROR: InvocationResult = { kind: 'failed', reason: 'thrown' };
@@ -17,7 +17,7 @@ const LIMITS = { bisectsOnError: false, reportsItemFailures: true, maxRetries: u
 /** Delivers the records `1` to `n` and returns what happened, in order. The last response is repeated as needed. */
 async function deliver(
   n: number,
-  answers: readonly Answer[],
+  responses: readonly FakeResponse[],
   limits: Partial<Parameters<typeof deliverBatch>[1]> = {},
   more: Partial<BatchDeps> = {},
 ) {
@@ -31,15 +31,15 @@ async function deliver(
     {
       now: () => 0,
       firstWaitMs: 100,
-      mayGoOn: async () => true,
+      shouldContinue: async () => true,
       wait: async (ms) => {
         waits.push(ms);
       },
       invoke: async (batch) => {
         happened.push(`run ${numbersOf(batch)}`);
-        const answer = answers[Math.min(asked, answers.length - 1)] ?? DONE;
+        const response = responses[Math.min(asked, responses.length - 1)] ?? DONE;
         asked += 1;
-        return typeof answer === 'function' ? answer(numbersOf(batch)) : answer;
+        return typeof response === 'function' ? response(numbersOf(batch)) : response;
       },
       repeats: () => false,
       passed: (last) => happened.push(`passed ${last.dynamodb.SequenceNumber}`),
@@ -87,7 +87,7 @@ describe('a stream batch', () => {
   });
 
   it('is bisected after an error, and only the failing record is discarded', async () => {
-    const poison: Answer = (numbers) => (numbers.includes('3') ? ERROR : DONE);
+    const poison: FakeResponse = (numbers) => (numbers.includes('3') ? ERROR : DONE);
 
     const { happened } = await deliver(4, [poison], { bisectsOnError: true, maxRetries: 1 });
 
@@ -151,12 +151,12 @@ describe('a stream batch', () => {
 
   it('is not checkpointed if the mapping stops during the invocation', async () => {
     let ended = false;
-    const crash: Answer = () => {
+    const crash: FakeResponse = () => {
       ended = true;
       return { kind: 'crashed', reason: 'killed' };
     };
 
-    const { happened } = await deliver(2, [crash], { maxRetries: 0 }, { mayGoOn: async () => !ended });
+    const { happened } = await deliver(2, [crash], { maxRetries: 0 }, { shouldContinue: async () => !ended });
 
     expect(happened).toEqual(['run 12']);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createEventSources } from '../../mappings/event-sources.ts';
-import type { MappingTroubles } from '../../mappings/mapping-faults.ts';
+import type { MappingFaultInjector } from '../../mappings/mapping-faults.ts';
 import type { QueueMappingSpec, StreamMappingSpec } from '../../mappings/mapping-spec.ts';
 import type { ScheduleSpec } from '../../mappings/schedule.ts';
 
@@ -50,10 +50,10 @@ const SCHEDULE: ScheduleSpec = {
 function aSet() {
   const happened: string[] = [];
   const letGo: (() => void)[] = [];
-  const troubles = new Map<string, MappingTroubles>();
+  const injector = new Map<string, MappingFaultInjector>();
   const sources = createEventSources({
-    startMapping({ logicalId, batchSize }, trouble) {
-      troubles.set(logicalId, trouble);
+    startMapping({ logicalId, batchSize }, mappingInjector) {
+      injector.set(logicalId, mappingInjector);
       happened.push(`start ${logicalId} ${batchSize}`);
       const { promise, resolve } = Promise.withResolvers<void>();
       return {
@@ -71,7 +71,7 @@ function aSet() {
       stop: () => happened.push(`stop ${functionName}`),
     }),
   });
-  return { sources, happened, letGo, troubles };
+  return { sources, happened, letGo, injector };
 }
 
 const settle = () => new Promise((resolve) => setImmediate(resolve));
@@ -141,18 +141,18 @@ describe('the event sources of a stack', () => {
   });
 
   it('inject and count the faults that a source selects, until the source is ended', async () => {
-    const { sources, troubles } = aSet();
+    const { sources, injector } = aSet();
     await sources.replace([aMapping('A'), aQueueMapping('Q', 'work')], []);
     const use = sources.faults.use(
       ({ kind, functionKey, n }) => kind === 'read-fails' && functionKey === 'work' && n > 1,
     );
 
-    expect(troubles.get('A')?.befalls('read-fails')).toBe(false);
-    expect(troubles.get('Q')?.befalls('batch-repeats')).toBe(false);
-    expect([1, 2, 3].map(() => troubles.get('Q')?.befalls('read-fails'))).toEqual([false, true, true]);
+    expect(injector.get('A')?.shouldInject('read-fails')).toBe(false);
+    expect(injector.get('Q')?.shouldInject('batch-repeats')).toBe(false);
+    expect([1, 2, 3].map(() => injector.get('Q')?.shouldInject('read-fails'))).toEqual([false, true, true]);
     expect(use.injected).toEqual({ 'read-fails': 2, 'batch-repeats': 0, 'delete-fails': 0 });
     use.end();
-    expect(troubles.get('Q')?.befalls('read-fails')).toBe(false);
+    expect(injector.get('Q')?.shouldInject('read-fails')).toBe(false);
   });
 
   it('fire a schedule by rule ID or function key, and reject an unknown name', async () => {

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { createIam } from '../../iam/iam.ts';
 import { requireQueueAccess } from '../../mappings/queue-access.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { allow, aRole } from '../iam/a-role.ts';
 
 const QUEUE = 'arn:aws:sqs:us-east-1:000000000000:events';
 const NEEDED = ['sqs:ReceiveMessage', 'sqs:DeleteMessage', 'sqs:GetQueueAttributes'];
 
 async function iamWith(actions: readonly string[]) {
-  const iam = createIam(A_PLACE, () => {});
+  const iam = createIam(A_LOCATION, () => {});
   await iam.replace([aRole(allow(actions, QUEUE))]);
   return iam;
 }

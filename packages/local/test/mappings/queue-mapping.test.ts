@@ -7,7 +7,7 @@ import type { MappingFaultKind } from '../../mappings/mapping-faults.ts';
 import type { QueueMappingSpec } from '../../mappings/mapping-spec.ts';
 import { type PolledQueue, startQueueMapping } from '../../mappings/queue-mapping.ts';
 import type { QueueRecord } from '../../mappings/queue-record.ts';
-import { A_PLACE, FIXTURE_BUNDLE } from '../fixtures/a-template.ts';
+import { A_LOCATION, FIXTURE_BUNDLE } from '../fixtures/a-template.ts';
 import { type RunningPool, startPool } from '../functions/a-function.ts';
 import { aQueue, type RunningSqs, startSqs } from '../sqs/running-sqs.ts';
 
@@ -55,9 +55,9 @@ afterEach(async () => {
 interface Setting {
   readonly spec?: Partial<QueueMappingSpec>;
   readonly attributes?: Readonly<Record<string, string>>;
-  readonly answer?: (records: readonly QueueRecord[], nth: number) => Promise<InvocationResult>;
+  readonly respond?: (records: readonly QueueRecord[], nth: number) => Promise<InvocationResult>;
   readonly denied?: () => string | undefined;
-  readonly befalls?: (kind: MappingFaultKind) => boolean;
+  readonly shouldInject?: (kind: MappingFaultKind) => boolean;
   readonly queue?: Partial<PolledQueue>;
   readonly timers?: Timers;
 }
@@ -71,7 +71,7 @@ interface Started {
 
 /** Creates a queue, and returns a function that starts a mapping from it. */
 async function start(setting: Setting = {}): Promise<Started> {
-  const { spec, attributes: more = {}, answer = async () => DONE, denied, befalls = () => false } = setting;
+  const { spec, attributes: more = {}, respond = async () => DONE, denied, shouldInject = () => false } = setting;
   const attributes = { VisibilityTimeout: String(HIDDEN_SECONDS), ...more };
   if (more['FifoQueue'] === 'true') queueName = `${queueName}.fifo`;
   const queue = aQueue(queueName, attributes);
@@ -97,7 +97,7 @@ async function start(setting: Setting = {}): Promise<Started> {
       },
       {
         queue: { ...sqs.server, ...setting.queue },
-        region: A_PLACE.region,
+        region: A_LOCATION.region,
         requireAccess() {
           const message = denied?.();
           if (message !== undefined) throw new Error(message);
@@ -105,11 +105,11 @@ async function start(setting: Setting = {}): Promise<Started> {
         async invoke(_, payload) {
           const { Records: records }: { Records: QueueRecord[] } = JSON.parse(payload);
           batches.push(records);
-          return answer(records, batches.length);
+          return respond(records, batches.length);
         },
         now: Date.now,
         timers: setting.timers ?? systemTimers,
-        troubles: { befalls },
+        injector: { shouldInject },
         say: (text) => said.push(text),
       },
     );
@@ -184,7 +184,7 @@ describe('a queue mapping', () => {
   it('redelivers only the messages that a partial batch response reports as failed', async () => {
     const { batches, begin } = await start({
       ...OVER_TIME,
-      answer: async (records, nth) =>
+      respond: async (records, nth) =>
         nth === 1 ? failing(records.find(({ body }) => body === 'b')?.messageId ?? '') : DONE,
     });
     await sendAll(['a', 'b', 'c']);
@@ -206,7 +206,7 @@ describe('a queue mapping', () => {
           maxReceiveCount: 2,
         }),
       },
-      answer: async () => ({ kind: 'failed', reason: 'x' }),
+      respond: async () => ({ kind: 'failed', reason: 'x' }),
     });
     await send('poison');
 
@@ -220,7 +220,7 @@ describe('a queue mapping', () => {
     const open: (() => void)[] = [];
     const { batches, begin } = await start({
       spec: { batchSize: 2, maxConcurrency: 2 },
-      answer: async () => {
+      respond: async () => {
         await new Promise<void>((resolve) => open.push(resolve));
         return DONE;
       },
@@ -268,7 +268,7 @@ describe('a queue mapping', () => {
     const clashes: string[] = [];
     const { batches, begin } = await start({
       attributes: { FifoQueue: 'true' },
-      async answer(records, nth) {
+      async respond(records, nth) {
         const groups = records.map(({ attributes }) => attributes['MessageGroupId'] ?? '');
         clashes.push(...groups.filter((group) => inHand.has(group)));
         for (const group of groups) inHand.add(group);
@@ -318,7 +318,7 @@ describe('a queue mapping', () => {
   });
 
   it('delivers a successful batch twice on a batch-repeats fault', async () => {
-    const { batches, begin } = await start({ befalls: (kind) => kind === 'batch-repeats' });
+    const { batches, begin } = await start({ shouldInject: (kind) => kind === 'batch-repeats' });
     await send('a');
 
     begin();
@@ -331,7 +331,7 @@ describe('a queue mapping', () => {
     let deletes = 0;
     const { batches, said, begin } = await start({
       ...OVER_TIME,
-      befalls: (kind) => kind === 'delete-fails' && ++deletes === 1,
+      shouldInject: (kind) => kind === 'delete-fails' && ++deletes === 1,
     });
     await send('a');
 
@@ -343,8 +343,8 @@ describe('a queue mapping', () => {
   });
 
   it('waits for the running batch when paused, and starts no other until resumed', async () => {
-    const answered = Promise.withResolvers<InvocationResult>();
-    const { batches, begin } = await start({ spec: { maxConcurrency: 1 }, answer: () => answered.promise });
+    const responded = Promise.withResolvers<InvocationResult>();
+    const { batches, begin } = await start({ spec: { maxConcurrency: 1 }, respond: () => responded.promise });
     await send('a');
     const running = begin();
     await expect.poll(() => batches.length).toBe(1);
@@ -353,7 +353,7 @@ describe('a queue mapping', () => {
     const paused = running.pause().then(() => order.push('paused'));
     await new Promise((resolve) => setImmediate(resolve));
     order.push('answered');
-    answered.resolve(DONE);
+    responded.resolve(DONE);
     await paused;
     await send('b');
 
@@ -395,7 +395,7 @@ describe('a queue’s function', () => {
     const results: string[] = [];
     const { batches, begin } = await start({
       ...OVER_TIME,
-      async answer(records, nth) {
+      async respond(records, nth) {
         if (nth > 1) return DONE;
         const result = await running.pool.invoke(records[0]?.body ?? '');
         results.push(result.kind);

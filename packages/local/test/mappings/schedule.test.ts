@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { InvocationResult } from '../../functions/invocation.ts';
 import type { Timers } from '../../functions/timers.ts';
 import { startSchedule } from '../../mappings/schedule.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 
 const RULE = 'arn:aws:events:us-east-1:000000000000:rule/Oncehook-dev-EveryMinute';
 
@@ -29,7 +29,7 @@ function manualTimers(): Timers & { pass(ms: number): Promise<void>; now: () => 
   };
 }
 
-function start({ byItself = true, maxRetries = 0, input = undefined as string | undefined, fails = false } = {}) {
+function start({ isAutomatic = true, maxRetries = 0, input = undefined as string | undefined, fails = false } = {}) {
   const timers = manualTimers();
   const payloads: string[] = [];
   const result: InvocationResult = fails ? { kind: 'timed-out' } : { kind: 'returned', payload: 'null' };
@@ -44,12 +44,12 @@ function start({ byItself = true, maxRetries = 0, input = undefined as string | 
       maxRetries,
     },
     {
-      place: A_PLACE,
+      location: A_LOCATION,
       invoke: async (_, payload) => {
         payloads.push(payload);
         return result;
       },
-      byItself,
+      isAutomatic,
       now: timers.now,
       timers,
     },
@@ -100,7 +100,7 @@ describe('a schedule', () => {
   });
 
   it('does not run on a timer when automatic runs are disabled', async () => {
-    const { timers, payloads } = start({ byItself: false });
+    const { timers, payloads } = start({ isAutomatic: false });
 
     await timers.pass(600_000);
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createIam } from '../../iam/iam.ts';
 import { createStreamAccess } from '../../mappings/stream-access.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { allow, aRole, OUTBOX } from '../iam/a-role.ts';
 
 const STREAM = `${OUTBOX}/stream/2000-01-01T00:00:00.000`;
@@ -9,7 +9,7 @@ const QUEUE = 'arn:aws:sqs:us-east-1:000000000000:failures';
 const READS = ['ListStreams', 'DescribeStream', 'GetShardIterator', 'GetRecords'].map((action) => `dynamodb:${action}`);
 
 async function accessWith(...statements: readonly object[]) {
-  const iam = createIam(A_PLACE, () => {});
+  const iam = createIam(A_LOCATION, () => {});
   await iam.replace([aRole(...statements)]);
   return { iam, access: createStreamAccess(iam, { functionKey: 'receive', streamArn: STREAM }) };
 }

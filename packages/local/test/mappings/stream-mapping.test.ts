@@ -85,10 +85,10 @@ function start(
   source: StreamSource,
   {
     spec = {},
-    answer = async () => DONE,
+    respond = async () => DONE,
     denied = () => undefined,
     positions = new Map(),
-    befalls = () => false,
+    shouldInject = () => false,
   }: Options = {},
 ): Started {
   const batches: unknown[][] = [];
@@ -113,7 +113,7 @@ function start(
       invoke: async (_, payload) => {
         const { Records: records } = JSON.parse(payload);
         batches.push(records);
-        return answer(records);
+        return respond(records);
       },
       sendToQueue: async (queueArn, body) => {
         sent.push({ queueArn, ...JSON.parse(body) });
@@ -127,7 +127,7 @@ function start(
           return () => {};
         },
       },
-      troubles: { befalls },
+      injector: { shouldInject },
       say: (text) => said.push(text),
     },
   );
@@ -136,10 +136,10 @@ function start(
 
 interface Options {
   readonly spec?: Partial<StreamMappingSpec>;
-  readonly answer?: (records: { dynamodb: { SequenceNumber: string } }[]) => Promise<InvocationResult>;
+  readonly respond?: (records: { dynamodb: { SequenceNumber: string } }[]) => Promise<InvocationResult>;
   readonly denied?: (what: 'read' | 'send') => string | undefined;
   readonly positions?: Positions;
-  readonly befalls?: (kind: MappingFaultKind) => boolean;
+  readonly shouldInject?: (kind: MappingFaultKind) => boolean;
 }
 
 const DONE: InvocationResult = { kind: 'returned', payload: 'null' };
@@ -277,7 +277,7 @@ describe('a stream mapping', () => {
   it('sends a discarded batch’s position to the failure destination and continues', async () => {
     const failing = async (records: { dynamodb: { SequenceNumber: string } }[]): Promise<InvocationResult> =>
       records[0]?.dynamodb.SequenceNumber === '1' ? { kind: 'failed', reason: 'x' } : DONE;
-    const started = start(aSource({ s: { records: [insert('1'), insert('2'), insert('3')] } }), { answer: failing });
+    const started = start(aSource({ s: { records: [insert('1'), insert('2'), insert('3')] } }), { respond: failing });
     await settle();
 
     expect(numbers(started)).toEqual(['12', '3']);
@@ -323,7 +323,7 @@ describe('a stream mapping', () => {
 
   it('continues when it lacks permission to send to the failure destination', async () => {
     const started = start(aSource({ s: { records: [insert('1'), insert('2'), insert('3')] } }), {
-      answer: async () => ({ kind: 'failed', reason: 'x' }),
+      respond: async () => ({ kind: 'failed', reason: 'x' }),
       denied: (what) => (what === 'send' ? 'not authorized' : undefined),
     });
     await settle();
@@ -351,7 +351,7 @@ describe('a stream mapping', () => {
 
   it('delivers each successful batch twice on a batch-repeats fault', async () => {
     const started = start(aSource({ s: { records: [insert('1'), insert('2'), insert('3')] } }), {
-      befalls: (kind) => kind === 'batch-repeats',
+      shouldInject: (kind) => kind === 'batch-repeats',
     });
     await settle();
 
@@ -361,7 +361,7 @@ describe('a stream mapping', () => {
   it('stalls on a read-fails fault and then resumes without losing records', async () => {
     let fails = true;
     const started = start(aSource({ s: { records: [insert('1')] } }), {
-      befalls: (kind) => kind === 'read-fails' && fails,
+      shouldInject: (kind) => kind === 'read-fails' && fails,
     });
     await settle();
 
@@ -374,16 +374,16 @@ describe('a stream mapping', () => {
   });
 
   it('waits for the running batch when paused, and starts no other until resumed', async () => {
-    const answered = Promise.withResolvers<InvocationResult>();
+    const responded = Promise.withResolvers<InvocationResult>();
     const records = [insert('1'), insert('2'), insert('3')];
-    const started = start(aSource({ s: { records } }), { answer: () => answered.promise });
+    const started = start(aSource({ s: { records } }), { respond: () => responded.promise });
     await settle();
     const order: string[] = [];
 
     const paused = mapping?.pause().then(() => order.push('paused'));
     await settle();
     order.push('answered');
-    answered.resolve(DONE);
+    responded.resolve(DONE);
     await paused;
     await settle();
 

@@ -1,7 +1,7 @@
 import { SQSClient } from '@aws-sdk/client-sqs';
 import { type SqsServer, startSqsServer } from '../../sqs/sqs-server.ts';
 import type { QueueSpec } from '../../template/queue-specs.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 
 export interface RunningSqs {
   readonly server: SqsServer;
@@ -13,8 +13,8 @@ export interface RunningSqs {
 /** Starts an SQS server for one test file. */
 export async function startSqs(): Promise<RunningSqs> {
   const credentials = { accessKeyId: 'LOCALSHARED', secretAccessKey: 'secret' };
-  const server = await startSqsServer(A_PLACE, credentials);
-  const client = new SQSClient({ endpoint: server.url, region: A_PLACE.region, credentials });
+  const server = await startSqsServer(A_LOCATION, credentials);
+  const client = new SQSClient({ endpoint: server.url, region: A_LOCATION.region, credentials });
   return {
     server,
     client,
@@ -29,7 +29,7 @@ export async function startSqs(): Promise<RunningSqs> {
 export const aQueue = (name: string, attributes: Readonly<Record<string, string>> = {}): QueueSpec => ({
   logicalId: name,
   name,
-  arn: `arn:aws:sqs:${A_PLACE.region}:${A_PLACE.accountId}:${name}`,
+  arn: `arn:aws:sqs:${A_LOCATION.region}:${A_LOCATION.accountId}:${name}`,
   url: '',
   attributes,
 });

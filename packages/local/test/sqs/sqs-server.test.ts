@@ -6,9 +6,9 @@ import {
   SQSClient,
 } from '@aws-sdk/client-sqs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { sayLostMessages } from '../../sqs/lost-messages.ts';
+import { describeLostMessages } from '../../sqs/lost-messages.ts';
 import { type SqsServer, startSqsServer } from '../../sqs/sqs-server.ts';
-import { A_PLACE } from '../fixtures/a-template.ts';
+import { A_LOCATION } from '../fixtures/a-template.ts';
 import { clientOptions } from '../fixtures/client-options.ts';
 import { aQueue } from './running-sqs.ts';
 
@@ -17,7 +17,7 @@ const CREDENTIALS = { accessKeyId: 'LOCALSHARED', secretAccessKey: 'secret' };
 let server: SqsServer;
 const clients: SQSClient[] = [];
 beforeAll(async () => {
-  server = await startSqsServer(A_PLACE, CREDENTIALS);
+  server = await startSqsServer(A_LOCATION, CREDENTIALS);
 });
 afterAll(async () => {
   for (const client of clients) client.destroy();
@@ -90,11 +90,11 @@ describe('the SQS server', () => {
 
 describe('the shutdown warning about discarded messages', () => {
   it('lists the count for each queue, and is omitted when there are none', () => {
-    expect(sayLostMessages({})).toBeUndefined();
-    expect(sayLostMessages({ outbox: 1 })).toBe(
+    expect(describeLostMessages({})).toBeUndefined();
+    expect(describeLostMessages({ outbox: 1 })).toBe(
       '1 message is discarded, because local queues are not persisted: 1 in outbox',
     );
-    expect(sayLostMessages({ outbox: 2, dead: 1 })).toContain('3 messages are discarded');
+    expect(describeLostMessages({ outbox: 2, dead: 1 })).toContain('3 messages are discarded');
   });
 });
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { readStackSpec } from '../../template/stack-spec.ts';
-import { A_PLACE, aTemplate } from '../fixtures/a-template.ts';
+import { A_LOCATION, aTemplate } from '../fixtures/a-template.ts';
 
-const PLACE = { ...A_PLACE, sqsUrl: 'http://127.0.0.1:4' };
+const PLACE = { ...A_LOCATION, sqsUrl: 'http://127.0.0.1:4' };
 const read = (resources: Readonly<Record<string, unknown>>) => readStackSpec(aTemplate(resources), PLACE);
 
 const aMapping = (properties: object = {}) => ({

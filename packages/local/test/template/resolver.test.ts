@@ -1,9 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: in Fn::Sub `${Name}` is CloudFormation's own text, which JavaScript must not fill in
 import { describe, expect, it } from 'vitest';
 import { createResolver } from '../../template/resolver.ts';
-import { A_PLACE, aTemplate } from '../fixtures/a-template.ts';
+import { A_LOCATION, aTemplate } from '../fixtures/a-template.ts';
 
-const resolver = createResolver(aTemplate(), A_PLACE);
+const resolver = createResolver(aTemplate(), A_LOCATION);
 const resolve = (value: unknown) => resolver.resolve(value, 'Here.Value');
 
 describe('the CloudFormation resolver', () => {

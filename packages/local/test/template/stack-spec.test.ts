@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { readStackNames } from '../../stack-names.ts';
 import { createResolver } from '../../template/resolver.ts';
 import { readStackSpec } from '../../template/stack-spec.ts';
-import { A_PLACE, A_RECEIVER, aTemplate, aTemplateBody, FIXTURE_BUNDLE } from '../fixtures/a-template.ts';
+import { A_LOCATION, A_RECEIVER, aTemplate, aTemplateBody, FIXTURE_BUNDLE } from '../fixtures/a-template.ts';
 
-const read = (resources: Readonly<Record<string, unknown>> = {}) => readStackSpec(aTemplate(resources), A_PLACE);
+const read = (resources: Readonly<Record<string, unknown>> = {}) => readStackSpec(aTemplate(resources), A_LOCATION);
 
 describe('a stack read from its template', () => {
   it('has each table with its keys, index, stream, TTL and point-in-time recovery setting', () => {
@@ -77,7 +77,7 @@ describe('a stack read from its template', () => {
   it('resolves the receiver’s table, queue, bucket and secret names', () => {
     const template = aTemplate({ Events: { Type: 'AWS::SQS::Queue' }, Bodies: { Type: 'AWS::S3::Bucket' } });
 
-    expect(readStackNames(A_RECEIVER, createResolver(template, A_PLACE))).toEqual({
+    expect(readStackNames(A_RECEIVER, createResolver(template, A_LOCATION))).toEqual({
       tables: { inbox: 'Oncehook-dev-Inbox', accounts: 'Oncehook-dev-Accounts' },
       queues: { events: 'Oncehook-dev-Events' },
       buckets: { bodies: 'oncehook-dev-bodies' },

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openKeptStore } from '../../../dynamodb/embedded/kept-store.ts';
+import { openPersistentStore } from '../../../dynamodb/embedded/kept-store.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const TableName = 'rows';
@@ -10,7 +10,7 @@ const TableName = 'rows';
 let folder: string;
 let file: string;
 let now = 0;
-const open = () => openKeptStore(file, () => now);
+const open = () => openPersistentStore(file, () => now);
 
 beforeEach(() => {
   now = Date.parse('2026-01-01T00:00:00Z');
@@ -45,11 +45,11 @@ interface StreamRecord {
 
 /** Reads the stream after a sequence number, or from the start. */
 function read(store: ReturnType<typeof open>, StreamArn: string, after?: string): readonly StreamRecord[] {
-  const place =
+  const start =
     after === undefined
       ? { ShardIteratorType: 'TRIM_HORIZON' }
       : { ShardIteratorType: 'AFTER_SEQUENCE_NUMBER', SequenceNumber: after };
-  const iterator = store.run('GetShardIterator', { StreamArn, ...place });
+  const iterator = store.run('GetShardIterator', { StreamArn, ...start });
   return (store.run('GetRecords', iterator) as { Records: readonly StreamRecord[] }).Records;
 }
 

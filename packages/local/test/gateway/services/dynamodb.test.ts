@@ -2,10 +2,10 @@ import { runSimulation } from '@cloud-copilot/iam-simulate';
 import { describe, expect, it } from 'vitest';
 import type { ServiceCall } from '../../../gateway/gateway-service.ts';
 import { dynamoDbService } from '../../../gateway/services/dynamodb.ts';
-import { A_PLACE } from '../../fixtures/a-template.ts';
+import { A_LOCATION } from '../../fixtures/a-template.ts';
 import { INBOX, OUTBOX } from '../../iam/a-role.ts';
 
-const service = dynamoDbService(A_PLACE, 'http://127.0.0.1:1');
+const service = dynamoDbService(A_LOCATION, 'http://127.0.0.1:1');
 
 const read = (action: string, input: object): ServiceCall | undefined =>
   service.read({
@@ -72,7 +72,7 @@ describe('the IAM permissions that a DynamoDB request requires', () => {
     const needs = KNOWN.flatMap(([, , expected]) => expected);
 
     for (const [action, resource] of needs) {
-      const answer = await runSimulation(
+      const response = await runSimulation(
         {
           request: {
             action,
@@ -91,7 +91,7 @@ describe('the IAM permissions that a DynamoDB request requires', () => {
         },
         {},
       );
-      expect(answer, `${action} on ${resource}`).toMatchObject({ resultType: 'single', overallResult: 'Allowed' });
+      expect(response, `${action} on ${resource}`).toMatchObject({ resultType: 'single', overallResult: 'Allowed' });
     }
   });
 

@@ -3,12 +3,12 @@ import { cloudFormationService } from '../../../gateway/services/cloudformation.
 import { lambdaService } from '../../../gateway/services/lambda.ts';
 import { logsService } from '../../../gateway/services/logs.ts';
 import { monitoringService } from '../../../gateway/services/monitoring.ts';
-import { A_PLACE } from '../../fixtures/a-template.ts';
+import { A_LOCATION } from '../../fixtures/a-template.ts';
 
 const NOWHERE = 'http://127.0.0.1:1';
-const cloudFormation = cloudFormationService(A_PLACE, NOWHERE);
-const lambda = lambdaService(A_PLACE, NOWHERE);
-const logs = logsService(A_PLACE, NOWHERE);
+const cloudFormation = cloudFormationService(A_LOCATION, NOWHERE);
+const lambda = lambdaService(A_LOCATION, NOWHERE);
+const logs = logsService(A_LOCATION, NOWHERE);
 const monitoring = monitoringService(NOWHERE);
 
 const form = (body: string) => ({ method: 'POST', path: '/', headers: {}, body: Buffer.from(body) });

@@ -15,7 +15,7 @@ import { s3Service } from '../../../gateway/services/s3.ts';
 import { createIam } from '../../../iam/iam.ts';
 import { openObjectStore } from '../../../s3/object-store.ts';
 import { type SqsServer, startSqsServer } from '../../../sqs/sqs-server.ts';
-import { A_PLACE } from '../../fixtures/a-template.ts';
+import { A_LOCATION } from '../../fixtures/a-template.ts';
 import { allow, aRole } from '../../iam/a-role.ts';
 
 const SHARED = { accessKeyId: 'LOCALSHARED', secretAccessKey: 'secret' };
@@ -26,19 +26,19 @@ const ALL = [allow(OBJECTS, `${ARN}/*`), allow('s3:ListBucket', ARN)];
 
 let server: SqsServer;
 let gateway: RunningGateway;
-const iam = createIam(A_PLACE, () => {});
+const iam = createIam(A_LOCATION, () => {});
 const clients: S3Client[] = [];
-const troubles: string[] = [];
+const warnings: string[] = [];
 beforeAll(async () => {
-  server = await startSqsServer(A_PLACE, SHARED);
-  const store = openObjectStore(server.url, A_PLACE, SHARED);
+  server = await startSqsServer(A_LOCATION, SHARED);
+  const store = openObjectStore(server.url, A_LOCATION, SHARED);
   await store.createBuckets([{ logicalId: 'Bodies', name: Bucket }]);
   store.close();
   gateway = await startGateway({
     services: [s3Service(server.url)],
     accessKeyId: SHARED.accessKeyId,
     iam,
-    onTrouble: (_, text) => troubles.push(text),
+    onWarning: (_, text) => warnings.push(text),
   });
 });
 afterEach(() => vi.unstubAllEnvs());
@@ -53,7 +53,7 @@ async function clientWith(statements: readonly object[], maxAttempts?: number): 
   await iam.replace([aRole(...statements)]);
   const { credentials } = gateway.callers.admit({ functionKey: 'receive', instanceId: 'i-1' });
   vi.stubEnv('AWS_ENDPOINT_URL_S3', gateway.endpoints['s3'] ?? '');
-  vi.stubEnv('AWS_REGION', A_PLACE.region);
+  vi.stubEnv('AWS_REGION', A_LOCATION.region);
   vi.stubEnv('AWS_ACCESS_KEY_ID', credentials.accessKeyId);
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', credentials.secretAccessKey);
   vi.stubEnv('AWS_SESSION_TOKEN', credentials.sessionToken);
@@ -151,13 +151,13 @@ describe('an unmodified S3 client', () => {
     const copy = s3.send(new CopyObjectCommand({ Bucket, Key: 'copy', CopySource: `${Bucket}/there` }));
 
     await expect(copy).rejects.toMatchObject({ name: 'NotImplemented' });
-    expect(troubles.at(-1)).toContain(`the local emulator does not support s3 PUT /${Bucket}/copy`);
+    expect(warnings.at(-1)).toContain(`the local emulator does not support s3 PUT /${Bucket}/copy`);
   });
 });
 
 describe('an S3 request with an unknown access key', () => {
   it('is rejected by both the gateway and the server behind it', async () => {
-    const signed = { region: A_PLACE.region, credentials: { accessKeyId: 'LOCALOTHER', secretAccessKey: 'x' } };
+    const signed = { region: A_LOCATION.region, credentials: { accessKeyId: 'LOCALOTHER', secretAccessKey: 'x' } };
     for (const endpoint of [gateway.endpoints['s3'] ?? '', server.url]) {
       const stranger = new S3Client({ ...signed, endpoint, maxAttempts: 1 });
       clients.push(stranger);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { secretsManagerService } from '../../../gateway/services/secrets-manager.ts';
 import { createSecretStore } from '../../../secrets/secret-store.ts';
-import { A_PLACE } from '../../fixtures/a-template.ts';
+import { A_LOCATION } from '../../fixtures/a-template.ts';
 
 const ARN = 'arn:aws:secretsmanager:us-east-1:000000000000:secret:signing-local1';
 
 const store = createSecretStore();
 store.create('signing', ARN);
-const service = secretsManagerService(A_PLACE, 'http://127.0.0.1:1', store);
+const service = secretsManagerService(A_LOCATION, 'http://127.0.0.1:1', store);
 
 const read = (action: string, SecretId: string) =>
   service.read({
@@ -34,10 +34,10 @@ describe('the IAM permission that a Secrets Manager request requires', () => {
 
 describe('a Secrets Manager error response', () => {
   it('has no namespace prefix in its __type', () => {
-    const answer = service.describeError({ code: 'AccessDeniedException', message: 'User: x is not authorized' });
+    const response = service.describeError({ code: 'AccessDeniedException', message: 'User: x is not authorized' });
 
-    expect(answer.status).toBe(400);
-    expect(JSON.parse(answer.body.toString())).toEqual({
+    expect(response.status).toBe(400);
+    expect(JSON.parse(response.body.toString())).toEqual({
       __type: 'AccessDeniedException',
       Message: 'User: x is not authorized',
     });

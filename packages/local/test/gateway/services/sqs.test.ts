@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { sqsService } from '../../../gateway/services/sqs.ts';
-import { A_PLACE } from '../../fixtures/a-template.ts';
+import { A_LOCATION } from '../../fixtures/a-template.ts';
 
-const service = sqsService(A_PLACE, 'http://127.0.0.1:1');
+const service = sqsService(A_LOCATION, 'http://127.0.0.1:1');
 const ARN = 'arn:aws:sqs:us-east-1:000000000000:outbox.fifo';
 const QueueUrl = 'http://127.0.0.1:1/000000000000/outbox.fifo';
 
@@ -14,10 +14,10 @@ const read = (action: string, input: object) =>
     body: Buffer.from(JSON.stringify(input)),
   });
 
-const parsed = (answer: ReturnType<typeof service.describeError>) => ({
-  status: answer.status,
-  queryError: answer.headers[answer.headers.indexOf('x-amzn-query-error') + 1],
-  body: JSON.parse(answer.body.toString()),
+const parsed = (response: ReturnType<typeof service.describeError>) => ({
+  status: response.status,
+  queryError: response.headers[response.headers.indexOf('x-amzn-query-error') + 1],
+  body: JSON.parse(response.body.toString()),
 });
 
 describe('the IAM permission that an SQS request requires', () => {
