@@ -32,7 +32,7 @@ export interface SourceTraffic {
   readonly duplicates: number[];
   readonly failed: number[];
   readonly rejected: number[];
-  /** The part of `rejected` that a wrong secret would cause. */
+  /** The part of `rejected` that had a wrong signature, as a mismatched secret would cause. */
   readonly wrongSignature: number[];
 }
 
@@ -60,17 +60,20 @@ export interface SourceBacklog {
   readonly isCapped: boolean;
   /** Whether only some of the events were read, so that an older event or a later error may exist. */
   readonly isSampled: boolean;
-  /** When the oldest was received, or queued again by an operator. `null` if none of the sample was still waiting. */
+  /** When the oldest event was received, or requeued by an operator. `null` if no sampled event was still waiting. */
   readonly oldestAt: string | null;
   readonly latestError: (Failure & { readonly at: string; readonly eventId: string }) | null;
 }
 
-/** What waits now. Sources without waiting events are left out. */
+/** The events that are currently waiting, by source. Sources without any are omitted. */
 export interface Backlog {
   readonly sources: readonly SourceBacklog[];
   /** Whether an index had more entries than were read. They can belong to any source. */
   readonly isCapped: boolean;
-  /** Without history, an event before its first attempt is known only as one of these messages. Otherwise `null`. */
+  /**
+   * Without history, the number of messages in the events queue, which is the only sign of events before their first
+   * attempt. With history, `null`.
+   */
   readonly queuedMessages: number | null;
 }
 
@@ -107,7 +110,7 @@ export interface EventPage {
 
 /** The result of one request to a route, without its body. */
 export interface ResponseFacts {
-  /** The key of its body in `api/responses`. */
+  /** The response's time, which is also the key of its body in `api/responses`. */
   readonly at: string;
   /** `null` if no response arrived. */
   readonly status: number | null;
@@ -173,9 +176,9 @@ export interface WaitingEvents {
 
 export interface PauseState {
   readonly isPaused: boolean;
-  /** Of the last pause that nobody resumed. */
+  /** The note of the last pause, unless an operator has resumed the worker since. */
   readonly note: { readonly by: string; readonly reason: string; readonly at: string } | undefined;
-  /** The sources that a pause does not hold, as a sentence. */
+  /** A warning about the sources that a pause does not stop. */
   readonly unheld: string | undefined;
 }
 
@@ -208,7 +211,7 @@ export interface EmulatorState {
   readonly tables: readonly TableView[];
 }
 
-/** Enough to show deduplication. `oncehook send` takes more. */
+/** Enough deliveries to demonstrate deduplication. `oncehook send` allows more. */
 export const MAX_SAMPLE_DELIVERIES = 20;
 
 /** An empty `eventId` or `body` is generated. */

@@ -16,7 +16,10 @@ const PAGE_SIZE = 50;
 /** Whether the search stopped at its read limit before it had filled the page. */
 export const isSparse = ({ events, cursor }: EventPage): boolean => cursor !== undefined && events.length < PAGE_SIZE;
 
-/** At least the newest 5,000 events. The console repeats a search at every refresh, so it must stay cheap. */
+/**
+ * The most key pages to search, which covers at least the newest 5,000 events. The console repeats a search at every
+ * refresh, so it must stay cheap.
+ */
 const MAX_KEY_PAGES = 5;
 
 /** Lists one page of events. `q` is an event ID, a tag or, failing those, part of a composite ID. ID matches come first. */

@@ -4,7 +4,10 @@ import type { Deployment } from '../aws/deployment.ts';
 import { plural } from '../printable.ts';
 import { type Finding, ok, warn } from './check.ts';
 
-/** Also finds a disabled schedule, for which the HistoryOverdue alarm gets no data. */
+/**
+ * Checks that the history cleanup is up to date. This also detects a disabled schedule, for which the HistoryOverdue
+ * alarm gets no data.
+ */
 export async function checkHistoryCleanup(
   check: string,
   deployment: Pick<Deployment, 'history'>,

@@ -35,7 +35,7 @@ export const checkSecrets = (lists: SecretLists, names: readonly string[], sourc
     return (isAnyUsable ? warn : fail)(check, `${problems.join('; ')}. ${fix}`);
   });
 
-/** A source whose provider is asked what it sent needs a key for that. */
+/** Each source with scheduled reconciliation needs a provider API key. */
 export async function checkApiKeys(
   deployment: Pick<Deployment, 'apiKeys'>,
   sources: Sources,
@@ -60,7 +60,8 @@ export const checkMappings = async (
   Object.entries(await inspection.mappings()).flatMap(([origin, mappings]) => {
     const check = `mapping of the ${origin}`;
     if (mappings.length === 0) {
-      // Whose consumer reads the outbox queue is not ours to know.
+      // The outbox queue's consumer is optional and may not be a Lambda function, so a missing mapping is not a
+      // problem.
       return origin === 'outbox queue' ? [] : [fail(check, 'missing, so nothing is processed. Redeploy the stack.')];
     }
     if (origin === 'events queue' && pause !== undefined)
@@ -139,7 +140,7 @@ export async function checkDeadLetters(
 
 const CHECK = 'dedup window';
 
-/** The deployed window against how long the providers of the sources here send an event again. */
+/** Checks that the deployed dedup window is at least as long as each provider's retry period. */
 export async function checkWindow(
   inspection: Pick<Inspection, 'workEnvironment'>,
   sources: Sources,
@@ -160,10 +161,10 @@ export async function checkWindow(
 const inDays = (duration: DurationMs): string => `${Number((duration / days(1)).toFixed(2))} days`;
 
 /**
- * The dedup window as it is deployed.
+ * Reads the dedup window from the worker's configuration.
  *
- * @returns `undefined` where no function shows it.
- * @throws UserError when it cannot be looked at.
+ * @returns `undefined` if the configuration does not have it.
+ * @throws UserError if the configuration cannot be read.
  */
 export async function deployedWindow(
   inspection: Pick<Inspection, 'workEnvironment'>,

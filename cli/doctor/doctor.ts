@@ -23,9 +23,9 @@ export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'>, Pick<Context
 }
 
 export interface ProbeOptions {
-  /** Whether deliveries are sent. */
+  /** Whether to send probe requests. */
   readonly probes: boolean;
-  /** An event whose handler is to run. */
+  /** The source and type of a probe that runs a handler, from `--probe` and `--probe-type`. */
   readonly handled: { readonly source: Source; readonly type: string } | undefined;
 }
 
@@ -83,7 +83,10 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   );
 }
 
-/** For a check of a metric that releases before `events retry` do not have. Its absence then proves nothing. */
+/**
+ * Skips a check whose metric the deployed release does not report, because zero would then prove nothing. Those are the
+ * releases without `events retry`.
+ */
 async function unlessUnreported(
   deployment: Deployment,
   checked: Promise<readonly Finding[]>,

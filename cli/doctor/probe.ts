@@ -33,7 +33,7 @@ export interface ProbeDeps {
   readonly webhooksUrl: string;
 }
 
-/** No source of this name is likely, and no provider has an event of this type. */
+/** A source name that is unlikely to be in use, and an event type that no provider sends. */
 const NO_SOURCE = 'oncehook-doctor-probe';
 const NO_TYPE = 'oncehook.doctor';
 
@@ -84,7 +84,10 @@ export async function probeSource(given: ProbeDeps, source: Source, secret: stri
   ];
 }
 
-/** One event twice, through its handler: applied or queued, and then a duplicate or queued. */
+/**
+ * Sends one event twice to a real handler. The first delivery must be processed or queued, and the second a duplicate
+ * or queued.
+ */
 export async function probeHandler(
   deps: ProbeDeps,
   source: Source,
@@ -113,7 +116,7 @@ async function unhandled({ chance, clock }: ProbeDeps, source: SignableSource): 
   const { provider } = source;
   const uuid = chance.token();
   const id = (await samplesOf(provider)).newId(uuid, NO_TYPE);
-  // Code may ask for more of a body than the least: the sample has that.
+  // A scheme implemented in code may need more fields than a minimal body has, so use the provider's sample.
   const isCode = provider.scheme.kind === 'code';
   const file = isCode ? undefined : buildProbeBody(provider, id, NO_TYPE);
   if (!isCode && file === undefined) return undefined;
@@ -147,8 +150,8 @@ function judge(check: string, { status, outcome }: Answer, wanted: readonly Want
 }
 
 /**
- * The body of a delivery with one event, the least that is one of the provider. `undefined` for a provider whose
- * events stand in a body in a way that is not imitated here.
+ * Builds the smallest body that the provider's preset reads as one event. Returns `undefined` for a provider whose
+ * events are nested in a way that this does not support.
  */
 export function buildProbeBody(provider: AnyPreset, id: string, type: string): Uint8Array | undefined {
   const { batch, explode, only } = provider;

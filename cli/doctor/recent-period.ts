@@ -6,7 +6,10 @@ import { type EpochMs, epochMs, seconds } from '../../lambda/core/time.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { MetricPeriod } from '../aws/metrics.ts';
 
-/** Distinct events or deliveries. One poison event or forged request must not fail a pipeline. */
+/**
+ * The fewest distinct events or deliveries that fail a check. One poison event or forged request must not fail a
+ * pipeline.
+ */
 export const MIN_FAILURES = 3;
 
 export const RECENT = seconds(15 * 60);
@@ -16,7 +19,8 @@ export async function recentStart(
   deployment: Pick<Deployment, 'updatedAt' | 'inspection' | 'secrets'>,
   now: EpochMs,
 ): Promise<EpochMs> {
-  // The stack's time is the start of its update, and a hotswap does not change it.
+  // The worker's time is needed too, because the stack's time is the start of its update, and a hotswap does not change
+  // it.
   const [workerModifiedAt = 0, secret] = await Promise.all([
     deployment.inspection().then((inspection) => inspection.workerModifiedAt()),
     deployment.secrets().then((secrets) => secrets.read()),

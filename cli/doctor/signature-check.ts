@@ -5,13 +5,14 @@ import type { DataPoint } from '../aws/metrics.ts';
 import { type Finding, fail, ok, warn } from './check.ts';
 import { MIN_FAILURES, metricPeriod } from './recent-period.ts';
 
-/** A source with a few events a day may have had no delivery in the last 15 minutes. */
+/** How far back to look. A source with a few events a day may have had no delivery in the last 15 minutes. */
 const LOOKBACK_HOURS = 24;
 
 const QUERIES = [METRICS.wrongSignature, METRICS.received].map((name) => ({ name, statistic: 'Sum' as const }));
 
 /**
- * Finds sources whose provider signs with a secret that they do not have. Probes cannot, because they use the stored one.
+ * Finds sources whose stored secret differs from the one that their provider signs with. Probes cannot detect this,
+ * because they sign with the stored secret.
  *
  * @param recentStart See `recent-period.ts`.
  */

@@ -9,7 +9,10 @@ const OUTBOX_FUNCTIONS = 2;
 /** Lambda limits requests per second to ten times the concurrency quota. */
 const REQUESTS_PER_INSTANCE = 10;
 
-/** The instances that the advice leaves to the receive function, and the lowest limit that Lambda allows on a mapping. */
+/**
+ * The instances that the advice reserves for the receive function, and the lowest concurrency limit that Lambda allows
+ * on a mapping.
+ */
 const LEFT_FOR_RECEIVE = 2;
 const MIN_WORK_CONCURRENCY = 2;
 

@@ -12,10 +12,10 @@ import { plural } from '../printable.ts';
 import { type Finding, fail, ok, warn } from './check.ts';
 import { MIN_FAILURES, metricPeriod, RECENT } from './recent-period.ts';
 
-/** The error of a wait that the handler asked for. */
+/** The error name recorded when a handler asks to retry later. */
 const PLANNED_WAIT = 'RetryLater';
 
-/** Errors of an attempt that gave way to another. They matter only if the event stays behind. */
+/** The errors of an attempt that lost a race with another. They are a problem only if the event keeps waiting. */
 const CONTENTION = ['LockBusy', 'LockLost', 'ReadConflict', 'SequenceChanged', 'EarlierIdTaken', 'TooLittleTime'];
 
 /**

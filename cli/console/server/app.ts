@@ -53,7 +53,7 @@ export interface ConsoleDeps {
   readonly emulator: Emulator | undefined;
 }
 
-/** Local reads are free; AWS bills for each. */
+/** Refresh intervals. Local reads are free, but AWS bills for each read of a deployed stack. */
 const REFRESH_MS = { local: 1500, deployed: 5000, sparseSearch: 60_000 };
 
 /** The console's routes, all under `/<token>/`. Errors are plain text for the operator. */
@@ -149,7 +149,7 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
     const { source, eventId } = parse(EVENT, c.req.query());
     const payload = await readPayload(await services(), source, eventId);
     if (payload === undefined) return c.text('The payload has expired or was erased.', 404);
-    // Never the sender's content type: a payload must not render as a page of this origin.
+    // Never use the sender's content type, because a payload must not render as a page of this origin.
     return c.body(new Uint8Array(payload.bytes), 200, {
       'content-type': 'application/octet-stream',
       'content-disposition': 'attachment',

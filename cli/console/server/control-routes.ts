@@ -18,7 +18,7 @@ import { describeUnheld, pauseWorker, readPause, resumeWorker } from '../../paus
 import type { ActionResult, EventRow, PauseState, WaitingEvents } from '../api.ts';
 import { PARK, PAUSE, parse, parseBody, RETRY, SEARCH } from './input.ts';
 
-/** What one request can retry within a minute. The CLI has no limit. */
+/** The most events that one request can select, so that retrying them takes under a minute. The CLI has no limit. */
 const MAX_SELECTED = 1000;
 
 /** The console's routes for `events retry`, `events park`, `pause` and `resume`. */

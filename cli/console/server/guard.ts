@@ -1,7 +1,8 @@
 /**
  * The console holds the operator's AWS credentials, and any local user or open web page can reach a loopback port.
  *
- * - The token, the first path segment, keeps out other local users. It is no cookie, because ports share cookies.
+ * - The token, the first path segment, keeps out other local users. It is not a cookie, because all ports of a host
+ *   share cookies.
  * - The Host check stops DNS rebinding.
  * - The Origin check stops other pages from calling the API even if the token leaks.
  * - The CSP allows only our own script and forbids HTML from strings, so payloads cannot become markup.
@@ -24,12 +25,13 @@ const HEADERS = {
   ].join('; '),
   'cross-origin-opener-policy': 'same-origin',
   'cross-origin-resource-policy': 'same-origin',
-  // Keeps the token from other sites. With `no-referrer`, browsers may send our own POSTs with `Origin: null`.
+  // Stops the token from leaking to other sites. With `no-referrer`, browsers may send our own POSTs with
+  // `Origin: null`.
   'referrer-policy': 'same-origin',
   'x-content-type-options': 'nosniff',
 };
 
-/** Any port, so that SSH and container port forwarding work. */
+/** Any port is allowed, so that SSH and container port forwarding work. */
 const LOOPBACK_HOST = /^(?:127\.0\.0\.1|localhost)(?::\d+)?$/;
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();

@@ -52,7 +52,8 @@ export function App(): VNode {
     document.title = `${current?.title ?? 'Console'} · Oncehook`;
     if (previous.current === view) return;
     previous.current = view;
-    // A followed link disappears with its view, which would send keyboard users back to the top.
+    // Move the focus to the new view. The clicked link has disappeared, which would send keyboard users back to the top
+    // of the page.
     if (document.activeElement === document.body) main.current?.focus();
     scrollTo(0, 0);
   }, [view, current]);

@@ -17,7 +17,10 @@ const MEANINGS: Readonly<Record<string, string>> = {
 /** Park reasons after which a redrive could apply the event twice. */
 const UNCERTAIN = ['unconfirmed', 'possibly-applied', 'ambiguous-id', 'expired'];
 
-/** Says what Oncehook observed. For a forwarded event that is a response, which alone proves no write. */
+/**
+ * Describes an event's status using only what Oncehook observed. For a forwarded event, that is the route's response,
+ * which by itself does not prove that anything was written.
+ */
 export function describeStatus(event: EventDetails): string | undefined {
   const { status, parkReason, isForwarded, result, timeline } = event;
   if (parkReason !== null && UNCERTAIN.includes(parkReason))
@@ -27,7 +30,8 @@ export function describeStatus(event: EventDetails): string | undefined {
   if (status !== 'processed' || !isForwarded) return MEANINGS[status];
 
   const { status: code, guarantee, alreadyApplied } = Object(JSON.parse(result ?? '{}'));
-  // The row still names the route after a replay to a handler that replaced it.
+  // After a replay to a handler that replaced the route, the row is still marked as forwarded but has the handler's
+  // result.
   if (guarantee === undefined) return MEANINGS[status];
   const responded = `The route responded with ${code}`;
   if (alreadyApplied === true) return `${responded}. db.route already had the event, and did not run the route again.`;

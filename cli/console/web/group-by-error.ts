@@ -11,10 +11,12 @@ export interface ErrorGroup {
   readonly varies: boolean;
 }
 
-/** A 422 and a 500 need different decisions, so they must not share a Discard button. */
+/** HTTP statuses are not masked: a 422 and a 500 need different decisions, so they must not share a Discard button. */
 const HTTP_STATUS = /^[1-5]\d\d$/;
 
-/** Other words with a digit are usually IDs or amounts, which would give each event a group of its own. */
+/**
+ * Masks other words that contain a digit. They are usually IDs or amounts, which would put each event in its own group.
+ */
 const mask = (message: string): string =>
   message.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '…' : word));
 

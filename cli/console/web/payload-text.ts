@@ -36,7 +36,10 @@ export function indentJson(text: string): string | undefined {
   return output;
 }
 
-/** A loop, because a regular expression overflows the stack on a string of megabytes. */
+/**
+ * Finds the end of a JSON string. It uses a loop, because a regular expression overflows the stack on a string of
+ * several megabytes.
+ */
 function endOfString(text: string, start: number): number {
   let at = start + 1;
   while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1;

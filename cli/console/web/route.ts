@@ -6,7 +6,7 @@ import { type Query, withQuery } from './request.ts';
 export interface ViewProps {
   readonly session: Session;
   readonly query: Query;
-  /** For a view that offers to pause the worker. */
+  /** The Pause button, for a view that shows it. */
   readonly pauseControl?: ComponentChildren;
 }
 

@@ -5,7 +5,7 @@ import type { Deployment } from '../../aws/deployment.ts';
 import { plural } from '../../printable.ts';
 import { type Finding, look, ok, skip, warn } from '../check.ts';
 
-/** Checks that someone would hear of a failure. These are warnings, because events are processed regardless. */
+/** Checks that a failure would notify someone. Problems are only warnings, because events are processed regardless. */
 export async function checkMonitoring(
   deployment: Pick<Deployment, 'metrics' | 'createdAt'>,
   inspection: AlarmInspection,
@@ -18,7 +18,10 @@ export async function checkMonitoring(
   return findings.flat();
 }
 
-/** Every run of the sweep reports this metric, so one data point shows that both its schedule and metrics work. */
+/**
+ * Looks for a metric that every sweep reports. One data point shows that both the sweep's schedule and the metrics
+ * work.
+ */
 async function checkSweep(
   check: string,
   deployment: Pick<Deployment, 'metrics' | 'createdAt'>,

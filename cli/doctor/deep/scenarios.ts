@@ -5,7 +5,7 @@ import { plural } from '../../printable.ts';
 import { type Finding, look, ok, warn } from '../check.ts';
 import { buildEvent, deleteEvent, type RunDeps, resultOf, type SyntheticEvent, waitUntil } from './synthetic-run.ts';
 
-/** Returns what was shown to work. @throws UserError with the cause otherwise. */
+/** Returns a description of what was verified. @throws UserError with the cause if the verification fails. */
 type Verify = (deps: RunDeps, event: SyntheticEvent, outcomes: readonly string[]) => Promise<string>;
 
 /** Sends one event after another, up to the first failure, and then deletes them. */
@@ -43,7 +43,10 @@ export async function* runScenarios(deps: RunDeps): AsyncIterable<readonly Findi
   );
 }
 
-/** Any other reader of the outbox queue would take a synthetic message for a real one. */
+/**
+ * Whether only Oncehook's consumer reads the outbox queue. Any other reader would mistake a synthetic message for a
+ * real one.
+ */
 async function hasOnlyOwnConsumer({ deployment, access }: RunDeps): Promise<boolean> {
   const { 'outbox queue': readers = [] } = await (await deployment.inspection()).mappings();
   return (
@@ -59,7 +62,10 @@ function ensure(condition: boolean, problem: string): asserts condition {
 const notPolled = (role: string): string =>
   `The ${role} function did not finish it. Check its backlog, its event source mapping and its sqs:ReceiveMessage permission.`;
 
-/** Also waits for the worker's last history write, which would otherwise follow the cleanup. */
+/**
+ * Waits for the worker's result and for its last history write, which could otherwise recreate the record after the
+ * cleanup.
+ */
 async function workerResult(deps: RunDeps, key: string, advice = notPolled('work')): Promise<unknown> {
   const result = await resultOf(deps, key, advice);
   const history = await deps.deployment.history();

@@ -29,7 +29,7 @@ export async function* selfTest(deps: Deps, place: Place): AsyncIterable<readonl
 
   if (access.tables === undefined) yield [warn('your tables', "not checked: the stack's metadata does not list them")];
 
-  // Plain doctor has printed these.
+  // The regular checks have already printed these findings. Here they only decide whether to send events.
   const found = [...(await look('mappings', async () => checkMappings(await deployment.inspection())))];
   // One at a time, because a new account has a concurrency quota of 10.
   for (const role of Object.keys(access.functions)) {

@@ -9,7 +9,7 @@ function toLocalTime(iso: string): string {
   return Number.isNaN(localMs) ? '' : new Date(localMs).toISOString().slice(0, 16);
 }
 
-/** Without seconds, so that To includes its whole minute. */
+/** Converts a local time to UTC without seconds, so that the To filter includes its whole minute. */
 const toUtcMinute = (local: string): string => `${new Date(local).toISOString().slice(0, 16)}Z`;
 
 /** The fields are uncontrolled, so that a live update does not reset what the operator is typing. */

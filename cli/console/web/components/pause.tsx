@@ -6,7 +6,10 @@ import { messageOf, post } from '../request.ts';
 import { useResource } from '../use-resource.ts';
 import { Time } from './values.tsx';
 
-/** Lambda's control plane allows few requests per second for the whole account. */
+/**
+ * The pause state refreshes this many times more slowly, because Lambda's control plane allows few requests per second
+ * for the whole account.
+ */
 const REFRESH_FACTOR = 3;
 
 interface PauseProps {
@@ -15,7 +18,7 @@ interface PauseProps {
   readonly children: (control: ComponentChildren) => ComponentChildren;
 }
 
-/** Shows a pause above every page. */
+/** Shows a banner above every page while the worker is paused. */
 export function PauseBar({ session, children }: PauseProps): VNode {
   const { data, error, reload } = useResource<PauseState>('api/pause', session.refreshMs * REFRESH_FACTOR);
   const [kind, setKind] = useState<'pause' | 'resume'>();

@@ -11,7 +11,7 @@ import { Status, Time } from './values.tsx';
 /** Deliveries, attempts and operator actions, newest first. */
 export function Timeline({ event }: { readonly event: EventDetails }): VNode {
   const { source, eventId, timeline } = event;
-  // Bodies are payload and need their own IAM permission, so they are loaded separately.
+  // Response bodies need the payload IAM permission, so they are loaded separately.
   const bodies = useResource<Readonly<Record<string, string>>>(withQuery('api/responses', { source, eventId }));
   const newestBodyAt = timeline.findLast(({ response }) => response?.hasBody === true)?.response?.at;
   const isOutdated = newestBodyAt !== undefined && bodies.data !== undefined && bodies.data[newestBodyAt] === undefined;

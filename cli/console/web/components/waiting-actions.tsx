@@ -6,7 +6,7 @@ import { type Action, ActionDialog } from './actions.tsx';
 
 interface ButtonsProps {
   readonly session: Session;
-  /** Completes each button's label. */
+  /** Text appended to each button's verb, such as ` all`. */
   readonly suffix: string;
   readonly isBusy?: boolean;
   readonly onChoose: (kind: 'retry' | 'park') => void;

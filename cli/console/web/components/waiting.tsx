@@ -8,7 +8,10 @@ import { Card } from './layout.tsx';
 import { Loaded } from './states.tsx';
 import { Time } from './values.tsx';
 
-/** The events that wait now. Backoff makes failed attempts fall during an outage, so the charts cannot show this. */
+/**
+ * Shows the events that are currently waiting. The charts cannot, because backoff reduces the number of failed attempts
+ * during an outage.
+ */
 export function Waiting({ refreshMs }: { readonly refreshMs: number }): VNode {
   const backlog = useResource<Backlog>('api/waiting', refreshMs);
   return (

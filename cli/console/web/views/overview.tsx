@@ -74,7 +74,10 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
   );
 }
 
-/** A rejected delivery leaves no event, so no other view shows it. */
+/**
+ * Warns about wrong signatures since the source's last verified event. A rejected delivery leaves no event, so no other
+ * view shows it.
+ */
 function WrongSecret({ source, received, wrongSignature }: SourceTraffic): VNode | null {
   const count = sum(wrongSignature.slice(received.findLastIndex((each) => each > 0) + 1));
   if (count === 0) return null;

@@ -27,7 +27,7 @@ beforeEach(async () => {
   receiver = await createReceiver(sources, JSON.parse(scene.secrets.value ?? ''), 10_000);
 });
 
-/** The real receiver behind the API's URL. */
+/** Routes requests for the API's URL to a real in-process receiver. */
 const post: Post = (request) => postTo(receiver)(request);
 
 async function doctor(args: readonly string[] = [], how: { post?: Post } = { post }) {

@@ -10,7 +10,7 @@ const MINUTE = seconds(60);
 describe('wrong signatures', () => {
   type Counts = Readonly<Record<number, number>>;
   interface Case {
-    /** By minutes before now. */
+    /** Counts of deliveries, keyed by how many minutes ago they arrived. */
     readonly wrong: Counts;
     readonly verified?: Counts;
     readonly changed?: 'stack' | 'worker' | 'secret';
