@@ -43,8 +43,8 @@ async function doctor(args: readonly string[] = [], how: { post?: Post } = { pos
   };
 }
 
-describe('a doctor', () => {
-  it('finds nothing wrong with a deployment that is right, and writes nothing', async () => {
+describe('doctor', () => {
+  it('reports no problem for a healthy deployment, and writes nothing', async () => {
     const { code, findings, not, noted } = await doctor();
 
     expect(not('ok')).toEqual([]);
@@ -53,7 +53,7 @@ describe('a doctor', () => {
     expect(receiver.queued()).toEqual([]);
   });
 
-  it('sends each source a wrong and a true signature, and a source that does not exist', async () => {
+  it('probes an unknown source, and each source with a wrong and a valid signature', async () => {
     const { findings } = await doctor();
 
     expect(
@@ -69,7 +69,7 @@ describe('a doctor', () => {
     ]);
   });
 
-  it('runs a handler twice when a source of its own is named for it', async () => {
+  it('sends one event twice to a handler with --probe, and expects processed, then duplicate', async () => {
     const { code, findings } = await doctor(['--probe', 'stripe', '--probe-type', 'invoice.paid']);
 
     expect(code).toBe(0);
@@ -77,7 +77,7 @@ describe('a doctor', () => {
     expect(await receiver.stage.items('inbox')).toHaveLength(1);
   });
 
-  it('says when there is no usable API key for a provider that is to be asked what it sent', async () => {
+  it('fails if a source with scheduled reconciliation has no usable API key', async () => {
     const asked = defineSources({
       stripe: { provider: stripe(), on: { 'invoice.paid': async () => {} }, reconcileEvery: hours(6) },
     });
@@ -149,11 +149,11 @@ describe('a doctor', () => {
     ['a type without a probe', ['--probe-type', 'invoice.paid']],
     ['a probe and no probes', ['--probe', 'stripe', '--probe-type', 'invoice.paid', '--no-probes']],
     ['an unknown source', ['--probe', 'gitlab', '--probe-type', 'push']],
-  ])('refuses %s', async (_what, args) => {
+  ])('rejects %s', async (_what, args) => {
     expect(await doctor(args, {})).toMatchObject({ code: 1, findings: [] });
   });
 
-  it('says when it is not Oncehook that answers, or nobody', async () => {
+  it('fails if the response is not from Oncehook, or if there is no response', async () => {
     const stranger = await doctor([], { post: async () => answered(200) });
     const nobody = await doctor([], {
       post: async () => ({ kind: 'unreachable', reason: 'api.example.test is away' }),
@@ -163,7 +163,7 @@ describe('a doctor', () => {
     expect([nobody.code, nobody.of('probe of an unknown source')?.detail]).toEqual([1, 'api.example.test is away']);
   });
 
-  it('says when the receiver has another secret than is stored', async () => {
+  it('fails if the receiver uses a different secret than the stored one', async () => {
     receiver.secretText = JSON.stringify({ ...JSON.parse(scene.secrets.value ?? ''), stripe: ['whsec_another_one_0'] });
 
     const { code, of } = await doctor();
@@ -176,8 +176,8 @@ describe('a doctor', () => {
   });
 });
 
-describe('a probe', () => {
-  it('is not made where a handler would take it, nor where nobody else can sign', async () => {
+describe('a signed doctor probe', () => {
+  it('is skipped if a handler would receive it, or if the CLI cannot sign for the provider', async () => {
     const provider = stripe();
     const { scheme } = github();
     const others = defineSources({
@@ -210,8 +210,8 @@ describe('a probe', () => {
   });
 });
 
-describe('a probe with a true signature', () => {
-  it('is not made of a source that would keep it', async () => {
+describe('a doctor probe with a valid signature', () => {
+  it('is skipped for a source that parks unhandled events', async () => {
     const keeping = defineSources({
       stripe: { provider: stripe(), on: { 'invoice.paid': async () => {} }, unhandled: 'park' },
     });
@@ -228,7 +228,7 @@ describe('a probe with a true signature', () => {
   });
 });
 
-describe('a probe of a provider', () => {
+describe("doctor's probes", () => {
   const on = { 'a.type': async () => {} };
   const tokens = defineSources({
     gitlab: { provider: gitlab({ proof: 'secret-token' }), on },
@@ -267,7 +267,7 @@ const CODE: Omit<CodeScheme, 'secret'> = {
   verify: () => ({ kind: 'rejected', reason: 'signature_mismatch' }),
 };
 
-describe('a doctor looks at secrets and', () => {
+describe("doctor's secret check", () => {
   const findingOf = async (stripe: unknown) => {
     scene.secrets.overwrite(JSON.stringify({ ...JSON.parse(scene.secrets.value ?? ''), stripe }));
     const { of } = await doctor(['--no-probes'], {});
@@ -290,13 +290,13 @@ describe('a doctor looks at secrets and', () => {
     expect(await findingOf(stripe)).toMatchObject({ verdict, detail: expect.stringMatching(detail) });
   });
 
-  it('prints nothing of them', async () => {
+  it('prints no part of any secret', async () => {
     const { findings, noted } = await doctor();
 
     expect(JSON.stringify([findings, noted])).not.toMatch(/0123456789|long enough|BwcH/);
   });
 
-  it('fails when they cannot be read, and goes on', async () => {
+  it('fails if the secrets cannot be read, and the other checks still run', async () => {
     scene.secrets.read = async () => {
       throw new UserError('access denied');
     };
@@ -308,7 +308,7 @@ describe('a doctor looks at secrets and', () => {
   });
 });
 
-describe('a doctor looks at mappings and', () => {
+describe("doctor's event source mapping check", () => {
   const mapped = (changes: object) => {
     scene.inspection.mappings = async () => ({
       'events queue': [ENABLED],
@@ -319,13 +319,13 @@ describe('a doctor looks at mappings and', () => {
     return doctor(['--no-probes'], {});
   };
 
-  it('fails a queue that nothing reads', async () => {
+  it('fails if the events queue has no mapping', async () => {
     const { code, of } = await mapped({ 'events queue': [] });
 
     expect([code, of('mapping of the events queue')?.verdict]).toEqual([1, 'fail']);
   });
 
-  it.each(['Disabled', 'Disabling', 'Deleting'])('fails one that is %s', async (state) => {
+  it.each(['Disabled', 'Disabling', 'Deleting'])('fails for a mapping that is %s', async (state) => {
     const { of } = await mapped({ 'outbox stream': [{ ...ENABLED, State: state }] });
 
     expect(of('mapping of the outbox stream')).toMatchObject({
@@ -334,7 +334,7 @@ describe('a doctor looks at mappings and', () => {
     });
   });
 
-  it('warns of one whose last result was a problem', async () => {
+  it('warns about a mapping whose last result was a problem', async () => {
     const { code, of } = await mapped({
       'events queue': [{ ...ENABLED, LastProcessingResult: 'PROBLEM: Function call failed' }],
     });
@@ -342,20 +342,20 @@ describe('a doctor looks at mappings and', () => {
     expect([code, of('mapping of the events queue')?.verdict]).toEqual([0, 'warn']);
   });
 
-  it('looks at a consumer of the outbox queue where there is one', async () => {
+  it("also covers the outbox queue's consumer, if there is one", async () => {
     const { of } = await mapped({ 'outbox queue': [{ ...ENABLED, State: 'Disabled' }] });
 
     expect(of('mapping of the outbox queue')?.verdict).toBe('fail');
   });
 });
 
-describe('a doctor looks at tables and', () => {
+describe("doctor's table check", () => {
   const look = () => doctor(['--no-probes'], {});
 
   it.each([
     ['off', 'DISABLED', undefined, /is DISABLED/],
     ['on another attribute', 'ENABLED', 'ttl', /uses ttl\. Change it to expiresAt/],
-  ])('fails a TTL that is %s', async (_what, status, attribute, detail) => {
+  ])('fails if TTL is %s', async (_what, status, attribute, detail) => {
     scene.inspection.timeToLive = async () => ({ status, attribute });
 
     const { code, of } = await look();
@@ -363,7 +363,7 @@ describe('a doctor looks at tables and', () => {
     expect([code, of('TTL of the inbox')?.detail]).toEqual([1, expect.stringMatching(detail)]);
   });
 
-  it('fails a table with a replica', async () => {
+  it('fails for a table with a replica', async () => {
     scene.inspection.replicaRegions = async (table) => (table === 'inbox' ? ['eu-west-1'] : []);
 
     const { code, of } = await look();
@@ -375,7 +375,7 @@ describe('a doctor looks at tables and', () => {
     ]);
   });
 
-  it('warns of one without point-in-time recovery, or where that cannot be seen', async () => {
+  it('warns if point-in-time recovery is off or cannot be read', async () => {
     scene.inspection.hasPointInTimeRecovery = async (table) => {
       if (table === 'outbox') throw new UserError('DynamoDB could not do DescribeContinuousBackups');
       return false;
@@ -391,8 +391,8 @@ describe('a doctor looks at tables and', () => {
   });
 });
 
-describe('a doctor looks at the rest and', () => {
-  it('warns of messages in a DLQ', async () => {
+describe('doctor', () => {
+  it('warns about messages in a DLQ', async () => {
     scene.queues.eventsDlq.put('x');
     scene.queues.outboxDlq.put('x');
 
@@ -410,7 +410,7 @@ describe('a doctor looks at the rest and', () => {
     expect(scene.queues.eventsDlq.visible()).toHaveLength(1);
   });
 
-  it('of the deliveries where messages are posted to targets, and nowhere else', async () => {
+  it('checks the deliveries queue and its DLQ only if the deployment has them', async () => {
     scene = await anOperatorOfADeployment({ hasDeliveries: true });
     scene.inspection.mappings = async () => ({ 'deliveries queue': [] });
     scene.queues.deliveriesDlq.put('x');
@@ -439,7 +439,7 @@ describe('a doctor looks at the rest and', () => {
     expect([result.code, result.of('dedup window')?.verdict]).toEqual([code, verdict]);
   });
 
-  it('passes a window exactly as long as a provider sends again, and fails one a day shorter', async () => {
+  it("accepts a dedup window exactly as long as a provider's retry period, and fails for one a day shorter", async () => {
     const horizon = (sources.get('stripe')?.provider.retryHorizon ?? 0) / 86_400_000;
     const detail = async (days: number) => {
       scene.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: String(days) });

@@ -7,7 +7,7 @@ import { anOperatorOfADeployment, ENABLED } from '../a-deployment.ts';
 const findingOf = async (h: Awaited<ReturnType<typeof aHistory>>, name: string) =>
   (await h.json('doctor --no-probes')).find(({ check }) => check === name);
 
-it('names the database error that events wait for', async () => {
+it('doctor reports the database error of waiting events', async () => {
   const h = await aHistory();
   for (const id of ['e1', 'e2']) await h.deliver(id, 'failing');
   expect(await findingOf(h, 'database')).toBeUndefined();
@@ -36,20 +36,23 @@ it.each([
   [50, 'warn', 'consumeConcurrency'],
   [4, 'warn', 'can use 10'],
   [3, 'ok', 'at most 10 deliveries a second'],
-])('adds %i consumers to the other backlogs under a quota of 10: %s', async (consumers, verdict, text) => {
-  const h = await aHistory();
-  const limited = (MaximumConcurrency: number) => [{ ...ENABLED, ScalingConfig: { MaximumConcurrency } }];
-  h.inspection.unreservedConcurrency = async () => 10;
-  h.inspection.mappings = async () => ({
-    'events queue': limited(2),
-    'history queue': limited(2),
-    'outbox queue': limited(consumers),
-  });
+])(
+  'doctor counts %i consumers with the other backlogs against a quota of 10, and reports %s',
+  async (consumers, verdict, text) => {
+    const h = await aHistory();
+    const limited = (MaximumConcurrency: number) => [{ ...ENABLED, ScalingConfig: { MaximumConcurrency } }];
+    h.inspection.unreservedConcurrency = async () => 10;
+    h.inspection.mappings = async () => ({
+      'events queue': limited(2),
+      'history queue': limited(2),
+      'outbox queue': limited(consumers),
+    });
 
-  expect(await findingOf(h, 'Lambda concurrency')).toMatchObject({ verdict, detail: expect.stringContaining(text) });
-});
+    expect(await findingOf(h, 'Lambda concurrency')).toMatchObject({ verdict, detail: expect.stringContaining(text) });
+  },
+);
 
-it('names a workConcurrency that fits the forwarding template into a quota of 10, and then passes', async () => {
+it('doctor suggests a workConcurrency that fits the forwarding template into a quota of 10, and accepts that value', async () => {
   const h = await aHistory();
   const limited = (MaximumConcurrency: number) => [{ ...ENABLED, ScalingConfig: { MaximumConcurrency } }];
   const findingWith = (workers: number) => {
@@ -69,7 +72,7 @@ it('names a workConcurrency that fits the forwarding template into a quota of 10
   expect(await findingWith(4)).toMatchObject({ verdict: 'ok' });
 });
 
-it.each(['--no-probes', '--probe shop --probe-type paid'])('rejects --deep with %s', async (flags) => {
+it.each(['--no-probes', '--probe shop --probe-type paid'])('doctor rejects --deep with %s', async (flags) => {
   expect(await (await aHistory()).run(`doctor --deep ${flags}`)).toMatchObject({
     code: 1,
     notes: expect.stringContaining('cannot be used with'),
@@ -89,7 +92,7 @@ it.each([
   [{ isFiring: true }, ['firing: Parked']],
   [{ actions: [] }, ['notify nobody']],
   [{ subscribers: 0 }, ['no confirmed subscriber']],
-])('checks the monitoring with %j', async (change, warnings) => {
+])('the monitoring check reports the expected warnings for %j', async (change, warnings) => {
   const { points, subscribers, ...alarm } = { ...HEALTHY, ...change };
   const scene = await anOperatorOfADeployment();
   scene.points.set('OutboxOldestMs', points);

@@ -9,7 +9,7 @@ const bodyOf = (provider: ProviderPreset): unknown => {
 };
 
 describe('the body of a probe', () => {
-  it('has id and type where the provider has them', () => {
+  it("has the ID and type at the provider's locations", () => {
     expect(bodyOf(stripe())).toMatchObject({ id: 'id-1', type: 'oncehook.doctor' });
     expect(bodyOf(standardWebhooks())).toEqual({ type: 'oncehook.doctor' });
     expect(bodyOf(github())).toEqual({});
@@ -19,18 +19,18 @@ describe('the body of a probe', () => {
     [['events'], { events: [{ type: 'oncehook.doctor' }] }],
     [['data', 'events'], { data: { events: [{ type: 'oncehook.doctor' }] } }],
     [[], [{ type: 'oncehook.doctor' }]],
-  ])('has the event in the batch at %j', (batch, body) => {
+  ])('nests the event in a batch at the path %j', (batch, body) => {
     expect(bodyOf({ ...standardWebhooks(), batch })).toEqual(body);
   });
 
-  it('says of the event what every event of the source says', () => {
+  it('includes the field that the source requires of every event, such as livemode', () => {
     const only = { json: ['livemode'], is: true, otherwise: 'a test event' };
 
     expect(bodyOf({ ...standardWebhooks(), only })).toEqual({ type: 'oncehook.doctor', livemode: true });
   });
 
   it.each([{ batch: ['entry', '*', 'changes'] }, { batch: ['entry'], explode: [['changes']] }])(
-    'is not made for %j',
+    'cannot be built for the nested batch layout %j',
     (changes) => {
       expect(bodyOf({ ...standardWebhooks(), ...changes })).toBeUndefined();
     },

@@ -7,7 +7,7 @@ import { anOperatorOfADeployment } from '../a-deployment.ts';
 
 const MINUTE = seconds(60);
 
-describe('wrong signatures', () => {
+describe("doctor's check for wrong signatures", () => {
   type Counts = Readonly<Record<number, number>>;
   interface Case {
     /** Counts of deliveries, keyed by how many minutes ago they arrived. */
@@ -57,7 +57,7 @@ describe('wrong signatures', () => {
 describe.each([
   ['with', false],
   ['without', true],
-])('failing events, %s history', (_history, isOff) => {
+])('doctor and stats for failing events, %s history,', (_history, isOff) => {
   async function delivered(type: string, count: number) {
     const later = () => Promise.reject(new RetryLater(3600, 'not yet'));
     const h = await aHistory({ isOff, sources: defineSources({ slow: { provider: hmac(SHOP), on: { later } } }) });
@@ -67,7 +67,7 @@ describe.each([
     return { ...h, findings };
   }
 
-  it('fails for three events, with their count, age and latest error', async () => {
+  it('fail for three events, and give their count, age and latest error', async () => {
     const h = await delivered('failing', 3);
     h.clock.advance(12 * MINUTE);
 
@@ -80,7 +80,7 @@ describe.each([
     ]);
   });
 
-  it('warns for two events, however often they failed', async () => {
+  it('only warn for two events, however often they failed', async () => {
     const h = await delivered('failing', 2);
     h.clock.advance(5 * MINUTE);
     await h.workAll();
@@ -88,7 +88,7 @@ describe.each([
     expect(await h.findings()).toMatchObject([{ verdict: 'warn', detail: expect.stringMatching(/^2 events waiting/) }]);
   });
 
-  it('warns if another event was processed', async () => {
+  it('only warn if another event was processed', async () => {
     const h = await delivered('failing', 3);
     const metrics = await h.deployment.metrics();
     h.deployment.metrics = async () => ({
@@ -99,7 +99,7 @@ describe.each([
     expect(await h.findings()).toMatchObject([{ verdict: 'warn' }]);
   });
 
-  it('warns after a deployment, and fails once the events have failed again', async () => {
+  it('only warn after a deployment, and fail once the events have failed again', async () => {
     const h = await delivered('failing', 3);
     h.clock.advance(5 * MINUTE);
     h.deployment.updatedAt = h.clock.now();
@@ -109,7 +109,7 @@ describe.each([
     expect(await h.findings()).toMatchObject([{ verdict: 'fail' }]);
   });
 
-  it('reports nothing once the events are applied', async () => {
+  it('report nothing once the events are applied', async () => {
     const h = await delivered('failing', 3);
     h.deploy('failing');
     h.clock.advance(hours(1));
@@ -118,7 +118,7 @@ describe.each([
     expect(await h.findings()).toEqual([{ check: 'waiting events', verdict: 'ok', detail: 'none' }]);
   });
 
-  it('fails for 15 minutes after three events were parked at once', async () => {
+  it('fail for 15 minutes after three events were parked at once', async () => {
     const h = await delivered('broken', 3);
 
     expect(await h.findings()).toMatchObject([{ verdict: 'fail', detail: expect.stringContaining('dlq list') }]);
@@ -126,7 +126,7 @@ describe.each([
     expect(await h.findings()).toMatchObject([{ verdict: 'ok' }]);
   });
 
-  it('accepts waits that the handler asked for', async () => {
+  it('accept waits that the handler requested with RetryLater', async () => {
     const h = await delivered('later', 3);
 
     expect(await h.findings()).toMatchObject([{ verdict: 'ok', detail: expect.stringMatching(/^3 events waiting/) }]);
@@ -134,7 +134,7 @@ describe.each([
     expect(await h.findings()).toMatchObject([{ verdict: 'ok' }]);
   });
 
-  it('shows the count, age and latest error in stats', async () => {
+  it('show the count, age and latest error in the stats output', async () => {
     const h = await delivered('failing', 2);
 
     expect((await h.run('stats')).printed.join('\n')).toMatch(
@@ -147,7 +147,7 @@ describe.each([
   });
 });
 
-it('counts queued events before their first attempt, but not duplicates, and warns after 15 minutes', async () => {
+it('doctor counts queued events before their first attempt, but not duplicates, and warns after 15 minutes', async () => {
   const h = await aHistory();
   await h.deliver('done', 'paid', {}, 'queued');
   await h.workAll();
@@ -159,7 +159,7 @@ it('counts queued events before their first attempt, but not duplicates, and war
   expect(await finding()).toMatchObject({ verdict: 'warn', detail: '2 events waiting, the oldest for 15 minutes' });
 });
 
-it('warns about events that were processed with warnings', async () => {
+it('doctor warns about events that were processed with warnings', async () => {
   const scene = await anOperatorOfADeployment();
   scene.points.set('EventWarnings', [1, 2]);
   const operator = scene.operate();
@@ -168,7 +168,7 @@ it('warns about events that were processed with warnings', async () => {
   expect(operator.printed).toContainEqual(expect.stringMatching(/^warn {2}event warnings: .*stripe: 3.*events show/));
 });
 
-it('skips the checks whose metrics a stack of an earlier release does not have', async () => {
+it('doctor skips the checks whose metrics an earlier release does not report', async () => {
   const scene = await anOperatorOfADeployment();
   const worker = await scene.deployment.worker();
   scene.deployment.worker = async () => ({ ...worker, describe: async () => ({ hasControl: false, timeout: MINUTE }) });
@@ -182,7 +182,7 @@ it('skips the checks whose metrics a stack of an earlier release does not have',
   ]);
 });
 
-it('says that a count is capped when the index has more entries than were read', async () => {
+it('stats says "at least" when the index has more entries than were read', async () => {
   const h = await aHistory({ isOff: true });
   for (let n = 0; n < 20; n += 1) await h.deliver(`e${n}`, 'failing');
   const inbox = await h.deployment.inbox();
