@@ -41,8 +41,8 @@ describe('the target of a command', () => {
   });
 
   it.each([
-    ['nothing runs and none is named', undefined, undefined, /npx oncehook start/],
-    ['a Region has no stack', 'eu-west-1', state(), /--stack NAME/],
+    ['the emulator is not running and no stack is given', undefined, undefined, /npx oncehook start/],
+    ['--region is given without --stack', 'eu-west-1', state(), /--stack NAME/],
   ])('is an error when %s', (_what, region, local, message) => {
     expect(() => choosePlace(undefined, region, local)).toThrow(message);
   });

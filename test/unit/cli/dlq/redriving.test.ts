@@ -211,8 +211,8 @@ describe('redriving the outbox DLQ', () => {
   const ATTRIBUTES = { id: 'stripe#evt_1#1', topic: 'receipt.requested', createdAt: '2026-12-01T00:00:00.000Z' };
 
   it.each([
-    ['the reason why its consumer gave it up', { reason: 'permanent' }, 'permanent'],
-    ['one of its own where SQS moved it', {}, 'receives'],
+    ['the park reason that its consumer recorded', { reason: 'permanent' }, 'permanent'],
+    ['the reason "receives" if SQS dead-lettered it', {}, 'receives'],
   ])('sends the message with %s, which marks it as a redrive', async (_case, given, reason) => {
     scene.queues.outboxDlq.put('{"amount":5}', { ...ATTRIBUTES, ...given });
 

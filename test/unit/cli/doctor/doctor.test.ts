@@ -145,9 +145,9 @@ describe('doctor', () => {
   });
 
   it.each([
-    ['a probe without a type', ['--probe', 'stripe']],
-    ['a type without a probe', ['--probe-type', 'invoice.paid']],
-    ['a probe and no probes', ['--probe', 'stripe', '--probe-type', 'invoice.paid', '--no-probes']],
+    ['--probe without --probe-type', ['--probe', 'stripe']],
+    ['--probe-type without --probe', ['--probe-type', 'invoice.paid']],
+    ['--probe with --no-probes', ['--probe', 'stripe', '--probe-type', 'invoice.paid', '--no-probes']],
     ['an unknown source', ['--probe', 'gitlab', '--probe-type', 'push']],
   ])('rejects %s', async (_what, args) => {
     expect(await doctor(args, {})).toMatchObject({ code: 1, findings: [] });
@@ -242,8 +242,8 @@ describe("doctor's probes", () => {
   });
 
   it.each([
-    ['that sends its secret as it is has another secret refused', tokens],
-    ['whose scheme is code is signed as the provider would', codes],
+    ['send a wrong token to a provider that authenticates with a plain token', tokens],
+    ['are signed correctly for a provider whose scheme is implemented in code', codes],
   ])('%s', async (_what, others) => {
     const secrets = Object.fromEntries([...others.keys()].map((name) => [name, ['ab'.repeat(32)]]));
     scene.secrets.overwrite(JSON.stringify(secrets));
@@ -275,17 +275,22 @@ describe("doctor's secret check", () => {
   };
 
   it.each([
-    ['fails a source without one', [], 'fail', /not set/],
-    ['fails an entry that is no list', 'whsec_x', 'fail', /not a list of strings/],
-    ['fails a source with none that is usable', [''], 'fail', /secret 1 is empty/],
-    ['warns of one beside another', ['whsec_0123456789abcdef', ''], 'warn', /secret 2 is empty/],
+    ['fails for a source without a secret', [], 'fail', /not set/],
+    ['fails for an entry that is not a list', 'whsec_x', 'fail', /not a list of strings/],
+    ['fails for a source without a usable secret', [''], 'fail', /secret 1 is empty/],
     [
-      'warns of a line break behind one',
+      'warns about an unusable secret next to a usable one',
+      ['whsec_0123456789abcdef', ''],
+      'warn',
+      /secret 2 is empty/,
+    ],
+    [
+      'warns about a trailing line break',
       ['whsec_0123456789abcdef\n'],
       'warn',
       /secret 1 has leading or trailing whitespace/,
     ],
-    ['passes two', ['whsec_0123456789abcdef', 'whsec_fedcba9876543210'], 'ok', /2 secrets/],
+    ['accepts two valid secrets', ['whsec_0123456789abcdef', 'whsec_fedcba9876543210'], 'ok', /2 secrets/],
   ])('%s', async (_what, stripe, verdict, detail) => {
     expect(await findingOf(stripe)).toMatchObject({ verdict, detail: expect.stringMatching(detail) });
   });
@@ -391,7 +396,7 @@ describe("doctor's table check", () => {
   });
 });
 
-describe('doctor', () => {
+describe("doctor's queue and dedup window check", () => {
   it('warns about messages in a DLQ', async () => {
     scene.queues.eventsDlq.put('x');
     scene.queues.outboxDlq.put('x');
@@ -428,9 +433,9 @@ describe('doctor', () => {
   });
 
   it.each([
-    ['fails a window shorter than a provider sends again', '1', 1, 'fail'],
-    ['passes one for ever', 'forever', 0, 'ok'],
-    ['warns where it cannot be seen', undefined, 0, 'warn'],
+    ['fails for a dedup window shorter than the retry period of a provider', '1', 1, 'fail'],
+    ['accepts a dedup window of forever', 'forever', 0, 'ok'],
+    ['warns if the dedup window is unknown', undefined, 0, 'warn'],
   ])('%s', async (_what, window, code, verdict) => {
     scene.inspection.workEnvironment = async () => (window === undefined ? {} : { ONCEHOOK_DEDUP_WINDOW_DAYS: window });
 

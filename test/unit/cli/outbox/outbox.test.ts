@@ -133,10 +133,10 @@ describe('redriving stuck messages', () => {
   });
 
   it.each([
-    ['one that is not owed', ['--id', 'stripe#evt_9#1'], /Message not found/],
-    ['one that is not stuck', ['--id', 'stripe#evt_1#1'], /not stuck \(state: new\)/],
-    ['none', [], /Pass either/],
-    ['two kinds at once', ['--id', 'stripe#evt_1#1', '--all'], /Pass either/],
+    ['an ID that is not in the outbox', ['--id', 'stripe#evt_9#1'], /Message not found/],
+    ['a message that is not stuck', ['--id', 'stripe#evt_1#1'], /not stuck \(state: new\)/],
+    ['neither --id nor --all', [], /Pass either/],
+    ['both --id and --all', ['--id', 'stripe#evt_1#1', '--all'], /Pass either/],
   ])('fails and changes nothing for %s', async (_what, args, message) => {
     await owe({ id: 'stripe#evt_1#1' });
     const before = await rows();

@@ -66,12 +66,12 @@ describe.each(['stripe', 'github', 'paypal'] as const)('reconcile with the event
   });
 
   it.each([
-    ['half a page, again and again', { status: 200, body: '[{"id":' }, 'API is unavailable: incomplete response'],
-    ['an error of its own, again and again', { status: 503, body: '' }, 'API is unavailable: HTTP 503'],
-    ['a wait that is long', { status: 429, headers: { 'retry-after': '900' }, body: '' }, 'Try again in 900 s'],
+    ['repeatedly truncated pages', { status: 200, body: '[{"id":' }, 'API is unavailable: incomplete response'],
+    ['repeated 503 responses', { status: 503, body: '' }, 'API is unavailable: HTTP 503'],
+    ['a Retry-After of 15 minutes', { status: 429, headers: { 'retry-after': '900' }, body: '' }, 'Try again in 900 s'],
     ['a key with too few permissions', { status: 403, body: {} }, 'lacks a permission'],
-    ['no such list', { status: 404, body: {} }, 'returned 404'],
-    ['something else', { status: 200, body: '{"object":"teapot"}' }, 'Unexpected response'],
+    ['a 404 response', { status: 404, body: {} }, 'returned 404'],
+    ['an unexpected response body', { status: 200, body: '{"object":"teapot"}' }, 'Unexpected response'],
   ])('prints no report and a one-line error for %s', async (_what, answer, said) => {
     scene.api.interfere = ({ path }) => (isList(path) ? answer : undefined);
 
@@ -103,9 +103,9 @@ describe("reconcile's provider requests", () => {
   });
 
   it.each([
-    ['none', '', 'No API key'],
-    ['another one', 'rk_test_another', 'Stripe rejected the API key (401)'],
-    ['one that cannot be sent', 'rk_test_…', 'non-ASCII characters'],
+    ['empty', '', 'No API key'],
+    ['wrong', 'rk_test_another', 'Stripe rejected the API key (401)'],
+    ['not ASCII', 'rk_test_…', 'non-ASCII characters'],
   ])('fail with a one-line error for a key that is %s', async (_what, stdin, said) => {
     scene = await aProvider('stripe');
 
@@ -175,14 +175,10 @@ describe('reconcile', () => {
   });
 
   it.each([
-    ['of a provider without such an API', ['bazaar'], 'does not support standard-webhooks'],
-    ['for longer than the list goes back', ['github', '--last', '4d'], 'Use --last 3d'],
-    ['of GitHub, without its webhook', ['github'], 'reconcileEndpoint, to repos/OWNER/REPOSITORY/hooks/ID'],
-    [
-      'by an address that is not encrypted',
-      ['stripe', '--api-url', 'http://api.example.test'],
-      'must start with https://',
-    ],
+    ['a provider without an event list API', ['bazaar'], 'does not support standard-webhooks'],
+    ['a period beyond the retention of the provider', ['github', '--last', '4d'], 'Use --last 3d'],
+    ['a GitHub source without an endpoint', ['github'], 'reconcileEndpoint, to repos/OWNER/REPOSITORY/hooks/ID'],
+    ['an API URL without HTTPS', ['stripe', '--api-url', 'http://api.example.test'], 'must start with https://'],
   ])('fails before asking for a key for %s', async (_what, args, said) => {
     const operator = scene.operate({ typed: API_KEY });
 

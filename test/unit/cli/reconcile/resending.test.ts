@@ -34,8 +34,8 @@ describe('reconcile --resend', () => {
   });
 
   it.each([
-    ['says no', { typed: 'n' }, 'Cancelled. Nothing was changed.'],
-    ['is not there', {}, 'Add --yes'],
+    ['declines', { typed: 'n' }, 'Cancelled. Nothing was changed.'],
+    ['has no terminal and omits --yes', {}, 'Add --yes'],
   ])('resends nothing when the operator %s', async (_what, person, said) => {
     scene.remember({});
 

@@ -77,7 +77,7 @@ describe('a new secret', () => {
     ['is one line break', 'github', '\n', 'The secret is empty. Nothing was changed.'],
     ['is blank', 'github', '   \n', 'The secret is empty. Nothing was changed.'],
     ['has two lines', 'github', `${GITHUB_NEW}\nmore`, NO_PLAIN_LINE],
-    ['has a Backspace of a terminal that knows none', 'github', `${GITHUB_NEW}\u007f`, NO_PLAIN_LINE],
+    ['contains a raw Backspace character', 'github', `${GITHUB_NEW}\u007f`, NO_PLAIN_LINE],
     [
       'has 13 bytes',
       'github',
@@ -184,11 +184,11 @@ describe('secret drop', () => {
   });
 
   it.each([
-    ['the only one unnamed', '{"github":["a"]}', [], /has only one secret/],
-    ['one of none', '{}', [], /has no secret to drop/],
-    ['past the end', BOTH, ['--index', '3'], /--index 3 is out of range/],
-    ['before the first', BOTH, ['--index', '0'], /--index must be an integer/],
-    ['from what is no list', '{"github":"a"}', [], /not a list of strings/],
+    ['the only secret without --index', '{"github":["a"]}', [], /has only one secret/],
+    ['a source without secrets', '{}', [], /has no secret to drop/],
+    ['an index past the end', BOTH, ['--index', '3'], /--index 3 is out of range/],
+    ['index 0', BOTH, ['--index', '0'], /--index must be an integer/],
+    ['an entry that is not a list', '{"github":"a"}', [], /not a list of strings/],
   ])('fails and changes nothing for %s', async (_what, text, args, message) => {
     const { code, store, noted } = await secret(['drop', 'github', ...args], aSecretStore(text));
 
@@ -378,7 +378,7 @@ describe('the signing secret of a delivery target', () => {
 
   it.each([
     ['base64 after whsec_', 'whsec_not base64'],
-    ['of 24 bytes', `whsec_${Buffer.alloc(23).toString('base64')}`],
+    ['at least 24 bytes long', `whsec_${Buffer.alloc(23).toString('base64')}`],
   ])('must be %s', async (_what, stdin) => {
     const { code, value } = await secret(['set', 'deliver:billing'], aSecretStore(BOTH), { stdin });
 

@@ -46,9 +46,9 @@ describe('the event ID of send', () => {
   });
 
   it.each([
-    ['blank', ['send', 'stripe', 'invoice.paid', '--id', ' ']],
-    ['no header text', ['send', 'github', 'push', '--id', 'a\nb']],
-    ['with the full stop that ends it in what is signed', ['send', 'bazaar', 'slip.credited', '--id', 'a.b']],
+    ['is blank', ['send', 'stripe', 'invoice.paid', '--id', ' ']],
+    ['is not valid in a header', ['send', 'github', 'push', '--id', 'a\nb']],
+    ['contains the dot that separates the signed fields', ['send', 'bazaar', 'slip.credited', '--id', 'a.b']],
   ])('is rejected if it %s', async (_why, args) => {
     const operator = atLocalAws();
 
@@ -222,9 +222,9 @@ describe('the target and secret of send', () => {
   });
 
   it.each([
-    ['not known to a script', ['--url', 'https://hooks.example/'], /Add --secret-stdin and pipe it in/],
+    ['unknown and there is no terminal', ['--url', 'https://hooks.example/'], /Add --secret-stdin and pipe it in/],
     [
-      'needed where the body comes from',
+      'requested from standard input along with the body',
       ['--file', '-', '--secret-stdin'],
       /cannot supply both the body and the secret/,
     ],

@@ -169,9 +169,9 @@ describe('a new project', () => {
   });
 
   it.each([
-    ['a file of it', ['package.json', 'test/credit-invoice.test.ts']],
+    ['files of the template', ['package.json', 'test/credit-invoice.test.ts']],
     ['another tarball of the same name', ['vendor/oncehook-1.2.3.tgz']],
-    ['a file where it has a folder', ['lambda']],
+    ['a file where the template needs a folder', ['lambda']],
   ])('is not created if the folder has %s, and the error lists the conflicts', (_what, files) => {
     for (const file of files) write(file, 'mine');
     const before = filesThere();

@@ -32,7 +32,7 @@ it('the entry defaults to lambda/webhooks.ts in a project that was never synthes
 
 it.each([
   ['the manifest', (entry: string) => ({ 'cdk.out/manifest.json': manifest(said(entry)) })],
-  ['the file beside it', (entry: string) => ({ 'cdk.out/Shop.metadata.json': said(entry) })],
+  ['a separate metadata file', (entry: string) => ({ 'cdk.out/Shop.metadata.json': said(entry) })],
   ['the manifest of a stage', (entry: string) => ({ 'cdk.out/assembly-Prod/manifest.json': manifest(said(entry)) })],
 ])("the construct's entry is read from %s", (_where, filesOf) => {
   const entry = join(aProject({ 'src/hooks.ts': '' }), 'src/hooks.ts');
