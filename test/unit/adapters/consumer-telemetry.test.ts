@@ -9,7 +9,7 @@ const error = { name: 'Error', message: 'boom' };
 describe('the log line of a consumed message', () => {
   const written = collectWrittenLines();
 
-  const say = (outcome: EventOutcome, id = 'stripe#evt_1#1') => {
+  const logLine = (outcome: EventOutcome, id = 'stripe#evt_1#1') => {
     createConsumerTelemetry('Oncehook/test').messageEnded(
       { id, topic: 'receipt.requested', group: 'acct-1' },
       outcome,
@@ -20,7 +20,7 @@ describe('the log line of a consumed message', () => {
   };
 
   it('has the message ID, topic, outcome, attempt and duration', () => {
-    expect(say({ kind: 'processed', attempt: 2 })).toMatchObject({
+    expect(logLine({ kind: 'processed', attempt: 2 })).toMatchObject({
       level: 'INFO',
       message: 'message outcome',
       messageId: 'stripe#evt_1#1',
@@ -35,7 +35,7 @@ describe('the log line of a consumed message', () => {
     ['Consumed', { kind: 'processed', attempt: 1 }],
     ['ConsumerDuplicates', { kind: 'duplicate', bodyMismatch: false }],
   ] satisfies [string, EventOutcome][])('counts %s per source and in total', (metric, outcome) => {
-    expect(say(outcome)).toMatchObject({
+    expect(logLine(outcome)).toMatchObject({
       [metric]: 1,
       source: 'stripe',
       _aws: { CloudWatchMetrics: [{ Dimensions: [['source'], []] }] },
@@ -43,7 +43,7 @@ describe('the log line of a consumed message', () => {
   });
 
   it('counts only in total if the message ID names no source', () => {
-    expect(say({ kind: 'processed', attempt: 1 }, 'from-elsewhere')).toMatchObject({
+    expect(logLine({ kind: 'processed', attempt: 1 }, 'from-elsewhere')).toMatchObject({
       _aws: { CloudWatchMetrics: [{ Dimensions: [[]] }] },
     });
   });
@@ -54,7 +54,7 @@ describe('the log line of a consumed message', () => {
     { kind: 'expired' },
     { kind: 'store-down', reason: 'STORE_UNAVAILABLE' },
   ] satisfies EventOutcome[])('is an error and counts ConsumerFailed for the outcome $kind', (outcome) => {
-    const line = say(outcome);
+    const line = logLine(outcome);
 
     expect(line).toMatchObject({ level: 'ERROR', outcome: outcome.kind, ConsumerFailed: 1 });
   });

@@ -16,14 +16,14 @@ const ATTEMPT: DeliveryAttempt = {
 describe('the log line of an outbound webhook attempt', () => {
   const written = collectWrittenLines();
 
-  const say = (changes: Partial<DeliveryAttempt> = {}) => {
+  const logLine = (changes: Partial<DeliveryAttempt> = {}) => {
     createDeliverTelemetry('Oncehook/test').attempted({ ...ATTEMPT, ...changes });
     expect(written).toHaveLength(1);
     return JSON.parse(written[0] ?? '');
   };
 
   it('describes the attempt, and counts Delivered per source and in total', () => {
-    const line = say();
+    const line = logLine();
 
     expect(line).toMatchObject({
       level: 'INFO',
@@ -44,7 +44,7 @@ describe('the log line of an outbound webhook attempt', () => {
     [{ kind: 'answered', status: 503, retryAfter: undefined } as const, { status: 503 }],
     [{ kind: 'no-answer', reason: 'TIMEOUT' } as const, { reason: 'TIMEOUT' }],
   ])('is a warning for the failure %j', (result, fields) => {
-    const line = say({ result });
+    const line = logLine({ result });
 
     expect(line).toMatchObject({ level: 'WARN', message: 'delivery attempt failed', ...fields });
     expect(line).toMatchObject({ DeliveryFailed: 1, source: 'shop' });
@@ -52,6 +52,6 @@ describe('the log line of an outbound webhook attempt', () => {
   });
 
   it('counts only in total if the message has no source', () => {
-    expect(say({ messageId: 'odd' })).toHaveProperty('_aws.CloudWatchMetrics.0.Dimensions', [[]]);
+    expect(logLine({ messageId: 'odd' })).toHaveProperty('_aws.CloudWatchMetrics.0.Dimensions', [[]]);
   });
 });

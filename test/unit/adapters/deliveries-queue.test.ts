@@ -5,14 +5,14 @@ import { type AddressedMessage, createDeliveriesQueue } from '../../../lambda/ad
 type Batch = SendMessageBatchCommand['input'];
 
 /** Creates the queue with a fake SQS client that records each batch and returns the given response. */
-function aQueue(isFifo = false, answer: (batch: Batch) => unknown = takeAll) {
+function aQueue(isFifo = false, respond: (batch: Batch) => unknown = takeAll) {
   const batches: Batch[] = [];
   const client = {
     async send({ input }: SendMessageBatchCommand) {
       batches.push(input);
-      const answered = answer(input);
-      if (answered instanceof Error) throw answered;
-      return answered;
+      const response = respond(input);
+      if (response instanceof Error) throw response;
+      return response;
     },
   };
   const queue = createDeliveriesQueue(client as unknown as Pick<SQSClient, 'send'>, {

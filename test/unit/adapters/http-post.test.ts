@@ -59,9 +59,9 @@ describe('an outbound POST', () => {
       response.writeHead(204).end();
     });
 
-    const answer = await toThisMachine(aRequest(`https://127.0.0.1:${port}/hooks?a=1`));
+    const result = await toThisMachine(aRequest(`https://127.0.0.1:${port}/hooks?a=1`));
 
-    expect(answer).toEqual({ kind: 'answered', status: 204, retryAfter: undefined });
+    expect(result).toEqual({ kind: 'answered', status: 204, retryAfter: undefined });
     expect(received).toEqual([
       {
         method: 'POST',
@@ -144,17 +144,17 @@ describe('an outbound POST', () => {
   it('returns a 200 even if the response body never ends', async () => {
     const { port } = await aServer((_request, response) => void response.writeHead(200).write('{'));
 
-    const answer = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { timeout: seconds(2) }));
+    const result = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { timeout: seconds(2) }));
 
-    expect(answer).toMatchObject({ kind: 'answered', status: 200 });
+    expect(result).toMatchObject({ kind: 'answered', status: 200 });
   });
 
   it('times out and closes its connection', async () => {
     const { port, sockets } = await aServer(() => {});
 
-    const answer = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { timeout: milliseconds(200) }));
+    const result = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { timeout: milliseconds(200) }));
 
-    expect(answer).toEqual({ kind: 'no-answer', reason: 'TIMEOUT' });
+    expect(result).toEqual({ kind: 'no-answer', reason: 'TIMEOUT' });
     await expect.poll(() => sockets.every(({ destroyed }) => destroyed)).toBe(true);
   });
 
@@ -162,9 +162,9 @@ describe('an outbound POST', () => {
     const controller = new AbortController();
     const { port } = await aServer(() => controller.abort());
 
-    const answer = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { signal: controller.signal }));
+    const result = await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { signal: controller.signal }));
 
-    expect(answer).toEqual({ kind: 'no-answer', reason: 'INVOCATION_ENDED' });
+    expect(result).toEqual({ kind: 'no-answer', reason: 'INVOCATION_ENDED' });
   });
 
   it('to a closed port returns ECONNREFUSED', async () => {
@@ -182,9 +182,9 @@ describe('an outbound POST', () => {
     closing.push(() => server.close());
     const request = aRequest(`https://127.0.0.1:${await listenOnLoopback(server, 0)}/`);
 
-    const answer = await createHttpPost({ isAllowed: () => true })({ ...request, connectTimeout: milliseconds(50) });
+    const result = await createHttpPost({ isAllowed: () => true })({ ...request, connectTimeout: milliseconds(50) });
 
-    expect(answer).toEqual({ kind: 'no-answer', reason: 'CONNECT_TIMEOUT', isUnsent: true });
+    expect(result).toEqual({ kind: 'no-answer', reason: 'CONNECT_TIMEOUT', isUnsent: true });
   });
 
   it('sends nothing to a server that does not speak TLS', async () => {
@@ -194,9 +194,9 @@ describe('an outbound POST', () => {
       response.end();
     });
 
-    const answer = await createHttpPost({ isAllowed: () => true })(aRequest(`https://127.0.0.1:${port}/`));
+    const result = await createHttpPost({ isAllowed: () => true })(aRequest(`https://127.0.0.1:${port}/`));
 
-    expect(answer.kind).toBe('no-answer');
+    expect(result.kind).toBe('no-answer');
     expect(sockets).toHaveLength(1);
     expect(requests).toBe(0);
   });
@@ -229,9 +229,9 @@ describe('the check for public addresses', () => {
   });
 
   it('refuses a name that was public and now resolves to a link-local address', async () => {
-    const answers = ['8.8.8.8', '169.254.169.254'];
+    const addresses = ['8.8.8.8', '169.254.169.254'];
     const resolve: LookUp = (_name, _options, callback) =>
-      callback(null, [{ address: answers.shift() ?? '', family: 4 }]);
+      callback(null, [{ address: addresses.shift() ?? '', family: 4 }]);
 
     expect(await lookedUp(resolve)).toBe('8.8.8.8');
     expect(await lookedUp(resolve)).toMatchObject({ code: 'ADDRESS_REFUSED' });

@@ -22,15 +22,15 @@ const post = (path: string, timeoutMs = 10_000) =>
 
 describe('a POST', () => {
   it('does not follow redirects', async () => {
-    const answer = await post('/moved');
+    const result = await post('/moved');
 
-    expect(answer).toMatchObject({ kind: 'answered', status: 302, text: '' });
+    expect(result).toMatchObject({ kind: 'answered', status: 302, text: '' });
   });
 
   it('times out if the server does not respond', async () => {
-    const answer = await post('/silent', 100);
+    const result = await post('/silent', 100);
 
-    expect(answer).toEqual({ kind: 'unreachable', reason: `${new URL(url).host} did not respond within 0.1 s` });
+    expect(result).toEqual({ kind: 'unreachable', reason: `${new URL(url).host} did not respond within 0.1 s` });
   });
 
   it('reports an invalid URL', async () => {
@@ -50,15 +50,15 @@ describe('a POST', () => {
   it('does not quote an invalid header value in its error', async () => {
     const request = { url, headers: { 'x-token': 'the secret\nof a source' }, body: Buffer.from('{}') };
 
-    const answer = await createPost(milliseconds(10_000))(request);
+    const result = await createPost(milliseconds(10_000))(request);
 
-    expect(answer).toMatchObject({ kind: 'unreachable', reason: expect.not.stringContaining('the secret') });
+    expect(result).toMatchObject({ kind: 'unreachable', reason: expect.not.stringContaining('the secret') });
   });
 
   it('reports that the server closed the connection', async () => {
-    const answer = await post('/hang-up');
+    const result = await post('/hang-up');
 
-    expect(answer).toMatchObject({ reason: expect.stringMatching(/ closed the connection without a response$/) });
+    expect(result).toMatchObject({ reason: expect.stringMatching(/ closed the connection without a response$/) });
   });
 });
 

@@ -13,7 +13,7 @@ import { selfSigned } from '../../support/self-signed.ts';
 const HOST = 'keys.example';
 const DAY = 86_400_000;
 
-let answer: RequestListener;
+let respond: RequestListener;
 let seen: { method: string | undefined; url: string | undefined; host: string | undefined; body: string }[] = [];
 let surroundings: HttpsOptions;
 const { certificate, privateKey } = await selfSigned(HOST, new Date(Date.now() - DAY), new Date(Date.now() + DAY));
@@ -25,7 +25,7 @@ const server = createServer(
     request.on('end', () => {
       const { method, url, headers } = request;
       seen.push({ method, url, host: headers.host, body: Buffer.concat(chunks).toString() });
-      answer(request, response);
+      respond(request, response);
     });
   },
 );
@@ -37,14 +37,14 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   seen = [];
-  answer = (_request, response) => response.end('a key');
+  respond = (_request, response) => response.end('a key');
 });
 afterAll(() => {
   server.closeAllConnections();
   server.close();
 });
 
-const ask = (request: Partial<DocumentRequest> = {}, changes: HttpsOptions = {}) =>
+const fetchDocument = (request: Partial<DocumentRequest> = {}, changes: HttpsOptions = {}) =>
   createHttpsExchange({ ...surroundings, ...changes })({
     url: `https://${HOST}/key`,
     hosts: [HOST],
@@ -54,12 +54,12 @@ const ask = (request: Partial<DocumentRequest> = {}, changes: HttpsOptions = {})
 
 describe('a request to a provider', () => {
   it('returns the response of the pinned host', async () => {
-    expect(await ask({ url: `https://${HOST}/a/b.pem?c=d` })).toEqual({ kind: 'found', text: 'a key' });
+    expect(await fetchDocument({ url: `https://${HOST}/a/b.pem?c=d` })).toEqual({ kind: 'found', text: 'a key' });
     expect(seen).toEqual([{ method: 'GET', url: '/a/b.pem?c=d', host: HOST, body: '' }]);
   });
 
   it('is a POST if it has a JSON body', async () => {
-    await ask({ json: '{"key_id":"é"}' });
+    await fetchDocument({ json: '{"key_id":"é"}' });
 
     expect(seen).toMatchObject([{ method: 'POST', body: '{"key_id":"é"}' }]);
   });
@@ -78,25 +78,25 @@ describe('a request to a provider', () => {
     'keys.example',
     '',
   ])('is never made to %s', async (url) => {
-    expect(await ask({ url })).toEqual({ kind: 'unavailable', reason: 'the URL is not allowed' });
+    expect(await fetchDocument({ url })).toEqual({ kind: 'unavailable', reason: 'the URL is not allowed' });
     expect(seen).toEqual([]);
   });
 
   it('fails if the certificate is for another host', async () => {
     const other = 'other.example';
 
-    const answered = await ask({ url: `https://${other}/key`, hosts: [other] });
+    const result = await fetchDocument({ url: `https://${other}/key`, hosts: [other] });
 
-    expect(answered).toEqual({ kind: 'unavailable', reason: 'ERR_TLS_CERT_ALTNAME_INVALID' });
+    expect(result).toEqual({ kind: 'unavailable', reason: 'ERR_TLS_CERT_ALTNAME_INVALID' });
     expect(seen).toEqual([]);
   });
 
   it('fails if the certificate is not trusted', async () => {
     const { ca: _ca, ...withoutOurs } = surroundings;
 
-    const answered = await createHttpsExchange(withoutOurs)({ url: `https://${HOST}/key`, hosts: [HOST], name: 'key' });
+    const result = await createHttpsExchange(withoutOurs)({ url: `https://${HOST}/key`, hosts: [HOST], name: 'key' });
 
-    expect(answered.kind).toBe('unavailable');
+    expect(result.kind).toBe('unavailable');
     expect(seen).toEqual([]);
   });
 
@@ -110,50 +110,53 @@ describe('a request to a provider', () => {
     [503, 'unavailable'],
     [204, 'unavailable'],
   ])('that gets status %i reports the document as %s', async (status, kind) => {
-    answer = (_request, response) => response.writeHead(status).end('no');
+    respond = (_request, response) => response.writeHead(status).end('no');
 
-    expect((await ask()).kind).toBe(kind);
+    expect((await fetchDocument()).kind).toBe(kind);
   });
 
   it('does not follow redirects', async () => {
-    answer = (_request, response) => response.writeHead(302, { location: `https://${HOST}/elsewhere` }).end();
+    respond = (_request, response) => response.writeHead(302, { location: `https://${HOST}/elsewhere` }).end();
 
-    expect(await ask()).toEqual({ kind: 'unavailable', reason: 'status 302' });
+    expect(await fetchDocument()).toEqual({ kind: 'unavailable', reason: 'status 302' });
     expect(seen).toHaveLength(1);
   });
 
   it('accepts a document of the maximum size, and rejects one byte more', async () => {
-    answer = (_request, response) => response.end(Buffer.alloc(MAX_DOCUMENT_BYTES, 'k'));
-    expect(await ask()).toMatchObject({ kind: 'found' });
+    respond = (_request, response) => response.end(Buffer.alloc(MAX_DOCUMENT_BYTES, 'k'));
+    expect(await fetchDocument()).toMatchObject({ kind: 'found' });
 
-    answer = (_request, response) => response.end(Buffer.alloc(MAX_DOCUMENT_BYTES + 1, 'k'));
-    expect((await ask()).kind).toBe('unavailable');
+    respond = (_request, response) => response.end(Buffer.alloc(MAX_DOCUMENT_BYTES + 1, 'k'));
+    expect((await fetchDocument()).kind).toBe('unavailable');
   });
 
   it('times out if the host does not respond', async () => {
-    answer = () => {};
+    respond = () => {};
 
-    expect((await ask({}, { timeoutMs: 50 })).kind).toBe('unavailable');
+    expect((await fetchDocument({}, { timeoutMs: 50 })).kind).toBe('unavailable');
   });
 
   it('times out if the response never ends', async () => {
-    answer = (_request, response) => response.write('the begin');
+    respond = (_request, response) => response.write('a partial body');
 
-    expect((await ask({}, { timeoutMs: 300 })).kind).toBe('unavailable');
+    expect((await fetchDocument({}, { timeoutMs: 300 })).kind).toBe('unavailable');
   });
 
   it('rejects a truncated response', async () => {
-    answer = (_request, response) => {
+    respond = (_request, response) => {
       response.writeHead(200, { 'content-length': '100' });
       response.write('a part', () => response.destroy());
     };
 
-    expect((await ask()).kind).toBe('unavailable');
+    expect((await fetchDocument()).kind).toBe('unavailable');
   });
 
   it('reports a failure without the URL or the request body', async () => {
-    const answered = await ask({ json: '{"secret":"do-not-print"}' }, { connectTo: { host: '127.0.0.1', port: 1 } });
+    const result = await fetchDocument(
+      { json: '{"secret":"do-not-print"}' },
+      { connectTo: { host: '127.0.0.1', port: 1 } },
+    );
 
-    expect(answered).toEqual({ kind: 'unavailable', reason: 'ECONNREFUSED' });
+    expect(result).toEqual({ kind: 'unavailable', reason: 'ECONNREFUSED' });
   });
 });

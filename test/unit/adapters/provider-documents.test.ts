@@ -15,15 +15,15 @@ const DOWN: DocumentResult = { kind: 'unavailable', reason: 'down' };
 
 /** Simulates one Lambda instance. Instances that share `objects` and `clock` belong to the same function. */
 function make(
-  answer: (name: string) => DocumentResult | Promise<DocumentResult> = found,
+  respond: (name: string) => DocumentResult | Promise<DocumentResult> = found,
   { bodies: objects } = createMemoryBodies(),
   clock = createManualClock(),
 ) {
   const asked: string[] = [];
-  const provider = { answer };
+  const provider = { respond };
   const exchange: Exchange = async ({ name }) => {
     asked.push(name);
-    return provider.answer(name);
+    return provider.respond(name);
   };
   const documents = createProviderDocuments(exchange, createDocumentCache('bodies', objects), clock);
   const request = (name: string, host = 'keys.example') => ({ url: `https://${host}/${name}`, hosts: [host], name });
@@ -75,7 +75,7 @@ describe("the cache of providers' keys and certificates", () => {
   it('serves a cached document for up to a day while the provider is down', async () => {
     const { read, provider, clock } = make();
     await read('a');
-    provider.answer = () => DOWN;
+    provider.respond = () => DOWN;
 
     clock.advance(hours(24) - 1);
     expect(await read('a')).toEqual(found('a'));
@@ -86,11 +86,11 @@ describe("the cache of providers' keys and certificates", () => {
   it('stops serving a document that the provider has withdrawn', async () => {
     const { read, provider, clock } = make();
     await read('a');
-    provider.answer = () => ABSENT;
+    provider.respond = () => ABSENT;
     clock.advance(hours(1));
 
     expect(await read('a')).toEqual(ABSENT);
-    provider.answer = () => DOWN;
+    provider.respond = () => DOWN;
     clock.advance(seconds(300));
     expect(await read('a')).toEqual(DOWN);
   });
@@ -98,10 +98,10 @@ describe("the cache of providers' keys and certificates", () => {
   it(`makes at most ${UNKNOWN_OF_SENDER.most} fetches for one IP address that requests 1,000 unknown documents`, async () => {
     const { read, asked } = make(() => ABSENT);
 
-    const answers = await Promise.all(Array.from({ length: 1000 }, (_, n) => read(`forged-${n}`)));
+    const results = await Promise.all(Array.from({ length: 1000 }, (_, n) => read(`forged-${n}`)));
 
     expect(asked).toHaveLength(UNKNOWN_OF_SENDER.most);
-    expect(answers.filter(({ kind }) => kind === 'unavailable')).toHaveLength(1000 - UNKNOWN_OF_SENDER.most);
+    expect(results.filter(({ kind }) => kind === 'unavailable')).toHaveLength(1000 - UNKNOWN_OF_SENDER.most);
   });
 
   it(`makes at most ${UNKNOWN.most} fetches for 1,000 IP addresses, and then one every few seconds`, async () => {

@@ -15,14 +15,14 @@ const countsIn = (line: Readonly<Record<string, unknown>>): readonly string[] =>
 describe('the log line of an event', () => {
   const written = collectWrittenLines();
 
-  const say = (outcome: EventOutcome, event: Partial<EndedEvent> = {}) => {
+  const logLine = (outcome: EventOutcome, event: Partial<EndedEvent> = {}) => {
     createTelemetry('Oncehook/test').eventEnded({ ...EVENT, ...event }, outcome, milliseconds(3));
     expect(written).toHaveLength(1);
     return JSON.parse(written[0] ?? '');
   };
 
   it.each([0, 1])('has the index of the secret that matched: %d', (secretIndex) => {
-    expect(say({ kind: 'processed', attempt: 1 }, { secretIndex })).toMatchObject({
+    expect(logLine({ kind: 'processed', attempt: 1 }, { secretIndex })).toMatchObject({
       outcome: 'processed',
       eventId: 'e1',
       eventType: 'note',
@@ -33,14 +33,14 @@ describe('the log line of an event', () => {
   it('escapes control characters and Unicode line separators in the event ID and type', () => {
     const names = { eventId: 'e\u2028"1"', type: 'a\u0085\u2029\u009bb' };
 
-    const line = say({ kind: 'processed', attempt: 1 }, names);
+    const line = logLine({ kind: 'processed', attempt: 1 }, names);
 
     expect(line).toMatchObject({ eventId: names.eventId, eventType: names.type });
     expect(written.join('')).not.toMatch(/(?!\n)[\p{Cc}\u2028\u2029]/u);
   });
 
   it('counts every event of a batch that it represents', () => {
-    const line = say({ kind: 'queued', because: 'by-choice', attempt: 0 }, { count: 500 });
+    const line = logLine({ kind: 'queued', because: 'by-choice', attempt: 0 }, { count: 500 });
 
     expect(line).toMatchObject({ outcome: 'queued', count: 500, Received: 500, Queued: 500 });
   });
@@ -82,7 +82,7 @@ describe('the log line of an event', () => {
     telemetry.eventEnded(EVENT, { kind: 'processed', attempt: 1 }, milliseconds(20));
     telemetry.eventEnded(EVENT, { kind: 'duplicate', bodyMismatch: false }, milliseconds(1));
 
-    const [applied, copy] = written.map((line) => JSON.parse(line));
+    const [applied, duplicate] = written.map((line) => JSON.parse(line));
     expect(applied).toMatchObject({ source: 'shop', HandlerMs: 7, CommitMs: 9, Takeovers: 1, CommitConflicts: 2 });
     expect(applied._aws.CloudWatchMetrics).toMatchObject([
       {
@@ -92,7 +92,7 @@ describe('the log line of an event', () => {
       },
       { Dimensions: [[]], Metrics: ['HandlerMs', 'CommitMs'].map((Name) => ({ Name })) },
     ]);
-    expect(countsIn(copy)).toEqual(['Received', 'Duplicates']);
+    expect(countsIn(duplicate)).toEqual(['Received', 'Duplicates']);
   });
 
   it('lists the timings of several attempts that were reported together', () => {
@@ -121,6 +121,6 @@ describe('the log line of an event', () => {
     ['x'.repeat(101), 'x'.repeat(100)],
     [`${'x'.repeat(99)}🚢`, 'x'.repeat(99)],
   ])('truncates the type to 100 UTF-16 units without splitting a character', (type, shown) => {
-    expect(say({ kind: 'ignored' }, { type })).toMatchObject({ eventType: shown });
+    expect(logLine({ kind: 'ignored' }, { type })).toMatchObject({ eventType: shown });
   });
 });

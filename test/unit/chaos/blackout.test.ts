@@ -14,11 +14,11 @@ const read = (functionKey: string) => aCall({ functionKey, service: 'dynamodb', 
 describe('a simulated DynamoDB outage', () => {
   it('starts when the worker parks an event, notifies at once, and occurs only as often as planned', () => {
     let now = 0;
-    let told = 0;
+    let notified = 0;
     const { source, begun } = createBlackouts(
       1,
       () => {
-        told += 1;
+        notified += 1;
       },
       () => now,
     );
@@ -37,6 +37,6 @@ describe('a simulated DynamoDB outage', () => {
     ]);
     now = 10_500;
     expect([source(read('work')), source(send('work', 'permanent'))]).toEqual([undefined, undefined]);
-    expect([told, begun()]).toEqual([1, 1]);
+    expect([notified, begun()]).toEqual([1, 1]);
   });
 });

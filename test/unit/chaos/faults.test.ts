@@ -5,7 +5,7 @@ import { createDeck } from '../../chaos/deck.ts';
 import { createChaosFaults } from '../../chaos/faults.ts';
 import type { PlannedEvent } from '../../chaos/plan.ts';
 
-const event = (wishes: Partial<PlannedEvent>): PlannedEvent => ({
+const event = (overrides: Partial<PlannedEvent>): PlannedEvent => ({
   source: 'bazaar',
   id: 'slip_1',
   account: 'merchant-1',
@@ -15,9 +15,9 @@ const event = (wishes: Partial<PlannedEvent>): PlannedEvent => ({
   refusals: 0,
   crash: undefined,
   zombie: false,
-  ...wishes,
+  ...overrides,
 });
-const faultsOf = (wishes: Partial<PlannedEvent>) => createChaosFaults([event(wishes)], createChance('seed'), 100);
+const faultsOf = (overrides: Partial<PlannedEvent>) => createChaosFaults([event(overrides)], createChance('seed'), 100);
 
 const call = (action: string, input: object, invocationId = 'first') =>
   aCall({ service: action.includes('Message') ? 'sqs' : 'dynamodb', action, input: { ...input }, invocationId });

@@ -21,7 +21,7 @@ export interface Put {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-interface Wishes {
+interface Setup {
   readonly options?: ConsumerOptions;
   readonly isFifo?: boolean;
   readonly clock?: ManualClock;
@@ -30,11 +30,11 @@ interface Wishes {
 }
 
 /** Creates the consumer on the in-memory DynamoDB and a queue that follows the test's clock. */
-export async function aConsumer(handle: MessageHandler<never>, wishes: Wishes = {}) {
-  const { isFifo = false, clock = createManualClock() } = wishes;
+export async function aConsumer(handle: MessageHandler<never>, setup: Setup = {}) {
+  const { isFifo = false, clock = createManualClock() } = setup;
   const stage = await createMemoryStage();
   const queue = anOutboxQueue(clock, isFifo);
-  const sqs = wishes.sqs ?? { client: queue.client, queueUrl: CONFIG.outboxQueueUrl, dlqUrl: CONFIG.outboxDlqUrl };
+  const sqs = setup.sqs ?? { client: queue.client, queueUrl: CONFIG.outboxQueueUrl, dlqUrl: CONFIG.outboxDlqUrl };
   const ended: { readonly name: MessageName; readonly outcome: EventOutcome }[] = [];
   const warnings: string[] = [];
   let tokens = 0;
@@ -46,16 +46,16 @@ export async function aConsumer(handle: MessageHandler<never>, wishes: Wishes = 
   const chance = { token: () => `token-${++tokens}`, random: () => 0.5 };
   const config = { ...CONFIG, outboxQueueUrl: sqs.queueUrl, outboxDlqUrl: sqs.dlqUrl, outboxFifo: isFifo };
   const parts = {
-    consumer: onceConsumer(handle, wishes.options),
+    consumer: onceConsumer(handle, setup.options),
     telemetry,
     clock,
     chance,
     dynamodb: stage.client,
     sqs: sqs.client,
   };
-  const answer = createConsumeFunction(config, parts);
+  const handler = createConsumeFunction(config, parts);
   const consume = (event: unknown, remainingMs = INVOCATION_MS) =>
-    answer(event, { endsAt: plus(clock.now(), remainingMs), signal: new AbortController().signal });
+    handler(event, { endsAt: plus(clock.now(), remainingMs), signal: new AbortController().signal });
   return {
     stage,
     clock,

@@ -112,13 +112,13 @@ export function anOutboxQueue(clock: Pick<Clock, 'now'>, isFifo = false): AnOutb
       const visible = waiting.filter(
         (message) => !isInFlight(message) && !(isFifo && lockedGroups.has(message.groupId ?? '')),
       );
-      const worn = visible.filter(({ receives }) => receives >= MAX_RECEIVES.consumer);
-      for (const message of worn) {
+      const exhausted = visible.filter(({ receives }) => receives >= MAX_RECEIVES.consumer);
+      for (const message of exhausted) {
         remove(message);
         const { body, attributes, groupId } = message;
         deadLetters.push({ body, attributes, groupId, deduplicationId: undefined, by: 'queue' });
       }
-      const received = visible.filter((message) => !worn.includes(message)).slice(0, 10);
+      const received = visible.filter((message) => !exhausted.includes(message)).slice(0, 10);
       for (const message of received) {
         message.receives += 1;
         message.firstReceivedAt ??= clock.now();

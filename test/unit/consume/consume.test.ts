@@ -23,7 +23,7 @@ const failingFor =
 describe('a consumed message', () => {
   it('is applied once, however many duplicates arrive', async () => {
     const { put, round, kinds, balance, queue } = await aConsumer(addAmount);
-    for (let copy = 0; copy < 12; copy += 1) put();
+    for (let duplicate = 0; duplicate < 12; duplicate += 1) put();
 
     await round();
     await round();
@@ -48,12 +48,12 @@ describe('a consumed message', () => {
 
     const running = consume({ Records: [first] });
     await begun;
-    const copy = await consume({ Records: [second] });
+    const duplicate = await consume({ Records: [second] });
     open();
     expect(await running).toEqual({ batchItemFailures: [] });
     queue.settle([{ messageId: first?.messageId ?? '' }], []);
 
-    expect(copy.batchItemFailures).toEqual([{ itemIdentifier: second?.messageId }]);
+    expect(duplicate.batchItemFailures).toEqual([{ itemIdentifier: second?.messageId }]);
     // The rest of the lease after waiting a second for the first message, plus a margin.
     expect(queue.hides).toEqual([{ id: ID, ms: 35_000 }]);
     clock.advance(36_000);

@@ -197,17 +197,17 @@ describe('a scheduled reconciliation fails', () => {
     ],
     ['a truncated page', { status: 200, body: '{"data":[{"id":"evt_1","ty' }, 'incomplete response'],
     ['a 403', { status: 403, body: { error: API_KEY } }, 'lacks a permission'],
-  ])('with a one-line error after %s, and the next run succeeds', async (_what, answer, said) => {
+  ])('with a one-line error after %s, and the next run succeeds', async (_what, response, message) => {
     const { remember, run } = await aComparedSource();
     remember('evt_1', 2);
-    api.interfere = () => answer;
+    api.interfere = () => response;
 
     const failed = await run().catch((error: Error) => error);
     api.interfere = () => undefined;
     await run();
 
     expect(failed).toMatchObject({ name: 'Refusal', message: expect.stringContaining('stripe was not reconciled: ') });
-    expect(String(failed)).toContain(said);
+    expect(String(failed)).toContain(message);
     expect(String(failed)).not.toMatch(/rk_test|\n/);
     expect(written).toEqual([expect.stringContaining('"Missing":1')]);
     expect(written.join()).not.toContain('rk_test');

@@ -116,10 +116,10 @@ describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry 
         return { ...opened, receive };
       };
 
-      const endings = await h.json('dlq redrive --all --process-expired --yes');
+      const results = await h.json('dlq redrive --all --process-expired --yes');
       await h.workAll();
 
-      expect([await h.effects(), endings.filter(({ kind }) => kind === 'recent').length]).toEqual([1, 2]);
+      expect([await h.effects(), results.filter(({ kind }) => kind === 'recent').length]).toEqual([1, 2]);
     },
   );
 

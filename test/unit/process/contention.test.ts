@@ -31,12 +31,12 @@ async function compete(events: number) {
   const invocation = { endsAt: plus(T0, INVOCATION_MS), signal: new AbortController().signal };
   const deps = { clock, chance: { random, token: () => '' } };
 
-  const endings = await clock.run(
+  const results = await clock.run(
     Promise.all(Array.from({ length: events }, () => sendWithRetries(deps, send, invocation))),
   );
 
   return {
-    committed: endings.filter(({ response }) => response.kind === 'committed').length,
+    committed: results.filter(({ response }) => response.kind === 'committed').length,
     sentEach: sent / events,
     tookMs: clock.now() - T0,
   };

@@ -10,7 +10,7 @@ import { createProtocol, credit, lostAnswer, type ProcessOptions, sdkError } fro
 
 const MAX_ATTEMPTS = 3;
 const make = async () => createProtocol(await createMemoryStage(), { maxAttempts: MAX_ATTEMPTS });
-type Made = Awaited<ReturnType<typeof make>>;
+type TestProtocol = Awaited<ReturnType<typeof make>>;
 
 const throwing = (error: unknown) => async () => {
   throw error;
@@ -19,7 +19,7 @@ const down = new OncehookError('QUEUE_UNAVAILABLE', 'send: TimeoutError', { retr
 const refuse: EventContext['park'] = () => Promise.reject(down);
 
 /** A fake events queue that records each send, with the status of the inbox row at that moment. */
-function aQueue(protocol: Made) {
+function aQueue(protocol: TestProtocol) {
   const asked: { delay: number; wait: unknown; status: unknown }[] = [];
   const queue: Enqueue = async (delay, wait) => {
     const [row] = await protocol.stage.items('inbox');
@@ -28,10 +28,10 @@ function aQueue(protocol: Made) {
   return { asked, queue };
 }
 
-const rowOf = async ({ stage }: Made) => (await stage.items('inbox'))[0];
+const rowOf = async ({ stage }: TestProtocol) => (await stage.items('inbox'))[0];
 
 /** Simulates a worker that is killed in its handler, and advances the clock past its lease. */
-async function crash(protocol: Made, options: ProcessOptions = {}): Promise<void> {
+async function crash(protocol: TestProtocol, options: ProcessOptions = {}): Promise<void> {
   const started = Promise.withResolvers<void>();
   protocol.process(
     anEvent(),
@@ -217,9 +217,9 @@ describe('an attempt that crashes', () => {
       protocol.stage.intercept(({ input }) => {
         // After the first round the row exists, so the put fails its condition. Only the takeover loses its response.
         if (n > 0 && 'Item' in input) return undefined;
-        const answer = isFirst ? { after: lostAnswer() } : { before: lostAnswer() };
+        const fault = isFirst ? { after: lostAnswer() } : { before: lostAnswer() };
         isFirst = false;
-        return answer;
+        return fault;
       });
       expect(await protocol.process(anEvent(), credit())).toMatchObject({ kind: 'store-down' });
       protocol.clock.advance(11_000);

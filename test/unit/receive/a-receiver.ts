@@ -85,4 +85,4 @@ export const make = async () => {
 export const outage = sdkError('InternalServiceError', { $fault: 'server' });
 /** Builds the JSON body of a `note` event. */
 export const event = (id: string, more: object = {}) => JSON.stringify({ id, type: 'note', ...more });
-export const bodyOf = (answer: { readonly body: string }): unknown => JSON.parse(answer.body);
+export const bodyOf = (response: { readonly body: string }): unknown => JSON.parse(response.body);

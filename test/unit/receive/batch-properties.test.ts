@@ -101,7 +101,11 @@ const HANDLED = ['handled', 'messaging.handled', 'standby.handled', 'com.twilio.
 const UNUSABLE = [null, 7, 'text', [], {}, { unknown: [{}] }];
 const SEED = 17;
 
-const plan = fc.record({ fate: fc.constantFrom('handled', 'ignored', 'unusable'), form: fc.nat(), group: fc.nat(3) });
+const plan = fc.record({
+  expected: fc.constantFrom('handled', 'ignored', 'unusable'),
+  form: fc.nat(),
+  group: fc.nat(3),
+});
 
 it('covers every batch preset', () => {
   const batching = [...factories].filter(([name, factory]) => name === 'hmac' || factory().batch !== undefined);
@@ -112,9 +116,9 @@ it('covers every batch preset', () => {
 describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) => {
   const batches = (minLength: number, maxLength: number) =>
     fc.array(plan, { minLength, maxLength }).map((plans) =>
-      plans.map(({ fate, form, group }, n) => {
-        const forms = fate === 'unusable' ? UNUSABLE : entries(fate, `entry-${n}`);
-        return { fate, group, name: `entry-${n}`, entry: forms[form % forms.length] };
+      plans.map(({ expected, form, group }, n) => {
+        const forms = expected === 'unusable' ? UNUSABLE : entries(expected, `entry-${n}`);
+        return { expected, group, name: `entry-${n}`, entry: forms[form % forms.length] };
       }),
     );
   const nameIn = (body: unknown) => /entry-\d+/.exec(JSON.stringify(body))?.[0];
@@ -128,7 +132,7 @@ describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) 
     const provider = { ...preset, scheme: hmac(SHOP).scheme };
     const property = fc.asyncProperty(batches(least, most), async (batch) => {
       const { deliver, handled, receiver } = await receiverOf(provider, HANDLED);
-      const named = (fate: string) => batch.filter((one) => one.fate === fate).map(({ name }) => name);
+      const named = (expected: string) => batch.filter((one) => one.expected === expected).map(({ name }) => name);
 
       const response = await deliver(wrap(batch.map(({ entry }) => entry)));
 
@@ -154,7 +158,7 @@ describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) 
       const groups = [...Map.groupBy(batch.toReversed(), ({ group }) => group).values()];
 
       expect(new Map(groups.flatMap(idsIn))).toEqual(together);
-      expect(new Set(together.values()).size).toBe(batch.filter(({ fate }) => fate !== 'unusable').length);
+      expect(new Set(together.values()).size).toBe(batch.filter(({ expected }) => expected !== 'unusable').length);
     });
 
     fc.assert(property, { seed: SEED, numRuns: 50 });

@@ -16,11 +16,11 @@ describe('a batch', () => {
     const receiver = await make();
     await receiver.sendSigned('batch', { body: JSON.stringify([item('e2')]) });
 
-    const answer = await receiver.sendSigned('batch', {
+    const response = await receiver.sendSigned('batch', {
       body: JSON.stringify([item('e1'), item('e2'), item('e1'), item('e3')]),
     });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([
+    expect([response.statusCode, bodyOf(response)]).toEqual([
       200,
       {
         outcome: 'processed',
@@ -43,9 +43,9 @@ describe('a batch', () => {
     const receiver = await createReceiver(sources, { batch: ['test-secret-1'] }, 1_000_000);
     const body = `[${Array.from({ length: count }, (_, n) => `{"id":"${n}","type":"note"}`).join(',')}]`;
 
-    const answer = await receiver.sendSigned('batch', { body });
+    const response = await receiver.sendSigned('batch', { body });
 
-    expect([answer.statusCode, bodyOf(answer)]).toMatchObject([status, { outcome }]);
+    expect([response.statusCode, bodyOf(response)]).toMatchObject([status, { outcome }]);
     expect(receiver.queued()).toHaveLength(status === 200 ? 1 : 0);
   });
 
@@ -67,9 +67,9 @@ describe('a batch', () => {
     const receiver = await make();
     const body = JSON.stringify([item(undefined), item(undefined)]);
 
-    const answer = await receiver.sendSigned('batch', { body });
+    const response = await receiver.sendSigned('batch', { body });
 
-    expect(bodyOf(answer)).toMatchObject({
+    expect(bodyOf(response)).toMatchObject({
       events: [
         { eventId: `body_${sha256Hex('{"type":"note"}')}` },
         { eventId: `body_${sha256Hex('{"type":"note"}')}_1` },
@@ -81,23 +81,23 @@ describe('a batch', () => {
     const receiver = await make();
     const body = JSON.stringify([item('e1'), { id: 'e2' }, null, item('e3'), 7]);
 
-    const answer = await receiver.sendSigned('batch', { body });
+    const response = await receiver.sendSigned('batch', { body });
 
-    const whole = `body_${sha256Hex(body)}_all`;
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([
+    const batchId = `body_${sha256Hex(body)}_all`;
+    expect([response.statusCode, bodyOf(response)]).toEqual([
       200,
       {
         outcome: 'processed',
         events: [
           { outcome: 'processed', eventId: 'e1' },
           { outcome: 'processed', eventId: 'e3' },
-          { outcome: 'parked', eventId: whole },
+          { outcome: 'parked', eventId: batchId },
         ],
       },
     ]);
     expect(receiver.parked()).toMatchObject([
       {
-        eventId: whole,
+        eventId: batchId,
         itemIndex: 'all',
         body: { kind: 'inline', bytes: Buffer.from(body) },
         parked: {
@@ -121,14 +121,14 @@ describe('a batch', () => {
   ])('applies the other events and parks the one for which the id override %s', async (_case, more, reason) => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('batch-twins', {
+    const response = await receiver.sendSigned('batch-twins', {
       body: JSON.stringify([
         { ...item('e1'), ...more },
         { ...item('e2'), object: { name: 'o2' } },
       ]),
     });
 
-    expect([answer.statusCode, bodyOf(answer)]).toMatchObject([
+    expect([response.statusCode, bodyOf(response)]).toMatchObject([
       200,
       { events: [{ outcome: 'processed', eventId: 'o2' }, { outcome: 'parked' }] },
     ]);
@@ -138,9 +138,9 @@ describe('a batch', () => {
   it('with a failed event and an unusable entry gets a 500', async () => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('batch', { body: JSON.stringify([{ id: 'e1' }, item('e2', 'fail')]) });
+    const response = await receiver.sendSigned('batch', { body: JSON.stringify([{ id: 'e1' }, item('e2', 'fail')]) });
 
-    expect(answer.statusCode).toBe(500);
+    expect(response.statusCode).toBe(500);
   });
 
   it.each(['[7]', '[{"id":"e1"},7]', '{}', '{"id":"e1","type":"note"}', 'no JSON'])(
@@ -148,9 +148,9 @@ describe('a batch', () => {
     async (body) => {
       const receiver = await make();
 
-      const answer = await receiver.sendSigned('batch', { body });
+      const response = await receiver.sendSigned('batch', { body });
 
-      expect([answer.statusCode, bodyOf(answer)]).toMatchObject([200, { outcome: 'parked', events: [{}] }]);
+      expect([response.statusCode, bodyOf(response)]).toMatchObject([200, { outcome: 'parked', events: [{}] }]);
       expect(receiver.parked()).toMatchObject([{ body: { bytes: Buffer.from(body) } }]);
     },
   );
@@ -160,9 +160,9 @@ describe('a batch', () => {
     async (source) => {
       const receiver = await make();
 
-      const answer = await receiver.sendSigned(source, { body: '[]' });
+      const response = await receiver.sendSigned(source, { body: '[]' });
 
-      expect([answer.statusCode, bodyOf(answer)]).toEqual([200, { outcome: 'ignored', events: [] }]);
+      expect([response.statusCode, bodyOf(response)]).toEqual([200, { outcome: 'ignored', events: [] }]);
       expect(receiver.stage.calls).toEqual([]);
       expect([...receiver.queued(), ...receiver.parked()]).toEqual([]);
     },
@@ -190,9 +190,9 @@ describe('a batch', () => {
       { ...item('e3'), account: 'B', amount: 1 },
     ];
 
-    const answer = await receiver.sendSigned('batch', { body: JSON.stringify(events) });
+    const response = await receiver.sendSigned('batch', { body: JSON.stringify(events) });
 
-    expect(answer.statusCode).toBe(200);
+    expect(response.statusCode).toBe(200);
     expect(await receiver.stage.items('accounts')).toEqual([
       { accountId: 'A', balance: 15 },
       { accountId: 'B', balance: 1 },
@@ -211,11 +211,11 @@ describe('a batch', () => {
     );
     const body = JSON.stringify(ids.map((id) => item(id)));
 
-    const answers = [await receiver.sendSigned('batch', { body }), await receiver.sendSigned('batch', { body })];
+    const responses = [await receiver.sendSigned('batch', { body }), await receiver.sendSigned('batch', { body })];
     const queued = receiver.queued().map(({ itemIndex }) => itemIndex);
     await receiver.workAll();
 
-    expect(answers.map(({ statusCode, headers }) => [statusCode, headers['x-oncehook-outcome']])).toEqual([
+    expect(responses.map(({ statusCode, headers }) => [statusCode, headers['x-oncehook-outcome']])).toEqual([
       [200, 'queued'],
       [200, 'queued'],
     ]);

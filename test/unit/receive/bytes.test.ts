@@ -20,7 +20,7 @@ describe('a raw body', () => {
     const asText = await receiver.send('plain', { body: text, headers });
     const asBase64 = await receiver.send('plain', { body: Buffer.from(text), headers });
 
-    expect([asText, asBase64].map((answer) => answer.headers['x-oncehook-outcome'])).toEqual([
+    expect([asText, asBase64].map((response) => response.headers['x-oncehook-outcome'])).toEqual([
       'processed',
       'duplicate',
     ]);
@@ -32,9 +32,9 @@ describe('a raw body', () => {
     const receiver = await make();
     const headers = { 'x-signature': `sha256=${sign('{\r\n"id":"evt_7","type":"note"}')}` };
 
-    const answer = await receiver.send('plain', { body: '{\n"id":"evt_7","type":"note"}', headers });
+    const response = await receiver.send('plain', { body: '{\n"id":"evt_7","type":"note"}', headers });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([401, { outcome: 'unauthenticated' }]);
+    expect([response.statusCode, bodyOf(response)]).toEqual([401, { outcome: 'unauthenticated' }]);
     expect(receiver.stage.calls).toEqual([]);
   });
 
@@ -42,9 +42,9 @@ describe('a raw body', () => {
     const receiver = await make();
     const body = event('e1');
 
-    const answer = await receiver.sendSigned('plain', { body, event: { isBase64Encoded: flag } });
+    const response = await receiver.sendSigned('plain', { body, event: { isBase64Encoded: flag } });
 
-    expect(bodyOf(answer)).toMatchObject({ outcome: 'processed' });
+    expect(bodyOf(response)).toMatchObject({ outcome: 'processed' });
   });
 
   it('keeps every digit of an integer beyond 2^53', async () => {
@@ -86,9 +86,9 @@ describe('a raw body', () => {
   ])('that is %s is rejected as malformed, and nothing is written', async (_case, body) => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('plain', { body });
+    const response = await receiver.sendSigned('plain', { body });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([400, { outcome: 'malformed' }]);
+    expect([response.statusCode, bodyOf(response)]).toEqual([400, { outcome: 'malformed' }]);
     expect(receiver.stage.calls).toEqual([]);
   });
 

@@ -41,17 +41,17 @@ async function make({ preset, publicUrl, secret, type, publish }: CodeSender, ex
   return { receiver, asked };
 }
 
-const bodyOf = (answer: { readonly body: string }): unknown => JSON.parse(answer.body);
+const bodyOf = (response: { readonly body: string }): unknown => JSON.parse(response.body);
 
 describe.each(codeSenders)('a source for %s', (name, sender) => {
   it('applies a redelivered event once, and applies a different event too', async () => {
     const { receiver, asked } = await make(sender);
     const send = (id: string) => receiver.send('source', sender.send(id, sender.secret, receiver.clock.now()));
 
-    const answers = [await send('e1'), await send('e1'), await send('e2')];
+    const responses = [await send('e1'), await send('e1'), await send('e2')];
 
     await receiver.workAll();
-    expect(answers.map(({ statusCode }) => statusCode)).toEqual([200, 200, 200]);
+    expect(responses.map(({ statusCode }) => statusCode)).toEqual([200, 200, 200]);
     expect(receiver.endings()).toEqual([
       { kind: 'processed', eventId: sender.eventId('e1', T0) },
       { kind: 'duplicate', eventId: sender.eventId('e1', T0) },
@@ -78,9 +78,9 @@ describe.each(codeSenders)('a source for %s', (name, sender) => {
     const { body, headers } = sender.send('e1', sender.otherSecret, T0);
     const forged = name === 'plaid' ? { body: body.replace('e1', 'e2'), headers } : { body, headers };
 
-    const answered = await receiver.send('source', forged);
+    const response = await receiver.send('source', forged);
 
-    expect([answered.statusCode, answered.body]).toEqual([401, '{"outcome":"unauthenticated"}']);
+    expect([response.statusCode, response.body]).toEqual([401, '{"outcome":"unauthenticated"}']);
     expect(receiver.stage.calls).toEqual([]);
   });
 
@@ -102,9 +102,9 @@ describe.each(codeSenders)('a source for %s', (name, sender) => {
     await receiver.send('source', sender.send('e1', sender.secret, T0));
     receiver.secretText = JSON.stringify({ source: [sender.otherSecret, sender.secret] });
 
-    const answered = await receiver.send('source', sender.send('e2', sender.otherSecret, receiver.clock.now()));
+    const response = await receiver.send('source', sender.send('e2', sender.otherSecret, receiver.clock.now()));
 
-    expect(answered.statusCode).toBe(200);
+    expect(response.statusCode).toBe(200);
     expect(receiver.secretReads()).toBe(2);
   });
 });
@@ -149,9 +149,9 @@ describe('a thousand forged deliveries', () => {
     await receiver.send('source', sender.send('before', sender.secret, T0));
 
     for (let n = 0; n < FORGED; n += 1) await receiver.send('source', forge(n));
-    const answered = await receiver.send('source', sender.send('after', sender.secret, T0));
+    const response = await receiver.send('source', sender.send('after', sender.secret, T0));
 
-    expect(answered.statusCode).toBe(200);
+    expect(response.statusCode).toBe(200);
   });
 
   it('for other SNS topics cause no certificate request', async () => {
@@ -217,10 +217,10 @@ describe('a golden payload', () => {
     const receiver = await createReceiver(sources, { adyen: [payload.secret] }, 10_000);
     receiver.clock.set(epochMs(payload.nowSeconds * 1000));
 
-    const answers = [await receiver.send('adyen', payload), await receiver.send('adyen', payload)];
+    const responses = [await receiver.send('adyen', payload), await receiver.send('adyen', payload)];
 
     const eventIds = ['AUTHORISATION|TSTPSP0000000001|true', 'CAPTURE|TSTPSP0000000002|true'];
-    expect(answers.map(({ body }) => body)).toEqual(['[accepted]', '[accepted]']);
+    expect(responses.map(({ body }) => body)).toEqual(['[accepted]', '[accepted]']);
     await receiver.workAll();
     expect(receiver.endings()).toEqual(
       ['processed', 'duplicate'].flatMap((kind) => eventIds.map((eventId) => ({ eventId, kind }))),
@@ -257,9 +257,9 @@ it('rejects an entire Adyen delivery that contains one forged item', async () =>
   const { receiver } = await make(CODE_SENDERS.adyen);
   const notificationItems = [adyenItem(secret), adyenItem(otherSecret, { pspReference: 'psp-2' })];
 
-  const answered = await receiver.send('source', { body: JSON.stringify({ notificationItems }) });
+  const response = await receiver.send('source', { body: JSON.stringify({ notificationItems }) });
 
-  expect(answered.statusCode).toBe(401);
+  expect(response.statusCode).toBe(401);
   expect(receiver.stage.calls).toEqual([]);
   expect(preset.batch).toEqual(['notificationItems']);
 });

@@ -33,10 +33,10 @@ describe('a compressed body', () => {
     const send = (level: number) =>
       receiver.send('inflated', { body: gzipSync(unnamed, { level }), headers: signed(unnamed) });
 
-    const answers = [await send(0), await send(9)];
+    const responses = [await send(0), await send(9)];
 
     const eventId = `body_${sha256Hex(unnamed)}`;
-    expect(answers.map(bodyOf)).toEqual([
+    expect(responses.map(bodyOf)).toEqual([
       { outcome: 'processed', eventId },
       { outcome: 'duplicate', eventId },
     ]);
@@ -46,9 +46,9 @@ describe('a compressed body', () => {
     const receiver = await make();
     const bomb = gzipSync(Buffer.alloc(500_000));
 
-    const answer = await receiver.send(source, { body: bomb, headers: signed(bomb) });
+    const response = await receiver.send(source, { body: bomb, headers: signed(bomb) });
 
-    expect(answer.statusCode).toBe(413);
+    expect(response.statusCode).toBe(413);
     expect(receiver.stage.calls).toEqual([]);
   });
 
@@ -67,12 +67,12 @@ describe('a compressed body', () => {
     async (encoding) => {
       const receiver = await make();
 
-      const answer = await receiver.sendSigned('plain', {
+      const response = await receiver.sendSigned('plain', {
         body: event('e1'),
         headers: { 'content-encoding': encoding },
       });
 
-      expect([answer.statusCode, bodyOf(answer), receiver.secretReads()]).toEqual([
+      expect([response.statusCode, bodyOf(response), receiver.secretReads()]).toEqual([
         415,
         { outcome: 'unknown-encoding' },
         0,

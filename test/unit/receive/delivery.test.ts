@@ -22,12 +22,12 @@ describe('a delivery', () => {
 
     await receiver.sendSigned('stripe', { body, headers: { 'user-agent': 'one' } });
     receiver.clock.advance(120_000);
-    const copy = await receiver.sendSigned('stripe', {
+    const duplicate = await receiver.sendSigned('stripe', {
       body,
       headers: { 'user-agent': 'two', 'x-amzn-trace-id': 'Root=2' },
     });
 
-    expect(bodyOf(copy)).toEqual({ outcome: 'duplicate', eventId: 'in_1' });
+    expect(bodyOf(duplicate)).toEqual({ outcome: 'duplicate', eventId: 'in_1' });
   });
 
   it('that is sent 46 times over 29 hours is applied once', async () => {
@@ -51,18 +51,18 @@ describe('a delivery', () => {
   it('of a type without a handler is acknowledged, and nothing is stored', async () => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('plain', { body: event('e1', { type: 'user.foo.v9' }) });
+    const response = await receiver.sendSigned('plain', { body: event('e1', { type: 'user.foo.v9' }) });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([200, { outcome: 'ignored', eventId: 'e1' }]);
+    expect([response.statusCode, bodyOf(response)]).toEqual([200, { outcome: 'ignored', eventId: 'e1' }]);
     expect(receiver.stage.calls).toEqual([]);
   });
 
   it("whose handler fails gets a 500 without error details under onFailure: 'ask-provider'", async () => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('asking', { body: event('e1', { type: 'fail' }) });
+    const response = await receiver.sendSigned('asking', { body: event('e1', { type: 'fail' }) });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([500, { outcome: 'failed', eventId: 'e1' }]);
+    expect([response.statusCode, bodyOf(response)]).toEqual([500, { outcome: 'failed', eventId: 'e1' }]);
     expect(receiver.outcomes).toMatchObject([{ kind: 'failed', error: { message: 'boom' } }]);
   });
 
@@ -76,8 +76,12 @@ describe('a delivery', () => {
   it('gets an empty response if the provider expects a 204', async () => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('quiet', { body: event('e1') });
+    const response = await receiver.sendSigned('quiet', { body: event('e1') });
 
-    expect([answer.statusCode, answer.body, answer.headers['x-oncehook-outcome']]).toEqual([204, '', 'processed']);
+    expect([response.statusCode, response.body, response.headers['x-oncehook-outcome']]).toEqual([
+      204,
+      '',
+      'processed',
+    ]);
   });
 });

@@ -7,20 +7,20 @@ import { bodyOf, handled, make } from './a-receiver.ts';
 describe('a GitHub delivery', () => {
   const send = async (body: string, headers: Record<string, string>) => {
     const receiver = await make();
-    const answer = await receiver.sendSigned('github', { body, headers: { 'x-github-delivery': 'd-1', ...headers } });
+    const response = await receiver.sendSigned('github', { body, headers: { 'x-github-delivery': 'd-1', ...headers } });
     await receiver.work();
-    return answer;
+    return response;
   };
 
   it.each(['application/x-www-form-urlencoded', 'application/json'])(
     'can be a form with a single payload field, even with content type %s',
     async (contentType) => {
-      const answer = await send('payload=%7B%22ref%22%3A%22x%22%7D', {
+      const response = await send('payload=%7B%22ref%22%3A%22x%22%7D', {
         'x-github-event': 'push',
         'content-type': contentType,
       });
 
-      expect(bodyOf(answer)).toMatchObject({ outcome: 'queued' });
+      expect(bodyOf(response)).toMatchObject({ outcome: 'queued' });
       expect(handled[0]?.body).toEqual({ ref: 'x' });
     },
   );
@@ -49,13 +49,13 @@ describe('a GitHub delivery', () => {
   it('is accepted when signed with the second of two secrets during a rotation', async () => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('github', {
+    const response = await receiver.sendSigned('github', {
       secret: 'test-secret-0',
       body: '{}',
       headers: { 'x-github-event': 'push', 'x-github-delivery': 'd-2' },
     });
 
-    expect(answer.statusCode).toBe(200);
+    expect(response.statusCode).toBe(200);
     expect(receiver.ended).toMatchObject([{ eventId: 'd-2', secretIndex: 1 }]);
   });
 

@@ -56,13 +56,13 @@ const secrets = {
 };
 
 const make = (exchange?: Exchange) => createReceiver(sources, secrets, 10_000, exchange);
-type Answer = Awaited<ReturnType<Receiver['send']>>;
+type ReceiverResponse = Awaited<ReturnType<Receiver['send']>>;
 
-const get = (receiver: Receiver, source: string, query: string, method = 'GET'): Promise<Answer> =>
+const get = (receiver: Receiver, source: string, query: string, method = 'GET'): Promise<ReceiverResponse> =>
   receiver.send(source, { body: '', method, event: { rawQueryString: query } });
 
-function expectAnswer(answer: Answer, status: number, body: string, contentType: string | undefined) {
-  expect(answer).toEqual({
+function expectResponse(response: ReceiverResponse, status: number, body: string, contentType: string | undefined) {
+  expect(response).toEqual({
     statusCode: status,
     headers: {
       ...(contentType === undefined ? {} : { 'content-type': contentType }),
@@ -93,19 +93,19 @@ interface Signed {
   readonly source: string;
   readonly body: (challenge: string) => object;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly answer: (challenge: string) => readonly [string, string];
+  readonly expected: (challenge: string) => readonly [string, string];
 }
 
 const SIGNED: readonly Signed[] = [
   {
     source: 'slack',
     body: (challenge) => ({ token: 't', challenge, type: 'url_verification' }),
-    answer: (challenge) => [challenge, TEXT],
+    expected: (challenge) => [challenge, TEXT],
   },
   {
     source: 'zoom',
     body: (plainToken) => ({ event: 'endpoint.url_validation', payload: { plainToken }, event_ts: 1 }),
-    answer: (plainToken) => [
+    expected: (plainToken) => [
       JSON.stringify({ plainToken, encryptedToken: createHmac('sha256', SECRET).update(plainToken).digest('hex') }),
       JSON_TYPE,
     ],
@@ -114,11 +114,11 @@ const SIGNED: readonly Signed[] = [
     source: 'twitch',
     body: (challenge) => ({ challenge, subscription: { type: 'channel.follow' } }),
     headers: { 'twitch-eventsub-message-type': 'webhook_callback_verification' },
-    answer: (challenge) => [challenge, TEXT],
+    expected: (challenge) => [challenge, TEXT],
   },
 ];
 
-describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {}, answer }) => {
+describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {}, expected }) => {
   const delivery = (challenge: string) => ({ body: JSON.stringify(body(challenge)), headers });
   const signWith = (receiver: Receiver, challenge: string, secret = SECRET) =>
     receiver.sendSigned(source, { ...delivery(challenge), id: 'message-1', secret });
@@ -126,10 +126,10 @@ describe.each(SIGNED)('the handshake of $source', ({ source, body, headers = {},
   it('gets the documented response, and nothing is stored', async () => {
     const receiver = await make();
 
-    const answered = await signWith(receiver, 'challenge-1');
+    const response = await signWith(receiver, 'challenge-1');
 
-    const [text, type] = answer('challenge-1');
-    expectAnswer(answered, 200, text, type);
+    const [text, type] = expected('challenge-1');
+    expectResponse(response, 200, text, type);
     expectNothingStored(receiver);
   });
 
@@ -172,7 +172,7 @@ describe('a golden handshake payload', () => {
     const receiver = await createReceiver(sources, { slack: [payload.secret] });
     receiver.clock.set(epochMs(payload.nowSeconds * 1000));
 
-    expectAnswer(await receiver.send('slack', payload), 200, '3eZbrw1aBm2rZgRNFdxV2595E9CY3gmdALWMmHkvTESTxyz', TEXT);
+    expectResponse(await receiver.send('slack', payload), 200, '3eZbrw1aBm2rZgRNFdxV2595E9CY3gmdALWMmHkvTESTxyz', TEXT);
     expectNothingStored(receiver);
   });
 
@@ -182,8 +182,8 @@ describe('a golden handshake payload', () => {
     receiver.clock.set(epochMs(payload.nowSeconds * 1000));
 
     const encryptedToken = 'e3047d95212aa8c52a24b4d3dab5dfaf24d5f7e12b596d6dda9d21f405a410bf';
-    const answer = JSON.stringify({ plainToken: 'testPlainToken123', encryptedToken });
-    expectAnswer(await receiver.send('zoom', payload), 200, answer, JSON_TYPE);
+    const expected = JSON.stringify({ plainToken: 'testPlainToken123', encryptedToken });
+    expectResponse(await receiver.send('zoom', payload), 200, expected, JSON_TYPE);
     expectNothingStored(receiver);
   });
 
@@ -193,9 +193,9 @@ describe('a golden handshake payload', () => {
       const receiver = await make();
       const body = JSON.stringify({ event: 'endpoint.url_validation', payload: { plainToken } });
 
-      const answered = await receiver.sendSigned('zoom', { body, secret: SECRET });
+      const response = await receiver.sendSigned('zoom', { body, secret: SECRET });
 
-      expect([answered.statusCode, answered.body]).toEqual([400, '{"outcome":"malformed"}']);
+      expect([response.statusCode, response.body]).toEqual([400, '{"outcome":"malformed"}']);
       expectNothingStored(receiver);
     },
   );
@@ -205,7 +205,7 @@ describe('a golden handshake payload', () => {
     const receiver = await createReceiver(sources, { discord: [payload.secret] });
     receiver.clock.set(epochMs(payload.nowSeconds * 1000));
 
-    expectAnswer(await receiver.send('discord', payload), 200, '{"type":1}', JSON_TYPE);
+    expectResponse(await receiver.send('discord', payload), 200, '{"type":1}', JSON_TYPE);
     expectNothingStored(receiver);
   });
 });
@@ -213,33 +213,33 @@ describe('a golden handshake payload', () => {
 describe('a Discord ping', () => {
   const ping = async (body: string, headers?: Readonly<Record<string, string>>) => {
     const receiver = await make();
-    const answer = await receiver.send('discord', {
+    const response = await receiver.send('discord', {
       body,
       headers: headers ?? discordHeaders(body, receiver.clock.now()),
     });
-    return { receiver, answer };
+    return { receiver, response };
   };
 
   it('for webhook events gets an empty 204', async () => {
-    const { receiver, answer } = await ping('{"version":1,"application_id":"1","type":0}');
+    const { receiver, response } = await ping('{"version":1,"application_id":"1","type":0}');
 
-    expectAnswer(answer, 204, '', undefined);
+    expectResponse(response, 204, '', undefined);
     expectNothingStored(receiver);
   });
 
   it('gets a 401 if its signature is wrong, which Discord tests deliberately', async () => {
     const body = '{"version":1,"type":0}';
-    const { receiver, answer } = await ping(body, discordHeaders(`${body} `, 0));
+    const { receiver, response } = await ping(body, discordHeaders(`${body} `, 0));
 
-    expect(answer.statusCode).toBe(401);
+    expect(response.statusCode).toBe(401);
     expectNothingStored(receiver);
   });
 
   it('is not confused with a webhook event of type 1', async () => {
-    const { receiver, answer } = await ping('{"type":1,"event":{"type":"APPLICATION_AUTHORIZED"}}');
+    const { receiver, response } = await ping('{"type":1,"event":{"type":"APPLICATION_AUTHORIZED"}}');
 
     await receiver.workAll();
-    expect(answer.statusCode).toBe(204);
+    expect(response.statusCode).toBe(204);
     expect(receiver.outcomes).toMatchObject([{ kind: 'queued' }, { kind: 'processed' }]);
   });
 });
@@ -258,9 +258,9 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
   it('gets the decoded challenge back as text, and nothing is stored', async () => {
     const receiver = await make();
 
-    const answered = await ask(receiver, 'Validation%3A+Testing%20123%26%25');
+    const response = await ask(receiver, 'Validation%3A+Testing%20123%26%25');
 
-    expectAnswer(answered, 200, 'Validation: Testing 123&%', TEXT);
+    expectResponse(response, 200, 'Validation: Testing 123&%', TEXT);
     expectNothingStored(receiver);
     expect(receiver.secretReads()).toBe(0);
   });
@@ -277,11 +277,11 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
     async (challenge) => {
       const receiver = await make();
 
-      const answered = await ask(receiver, challenge);
+      const response = await ask(receiver, challenge);
 
-      expect(answered.statusCode).toBe(400);
-      expect(answered.headers['content-type']).toBe(JSON_TYPE);
-      expect(answered.body).toBe('{"outcome":"malformed"}');
+      expect(response.statusCode).toBe(400);
+      expect(response.headers['content-type']).toBe(JSON_TYPE);
+      expect(response.body).toBe('{"outcome":"malformed"}');
     },
   );
 
@@ -332,9 +332,9 @@ describe('a query handshake', () => {
   ])('from Meta with %s gets a 401, never a 403', async (_what, token) => {
     const receiver = await make();
 
-    const answered = await get(receiver, 'meta', `hub.mode=subscribe&${token}&hub.challenge=c`);
+    const response = await get(receiver, 'meta', `hub.mode=subscribe&${token}&hub.challenge=c`);
 
-    expect([answered.statusCode, answered.body]).toEqual([401, '{"outcome":"unauthenticated"}']);
+    expect([response.statusCode, response.body]).toEqual([401, '{"outcome":"unauthenticated"}']);
   });
 
   it('from Meta gets a 405 if its mode is not subscribe', async () => {
@@ -373,11 +373,11 @@ describe('the confirmation of an SNS subscription', () => {
       },
       unsigned,
     );
-  const sns = async (answer: DocumentResult = { kind: 'found', text: '<ConfirmSubscriptionResponse/>' }) => {
+  const sns = async (response: DocumentResult = { kind: 'found', text: '<ConfirmSubscriptionResponse/>' }) => {
     const asked: DocumentRequest[] = [];
     const receiver = await make(async (request) => {
       asked.push(request);
-      return request.url === SNS_CERTIFICATE ? CODE_SENDERS['aws-sns'].publish(request) : answer;
+      return request.url === SNS_CERTIFICATE ? CODE_SENDERS['aws-sns'].publish(request) : response;
     });
     return { receiver, asked };
   };
@@ -385,9 +385,9 @@ describe('the confirmation of an SNS subscription', () => {
   it('calls SNS with the signed token and the configured topic, and stores nothing', async () => {
     const { receiver, asked } = await sns();
 
-    const answered = await receiver.send('sns', { body: confirmation() });
+    const response = await receiver.send('sns', { body: confirmation() });
 
-    expectAnswer(answered, 200, '{"outcome":"handshake"}', JSON_TYPE);
+    expectResponse(response, 200, '{"outcome":"handshake"}', JSON_TYPE);
     expect(asked.map(({ url }) => url)).toEqual([
       SNS_CERTIFICATE,
       `${CONFIRM}&TopicArn=${encodeURIComponent(TOPIC)}&Token=token%2B1`,
@@ -407,9 +407,9 @@ describe('the confirmation of an SNS subscription', () => {
   it('does not call ConfirmSubscription if it is forged', async () => {
     const { receiver, asked } = await sns();
 
-    const answered = await receiver.send('sns', { body: confirmation({}, { Token: 'forged' }) });
+    const response = await receiver.send('sns', { body: confirmation({}, { Token: 'forged' }) });
 
-    expect(answered.statusCode).toBe(401);
+    expect(response.statusCode).toBe(401);
     expect(asked.map(({ url }) => url)).toEqual([SNS_CERTIFICATE]);
   });
 
@@ -417,9 +417,9 @@ describe('the confirmation of an SNS subscription', () => {
     const down = await sns({ kind: 'unavailable', reason: 'ETIMEDOUT' });
     const unknown = await sns({ kind: 'absent' });
 
-    const answered = await down.receiver.send('sns', { body: confirmation() });
+    const response = await down.receiver.send('sns', { body: confirmation() });
 
-    expect([answered.statusCode, answered.headers['retry-after']]).toEqual([503, '5']);
+    expect([response.statusCode, response.headers['retry-after']]).toEqual([503, '5']);
     expect((await unknown.receiver.send('sns', { body: confirmation() })).statusCode).toBe(400);
   });
 

@@ -10,12 +10,12 @@ describe('headers', () => {
       const body = '{"ref":"x"}';
       const signature = `sha256=${createHmac('sha256', 'test-secret-1').update(body).digest('hex')}`;
 
-      const answer = await receiver.send('github', {
+      const response = await receiver.send('github', {
         body,
         headers: { [name]: signature, 'X-GitHub-Event': 'push', 'X-GitHub-Delivery': 'd-1' },
       });
 
-      expect(bodyOf(answer)).toEqual({ outcome: 'queued', eventId: 'd-1' });
+      expect(bodyOf(response)).toEqual({ outcome: 'queued', eventId: 'd-1' });
     },
   );
 
@@ -25,9 +25,9 @@ describe('headers', () => {
       const receiver = await make();
       const headers = { 'x-github-event': 'push', 'x-github-delivery': 'd-1', [name]: 'push,issues' };
 
-      const answer = await receiver.sendSigned('github', { body: '{}', headers });
+      const response = await receiver.sendSigned('github', { body: '{}', headers });
 
-      expect([answer.statusCode, bodyOf(answer)]).toEqual([400, { outcome: 'malformed' }]);
+      expect([response.statusCode, bodyOf(response)]).toEqual([400, { outcome: 'malformed' }]);
       expect(receiver.rejections).toEqual([{ kind: 'malformed', reason: `${name} is repeated` }]);
     },
   );
@@ -35,9 +35,9 @@ describe('headers', () => {
   it('can hold an event ID with a comma for a custom hmac() provider', async () => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned('tickets', { body: '{"type":"note"}', headers: { 'x-ticket': 'A,1' } });
+    const response = await receiver.sendSigned('tickets', { body: '{"type":"note"}', headers: { 'x-ticket': 'A,1' } });
 
-    expect(bodyOf(answer)).toEqual({ outcome: 'processed', eventId: 'A,1' });
+    expect(bodyOf(response)).toEqual({ outcome: 'processed', eventId: 'A,1' });
   });
 
   it('with credentials or signatures never reach a handler', async () => {

@@ -6,20 +6,20 @@ describe('the event ID', () => {
   it('defaults to the body hash, so different bodies are different events and an equal body is a duplicate', async () => {
     const receiver = await make();
 
-    const answers = [
+    const responses = [
       await receiver.sendSigned('plain', { body: '{"type":"note","n":1}' }),
       await receiver.sendSigned('plain', { body: '{"type":"note","n":2}' }),
       await receiver.sendSigned('plain', { body: '{"type":"note","n":1}' }),
       await receiver.sendSigned('plain', { body: '{"type":"note","id":"  "}' }),
     ];
 
-    expect(answers.map((answer) => answer.headers['x-oncehook-outcome'])).toEqual([
+    expect(responses.map((response) => response.headers['x-oncehook-outcome'])).toEqual([
       'processed',
       'processed',
       'duplicate',
       'processed',
     ]);
-    expect(bodyOf(answers[0] as never)).toMatchObject({ eventId: `body_${sha256Hex('{"type":"note","n":1}')}` });
+    expect(bodyOf(responses[0] as never)).toMatchObject({ eventId: `body_${sha256Hex('{"type":"note","n":1}')}` });
   });
 
   it.each(['undefined', 'null', ' NaN ', '[object Object]', 'None'])(
@@ -49,10 +49,10 @@ describe('the event ID', () => {
       const receiver = await make();
 
       const first = await receiver.sendSigned('plain', { body: event(id) });
-      const copy = await receiver.sendSigned('plain', { body: event(id) });
+      const duplicate = await receiver.sendSigned('plain', { body: event(id) });
 
       expect(bodyOf(first)).toEqual({ outcome: 'processed', eventId: name });
-      expect(bodyOf(copy)).toEqual({ outcome: 'duplicate', eventId: name });
+      expect(bodyOf(duplicate)).toEqual({ outcome: 'duplicate', eventId: name });
       expect(handled.map((one) => one.id)).toEqual([name]);
       expect(await receiver.stage.items('inbox')).toMatchObject([{ id: `plain#${name}`, eventId: name }]);
     },
@@ -70,12 +70,12 @@ describe('the event ID', () => {
   it('distinguishes two large integers that would round to the same number', async () => {
     const receiver = await make();
 
-    const answers = [];
+    const responses = [];
     for (const id of ['9007199254740992', '9007199254740993', '9007199254740993']) {
-      answers.push(bodyOf(await receiver.sendSigned('plain', { body: `{"id":${id},"type":"note"}` })));
+      responses.push(bodyOf(await receiver.sendSigned('plain', { body: `{"id":${id},"type":"note"}` })));
     }
 
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       { outcome: 'processed', eventId: '9007199254740992' },
       { outcome: 'processed', eventId: '9007199254740993' },
       { outcome: 'duplicate', eventId: '9007199254740993' },

@@ -12,9 +12,9 @@ describe('a request that does not come from a provider', () => {
   it.each(['GET', 'PUT', 'DELETE', 'OPTIONS'])('with method %s gets a 405', async (method) => {
     const receiver = await make();
 
-    const answer = await receiver.send('plain', { body: '', method });
+    const response = await receiver.send('plain', { body: '', method });
 
-    expect([answer.statusCode, answer.headers['allow']]).toEqual([405, 'POST']);
+    expect([response.statusCode, response.headers['allow']]).toEqual([405, 'POST']);
   });
 
   it.each([
@@ -28,12 +28,12 @@ describe('a request that does not come from a provider', () => {
   ])('with the signature %.20j gets a 401 without a DynamoDB call', async (signature) => {
     const receiver = await make();
 
-    const answer = await receiver.send('plain', {
+    const response = await receiver.send('plain', {
       body: event('e1'),
       headers: signature === undefined ? {} : { 'x-signature': signature },
     });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([401, { outcome: 'unauthenticated' }]);
+    expect([response.statusCode, bodyOf(response)]).toEqual([401, { outcome: 'unauthenticated' }]);
     expect(receiver.stage.calls).toEqual([]);
   });
 

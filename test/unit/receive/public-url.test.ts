@@ -26,8 +26,8 @@ async function send(source: 'square' | 'hubspot', signedUrl: string, rawQueryStr
   const scheme = source === 'square' ? square().scheme : hubspot().scheme;
   const timestamp = toEpochSeconds(receiver.clock.now());
   const headers = signDelivery(scheme, SECRET, { id: 'x', timestamp, body: Buffer.from(body), url: signedUrl });
-  const answer = await receiver.send(source, { body, headers, event: { rawQueryString } });
-  return answer.statusCode;
+  const response = await receiver.send(source, { body, headers, event: { rawQueryString } });
+  return response.statusCode;
 }
 
 describe('a signature over the URL', () => {

@@ -27,7 +27,7 @@ const asText = ({ body }: SignedDelivery) => ({ body, isBase64Encoded: false });
 const asBase64 = ({ body }: SignedDelivery) => ({ body: Buffer.from(body).toString('base64'), isBase64Encoded: true });
 
 /** Sends the example event as a Stripe delivery. `form` holds the body as text or as base64. */
-async function answerTo({ headers }: SignedDelivery, form: object) {
+async function responseTo({ headers }: SignedDelivery, form: object) {
   const event = {
     ...example,
     rawPath: '/webhooks/stripe',
@@ -45,9 +45,9 @@ describe('the example event from the API Gateway documentation', () => {
   it('has the same outcome and body hash whether its body is text or base64', async () => {
     const [one, other] = [sign('evt_text'), sign('evt_base64')];
 
-    const answers = [await answerTo(one, asText(one)), await answerTo(other, asBase64(other))];
+    const responses = [await responseTo(one, asText(one)), await responseTo(other, asBase64(other))];
 
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       { statusCode: 200, outcome: 'processed' },
       { statusCode: 200, outcome: 'processed' },
     ]);
@@ -59,13 +59,13 @@ describe('the example event from the API Gateway documentation', () => {
         ['evt_base64', hash(other)],
       ]),
     );
-    expect(await answerTo(one, asBase64(one))).toEqual({ statusCode: 200, outcome: 'duplicate' });
+    expect(await responseTo(one, asBase64(one))).toEqual({ statusCode: 200, outcome: 'duplicate' });
   });
 
   it('in payload format 1.0 gets a 400', async () => {
     const delivery = sign('evt_old');
 
-    expect(await answerTo(delivery, { ...asText(delivery), version: '1.0' })).toEqual({
+    expect(await responseTo(delivery, { ...asText(delivery), version: '1.0' })).toEqual({
       statusCode: 400,
       outcome: 'malformed',
     });

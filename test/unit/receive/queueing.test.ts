@@ -48,13 +48,13 @@ const make = (failures = 0, maxBodyBytes?: number) => {
   return createReceiver(sources, secrets, maxBodyBytes);
 };
 const event = (id: string, more: object = {}): string => JSON.stringify({ id, type: 'note', ...more });
-const answerOf = (answer: { readonly statusCode: number; readonly body: string }) => [
-  answer.statusCode,
-  (JSON.parse(answer.body) as { readonly outcome: string }).outcome,
+const statusAndOutcome = (response: { readonly statusCode: number; readonly body: string }) => [
+  response.statusCode,
+  (JSON.parse(response.body) as { readonly outcome: string }).outcome,
 ];
 const down = sdkError('TimeoutError');
-type Made = Awaited<ReturnType<typeof make>>;
-const breakQueue = (receiver: Made, broken: string): void => {
+type TestReceiver = Awaited<ReturnType<typeof make>>;
+const breakQueue = (receiver: TestReceiver, broken: string): void => {
   receiver.queues.before = (url) => {
     if (url === broken) throw down;
   };
@@ -65,7 +65,7 @@ describe('a delivery whose handler fails', () => {
     const receiver = await make(1);
     const body = event('e1');
 
-    expect(answerOf(await receiver.sendSigned('own', { body }))).toEqual([200, 'queued']);
+    expect(statusAndOutcome(await receiver.sendSigned('own', { body }))).toEqual([200, 'queued']);
     expect(receiver.queued()).toMatchObject([
       { source: 'own', eventId: 'e1', types: ['note'], body: { kind: 'inline', bytes: Buffer.from(body) } },
     ]);
@@ -76,27 +76,27 @@ describe('a delivery whose handler fails', () => {
     const receiver = await make(1);
     breakQueue(receiver, EVENTS);
 
-    expect(answerOf(await receiver.sendSigned('own', { body: event('e1') }))).toEqual([500, 'failed']);
+    expect(statusAndOutcome(await receiver.sendSigned('own', { body: event('e1') }))).toEqual([500, 'failed']);
   });
 
   it("gets a 500 under onFailure: 'ask-provider', and nothing is queued", async () => {
     const receiver = await make(1);
 
-    expect(answerOf(await receiver.sendSigned('asking', { body: event('e1') }))).toEqual([500, 'failed']);
+    expect(statusAndOutcome(await receiver.sendSigned('asking', { body: event('e1') }))).toEqual([500, 'failed']);
     expect(receiver.queued()).toEqual([]);
-    expect(answerOf(await receiver.sendSigned('asking', { body: event('e1') }))).toEqual([200, 'processed']);
+    expect(statusAndOutcome(await receiver.sendSigned('asking', { body: event('e1') }))).toEqual([200, 'processed']);
   });
 
   it.each(['own', 'asking'])('is parked and acknowledged at the last attempt, at source %s', async (source) => {
     const receiver = await make(MAX_ATTEMPTS);
-    const answers = [];
+    const responses = [];
 
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) {
-      answers.push(answerOf(await receiver.sendSigned(source, { body: event('e1') })));
+      responses.push(statusAndOutcome(await receiver.sendSigned(source, { body: event('e1') })));
     }
 
     const before = source === 'own' ? [200, 'queued'] : [500, 'failed'];
-    expect(answers).toEqual([before, before, [200, 'parked']]);
+    expect(responses).toEqual([before, before, [200, 'parked']]);
     expect(receiver.parked()).toMatchObject([
       { eventId: 'e1', parked: { reason: 'max-attempts', lastError: { name: 'Error', message: 'boom' } } },
     ]);
@@ -104,13 +104,13 @@ describe('a delivery whose handler fails', () => {
 
   it('permanently is parked and acknowledged at once, so 15 in a row do not make the provider disable the endpoint', async () => {
     const receiver = await make();
-    const answers = [];
+    const responses = [];
 
     for (let n = 0; n < 15; n += 1) {
-      answers.push(answerOf(await receiver.sendSigned('own', { body: event(`e${n}`, { type: 'never' }) })));
+      responses.push(statusAndOutcome(await receiver.sendSigned('own', { body: event(`e${n}`, { type: 'never' }) })));
     }
 
-    expect(answers).toEqual(Array.from({ length: 15 }, () => [200, 'parked']));
+    expect(responses).toEqual(Array.from({ length: 15 }, () => [200, 'parked']));
     expect(receiver.parked()).toHaveLength(15);
   });
 
@@ -118,7 +118,7 @@ describe('a delivery whose handler fails', () => {
     const receiver = await make();
     breakQueue(receiver, DEAD_LETTERS);
 
-    expect(answerOf(await receiver.sendSigned('own', { body: event('e1', { type: 'never' }) }))).toEqual([
+    expect(statusAndOutcome(await receiver.sendSigned('own', { body: event('e1', { type: 'never' }) }))).toEqual([
       500,
       'failed',
     ]);
@@ -131,7 +131,7 @@ describe('a delivery whose handler fails', () => {
     const own = await receiver.sendSigned('own', { body: event('e1', { type: 'later' }) });
     const asking = await receiver.sendSigned('asking', { body: event('e1', { type: 'later' }) });
 
-    expect([answerOf(own), answerOf(asking)]).toEqual([
+    expect([statusAndOutcome(own), statusAndOutcome(asking)]).toEqual([
       [200, 'queued'],
       [503, 'retry-later'],
     ]);
@@ -150,23 +150,23 @@ describe('a duplicate of an event that is in progress', () => {
       run();
       return frozen;
     };
-    const answer = receiver.sendSigned(source, { body: event('e1') });
+    const response = receiver.sendSigned(source, { body: event('e1') });
     await running;
     first = async () => {};
-    return { receiver, answer, thaw };
+    return { receiver, response, thaw };
   }
 
   it.each(['own', 'asking'])(
     "is acknowledged by source %s and queued until the first attempt's lease has expired",
     async (source) => {
-      const { receiver, answer, thaw } = await whileOneRuns(source);
+      const { receiver, response, thaw } = await whileOneRuns(source);
 
-      const copy = await receiver.sendSigned(source, { body: event('e1') });
+      const duplicate = await receiver.sendSigned(source, { body: event('e1') });
 
-      expect(answerOf(copy)).toEqual([200, 'queued']);
+      expect(statusAndOutcome(duplicate)).toEqual([200, 'queued']);
       expect(receiver.queues.messages(EVENTS)).toMatchObject([{ visibleAt: receiver.clock.now() + 11_000 }]);
       thaw();
-      await answer;
+      await response;
       receiver.clock.advance(11_000);
       expect(await receiver.work()).toBe('done');
       expect(receiver.outcomes.map(({ kind }) => kind)).toEqual(['queued', 'processed', 'duplicate']);
@@ -175,14 +175,14 @@ describe('a duplicate of an event that is in progress', () => {
   );
 
   it('gets a 503 with Retry-After only if it cannot be queued', async () => {
-    const { receiver, answer, thaw } = await whileOneRuns('own');
+    const { receiver, response, thaw } = await whileOneRuns('own');
     breakQueue(receiver, EVENTS);
 
-    const copy = await receiver.sendSigned('own', { body: event('e1') });
+    const duplicate = await receiver.sendSigned('own', { body: event('e1') });
 
-    expect([...answerOf(copy), copy.headers['retry-after']]).toEqual([503, 'in-progress', '11']);
+    expect([...statusAndOutcome(duplicate), duplicate.headers['retry-after']]).toEqual([503, 'in-progress', '11']);
     thaw();
-    await answer;
+    await response;
   });
 
   it('applies the event if the first attempt crashed', async () => {
@@ -200,7 +200,7 @@ describe("a source with process: 'queued'", () => {
   it('makes no DynamoDB call before it responds', async () => {
     const receiver = await make();
 
-    expect(answerOf(await receiver.sendSigned('queued', { body: event('e1') }))).toEqual([200, 'queued']);
+    expect(statusAndOutcome(await receiver.sendSigned('queued', { body: event('e1') }))).toEqual([200, 'queued']);
     expect(receiver.stage.calls).toEqual([]);
     expect(await receiver.work()).toBe('done');
     expect(await receiver.stage.items('outbox')).toHaveLength(1);
@@ -221,15 +221,15 @@ describe("a source with process: 'queued'", () => {
     const receiver = await make();
     breakQueue(receiver, EVENTS);
 
-    const answer = await receiver.sendSigned('queued', { body: event('e1') });
+    const response = await receiver.sendSigned('queued', { body: event('e1') });
 
-    expect([...answerOf(answer), answer.headers['retry-after']]).toEqual([503, 'store-unavailable', '5']);
+    expect([...statusAndOutcome(response), response.headers['retry-after']]).toEqual([503, 'store-unavailable', '5']);
   });
 
   it('does not queue an event without a handler', async () => {
     const receiver = await make();
 
-    expect(answerOf(await receiver.sendSigned('queued', { body: event('e1', { type: 'other' }) }))).toEqual([
+    expect(statusAndOutcome(await receiver.sendSigned('queued', { body: event('e1', { type: 'other' }) }))).toEqual([
       200,
       'ignored',
     ]);
@@ -240,9 +240,9 @@ describe("a source with process: 'queued'", () => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: 25 }, (_, n) => `e${n}`);
 
-    const answer = await receiver.sendSigned('batch', { body: `[${ids.map((id) => event(id)).join(',')}]` });
+    const response = await receiver.sendSigned('batch', { body: `[${ids.map((id) => event(id)).join(',')}]` });
 
-    expect(answerOf(answer)).toEqual([200, 'queued']);
+    expect(statusAndOutcome(response)).toEqual([200, 'queued']);
     expect(receiver.queued().map(({ eventId, itemIndex }) => [eventId, itemIndex])).toEqual(
       ids.map((id, n) => [id, n]),
     );
@@ -257,9 +257,9 @@ describe("a source with process: 'queued'", () => {
     const receiver = await make(0, 100_000);
     const ids = Array.from({ length: count }, (_, n) => `e${n}`);
 
-    const answer = await receiver.sendSigned('batch', { body: `[${ids.map((id) => event(id)).join(',')}]` });
+    const response = await receiver.sendSigned('batch', { body: `[${ids.map((id) => event(id)).join(',')}]` });
 
-    expect(answerOf(answer)).toEqual([200, 'queued']);
+    expect(statusAndOutcome(response)).toEqual([200, 'queued']);
     expect(receiver.queued()).toHaveLength(messages);
     expect(receiver.ended.reduce((sum, { count: stands = 0 }) => sum + stands, 0)).toBe(count);
     await receiver.workAll();
@@ -306,15 +306,15 @@ describe("a source with process: 'queued'", () => {
     const receiver = await make(2);
     const headers = { 'x-github-event': 'push', 'x-github-delivery': 'd-1' };
 
-    const answer = await receiver.sendSigned('github', { body: '{"ref":"x"}', headers });
-    const fates = [await receiver.work()];
+    const response = await receiver.sendSigned('github', { body: '{"ref":"x"}', headers });
+    const results = [await receiver.work()];
     receiver.clock.advance(3_600_000);
-    fates.push(await receiver.work());
+    results.push(await receiver.work());
     receiver.clock.advance(3_600_000);
-    fates.push(await receiver.work());
+    results.push(await receiver.work());
 
-    expect(answerOf(answer)).toEqual([200, 'queued']);
-    expect(fates).toEqual(['keep', 'keep', 'done']);
+    expect(statusAndOutcome(response)).toEqual([200, 'queued']);
+    expect(results).toEqual(['keep', 'keep', 'done']);
     expect(await receiver.stage.items('outbox')).toHaveLength(1);
   });
 });
@@ -330,9 +330,9 @@ describe('a batch that is processed inline', () => {
       requests += 1;
     };
 
-    const answer = await receiver.sendSigned('inline', { body: `[${ids.map((id) => event(id)).join(',')}]` });
+    const response = await receiver.sendSigned('inline', { body: `[${ids.map((id) => event(id)).join(',')}]` });
 
-    expect(answerOf(answer)).toEqual([200, 'processed']);
+    expect(statusAndOutcome(response)).toEqual([200, 'processed']);
     expect(receiver.queued().map(({ eventId }) => eventId)).toEqual(ids.slice(9));
     expect(requests).toBe(3);
     first = async () => {};
@@ -348,7 +348,7 @@ describe("an event without a handler under unhandled: 'park'", () => {
     const deployed = new Map(sources);
     const receiver = await createReceiver(deployed, secrets);
 
-    expect(answerOf(await receiver.sendSigned('keeping', { body: other('e1') }))).toEqual([200, 'queued']);
+    expect(statusAndOutcome(await receiver.sendSigned('keeping', { body: other('e1') }))).toEqual([200, 'queued']);
     expect(await receiver.work()).toBe('done');
     expect(receiver.parked()).toMatchObject([{ eventId: 'e1', types: ['other'], parked: { reason: 'no-handler' } }]);
 
@@ -364,9 +364,9 @@ describe("an event without a handler under unhandled: 'park'", () => {
     const receiver = await make();
     breakQueue(receiver, EVENTS);
 
-    const answer = await receiver.sendSigned('keeping', { body: other('e1') });
+    const response = await receiver.sendSigned('keeping', { body: other('e1') });
 
-    expect(answerOf(answer)).toEqual([503, 'store-unavailable']);
+    expect(statusAndOutcome(response)).toEqual([503, 'store-unavailable']);
   });
 
   it.each([
@@ -375,10 +375,10 @@ describe("an event without a handler under unhandled: 'park'", () => {
   ])('does not affect the other events of its batch at source %s', async (source, outcomes) => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned(source, { body: `[${event('e1')},${other('e2')},${event('e3')}]` });
+    const response = await receiver.sendSigned(source, { body: `[${event('e1')},${other('e2')},${event('e3')}]` });
 
-    const { events } = JSON.parse(answer.body) as { readonly events: readonly { readonly outcome: string }[] };
-    expect([answer.statusCode, events.map(({ outcome }) => outcome)]).toEqual([200, outcomes]);
+    const { events } = JSON.parse(response.body) as { readonly events: readonly { readonly outcome: string }[] };
+    expect([response.statusCode, events.map(({ outcome }) => outcome)]).toEqual([200, outcomes]);
     while ((await receiver.work()) !== 'nothing');
     expect(receiver.parked().map(({ eventId }) => eventId)).toEqual(['e2']);
     expect(await receiver.stage.items('outbox')).toHaveLength(2);
@@ -403,9 +403,9 @@ it('queues a large inline batch as a single message when time runs out, and appl
   const ids = Array.from({ length: 200 }, (_, n) => `e${n}`);
   first = async () => receiver.clock.advance(1000);
 
-  const answer = await receiver.sendSigned('inline', { body: `[${ids.map((id) => event(id)).join(',')}]` });
+  const response = await receiver.sendSigned('inline', { body: `[${ids.map((id) => event(id)).join(',')}]` });
 
-  expect(answerOf(answer)).toEqual([200, 'processed']);
+  expect(statusAndOutcome(response)).toEqual([200, 'processed']);
   expect(receiver.queued()).toMatchObject([{ itemIndex: 'all' }]);
   first = async () => {};
   await receiver.workAll();
@@ -413,7 +413,8 @@ it('queues a large inline batch as a single message when time runs out, and appl
 }, 30_000);
 
 describe('an event that may be older than the deduplication window', () => {
-  const old = (receiver: Made): string => event('e1', { at: Math.floor((receiver.clock.now() - days(14)) / 1000) });
+  const old = (receiver: TestReceiver): string =>
+    event('e1', { at: Math.floor((receiver.clock.now() - days(14)) / 1000) });
 
   it.each([
     ['timed', 'expired', 1, 0],
@@ -422,9 +423,9 @@ describe('an event that may be older than the deduplication window', () => {
   ])('at source %s has the outcome %s', async (source, outcome, deadLetters, messages) => {
     const receiver = await make();
 
-    const answer = await receiver.sendSigned(source, { body: old(receiver) });
+    const response = await receiver.sendSigned(source, { body: old(receiver) });
 
-    expect(answerOf(answer)).toEqual([200, outcome]);
+    expect(statusAndOutcome(response)).toEqual([200, outcome]);
     expect(receiver.parked()).toHaveLength(deadLetters);
     expect(await receiver.stage.items('outbox')).toHaveLength(messages);
     expect(await receiver.stage.items('inbox')).toHaveLength(messages);
@@ -434,6 +435,9 @@ describe('an event that may be older than the deduplication window', () => {
     const receiver = await make();
     breakQueue(receiver, DEAD_LETTERS);
 
-    expect(answerOf(await receiver.sendSigned('timed', { body: old(receiver) }))).toEqual([503, 'store-unavailable']);
+    expect(statusAndOutcome(await receiver.sendSigned('timed', { body: old(receiver) }))).toEqual([
+      503,
+      'store-unavailable',
+    ]);
   });
 });

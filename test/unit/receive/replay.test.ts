@@ -36,9 +36,9 @@ describe("a signature's timestamp", () => {
   ])('at source %s with an age of %d s results in status %d', async (source, seconds, status) => {
     const receiver = await make();
 
-    const answer = await receiver.send(source, { body, headers: signedBefore(receiver, seconds) });
+    const response = await receiver.send(source, { body, headers: signedBefore(receiver, seconds) });
 
-    expect(answer.statusCode).toBe(status);
+    expect(response.statusCode).toBe(status);
     if (status === 401) expect(receiver.stage.calls).toEqual([]);
   });
 
@@ -62,12 +62,12 @@ describe("a signature's timestamp", () => {
     const first = await receiver.send('patient', { body, headers });
 
     receiver.clock.advance(2 * HOUR_MS);
-    const copy = await receiver.send('patient', { body, headers });
+    const duplicate = await receiver.send('patient', { body, headers });
     receiver.clock.advance(94 * HOUR_MS);
     const late = await receiver.send('patient', { body, headers });
 
     expect(
-      [first, copy, late].map(({ statusCode, headers: said }) => [statusCode, said['x-oncehook-outcome']]),
+      [first, duplicate, late].map(({ statusCode, headers: received }) => [statusCode, received['x-oncehook-outcome']]),
     ).toEqual([
       [200, 'processed'],
       [200, 'duplicate'],

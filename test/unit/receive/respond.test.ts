@@ -3,7 +3,7 @@ import type { EventOutcome, Rejection } from '../../../lambda/core/outcome.ts';
 import { respond } from '../../../lambda/receive/respond.ts';
 
 const error = { name: 'Error', message: 'a secret detail' };
-const answer = (outcome: EventOutcome) =>
+const responseTo = (outcome: EventOutcome) =>
   respond({ kind: 'handled', isBatch: false, successStatus: 200, events: [{ eventId: 'e1', outcome }] });
 
 describe('the HTTP response', () => {
@@ -22,7 +22,7 @@ describe('the HTTP response', () => {
     [{ kind: 'too-little-time' }, 503, 'too-little-time', '5'],
     [{ kind: 'store-down', reason: 'STORE_THROTTLED' }, 503, 'store-unavailable', '5'],
   ])('has the expected status, outcome and Retry-After for %j', (outcome, status, word, retryAfter) => {
-    const { statusCode, headers, body } = answer(outcome);
+    const { statusCode, headers, body } = responseTo(outcome);
 
     expect([statusCode, headers['x-oncehook-outcome'], headers['retry-after']]).toEqual([status, word, retryAfter]);
     expect(JSON.parse(body)).toEqual({ outcome: word, eventId: 'e1' });

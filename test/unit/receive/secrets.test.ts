@@ -15,9 +15,9 @@ describe('secrets', () => {
     const receiver = await make();
     receiver.secretText = text;
 
-    const answer = await receiver.sendSigned('plain', { body: event('e1') });
+    const response = await receiver.sendSigned('plain', { body: event('e1') });
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([503, { outcome: 'no-secret' }]);
+    expect([response.statusCode, bodyOf(response)]).toEqual([503, { outcome: 'no-secret' }]);
     expect(receiver.stage.calls).toEqual([]);
   });
 
@@ -25,9 +25,9 @@ describe('secrets', () => {
     const receiver = await make();
     receiver.secretText = JSON.stringify({ bazaar: ['whsec_not base64'] });
 
-    const answer = await receiver.sendSigned('bazaar', { body: event('e1') });
+    const response = await receiver.sendSigned('bazaar', { body: event('e1') });
 
-    expect(answer.statusCode).toBe(503);
+    expect(response.statusCode).toBe(503);
   });
 
   it('are read once for many deliveries', async () => {
@@ -42,9 +42,9 @@ describe('secrets', () => {
     await receiver.sendSigned('plain', { body: event('e1') });
     receiver.secretText = JSON.stringify({ plain: ['rotated', 'test-secret-1'] });
 
-    const answer = await receiver.sendSigned('plain', { body: event('e2'), secret: 'rotated' });
+    const response = await receiver.sendSigned('plain', { body: event('e2'), secret: 'rotated' });
 
-    expect([answer.statusCode, receiver.secretReads()]).toEqual([200, 2]);
+    expect([response.statusCode, receiver.secretReads()]).toEqual([200, 2]);
   });
 
   const flood = async (receiver: Receiver, count: number, everyMs: number): Promise<void> => {
@@ -68,13 +68,13 @@ describe('secrets', () => {
     receiver.secretText = JSON.stringify({ plain: ['rotated', 'test-secret-1'] });
     await flood(receiver, 100, 10);
 
-    const answers = [];
+    const responses = [];
     for (let n = 0; n < 100; n += 1) {
       await flood(receiver, 3, 3);
-      answers.push((await receiver.sendSigned('plain', { body: event(`r${n}`), secret: 'rotated' })).statusCode);
+      responses.push((await receiver.sendSigned('plain', { body: event(`r${n}`), secret: 'rotated' })).statusCode);
     }
 
-    expect(new Set(answers)).toEqual(new Set([200]));
+    expect(new Set(responses)).toEqual(new Set([200]));
   });
 
   it('that were removed stop working after five minutes', async () => {
@@ -134,8 +134,8 @@ describe('secrets', () => {
     ['no credentials', new OncehookError('STORE_MISCONFIGURED', 'none', { retryable: false })],
     ['an unknown error', new TypeError('x')],
   ])('are not served from the cache when a read fails with %s', async (_case, failure) => {
-    const answer = await known(failure);
+    const response = await known(failure);
 
-    expect([answer.statusCode, bodyOf(answer)]).toEqual([503, { outcome: 'no-secret' }]);
+    expect([response.statusCode, bodyOf(response)]).toEqual([503, { outcome: 'no-secret' }]);
   });
 });

@@ -30,18 +30,18 @@ describe('a Stripe source', () => {
   ])('in mode %s responds to an event whose livemode is %s with %i', async (source, livemode, status) => {
     const receiver = await createReceiver(sources, secrets);
 
-    const answered = await receiver.sendSigned(source, { body: event('evt_1', livemode) });
+    const response = await receiver.sendSigned(source, { body: event('evt_1', livemode) });
 
-    expect(answered.statusCode).toBe(status);
+    expect(response.statusCode).toBe(status);
     expect(await receiver.stage.items('inbox')).toHaveLength(status === 200 ? 1 : 0);
   });
 
   it('in live mode rejects a test event signed with the live secret, and gives the reason only in the log', async () => {
     const receiver = await createReceiver(sources, secrets);
 
-    const answered = await receiver.sendSigned('live', { body: event('evt_1', false), secret: LIVE_SECRET });
+    const response = await receiver.sendSigned('live', { body: event('evt_1', false), secret: LIVE_SECRET });
 
-    expect(answered.body).toBe('{"outcome":"malformed"}');
+    expect(response.body).toBe('{"outcome":"malformed"}');
     expect(receiver.rejections).toEqual([
       {
         kind: 'malformed',

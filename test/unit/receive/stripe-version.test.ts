@@ -23,10 +23,10 @@ describe('a Stripe source with an API version', () => {
   it('parks an event of another version, and names both versions in the error', async () => {
     const receiver = await receiverFor(PINNED);
 
-    const answered = await receiver.sendSigned('stripe', { body: body({ api_version: '2025-04-30.basil' }) });
+    const response = await receiver.sendSigned('stripe', { body: body({ api_version: '2025-04-30.basil' }) });
 
     const message = `the body has API version 2025-04-30.basil, but the handler expects ${PINNED}`;
-    expect(answered).toMatchObject({ statusCode: 200, body: '{"outcome":"parked","eventId":"evt_1"}' });
+    expect(response).toMatchObject({ statusCode: 200, body: '{"outcome":"parked","eventId":"evt_1"}' });
     expect(receiver.parked()).toMatchObject([
       { eventId: 'evt_1', parked: { reason: 'permanent', lastError: { name: 'Permanent', message } } },
     ]);

@@ -51,9 +51,9 @@ describe('the 1 MiB limit on a body that must be parsed before verification', ()
     const receiver = await make(adyen);
     const { headers, body } = adyen.send('e1', adyen.secret);
 
-    const answer = await receiver.send('source', { headers, body: padded(body, MAX_UNPROVEN_BYTES) });
+    const response = await receiver.send('source', { headers, body: padded(body, MAX_UNPROVEN_BYTES) });
 
-    expect(answer.statusCode).toBe(200);
+    expect(response.statusCode).toBe(200);
   });
 
   it('does not apply to a provider that authenticates with a header', async () => {
@@ -61,8 +61,8 @@ describe('the 1 MiB limit on a body that must be parsed before verification', ()
     const receiver = await make(postmark);
     const { headers, body } = postmark.send('e1', postmark.secret);
 
-    const answer = await receiver.send('source', { headers, body: padded(body, DEFAULT_MAX_BODY_BYTES) });
+    const response = await receiver.send('source', { headers, body: padded(body, DEFAULT_MAX_BODY_BYTES) });
 
-    expect(answer.statusCode).toBe(200);
+    expect(response.statusCode).toBe(200);
   });
 });

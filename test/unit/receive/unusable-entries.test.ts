@@ -6,39 +6,39 @@ import { sdkError } from '../../support/protocol.ts';
 import { createReceiver, DEAD_LETTERS } from '../../support/receiver.ts';
 
 /** Whether the source's `id` override has been fixed, so that it returns an ID for the entry `odd`. */
-let isMended = false;
+let isFixed = false;
 const note: Handler<never> = async (event, work) => work.emit('noted', { id: event.id });
 const list = {
   provider: hmac({ header: 'x-signature', id: '$.id', type: '$.type', batch: '$', redelivers: true }),
   on: { note },
-  id: (event: { readonly id: string }) => (event.id === 'odd' && !isMended ? ' ' : event.id),
+  id: (event: { readonly id: string }) => (event.id === 'odd' && !isFixed ? ' ' : event.id),
 };
 const sources = defineSources({ inline: { ...list, process: 'inline' }, queued: list });
 const secrets = { inline: ['test-secret-1'], queued: ['test-secret-1'] };
 const make = () => {
-  isMended = false;
+  isFixed = false;
   return createReceiver(sources, secrets);
 };
-type Made = Awaited<ReturnType<typeof make>>;
+type TestReceiver = Awaited<ReturnType<typeof make>>;
 
 const BODY = JSON.stringify(['e1', 'odd', 'e3'].map((id) => ({ id, type: 'note' })));
-const deliver = (receiver: Made, source: string) => receiver.sendSigned(source, { body: BODY });
-const noted = async ({ stage }: Made) => (await stage.items('outbox')).map(({ payload }) => payload).toSorted();
-const statusOfWhole = async ({ stage }: Made) =>
+const deliver = (receiver: TestReceiver, source: string) => receiver.sendSigned(source, { body: BODY });
+const noted = async ({ stage }: TestReceiver) => (await stage.items('outbox')).map(({ payload }) => payload).toSorted();
+const batchStatus = async ({ stage }: TestReceiver) =>
   (await stage.items('inbox')).find(({ type }) => type === 'delivery')?.['status'];
 
 describe.each(['inline', 'queued'])('unusable batch entries at the %s source', (source) => {
   it('are parked once, however often the batch is redelivered', async () => {
     const receiver = await make();
 
-    const answers = [];
+    const responses = [];
     for (let n = 0; n < 3; n += 1) {
-      answers.push((await deliver(receiver, source)).statusCode);
+      responses.push((await deliver(receiver, source)).statusCode);
       await receiver.workAll();
       receiver.clock.advance(days(1));
     }
 
-    expect(answers).toEqual([200, 200, 200]);
+    expect(responses).toEqual([200, 200, 200]);
     expect(receiver.parked()).toMatchObject([{ itemIndex: 'all', parked: { reason: 'permanent' } }]);
     expect(await noted(receiver)).toEqual(['{"id":"e1"}', '{"id":"e3"}']);
   });
@@ -59,14 +59,14 @@ describe.each(['inline', 'queued'])('unusable batch entries at the %s source', (
     const receiver = await make();
     await deliver(receiver, source);
     await receiver.workAll();
-    expect(await statusOfWhole(receiver)).toBe('parked');
+    expect(await batchStatus(receiver)).toBe('parked');
 
-    isMended = true;
+    isFixed = true;
     receiver.redrive();
     await receiver.workAll();
 
     expect(await noted(receiver)).toEqual(['{"id":"e1"}', '{"id":"e3"}', '{"id":"odd"}']);
-    expect(await statusOfWhole(receiver)).toBe('processed');
+    expect(await batchStatus(receiver)).toBe('processed');
     expect(receiver.parked()).toEqual([]);
   });
 
@@ -79,7 +79,7 @@ describe.each(['inline', 'queued'])('unusable batch entries at the %s source', (
     await receiver.workAll();
 
     expect(receiver.parked()).toMatchObject([{ itemIndex: 'all' }]);
-    expect(await statusOfWhole(receiver)).toBe('parked');
+    expect(await batchStatus(receiver)).toBe('parked');
   });
 
   it('cause a 5xx response if they can be neither queued nor parked', async () => {
@@ -102,10 +102,10 @@ it('responds 500 for an inline batch, and keeps a queued one, if its unusable en
     if (url === DEAD_LETTERS) throw sdkError('TimeoutError');
   };
 
-  const answers = [await deliver(receiver, 'inline'), await deliver(receiver, 'queued')];
+  const responses = [await deliver(receiver, 'inline'), await deliver(receiver, 'queued')];
   await receiver.workAll();
 
-  expect(answers.map(({ statusCode }) => statusCode)).toEqual([500, 200]);
+  expect(responses.map(({ statusCode }) => statusCode)).toEqual([500, 200]);
   expect(receiver.queued()).toMatchObject([{ source: 'queued', itemIndex: 'all' }]);
   receiver.queues.before = () => {};
   receiver.clock.advance(3_600_000);

@@ -24,16 +24,20 @@ it("passes Xero's endpoint check with an empty 401 for a wrong signature and an 
   const check = '{"events":[],"firstEventSequence":0,"lastEventSequence":0,"entropy":"S0m3r4Nd0mt3xt"}';
   const update = '{"events":[{"eventCategory":"INVOICE","eventType":"UPDATE","resourceId":"r1"}]}';
 
-  const answers = [
+  const responses = [
     await receiver.sendSigned('xero', { body: check, secret: 'another-secret' }),
     await receiver.sendSigned('xero', { body: check }),
     await receiver.sendSigned('xero', { body: update }),
   ];
 
-  expect(answers.map(({ statusCode, body }) => [statusCode, body])).toEqual([
+  expect(responses.map(({ statusCode, body }) => [statusCode, body])).toEqual([
     [401, ''],
     [200, ''],
     [200, ''],
   ]);
-  expect(answers.map(({ headers }) => headers['x-oncehook-outcome'])).toEqual(['unauthenticated', 'ignored', 'queued']);
+  expect(responses.map(({ headers }) => headers['x-oncehook-outcome'])).toEqual([
+    'unauthenticated',
+    'ignored',
+    'queued',
+  ]);
 });

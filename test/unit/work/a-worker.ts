@@ -41,19 +41,19 @@ export const make = async (fail?: typeof handler.failing) => {
   handler.first = async () => {};
   return createReceiver(sources, secrets);
 };
-type Made = Awaited<ReturnType<typeof make>>;
+type TestReceiver = Awaited<ReturnType<typeof make>>;
 export const event = (id: string, more: object = {}): string => JSON.stringify({ id, type: 'note', ...more });
-export const send = (receiver: Made, body = event('e1'), headers = {}) =>
+export const send = (receiver: TestReceiver, body = event('e1'), headers = {}) =>
   receiver.sendSigned('queued', { body, headers });
-export const lastOutcome = ({ outcomes }: Made) => outcomes.at(-1);
-export const waitOf = (receiver: Made): number =>
+export const lastOutcome = ({ outcomes }: TestReceiver) => outcomes.at(-1);
+export const waitOf = (receiver: TestReceiver): number =>
   ((receiver.queues.messages(EVENTS)[0]?.visibleAt ?? 0) - receiver.clock.now()) / 1000;
 export const boom = () => new Error('boom');
 
 export const inline = (text: string) => ({ kind: 'inline', bytes: Buffer.from(text) }) as const;
 
 /** Puts an envelope of source `queued` into the events queue. */
-export function putEnvelope(receiver: Made, changes: Partial<Envelope> = {}): void {
+export function putEnvelope(receiver: TestReceiver, changes: Partial<Envelope> = {}): void {
   receiver.queues.put(
     EVENTS,
     encodeEnvelope({
