@@ -1,4 +1,7 @@
-/** Two sources deliver three versions each, in every order. Set ALL_ORDERS=1 to run all 720 on PostgreSQL too. */
+/**
+ * Two sources deliver three versions each, in every order. On PostgreSQL only a sample runs; set ALL_ORDERS=1 for all
+ * 720.
+ */
 import { expect } from 'vitest';
 import type { OrderRule } from '../../lambda/oncehook.ts';
 import type { Body } from './support/fixture.ts';
@@ -9,7 +12,10 @@ const ordersOf = (ids: readonly string[]): readonly string[][] =>
 
 const ORDERS = ordersOf(['a1', 'a2', 'a3', 'b1', 'b2', 'b3']);
 
-/** Counts the orders that do not end at version 3. Each order has sources of its own, so none starts out related. */
+/**
+ * Counts the delivery orders that do not end at version 3. Each order uses new source names, so no sources are already
+ * related as twins.
+ */
 async function countWrong(f: StoreFixture, areTwins: boolean, first: string): Promise<number> {
   const stride = f.isSql && process.env['ALL_ORDERS'] === undefined ? 13 : 1;
   let wrong = 0;

@@ -32,7 +32,7 @@ it.each(Object.entries(SQL_PROGRAMS))('applies %s, as 0daabcc did', async (_titl
   expect([outcome, await accounts()]).toEqual([{ kind: 'processed', attempt: 1 }, [{ id: 'a', balance: 0 }]]);
 });
 
-/** Each precedes the insert of the account `b`. */
+/** Route bodies that run between the inserts of the accounts `a` and `b`. */
 const ROUTES: Readonly<Record<string, (pool: Pool) => unknown>> = {
   'catches a unique violation': (pool) => caught(PG.create(pool, 'a')),
   'catches a missing optional table': (pool) => caught(pool.query('table features')),

@@ -113,7 +113,7 @@ describe.each(RELEASES)('with exactlyOnce and the db.route of %s', (_name, relea
     await d.wait(10);
 
     expect(reasons).toEqual(new Set(['unconfirmed']));
-    // Only the requests that three workers had on their way reach the page.
+    // Only the requests that the three workers already had in flight reach the maintenance page.
     expect(unconfirmed.size).toBeLessThanOrEqual(3);
     expect([redrive.code, d.parked(), await d.credits()]).toEqual([0, [], [{ times: 1, accounts: 300 }]]);
   }, 120_000);

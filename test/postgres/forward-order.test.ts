@@ -39,7 +39,10 @@ const EVENTS = Array.from({ length: 200 }, (_, n) => {
 });
 const NEWEST = Object.fromEntries(EVENTS.map(({ data: { object } }) => [object.id, object.status]));
 
-/** Kills an invocation before or after one of its AWS requests. Before the processed mark, the route has already run. */
+/**
+ * Kills an invocation before or after one of its AWS requests. A kill just before the processed mark comes after the
+ * route has run.
+ */
 function killing(isDue: () => boolean): Interference {
   const storage = new AsyncLocalStorage<() => void>();
   const survive = async (): Promise<void> => {
@@ -112,7 +115,7 @@ async function runWithFaults(recipe: string, isWrapped: boolean) {
         for (const job of jobs) await job();
       }),
     );
-    // Leases end when the clock moves, and no route runs for that long.
+    // Wait for running routes first: advancing the clock expires leases, and no real route runs that long.
     await Promise.all(running.splice(0));
     pipeline.advance(60_000);
   }

@@ -1,4 +1,4 @@
-/** Which forwarded requests replace the record of `db.route`. */
+/** Tests which forwarded requests replace the record of `db.route`, and so run the route again. */
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { Pool } from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -49,7 +49,7 @@ async function aRoute(
     loseNextResponse() {
       losesResponse = true;
     },
-    /** A stack with an empty inbox, whose clock is `laterMs` ahead of the first one's. */
+    /** Creates a stack with an empty inbox, whose clock is `laterMs` ahead of the first stack's. */
     async aStack(laterMs = 0) {
       const stack = await aHistory({ sources });
       stack.clock.advance(laterMs);

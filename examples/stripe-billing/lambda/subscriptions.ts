@@ -15,7 +15,10 @@ export const syncSubscription: EventRule<SubscriptionEvent> = {
   },
 };
 
-/** Asks Stripe for the subscriptions, because the table lacks those whose events have not arrived yet. */
+/**
+ * Cancels a customer's subscriptions at the end of their period. It lists them from Stripe, because the table lacks
+ * those whose events have not arrived yet.
+ */
 export const cancelAtPeriodEnd: MessageHandler<{ customer: string; asOf: number }> = async ({ payload }, work) => {
   if (isSample(payload.customer)) return;
   const { subscriptions } = await stripeApi();

@@ -1,7 +1,7 @@
 import { secret } from 'oncehook';
 import Stripe from 'stripe';
 
-/** Created on use, not at import: the key does not exist when the CDK loads this module. */
+/** Creates the client on use instead of at import, because the key is not available when the CDK loads this module. */
 const stripeApi = async (): Promise<Stripe> =>
   new Stripe(await secret('stripeKey'), {
     httpClient: Stripe.createFetchHttpClient(),
@@ -10,9 +10,9 @@ const stripeApi = async (): Promise<Stripe> =>
     maxNetworkRetries: 0,
   });
 
-/** The samples of `oncehook send` exist in no Stripe account. */
+/** Whether the ID is from a sample of `oncehook send`, which exists in no Stripe account. */
 const isSample = (id: string): boolean => id.includes('_sample_');
 
-/** The subscription as it is now. The copy in an event may be out of date. */
+/** Fetches the subscription's current state, because the one in an event may be out of date. */
 export const currentSubscription = async (copy: Stripe.Subscription): Promise<Stripe.Subscription> =>
   isSample(copy.id) ? copy : (await stripeApi()).subscriptions.retrieve(copy.id);

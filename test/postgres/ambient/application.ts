@@ -17,7 +17,7 @@ export interface Application<Client> {
   readonly unwrapped: Client;
   readonly client: Client;
   readonly db: entry.Postgres<unknown>;
-  /** For `createRoute`. Its log is `logs`. */
+  /** Dependencies for `createRoute`, which log to `logs`. */
   readonly deps: RouteDeps;
   readonly logs: readonly string[];
   /** Forwards an event to a route that runs `body` and returns `status`. Returns the response's summary. */

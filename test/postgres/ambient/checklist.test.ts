@@ -1,4 +1,7 @@
-/** Runs both samples of each pattern in the route checklist: the first must go wrong as the page says, and its fix must not. */
+/**
+ * Runs both samples of each pattern in the route checklist. The first must fail as the page describes, and the fixed
+ * one must work.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import { compileFunction } from 'node:vm';
 import { Pool } from 'pg';
@@ -42,7 +45,7 @@ function failsOnce<T>(value?: T): () => Promise<T | undefined> {
   return async () => (++calls === 1 ? Promise.reject(new Error('API error')) : value);
 }
 
-/** Like most queues, it starts a waiting job from the one that has just finished. */
+/** Creates a job queue that, like most, starts the next job in the async context of the one that has just finished. */
 function createQueue(): (job: () => Promise<unknown>) => Promise<unknown> {
   const waiting: (() => void)[] = [];
   return (job) =>

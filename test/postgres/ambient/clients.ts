@@ -9,7 +9,7 @@ import type { Entry } from '../support/libraries.ts';
 /** A library's shared client, as an application's services use it. `Tx` is what the client and its transactions share. */
 export interface SharedClient<Client extends object = object, Tx = Client> {
   readonly name: string;
-  /** The library's own copy of the class, if it has one. */
+  /** The library's own `Pool` class, if it installs a separate version of pg. */
   readonly Pool?: typeof Pool;
   open(pool: Pool): Client;
   adapt(entry: Entry, client: Client, pool: Pool): Database<unknown>;
@@ -17,7 +17,7 @@ export interface SharedClient<Client extends object = object, Tx = Client> {
   create(on: Tx, id: string): PromiseLike<unknown>;
   raw(on: Tx, statement: string): PromiseLike<unknown>;
   transaction(client: Client, run: (tx: Tx) => Promise<unknown>, isolation?: 'serializable'): Promise<unknown>;
-  /** Like `create`, through a part of the client that is read now, as a module does at import. */
+  /** Like `create`, but through a member of the client that is read in advance, as a module does at import. */
   capture(client: Client): (id: string) => PromiseLike<unknown>;
 }
 

@@ -13,7 +13,7 @@ const fail = (): never => {
   throw new Error('failure');
 };
 
-/** A route on any ambient client ends with the data that it would have on a pool, or with a warning. */
+/** Tests that a route on an ambient client either produces the same data as on a pool or raises a warning. */
 export function describeMeaning(servers: () => Servers, library: SharedClient): void {
   const { create, raw, transaction } = library;
   const count = async (from: string) => (await runSql(servers(), `select count(*)::int from ${from}`))[0]?.['count'];
@@ -176,7 +176,7 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
         const summary = await app.deliver(body, { key });
 
         expect([key, app.warnings()]).toEqual([key, warnings]);
-        // With pg, that write had to be admitted, so its rollback also fails the event.
+        // With pg, that write was admitted into the nested transaction, so its rollback also fails the event.
         if (key !== 'shared write is undone') expect(summary).toBe('200 applied');
       }
     });
@@ -216,7 +216,7 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
   });
 }
 
-/** The errors and the array form of `$transaction`, which only Prisma has. */
+/** Tests the error codes and the array form of `$transaction`, which only Prisma has. */
 export function describePrismaMeaning(servers: () => Servers, library: SharedClient): void {
   describe(`a route on the models of ${library.name}`, () => {
     it('commits without a warning after it catches P2002, P2025 or a validation error', async () => {

@@ -4,7 +4,7 @@ import { isPossiblyApplied } from '../../../lambda/core/inbox/generation.ts';
 import { schemaSql } from '../../../lambda/postgres.ts';
 import { type Body, type Cases, createGate, type Fixture, KEY } from '../support/fixture.ts';
 
-/** The event waits with one clear error, uses no attempts, and is applied once after `fix`. */
+/** Asserts that the event is postponed with a clear error, uses no attempts, and is applied once after `fix`. */
 async function expectWaitUntil(f: Fixture, message: RegExp, fix: () => unknown): Promise<void> {
   const handle = f.db.handler(f.credit);
   for (let n = 0; n < 2; n += 1) {

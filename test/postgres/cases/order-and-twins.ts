@@ -17,7 +17,7 @@ const setPlan = (f: Fixture, plan: string, name?: string): Handler<Body> =>
 
 const planOf = async (f: Fixture): Promise<unknown> => (await f.sql('select plan from accounts'))[0]?.['plan'];
 
-/** Calls `alsoOnce` last, after its writes. */
+/** A handler that calls `alsoOnce` last, after its writes. */
 const twin = (f: Fixture): Handler<Body> =>
   f.db.handler(async (event, work) => {
     await f.credit(event, work);

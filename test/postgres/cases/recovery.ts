@@ -7,8 +7,8 @@ import { lostAnswer } from '../../support/protocol.ts';
 import { type Body, type Cases, createGate, type Fixture, KEY, LEASE_MS } from '../support/fixture.ts';
 
 /**
- * Freezes an attempt before its transaction, until its lease is over. The result thaws it, by default with a clock that
- * has not noticed, so that only the database can stop it.
+ * Freezes an attempt before its transaction until its lease has expired. The returned function resumes it, by default
+ * with a clock that is still behind, so that only the database can stop it.
  */
 async function freezeInPrepare(f: Fixture): Promise<(clock?: 'slow' | 'correct') => Promise<unknown>> {
   const gate = createGate();

@@ -49,7 +49,7 @@ function kill(client: PoolClient | undefined): void {
 }
 
 export interface Faults extends Interference {
-  /** Faults that happen once each, to an invocation that reaches their point. */
+  /** Faults that are still to be injected. Each hits one invocation that reaches its point. */
   readonly armed: Set<string>;
   reach(point: Point): Promise<void>;
   wrap(database: Database<PoolClient>): Database<PoolClient>;

@@ -55,10 +55,10 @@ export type Cases = Readonly<Record<string, (fixture: Fixture) => Promise<void>>
 /** The inbox key of the default event. */
 export const KEY = 'bazaar#evt_1';
 
-/** Past the lease of any test invocation. */
+/** A duration longer than the lease of any test invocation. */
 export const LEASE_MS = 60_000;
 
-/** Runs SQL on a connection of its own, past the proxy and the pooler. */
+/** Runs SQL on its own connection, bypassing the proxy and the pooler. */
 export async function runSql(servers: Servers, text: string): Promise<Record<string, unknown>[]> {
   const client = new Client(urlOf(servers.port));
   await client.connect();

@@ -27,7 +27,10 @@ export interface Interference {
 const NONE: Interference = { invoke: (run) => run(), request: (_command, send) => send() };
 const SECRET = `whsec_${Buffer.alloc(24).toString('base64')}`;
 
-/** Short, because a frozen transaction really holds its locks for most of it; long enough for pruning to start. */
+/**
+ * The invocation timeout. It is short because a frozen transaction holds real locks for most of it, but long enough for
+ * pruning to start.
+ */
 const INVOCATION_MS = 3000;
 
 const QUEUES = [
@@ -52,7 +55,7 @@ export async function createPipeline(sources: Sources, consumer: Consumer, { inv
     send: ((command: { input: object }) => request(command.constructor.name, () => send(command))) as never,
   });
   const parts = () => {
-    // An invocation's waits pass at once, without moving the clock of the others.
+    // An invocation's sleeps return immediately and advance only its own clock.
     let sleptMs = 0;
     const ownClock: Clock = {
       now: () => plus(clock.now(), sleptMs),

@@ -6,11 +6,14 @@ export interface FaultProxy {
   readonly port: number;
   /** `reset` closes new connections; `silent` forwards nothing, like a security group. */
   mode: 'up' | 'reset' | 'silent';
-  /** Asked when the server confirms a COMMIT. If true, the connection is cut instead of forwarding that. */
+  /**
+   * Called when the server confirms a COMMIT. If it returns true, the connection is cut instead of forwarding the
+   * response.
+   */
   dropsCommitResponse: () => boolean;
-  /** Asked when a client sends BEGIN. If true, the connection is cut instead. */
+  /** Called when a client sends BEGIN. If it returns true, the connection is cut instead. */
   dropsBegin: () => boolean;
-  /** Asked when a client sends COMMIT. If true, the connection is cut instead. */
+  /** Called when a client sends COMMIT. If it returns true, the connection is cut instead. */
   dropsCommit: () => boolean;
   /** New connections wait for this, as they do while a serverless database resumes. */
   resumed: Promise<void> | undefined;

@@ -35,7 +35,7 @@ function program(name: string): string {
   return path;
 }
 
-/** Neither server runs as root. */
+/** The user and group ID of `nobody`, because both servers refuse to run as root. */
 const NOBODY = 65534;
 
 /**

@@ -5,7 +5,7 @@ import type { Pool, PoolConfig } from 'pg';
 import { KYSELY, PG, type SharedClient } from '../ambient/clients.ts';
 import type { Library } from '../support/libraries.ts';
 
-/** Loads the oldest version of a library that the manual claims. It is untyped, because it may not be installed. */
+/** Loads the oldest version of a library that the manual supports. It is untyped, because it may not be installed. */
 export const oldest = createRequire(join(import.meta.dirname, 'oldest/package.json'));
 
 /** Loads Prisma 6, or a driver that the other suites do not use. */

@@ -61,7 +61,7 @@ function pick<All extends Cases>(cases: All, ...titles: readonly (keyof All)[]):
   return Object.fromEntries(Object.entries(cases).filter(([title]) => titles.includes(title)));
 }
 
-// Between them, these send every statement of Oncehook with its string parameters declared as text.
+// Together, these cases send each of Oncehook's statements with its string parameters declared as text.
 const STATEMENT_CASES = {
   ...COMMIT_CASES,
   ...ORDER_CASES,

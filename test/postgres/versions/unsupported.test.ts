@@ -7,7 +7,7 @@ import { toUnavailable } from '../../../lambda/postgres/transaction/errors.ts';
 import { ambient, fromDrizzle, fromKysely, fromPg, fromPrisma } from '../../../lambda/postgres.ts';
 import { others, PRISMA_5 } from './clients.ts';
 
-/** No client in this file connects. */
+/** The errors for unsupported clients. No client in this file connects. */
 const URL = 'postgres://app:hunter2@127.0.0.1:9/shop?sslmode=disable';
 const noRows = async () => ({ rows: [] });
 const neon = others('@neondatabase/serverless');
