@@ -149,6 +149,6 @@ it.each([
   120_000,
 );
 
-it('leaves subscriptions in an older state without order', async () => {
+it('without the order option, the same faults leave some subscriptions in an outdated state', async () => {
   expect((await runWithFaults(RECIPE.replace(/^ *order:.*/m, ''), false)).wrong).toBeGreaterThan(0);
 }, 120_000);

@@ -15,7 +15,7 @@ import { urlOf } from './support/servers.ts';
 const servers = useServers();
 const sql = (text: string) => runSql(servers(), text);
 
-it('passes the sample test with the sample handler', () => {
+it("the guide's sample test passes with its sample handler", () => {
   const cwd = writeProject({
     'lambda/webhooks.ts': sampleWith('creditInvoice'),
     'test/sample.js': sampleWith('PGlite'),
@@ -71,7 +71,7 @@ async function startReceiver() {
   };
 }
 
-it("restores the handler's and the consumer's writes", async () => {
+it("the guide's restore procedure reapplies the handler's and the consumer's writes", async () => {
   const { stage, deliver } = await startReceiver();
   await deliver('evt_1PqZ');
   expect(await sql(sampleWith('select key'))).toHaveLength(2);
@@ -85,7 +85,7 @@ it("restores the handler's and the consumer's writes", async () => {
   expect(await sql('select balance from accounts')).toEqual([{ balance: 1 }, { balance: 1 }]);
 });
 
-it('erases the messages and results of one event only', async () => {
+it("the guide's erasure statement removes the messages and results of only one event", async () => {
   const { deliver } = await startReceiver();
   for (const id of ['evt_1PqZ', 'evt_1PqZ2']) await deliver(id);
 

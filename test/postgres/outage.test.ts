@@ -50,7 +50,7 @@ it('parks no event or message during a two-hour outage', async () => {
   expect((await outage.stage.items('inbox')).map(({ attempts }) => attempts)).toEqual(Array(40).fill(1));
 });
 
-it('parks as possibly applied after a day, and a redrive applies once', async () => {
+it('an outage of over a day parks the event and the message as possibly applied, and a redrive applies each once', async () => {
   const outage = await startOutage(1);
 
   await outage.runFor(24 * 60 - 10);
@@ -65,7 +65,7 @@ it('parks as possibly applied after a day, and a redrive applies once', async ()
   expect(await outage.totals()).toEqual([2, 2]);
 });
 
-it('waits on a standby server until it is promoted', async () => {
+it('events wait while the server is a standby, and are applied after it is promoted', async () => {
   const outage = await startOutage(1);
   await servers().start('standby');
 

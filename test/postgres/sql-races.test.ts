@@ -55,7 +55,7 @@ const savePlan = async (client: Client) => void (await client.query('update acco
 
 const CHECKED = { schedules: expect.any(Number), isSample: false };
 
-describe('a handler that reads a balance and writes it back', () => {
+describe('in testSchedules, a handler that reads a balance and writes it back', () => {
   it('is rejected, with the statement at which it was held', async () => {
     const { db, run } = await anApp();
 
@@ -96,7 +96,7 @@ describe('a handler that reads a balance and writes it back', () => {
   });
 });
 
-it.each([DRIZZLE, KYSELY])('holds the statements of $name', async (library) => {
+it.each([DRIZZLE, KYSELY])('testSchedules can pause a handler before a statement of $name', async (library) => {
   const { run } = await anApp();
   const pool = new Pool({ connectionString: urlOf(servers().port) });
   onTestFinished(() => pool.end());
@@ -108,7 +108,7 @@ it.each([DRIZZLE, KYSELY])('holds the statements of $name', async (library) => {
   await expect(run({ handle }, { plan: 'canceled' })).rejects.toThrow('evt_1 is held before its SQL statement 1');
 });
 
-it('rejects fetching in apply, and accepts it with serialize', async () => {
+it('testSchedules rejects a handler that fetches in apply, and accepts it with serialize', async () => {
   const { db, run } = await anApp();
   const handle = db.handler((_event, { tx }) => savePlan(tx));
 
@@ -116,7 +116,7 @@ it('rejects fetching in apply, and accepts it with serialize', async () => {
   expect(await run({ handle, serialize }, { plan: 'canceled' })).toEqual(CHECKED);
 });
 
-it('rejects write skew that shows only when the commit is held', async () => {
+it('testSchedules detects write skew that appears only when the commit is delayed', async () => {
   const { db, run } = await anApp();
   const handle = db.handler(async ({ id }, { tx }) => {
     await tx.query('insert into accounts (id) select $1 where (select count(*) from accounts) = 1', [id]);
@@ -125,7 +125,7 @@ it('rejects write skew that shows only when the commit is held', async () => {
   await expect(run({ handle }, [{ id: 'a' }, {}])).rejects.toThrow('evt_1 is held just before its commit');
 });
 
-describe('a route that fetches and writes', () => {
+describe('in testSchedules, a route that fetches and writes', () => {
   async function forwardTo(handler: (request: Request) => Promise<Response>) {
     const { url, close } = await startRoute(async (outgoing, _count, request) => {
       const { status, headers } = await handler(new Request(url, { method: 'POST', ...request }));
@@ -154,7 +154,7 @@ describe('a route that fetches and writes', () => {
   });
 });
 
-it('reports that a pool of one connection cannot show the race', async () => {
+it('testSchedules reports that a pool of one connection cannot show a race', async () => {
   const { db, run } = await anApp({ max: 1 });
 
   const { unchecked } = await run({ handle: db.handler((_event, { tx }) => credit(tx)) }, { balance: 20 });
@@ -162,7 +162,7 @@ it('reports that a pool of one connection cannot show the race', async () => {
   expect(unchecked).toEqual([expect.stringContaining('the pool has one connection')]);
 });
 
-it('reports that PGlite cannot show the race', async () => {
+it('testSchedules reports that PGlite cannot show a race', async () => {
   const { db, run } = await anApp();
   const pglite = new PGlite();
   onTestFinished(() => pglite.close());
@@ -173,7 +173,7 @@ it('reports that PGlite cannot show the race', async () => {
   expect(unchecked).toEqual([expect.stringContaining('PGlite has one connection')]);
 }, 60_000);
 
-it('continues a held handler that keeps a mutex, and finds that the mutex ends before the commit', async () => {
+it('testSchedules resumes a paused handler that holds a mutex, and detects that the mutex is released before the commit', async () => {
   const { db, run } = await anApp();
   let mutex = Promise.resolve();
   const handle = db.handler((_event, { tx }) => {

@@ -37,7 +37,7 @@ const run = (rule: EventRule, expected: object, consumer?: Consumer) =>
     check: async () => expect(await runSql(servers(), 'table accounts')).toMatchObject([expected]),
   });
 
-it('rejects a handler that writes through the shared client', async () => {
+it('testSchedules rejects a handler that writes through the shared client', async () => {
   const { appDb, db } = connect();
 
   const shared = db.handler(async () => void (await appDb.execute(CREDIT)));
@@ -47,7 +47,7 @@ it('rejects a handler that writes through the shared client', async () => {
   expect(await run({ handle: own }, { balance: 20 })).toEqual({ schedules: 22, isSample: false });
 });
 
-it('rejects a consumer that writes through the shared client', async () => {
+it('testSchedules rejects a consumer that writes through the shared client', async () => {
   const { appDb, db } = connect();
   const handle = db.handler(async (_event, work) => work.emit('credit', {}));
   const consumer = db.consumer(async () => void (await appDb.execute(CREDIT)));
@@ -55,7 +55,7 @@ it('rejects a consumer that writes through the shared client', async () => {
   await expect(run({ handle }, { balance: 20 }, consumer)).rejects.toThrow('The consumer of shop#evt_pro#1 crashes');
 });
 
-it('rejects fetching in prepare without serialize', async () => {
+it('testSchedules rejects a handler that fetches in prepare without serialize', async () => {
   const handle = connect().db.handler({
     prepare: () => provider.plan,
     apply: async (_event, work, plan) => void (await work.tx.execute(sql`update accounts set plan = ${plan}`)),

@@ -110,7 +110,7 @@ describe('with a test database', () => {
     ['a pool of its own', () => fromPg(aPool()), ['outside-query']],
     ['a secret that the test lacks', () => JSON.parse(''), ['outside-query']],
   ])(
-    'a handler that uses an ambient pool is judged as in production, where postgres() has %s',
+    'a handler that uses an ambient pool gets the same warnings as in production, where postgres() uses %s',
     async (_title, connect, warnings) => {
       const pool = ambient(aPool());
       const db = postgres(() => connect(pool));
@@ -170,7 +170,7 @@ describe('with a test database', () => {
     expect(outcome?.error?.name).toBe('OutsideTransactionBlocked');
   });
 
-  it('applies the other rules on PGlite', async () => {
+  it('still reports caught errors and releases advisory locks on PGlite', async () => {
     await using pglite = new PGlite();
     const db = postgres(() => fromPg(aPool()));
     let error: unknown;

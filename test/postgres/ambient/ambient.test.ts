@@ -44,7 +44,7 @@ describe('an ambient pg pool', () => {
     expect(app.client).toBeInstanceOf(Pool);
   });
 
-  it("keeps an ordinary request's callback out of the event that opened its socket", async () => {
+  it("does not run an ordinary request's callback in the transaction of the event that opened the socket", async () => {
     const app = await anApplication(servers(), PG);
     const gate = createGate();
     const delivered = app.deliver(() => app.unwrapped.query('select').then(gate.pass), { status: 500 });

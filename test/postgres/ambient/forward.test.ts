@@ -85,7 +85,7 @@ it.each<[string, Mistake, string]>([
     { connect: () => fromDrizzle(ambient(drizzle(async () => ({ rows: [] })))) },
     'supports transactions',
   ],
-])('%s is named on the event, which is applied once it is fixed', async (_what, mistake, advice) => {
+])("%s is reported in the event's error, and the event is applied after the fix", async (_what, mistake, advice) => {
   const { receiver, fix, ids } = await anEventFor(mistake);
 
   const [first] = await receiver.advance(0);
@@ -106,7 +106,7 @@ it('an event whose responses were lost is processed by a redrive without running
   expect([(await receiver.drain()).at(-1)?.outcome, await ids()]).toEqual(['processed', ['run 1']]);
 });
 
-it('the same event is parked for a decision if it is redriven after its record was pruned', async () => {
+it('an event whose responses were lost is parked as possibly-applied if it is redriven after its record was pruned', async () => {
   const { receiver, fix, ids, pool, deliver, records } = await anEventFor({ dropsResponses: true });
   await receiver.drain();
   fix();

@@ -12,7 +12,7 @@ import { loadAgain } from './rules.ts';
 const servers = useServers();
 for (const library of [PG, DRIZZLE, KYSELY]) describeMeaning(servers, library);
 
-it('totals 200 for twenty concurrent credits under a session advisory lock', async () => {
+it('twenty concurrent credits under a session advisory lock lose no update', async () => {
   const app = await anApplication(servers(), PG);
   await PG.create(app.client, 'a');
   const credit = async (): Promise<void> => {
@@ -33,7 +33,7 @@ it('totals 200 for twenty concurrent credits under a session advisory lock', asy
   expect(await runSql(servers(), 'select balance from accounts')).toEqual([{ balance: 200 }]);
 });
 
-it('takes 24 round trips for a route with ten queries', async () => {
+it('a route with ten queries takes 24 round trips', async () => {
   const app = await anApplication(servers(), PG);
   let roundTrips = 0;
   app.pool.on('connect', (client) =>
@@ -48,15 +48,15 @@ it('takes 24 round trips for a route with ten queries', async () => {
   expect([roundTrips, (await app.ids()).length]).toEqual([24, 10]);
 });
 
-it('rolls back a route that catches the refusal of its cursor', async () => {
+it('a route is rolled back even if it catches the error for an unsupported cursor', async () => {
   const app = await anApplication(servers(), PG);
   const read = async () => app.client.query(new Query('select'));
 
   expect(await app.deliver(() => caught(read()))).toBe('500 rolled-back');
 });
 
-describe('warnings', () => {
-  it('reports a 202, and reports it again from the record', async () => {
+describe("a route's warning header", () => {
+  it('reports early-response for a 202, and again for a duplicate request', async () => {
     const app = await anApplication(servers(), PG);
 
     expect([await app.deliver(() => {}, { status: 202 }), app.warnings()]).toEqual(['202 applied', ['early-response']]);
@@ -64,7 +64,7 @@ describe('warnings', () => {
     expect(app.logs).toEqual([expect.stringContaining('early-response')]);
   });
 
-  it('prunes a record that has warnings', async () => {
+  it('does not stop its record from being pruned', async () => {
     const app = await anApplication(servers(), PG);
     await app.deliver(() => {}, { status: 202 });
     await app.pool.query("update oncehook.oncehook_events set expires_at = now() - interval '1 day'");
@@ -82,7 +82,7 @@ describe('warnings', () => {
     expect(app.warnings()).toEqual(['changed-semantics']);
   });
 
-  it('reports unawaited work that continues, and logs its failure', async () => {
+  it('reports a query that runs after the commit, whose failure is logged', async () => {
     const app = await anApplication(servers(), PG);
     let late: unknown;
 
@@ -102,7 +102,7 @@ describe('warnings', () => {
     expect([await app.ids(), app.logs]).toEqual([[], []]);
   });
 
-  it('rejects an unknown word in ignoreWarnings', () => {
+  it('cannot be configured with an unknown name in ignoreWarnings', () => {
     expect(() => postgres(() => Object(), { ignoreWarnings: [Object('outside').valueOf()] })).toThrow(
       /ignoreWarnings.*outside-query, caught-error/,
     );
@@ -141,7 +141,7 @@ describe('afterCommit', () => {
   it.each([
     [200, ['a']],
     [500, []],
-  ])('follows the ending of its event when it is called after a %i', async (status, ids) => {
+  ])('runs a function registered after a %i response only if the event committed', async (status, ids) => {
     const app = await anApplication(servers(), PG);
     const gate = createGate();
     let late: unknown;
@@ -180,7 +180,7 @@ describe('outsideTransaction', () => {
   });
 });
 
-it('accepts both functions from another copy of the module', async () => {
+it('afterCommit and outsideTransaction work when imported from another copy of the module', async () => {
   const app = await anApplication(servers(), PG);
   const copy = loadAgain();
 

@@ -75,24 +75,27 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       expect([wasFree, await isFree(), app.warnings(), app.logs]).toEqual([false, true, [], []]);
     });
 
-    it.each(['port', 'poolerPort'] as const)('never returns an advisory lock to the pool (%s)', async (port) => {
-      const app = await anApplication(servers(), library, { port: servers()[port] });
-      const endings = {
-        'forgets to unlock': [() => {}, '200 applied'],
-        throws: [fail, '500 rolled-back'],
-        'loses a race': [() => raw(app.client, raising('55P03')), '503 busy'],
-        'aborts a nested transaction': [
-          () => transaction(app.client, async (tx) => raw(tx, raising('40P01'))),
-          '503 busy',
-        ],
-      } as const;
+    it.each(['port', 'poolerPort'] as const)(
+      'never returns a connection to the pool while it holds an advisory lock (%s)',
+      async (port) => {
+        const app = await anApplication(servers(), library, { port: servers()[port] });
+        const endings = {
+          'forgets to unlock': [() => {}, '200 applied'],
+          throws: [fail, '500 rolled-back'],
+          'loses a race': [() => raw(app.client, raising('55P03')), '503 busy'],
+          'aborts a nested transaction': [
+            () => transaction(app.client, async (tx) => raw(tx, raising('40P01'))),
+            '503 busy',
+          ],
+        } as const;
 
-      for (const [key, [then, expected]] of Object.entries(endings)) {
-        const body = async () => raw(app.client, 'select pg_advisory_lock(1)::text').then(async () => then());
+        for (const [key, [then, expected]] of Object.entries(endings)) {
+          const body = async () => raw(app.client, 'select pg_advisory_lock(1)::text').then(async () => then());
 
-        expect([key, await app.deliver(body, { key }), await count(ADVISORY_LOCKS)]).toEqual([key, expected, 0]);
-      }
-    });
+          expect([key, await app.deliver(body, { key }), await count(ADVISORY_LOCKS)]).toEqual([key, expected, 0]);
+        }
+      },
+    );
 
     it('runs afterCommit functions in order after the commit, unless their transaction rolled back', async () => {
       const app = await anApplication(servers(), library);
@@ -195,7 +198,7 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       expect(app.warnings()).toEqual(['retry-wrote-nothing']);
     });
 
-    it('undoes only the failed queries of a long run', async () => {
+    it('undoes only the failed queries in a long series, and keeps few savepoints open', async () => {
       const app = await anApplication(servers(), library);
       const gate = createGate();
       const ids = Array.from({ length: 40 }, (_, n) => String(10 + n));

@@ -32,7 +32,7 @@ export function describeNesting(servers: () => Servers, library: SharedClient): 
       expect(await app.ids()).toEqual(['a', 'b']);
     });
 
-    it('keeps a write that runs beside a failing nested transaction', async () => {
+    it('keeps a write that runs concurrently with a failing nested transaction', async () => {
       const app = await anApplication(servers(), library);
 
       await app.deliver(async () => {
@@ -47,7 +47,7 @@ export function describeNesting(servers: () => Servers, library: SharedClient): 
       expect(await app.ids()).toEqual(['beside']);
     });
 
-    it('gives random programs the rows and errors that they have on the unwrapped client', async () => {
+    it('gives random programs the same rows and errors as the unwrapped client', async () => {
       const app = await anApplication(servers(), library);
       const act = async (on: object, what: Action, id: string): Promise<unknown> => {
         if (what === 'throw') fail();

@@ -9,7 +9,7 @@ import { PG } from './clients.ts';
 
 const servers = useServers();
 
-it('ends each sample with the data and the warnings that the page describes', async () => {
+it('each sample in the ambient reference produces the data and warnings that the page describes', async () => {
   const app = await anApplication(servers(), PG);
   await app.pool.query("insert into accounts values ('a'); create table sessions as select 'old' as token");
   const cache = new Set(['plans']);

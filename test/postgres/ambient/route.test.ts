@@ -113,9 +113,12 @@ describe('authentication', () => {
     expect(await route.send(aForwardedRequest({ deadline: epochMs(route.time.now - 50_000) }))).toBe('200 applied');
   });
 
-  it.each([[undefined], [''], [[]]])('fails requests, and not the import, for the secret %j', async (secret) => {
-    expect(await (await aRoute({ secret })).send()).toBe('500 misconfigured no-secret');
-  });
+  it.each([[undefined], [''], [[]]])(
+    'fails requests instead of throwing at import when the secret is %j',
+    async (secret) => {
+      expect(await (await aRoute({ secret })).send()).toBe('500 misconfigured no-secret');
+    },
+  );
 
   it('reports a body that middleware has already read', async () => {
     const request = aForwardedRequest();
@@ -193,7 +196,7 @@ describe('the transaction', () => {
     expect(await route.ids()).toEqual(['run 1']);
   });
 
-  it('applies a replay, and not a delayed request from before it', async () => {
+  it('applies a replay, but not a delayed request of the earlier generation', async () => {
     const route = await aRoute();
 
     for (const generation of [0, 1, 1, 0]) await route.send(aForwardedRequest({ generation }));
@@ -241,7 +244,7 @@ describe('the transaction', () => {
 });
 
 describe('pruning', () => {
-  it("deletes the expired records of routes in batches, and no SQL handler's", async () => {
+  it("deletes routes' expired records in batches, and keeps those of SQL handlers", async () => {
     const route = await aRoute();
     await route.deliver(() => {}, { key: 'live' });
     await route.pool.query(`
@@ -264,7 +267,7 @@ describe('pruning', () => {
     expect(await route.records()).toEqual(['live', 'shop#evt_1']);
   });
 
-  it("honours the request's own record although it has expired", async () => {
+  it('treats a request as already applied if its own record has expired but still exists', async () => {
     const route = await aRoute();
     await route.deliver(() => {}, { recordExpiresAt: toEpochSeconds(epochMs(days(1))) });
 

@@ -267,7 +267,7 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
       expect(protocol.warnings.map(({ message }) => message)).toEqual([expect.stringContaining('not retried')]);
     });
 
-    it('keeps a write through work.tx that runs beside a failing ambient query', async () => {
+    it('keeps a write through work.tx that runs concurrently with a failing ambient query', async () => {
       const app = await anApplication(servers(), library);
       const handler = app.db.handler(async (_event, work) => {
         const own = async () => {

@@ -208,7 +208,7 @@ describe('an ambient Prisma client', () => {
   });
 });
 
-it('Prisma is refused on an ambient pool', async () => {
+it('Prisma rejects queries on an ambient pool, with advice to wrap the Prisma client', async () => {
   const app = await anApplication(servers(), { ...PG, Pool });
 
   expect(String(await caught(PRISMA.create(PRISMA.open(app.client), 'a')))).toContain('wrap the Prisma client');

@@ -78,7 +78,7 @@ describe.each(CLIENTS)('ambient $name', (library) => {
     expect(logs).toEqual([expect.stringContaining('ambient()')]);
   });
 
-  it("names Oncehook's tables when they are missing", async () => {
+  it("reports that Oncehook's tables are missing", async () => {
     const { deliver, logs } = await anApplication(servers(), library);
     await runSql(servers(), 'drop schema oncehook cascade');
 
