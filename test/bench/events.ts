@@ -11,7 +11,7 @@ export const SECRET = Buffer.alloc(24, 'bench').toString('base64');
 
 function signed(source: 'bazaar' | 'lists', id: string, value: unknown): object {
   const scheme = sources.get(source)?.provider.scheme;
-  if (scheme === undefined || scheme.kind === 'code') throw new Error(`${source} is no source that signs by a scheme`);
+  if (scheme === undefined || scheme.kind === 'code') throw new Error(`${source} has no declarative signature scheme`);
   const body = Buffer.from(JSON.stringify(value));
   const headers = signDelivery(scheme, SECRET, { id, timestamp: toEpochSeconds(systemClock.now()), body });
   return toApiEvent(source, { body: body.toString(), headers: { 'content-type': 'application/json', ...headers } });

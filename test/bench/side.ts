@@ -57,7 +57,7 @@ export function startSide({ file, env }: Program): Side {
       const failed = answers.find(
         ({ statusCode = 200, batchItemFailures = [] }) => statusCode !== 200 || batchItemFailures.length > 0,
       );
-      if (failed !== undefined) throw new Error(`${file} answered ${JSON.stringify(failed)}`);
+      if (failed !== undefined) throw new Error(`${file} responded with ${JSON.stringify(failed)}`);
       return ran;
     },
     takeLogBytes() {

@@ -65,7 +65,7 @@ function auditEvents(
     ends.set(event, end);
     if (end === 'lost') violations.push(`event ${key}: ${status ?? 'no row'}, and not in the dead-letter queue`);
     if (end === 'parked' && status !== 'parked')
-      violations.push(`event ${key}: in the dead-letter queue, and its row says ${status ?? 'nothing'}`);
+      violations.push(`event ${key}: in the dead-letter queue, but its row is ${status ?? 'missing'}`);
     if (end === 'committed' && event.failures === ALWAYS)
       violations.push(`event ${key}: committed, although its handler always fails`);
   }
@@ -91,7 +91,9 @@ function auditAccounts(
     doubleCredits += Math.max(0, entries - events.length);
     lostCredits += Math.max(0, events.length - entries);
     if (balance !== sum || entries !== events.length) {
-      violations.push(`account ${account}: ${entries} credits of ${balance}; must be ${events.length} of ${sum}`);
+      violations.push(
+        `account ${account}: ${entries} credits totalling ${balance}; expected ${events.length} totalling ${sum}`,
+      );
     }
   }
   return { doubleCredits, lostCredits, violations };
@@ -126,16 +128,16 @@ function auditMessages(
   const ids = [...emitted.keys()];
   const lost = ids.filter((id) => !isConsumed(id) && !unconsumed.has(id));
   const violations = [
-    ...lost.map((id) => `message ${id}: never came to the queue, or is still in it`),
+    ...lost.map((id) => `message ${id}: never reached the queue, or is still in it`),
     // Ignore dead-lettered duplicates of a consumed message: killing the consumer can exhaust their receive count.
-    ...[...unconsumed].filter((id) => !isConsumed(id)).map((id) => `message ${id}: was given up by its consumer`),
-    ...outbox.map(({ id, state }) => `message ${String(id)}: is still owed, ${String(state)}`),
-    ...ids.filter((id) => isConsumed(id) && !sent.has(id)).map((id) => `message ${id}: consumed, and never sent`),
+    ...[...unconsumed].filter((id) => !isConsumed(id)).map((id) => `message ${id}: was moved to the outbox DLQ`),
+    ...outbox.map(({ id, state }) => `message ${String(id)}: is still in the outbox, in state ${String(state)}`),
+    ...ids.filter((id) => isConsumed(id) && !sent.has(id)).map((id) => `message ${id}: consumed, but never sent`),
   ];
   for (const [id, bodies] of sent) {
     const event = emitted.get(id);
     const due = event === undefined ? 'nothing' : JSON.stringify({ account: event.account, amount: event.amount });
-    for (const body of bodies) if (body !== due) violations.push(`message ${id}: ${body} was sent; must be ${due}`);
+    for (const body of bodies) if (body !== due) violations.push(`message ${id}: ${body} was sent; expected ${due}`);
   }
 
   let doubleConsumed = 0;
@@ -144,7 +146,7 @@ function auditMessages(
     const receipts = held('receipts');
     doubleConsumed += Math.max(0, receipts - events.length);
     if (receipts !== events.length) {
-      violations.push(`account ${account}: ${receipts} receipts; must be ${events.length}`);
+      violations.push(`account ${account}: ${receipts} receipts; expected ${events.length}`);
     }
   }
   return { consumed: consumed.length, doubleConsumed, lostMessages: lost.length, violations };

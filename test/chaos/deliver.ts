@@ -113,7 +113,7 @@ async function sendOnce(event: PlannedEvent, tally: Tally, options: Sending): Pr
     }
     return response.ok;
   } catch {
-    count(tally, 'no answer');
+    count(tally, 'no response');
     return false;
   } finally {
     leave();

@@ -154,8 +154,8 @@ function createSoak(aws: LocalAws, clients: Clients, outside: Outside, signal: A
       return {
         audit: found,
         problems: [
-          ...(isDrained ? [] : [`something was still on its way after ${DRAIN_MS / 1000} s`]),
-          ...(givenUp === 0 ? [] : [`${givenUp} copies were never acknowledged`]),
+          ...(isDrained ? [] : [`the queues had not drained after ${DRAIN_MS / 1000} s`]),
+          ...(givenUp === 0 ? [] : [`${givenUp} deliveries were never acknowledged`]),
           ...found.violations,
         ],
       };

@@ -98,6 +98,6 @@ export const withoutGuards = (guards: readonly Guard[]): readonly Plugin[] =>
 
 function takeOut(contents: string, guard: Guard): string {
   const { file, code, instead } = PLACES[guard];
-  if (contents.split(code).length !== 2) throw new Error(`the guard "${guard}" is not where it was in ${file}`);
+  if (contents.split(code).length !== 2) throw new Error(`the guard "${guard}" was not found in ${file}`);
   return contents.replace(code, () => instead);
 }

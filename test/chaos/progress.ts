@@ -11,7 +11,7 @@ export function startProgress(
   const show = (): void => {
     const { done, of, note } = look();
     const filled = Math.round((WIDTH * done) / of);
-    const line = `[${'='.repeat(filled)}${' '.repeat(WIDTH - filled)}] ${done}/${of} copies settled, ${note}`;
+    const line = `[${'='.repeat(filled)}${' '.repeat(WIDTH - filled)}] ${done}/${of} deliveries finished, ${note}`;
     process.stdout.write(isTerminal ? `\r\u001b[K${line}` : `${line}\n`);
   };
   const timer = setInterval(show, isTerminal ? 250 : 5000);

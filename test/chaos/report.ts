@@ -156,7 +156,7 @@ export function printRun(run: Run, say: (line: string) => void): void {
   say(
     problems.length === 0
       ? `Every event was applied exactly once or is parked, and every message was consumed exactly once. ${run.seconds.toFixed(0)} s`
-      : `NOT every event and message was applied exactly once, or the run proved too little: ${problems.length} problems. ${run.seconds.toFixed(0)} s`,
+      : `NOT every event and message was applied exactly once, or the run was inconclusive: ${problems.length} problems. ${run.seconds.toFixed(0)} s`,
   );
   say(JSON.stringify(summarise(run)));
 }

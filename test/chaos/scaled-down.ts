@@ -36,7 +36,7 @@ function scaleDown(template: Template, scale: Scale): Template {
   const resources = new Map(template.resources);
   const set = (logicalId: string | undefined, property: string, value: unknown): void => {
     const resource = logicalId === undefined ? undefined : resources.get(logicalId);
-    if (resource === undefined) throw new Error(`the stack has nothing whose ${property} could be scaled down`);
+    if (resource === undefined) throw new Error(`cannot scale down ${property}: the resource is not in the stack`);
     resources.set(resource.logicalId, { ...resource, properties: { ...resource.properties, [property]: value } });
   };
   const queueOf = (output: string): string => String(recordOf(template.outputs.get(output))['Ref']);

@@ -32,7 +32,7 @@ try {
   } else if (reckoning.problems.length === 0) {
     console.log('Nothing was lost, and nothing applied twice.');
   } else {
-    console.log(`NOT everything was applied exactly once. Again with: --seed ${lastSeed} --rounds 1`);
+    console.log(`NOT everything was applied exactly once. Reproduce with: --seed ${lastSeed} --rounds 1`);
     process.exitCode = 1;
   }
 } catch (error) {
@@ -55,9 +55,13 @@ function readOptions(): Options {
     return number;
   };
   return new Command('npm run soak --')
-    .description('Kills functions, pollers and DynamoDB at random moments, and looks whether anything is lost.')
-    .option('--seed <text>', 'replay the plan of a run, or with --rounds 1 of a round', randomBytes(4).toString('hex'))
-    .option('--rounds <n>', 'how many rounds', wholeNumber, 20)
+    .description('Kills functions, pollers and DynamoDB at random moments, and checks that nothing is lost.')
+    .option(
+      '--seed <text>',
+      'repeat the plan of an earlier run, or of one round with --rounds 1',
+      randomBytes(4).toString('hex'),
+    )
+    .option('--rounds <n>', 'number of rounds', wholeNumber, 20)
     .addHelpText('after', '\nExit codes: 0 nothing was lost or applied twice, 1 something was, 130 stopped.')
     .parse()
     .opts<Options>();

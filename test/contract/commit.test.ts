@@ -46,7 +46,7 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
 
     it.each([
       ['the claim was taken over', 'thief'],
-      ['the claim was given back', undefined],
+      ['the claim was released', undefined],
     ])('changes nothing when %s', async (_reason, thief) => {
       const { stage, store } = await make();
       const seen = await rowOf(await store.putClaim(wanted('zombie')));
@@ -79,7 +79,7 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
     });
 
     it.each([
-      ['alone', []],
+      ['without writes', []],
       ['with writes', [creditWrite]],
     ])('recognizes its own commit on a retry after a lost response: %s', async (_case, writes) => {
       const { stage, store } = await make();

@@ -1,6 +1,6 @@
-"""The emulator with what it lacks of AWS, as ASGI application `emulator:app`.
+"""MiniStack, extended with the AWS behavior that it lacks, as the ASGI application `emulator:app`.
 
-Each addition names AWS's document. One that the emulator has learned goes from here.
+Each addition cites the AWS documentation. Remove an addition when MiniStack implements it.
 """
 
 from ministack.app import app  # noqa: F401
@@ -15,12 +15,12 @@ def wrap(resource_type, action, wrapper):
 
 
 def name_of(arn):
-    """A secret's name out of its ARN, which ends with a hyphen and random characters."""
+    """Extracts a secret's name from its ARN, which ends with a hyphen and random characters."""
     return arn.split(":")[-1].rpartition("-")[0]
 
 
 def create_secret(create):
-    """`Ref` is the ARN, and a secret that was given no value has none.
+    """`Ref` returns the ARN, and a secret that is created without a value stays empty.
 
     https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-secretsmanager-secret.html
     """
@@ -43,7 +43,7 @@ def update_secret(update):
 
 
 def create_table(create):
-    """Time to live and point-in-time recovery are those of the template.
+    """Applies the template's time to live and point-in-time recovery settings.
 
     https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-resource-dynamodb-globaltable.html
     """
@@ -90,7 +90,7 @@ extract_iam_action = iam_actions.extract_iam_action
 
 
 def action_of_batch(*request):
-    """A batch of SQS is authorized as its single action.
+    """Authorizes an SQS batch action with the permission of the corresponding single action.
 
     https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonsqs.html
     """

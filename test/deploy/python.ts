@@ -8,8 +8,7 @@ import type { TestProject } from 'vitest/node';
 const root = resolve(import.meta.dirname, '../..');
 const requirements = join(import.meta.dirname, 'requirements.txt');
 
-const NO_PYTHON =
-  'the deployment is judged by tools in Python 3.10 or later, with venv (Debian: apt-get install python3-venv)';
+const NO_PYTHON = 'the deployment tests need Python 3.10 or later, with venv (Debian: apt-get install python3-venv)';
 
 declare module 'vitest' {
   interface ProvidedContext {

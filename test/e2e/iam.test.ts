@@ -328,7 +328,7 @@ async function withhold(grant: Access): Promise<void> {
   const restore = iam.withhold(grant);
   try {
     const answers = await USES[functionKey]?.();
-    const message = `${JSON.stringify(grant)} is withheld, and nothing needs it`;
+    const message = `${JSON.stringify(grant)} was withheld, but no call was denied`;
     await expect.poll(refused, { message, interval: 20 }).not.toEqual([]);
     if (functionKey === 'receive' && !isOfLogs) {
       // Denied logging is exempt: Lambda drops the lines and continues.

@@ -74,7 +74,7 @@ function startRunner(
           if (output.includes(text)) resolve();
         };
         listeners.add(look);
-        child.once('exit', () => reject(new Error(`it ended and had printed: ${output}`)));
+        child.once('exit', () => reject(new Error(`the process exited after printing: ${output}`)));
         look();
       }),
   };
@@ -228,7 +228,7 @@ describe('npm start', () => {
 
   it.each([
     {
-      moment: 'when it has only begun',
+      moment: 'at the start of the build',
       come: (runner: Runner) => runner.until('building'),
     },
     {
@@ -236,7 +236,7 @@ describe('npm start', () => {
       come: (runner: Runner) => expect.poll(() => isSynthesizing(runner), { interval: 20 }).toBe(true),
     },
     {
-      moment: 'when it has just said where it is',
+      moment: 'just after the state file is written',
       come: () => expect.poll(() => existsSync(stateFile), { interval: 5 }).toBe(true),
     },
   ])('leaves no process or file behind after Ctrl-C $moment', async ({ come }) => {

@@ -186,9 +186,9 @@ describe('a GitHub push', () => {
   });
 
   it.each([
-    { poison: 'exit', how: 'ends its process', failures: 0 },
-    { poison: 'hang', how: 'never ends', failures: 0 },
-    { poison: 'mixed', how: 'ends its process and fails in turn', failures: 1 },
+    { poison: 'exit', how: 'crashes its process', failures: 0 },
+    { poison: 'hang', how: 'times out', failures: 0 },
+    { poison: 'mixed', how: 'alternately crashes and throws', failures: 1 },
   ])(
     'whose handler $how is parked with its raw body after the maximum number of attempts',
     async ({ poison, failures }) => {

@@ -64,7 +64,7 @@ export async function startProviderHosts(
       setup: ({ onLoad }) =>
         onLoad({ filter: new RegExp(`${RegExp.escape(ENTRY)}$`) }, async () => {
           const contents = await readFile(ENTRY, 'utf8');
-          if (contents.split(EXCHANGE).length !== 2) throw new Error('the exchange is not where it was');
+          if (contents.split(EXCHANGE).length !== 2) throw new Error(`${EXCHANGE} must occur exactly once in ${ENTRY}`);
           const instead = `createHttpsExchange(${JSON.stringify(surroundings)})`;
           return { contents: contents.replace(EXCHANGE, () => instead), loader: 'ts' };
         }),

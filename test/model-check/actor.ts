@@ -93,7 +93,7 @@ let current: Hands | undefined;
 
 /** Returns the context of the running actor. Only one actor runs at a time, until its next request. */
 export function acting(): Hands {
-  if (current === undefined) throw new Error('nobody acts');
+  if (current === undefined) throw new Error('no actor is running');
   return current;
 }
 
@@ -212,7 +212,7 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
       while (actor.phase === 'acting' && requests.length === 0) {
         sleeps.sort((one, other) => one.until - other.until);
         const [next] = sleeps;
-        if (next === undefined) throw new Error(`${name} waits for something that is not of this world`);
+        if (next === undefined) throw new Error(`${name} is waiting for something that the model does not simulate`);
         change(world, { now: Math.max(world.state.now, next.until) });
         await actor.turn();
       }

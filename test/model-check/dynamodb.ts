@@ -44,7 +44,7 @@ export function createDynamoDB(world: World, onWrite: OnWrite): (action: string,
   };
   return (action, input) => {
     const run = actions[action];
-    if (run === undefined) throw new Error(`DynamoDB in memory does not know ${action}`);
+    if (run === undefined) throw new Error(`the in-memory DynamoDB does not support ${action}`);
     return run(input as never);
   };
 }

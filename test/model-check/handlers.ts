@@ -79,12 +79,12 @@ const on = {
   nothing: (async () => {}) satisfies Handler<never>,
   /** Fails permanently until the cause is fixed. */
   broken: (async (event, work) => {
-    if (!acting().state.isMended) throw new Permanent('not yet mended');
+    if (!acting().state.isMended) throw new Permanent('not yet fixed');
     return credit(event, work);
   }) satisfies Handler<never>,
   /** Fails, and is retried, until the cause is fixed. */
   outage: (async (event, work) => {
-    if (!acting().state.isMended) throw new Error('not yet mended');
+    if (!acting().state.isMended) throw new Error('not yet fixed');
     return credit(event, work);
   }) satisfies Handler<never>,
   /** Kills its process until the cause is fixed. */

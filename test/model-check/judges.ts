@@ -17,7 +17,7 @@ export const once =
         const times = booked(state, id, field);
         if (times === 1) return [];
         return [
-          times === 0 ? `I2: the ${field} of ${id} are lost` : `I1: the ${field} of ${id} were made ${times} times`,
+          times === 0 ? `I2: the ${field} of ${id} are lost` : `I1: the ${field} of ${id} were applied ${times} times`,
         ];
       }),
     );
@@ -27,7 +27,7 @@ export const times =
   (least: number, most: number) =>
   (state: State): readonly string[] => {
     const made = booked(state, 'e1', 'credits');
-    return made >= least && made <= most ? [] : [`I1: e1 was applied ${made} times, and not ${least} to ${most}`];
+    return made >= least && made <= most ? [] : [`I1: e1 was applied ${made} times, expected ${least} to ${most}`];
   };
 
 /** Checks that exactly one of the events that report the same change was applied. */
@@ -45,7 +45,7 @@ export const newest =
     const rows = [...(state.tables[TABLES.accounts]?.values() ?? [])];
     const value = rows.find(({ accountId }) => accountId?.S === 'version')?.['value']?.S;
     return [
-      ...(value === last ? [] : [`order: ${value} is there, and ${last} is newer`]),
+      ...(value === last ? [] : [`order: ${value} is stored, but ${last} is newer`]),
       ...ids.filter((id) => booked(state, id, 'credits') > 1).map((id) => `I1: ${id} was applied more than once`),
     ];
   };
@@ -64,14 +64,14 @@ export const cleared =
   (state: State): readonly string[] => {
     const isCleared = [...(state.tables[TABLES.inbox]?.values() ?? [])].some(({ history }) => history !== undefined);
     const made = booked(state, id, 'credits');
-    return made === (isCleared ? 2 : 1) ? [] : [`I2: ${id} was cleared, and applied ${made} times in all`];
+    return made === (isCleared ? 2 : 1) ? [] : [`I2: ${id} was cleared, and applied ${made} times in total`];
   };
 
 /** Reports the outbox rows, queue messages and unacknowledged deliveries that remain at the end. */
 export function leftOver({ tables, owed, queues }: State): readonly string[] {
   const rows = [...(tables[TABLES.outbox]?.values() ?? [])].map(({ id }) => `the outbox row ${id?.S}`);
   const messages = Object.entries(queues).flatMap(([url, list]) => list.map(({ id }) => `${id} in ${url}`));
-  return [...rows, ...messages, ...owed.map(({ body }) => body)].map((what) => `I4: left over is ${what}`);
+  return [...rows, ...messages, ...owed.map(({ body }) => body)].map((what) => `I4: ${what} is left over`);
 }
 
 /** Checks that the accounts have `expected` credits in total, and otherwise reports `anomaly`. */

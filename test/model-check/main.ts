@@ -39,7 +39,7 @@ async function playAll(): Promise<void> {
     say(`\nnode test/model-check/main.ts --replay '${given.name}/${given.faults}/${found.path.join('.')}'`);
     await tell(given, found.path);
   }
-  say(`${String(sum).padStart(9)}  in all, ${(process.cpuUsage().user / 1e6).toFixed(0)} s of processor time`);
+  say(`${String(sum).padStart(9)}  in total, ${(process.cpuUsage().user / 1e6).toFixed(0)} s of CPU time`);
 }
 
 if (values.replay !== undefined) {

@@ -84,7 +84,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     if (now?.['state']?.S === 'new') change(world, { named: named + 1, stream: [...stream, [named, now]] });
     const created = old?.['createdAtMs']?.N;
     if (now === undefined && created !== undefined && !sentIds.has(`${old?.['id']?.S} ${created}`)) {
-      problems.push(`I2: ${writer} removed the outbox row ${old?.['id']?.S}, whose message no queue has had`);
+      problems.push(`I2: ${writer} removed the outbox row ${old?.['id']?.S}, whose message was never sent`);
     }
   });
   const services = { world, dynamodb, sqs: createSqs(world), without: setting.without };
@@ -224,7 +224,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
       for (let cues = 0; problems.length === 0; cues += 1) {
         const cue = setting.cue(world);
         if (cue === undefined) return;
-        if (cues === MOST_CUES) problems.push('I4: it never comes to rest');
+        if (cues === MOST_CUES) problems.push('I4: the history does not terminate');
         const actor = enter(cue);
         while (actor.phase !== 'over' && problems.length === 0) await move(actor);
       }

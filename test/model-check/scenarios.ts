@@ -94,15 +94,15 @@ const due = pause(30_000);
 export const SCENARIOS: readonly Scenario[] = [
   scenario('two deliveries', 1, [one, one]),
   scenario('three deliveries', 1, [one, one, one]),
-  scenario('two deliveries, clocks apart', 1, [one, delivery('shop', event('credit'), { aheadMs: 5000 })]),
+  scenario('two deliveries with clock skew', 1, [one, delivery('shop', event('credit'), { aheadMs: 5000 })]),
   scenario('two deliveries that write nothing', 1, [send('nothing'), send('nothing')], () => []),
-  scenario('the provider is asked to send again', 1, [asking, asking]),
-  scenario('a failed attempt and its copy', 1, [stumbling, stumbling, worker]),
-  scenario('a queued event that SQS gives out twice', 1, [send('credit', 'e1', 'queued'), worker, secondWorker]),
-  scenario('later, says the handler', 1, [early, early, worker]),
+  scenario('two deliveries with onFailure ask-provider', 1, [asking, asking]),
+  scenario('a failed attempt and its duplicate', 1, [stumbling, stumbling, worker]),
+  scenario('a queued event that SQS delivers twice', 1, [send('credit', 'e1', 'queued'), worker, secondWorker]),
+  scenario('a handler that throws RetryLater', 1, [early, early, worker]),
   scenario('a step before a failure', 1, [stepping, stepping]),
   scenario('two events of one change', 1, [snapshot, thin], oneOf('e1', 'e2')),
-  scenario('two versions of one thing', 1, [older, newer], newest('v2', 'v1', 'v2')),
+  scenario('two versions of one resource', 1, [older, newer], newest('v2', 'v1', 'v2')),
   forwardedVersions('plain'),
   forwardedVersions('wrapped'),
   lateVersion('plain'),
@@ -116,7 +116,7 @@ export const SCENARIOS: readonly Scenario[] = [
     total('lost update', 2, 'counter'),
   ),
   scenario(
-    'serialized events from two sources, clocks apart',
+    'serialized events from two sources with clock skew',
     1,
     [send('sync'), delivery('asking', event('sync'), { aheadMs: 5000 })],
     total('lost update', 2, 'counter'),
@@ -140,9 +140,9 @@ export const SCENARIOS: readonly Scenario[] = [
   scenario('a brief SQS fault without a provider retry', 3, [singleDelivery('queued', event('credit'))], once('e1'), {
     kinds: ['refused', 'unanswered', 'in part', 'entries failed'],
   }),
-  scenario('a list', 1, [list('list'), list('list')], once('e1', 'e2')),
-  scenario('a list of which one fails', 1, [mixed, worker], once('e1', 'e2')),
-  scenario('a queued list', 1, [list('queuedlist'), worker, worker], once('e1', 'e2')),
+  scenario('a batch delivered twice', 1, [list('list'), list('list')], once('e1', 'e2')),
+  scenario('a batch in which one event fails', 1, [mixed, worker], once('e1', 'e2')),
+  scenario('a queued batch', 1, [list('queuedlist'), worker, worker], once('e1', 'e2')),
   scenario('a body that is kept in S3', 1, [large, worker]),
   scenario('dispatcher, sweep and consumer', 1, [one, dispatcherOf(config), sweeperOf(config), consumerOf(config)]),
   scenario(
@@ -156,10 +156,16 @@ export const SCENARIOS: readonly Scenario[] = [
   ),
   scenario('a redrive while it is parked', 1, [broken, redrive(config, 'events'), worker]),
   scenario('a redrive and a redelivery', 1, [broken, redrive(config, 'events'), broken, worker]),
-  scenario('parked by the worker, after a while', 1, [lateWorker, redrive(config, 'events')], once('e1'), {
-    before: [],
-    roles: [send('broken', 'e1', 'queued'), lateWorker, redrive(config, 'events')],
-  }),
+  scenario(
+    'a redrive of an event that a delayed worker parks',
+    1,
+    [lateWorker, redrive(config, 'events')],
+    once('e1'),
+    {
+      before: [],
+      roles: [send('broken', 'e1', 'queued'), lateWorker, redrive(config, 'events')],
+    },
+  ),
   scenario(
     'a retry against the scheduled attempt',
     1,
@@ -197,7 +203,7 @@ export const SCENARIOS: readonly Scenario[] = [
   scenario('two clears of one event', 1, [clearOne, one, clearOne], onceAndWhenCleared, { before: [one] }),
   scenario('a cleared version', 0, [clear('shop', event('version', 'v1'), 'v1')], cleared('v1'), { before: [older] }),
   scenario('a cleared twin', 0, [clear('shop', event('twin'), 'e1')], cleared('e1'), { before: [snapshot] }),
-  scenario('a cleared name', 0, [clear(ALSO_SOURCE, event('twin', 'e2'), 'change')], once('e1', 'e2'), {
+  scenario('a cleared alsoOnce name', 0, [clear(ALSO_SOURCE, event('twin', 'e2'), 'change')], once('e1', 'e2'), {
     before: [snapshot],
   }),
   scenario('a twin after the window', 0, [thin], once('e1', 'e2'), { before: [...settled(snapshot), pause(WINDOW)] }),
@@ -205,19 +211,25 @@ export const SCENARIOS: readonly Scenario[] = [
   scenario('two redrives of a stuck message', 1, [redriveStuck, redriveStuck, sweeperOf(config)], once('e1'), {
     before: [one, stuck({ state: { S: 'stuck' } }), pause(130_000)],
   }),
-  scenario('a message of another version', 0, [sweeperOf(config), otherVersion], times(1, 1), {
+  scenario('an outbox row written by another version', 0, [sweeperOf(config), otherVersion], times(1, 1), {
     before: [one, stuck({ createdAtMs: undefined })],
   }),
-  scenario('a message that is late', 1, [dispatcherOf(config), sweeperOf(config)], once('e1'), {
-    before: [one, pause(130_000)],
-  }),
+  scenario(
+    'the dispatcher against the sweep for an overdue message',
+    1,
+    [dispatcherOf(config), sweeperOf(config)],
+    once('e1'),
+    {
+      before: [one, pause(130_000)],
+    },
+  ),
 ];
 
 const CROWDED = ['credit', 'stumble', 'broken', 'early', 'step', 'credit'].map((type, n) => send(type, `e${n + 1}`));
 
 /** A scenario for long random histories: many events, each delivered twice, with all roles running concurrently. */
 export const CROWD: Scenario = scenario(
-  'a crowd',
+  'many concurrent actors',
   5,
   [
     ...CROWDED,

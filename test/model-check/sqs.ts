@@ -176,7 +176,7 @@ export function createSqs(world: World): (action: string, input: object) => obje
   };
   return (action, input) => {
     const run = actions[action];
-    if (run === undefined) throw new Error(`SQS in memory does not know ${action}`);
+    if (run === undefined) throw new Error(`the in-memory SQS does not support ${action}`);
     return run((input as { readonly QueueUrl?: string }).QueueUrl ?? '', input as never) ?? {};
   };
 }

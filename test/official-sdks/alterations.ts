@@ -24,13 +24,14 @@ const signedWith = (name: string, changes: (delivery: UnsignedDelivery) => Parti
 const OFFSETS = [5, 6, 60, 61, 300, 301, 100_000].flatMap((seconds) => [seconds, -seconds]);
 
 const BODY_CHANGES: Readonly<Record<string, (body: Uint8Array) => Uint8Array>> = {
-  'with a blank behind it': (body) => bytes(body, ' '),
-  'with a line break behind it': (body) => bytes(body, '\n'),
+  'with a trailing space': (body) => bytes(body, ' '),
+  'with a trailing line break': (body) => bytes(body, '\n'),
   'with a byte order mark': (body) => bytes('\ufeff', body),
-  'with a byte that is no UTF-8': (body) => bytes(body, Uint8Array.of(0xff)),
+  'with invalid UTF-8': (body) => bytes(body, Uint8Array.of(0xff)),
   'without its last byte': (body) => body.subarray(0, -1),
   'in upper case': (body) => Buffer.from(Buffer.from(body).toString('utf8').toUpperCase()),
-  'with a border moved': (body) => Buffer.from(Buffer.from(body).toString('latin1').replace(/=(.)/, '$1='), 'latin1'),
+  'with a field separator moved': (body) =>
+    Buffer.from(Buffer.from(body).toString('latin1').replace(/=(.)/, '$1='), 'latin1'),
   empty: () => new Uint8Array(),
 };
 
@@ -45,15 +46,15 @@ const withFalse = (value: string, count: number): string =>
 
 /** Changes to a header, or to a signature in the body. None adds leading or trailing spaces, which HTTP strips. */
 const TEXT_CHANGES: Readonly<Record<string, (value: string) => string | undefined>> = {
-  'is not there': () => undefined,
+  'is missing': () => undefined,
   'is empty': () => '',
-  'comes twice': (value) => `${value},${value}`,
-  'comes twice, with a blank': (value) => `${value}, ${value}`,
+  'is repeated': (value) => `${value},${value}`,
+  'is repeated after a space': (value) => `${value}, ${value}`,
   'is in upper case': (value) => value.toUpperCase(),
   'is in lower case': (value) => value.toLowerCase(),
-  'is cut off': (value) => value.slice(0, -1),
-  'goes on': (value) => `${value}0`,
-  'goes on with letters': (value) => `${value}abc`,
+  'is truncated': (value) => value.slice(0, -1),
+  'has a digit appended': (value) => `${value}0`,
+  'has letters appended': (value) => `${value}abc`,
   'begins with a zero': (value) => `0${value}`,
   'has another last character': (value) => `${value.slice(0, -1)}${value.endsWith('0') ? '1' : '0'}`,
   'has no padding': (value) => value.replace(/=+$/, ''),
@@ -66,15 +67,15 @@ const TEXT_CHANGES: Readonly<Record<string, (value: string) => string | undefine
     value.replace(/\d/g, (digit) => String.fromCodePoint(0xff10 + Number(digit))),
   'has another version': (value) => value.replace(/^v\d|sha256/, 'v9'),
   'has no version': (value) => value.replace(/^(v\d|sha256)[=,]/, ''),
-  'has a false signature before it': (value) => withFalse(value, 1),
-  'has forty false signatures before it': (value) => withFalse(value, 40),
-  'has a false signature behind it': (value) => `${value},v1=${'0'.repeat(64)}`,
-  'has a false signature behind a semicolon': (value) => `${value};h1=${'0'.repeat(64)}`,
-  'has a false signature behind a blank': (value) => `${value} v1,${'0'.repeat(43)}=`,
-  'has an empty signature behind it': (value) => `${value},v1=`,
-  'has a signature of another version behind it': (value) => `${value},v0=00`,
-  'has a second time': (value) => `${value},t=1`,
-  'has a time that goes on': (value) => value.replace(/(t|ts)=(\d+)/, '$1=$2abc'),
+  'is preceded by an invalid signature': (value) => withFalse(value, 1),
+  'is preceded by forty invalid signatures': (value) => withFalse(value, 40),
+  'is followed by a comma and an invalid signature': (value) => `${value},v1=${'0'.repeat(64)}`,
+  'is followed by a semicolon and an invalid signature': (value) => `${value};h1=${'0'.repeat(64)}`,
+  'is followed by a space and an invalid signature': (value) => `${value} v1,${'0'.repeat(43)}=`,
+  'is followed by an empty signature': (value) => `${value},v1=`,
+  'is followed by a signature of another version': (value) => `${value},v0=00`,
+  'has a second timestamp': (value) => `${value},t=1`,
+  'has letters appended to its timestamp': (value) => value.replace(/(t|ts)=(\d+)/, '$1=$2abc'),
 };
 
 /** Matches the signature of providers that send it in the body instead of a header. */
@@ -98,7 +99,7 @@ function changeText(
 }
 
 export const ALTERATIONS: readonly Alteration[] = [
-  { name: 'signed with the key of somebody else', key: 'foreign' },
+  { name: 'signed with the wrong key', key: 'foreign' },
   ...OFFSETS.map((seconds) =>
     signedWith(`signed ${seconds} s from now`, ({ timestamp }) => ({
       timestamp: (timestamp + seconds) as UnsignedDelivery['timestamp'],
@@ -110,7 +111,7 @@ export const ALTERATIONS: readonly Alteration[] = [
     { name: `sent with a body ${name}`, after: (delivery) => ({ ...delivery, body: change(delivery.body) }) },
   ]),
   {
-    name: 'sent with a byte that is no UTF-8 where its replacement was signed',
+    name: 'sent with invalid UTF-8 in place of a signed replacement character',
     after: (delivery) => ({
       ...delivery,
       body: Buffer.from(
@@ -122,7 +123,7 @@ export const ALTERATIONS: readonly Alteration[] = [
   { name: 'sent to another URL', after: (delivery) => ({ ...delivery, url: `${delivery.url}&more=1` }) },
   ...['first', 'second', 'third'].flatMap((ordinal, place) =>
     Object.entries(TEXT_CHANGES).map(([name, change]) => ({
-      name: `the ${ordinal} proof ${name}`,
+      name: `the ${ordinal} signature field ${name}`,
       after: (delivery: Delivery) => changeText(delivery, place, change),
     })),
   ),

@@ -22,12 +22,12 @@ const anyHeader = (pattern: RegExp) => (delivery: Delivery) =>
 
 export const DIFFERENCES: readonly Difference[] = [
   {
-    why: 'the SDK has no limit into the future: a delivery could be kept back until its time comes',
+    why: 'the SDK accepts any future timestamp, so a delivery could be held back and replayed later',
     sdks: ['stripe', '@slack/bolt', '@paddle/paddle-node-sdk', '@mux/mux-node', '@hubspot/api-client'],
     ours: 'timestamp_too_new',
   },
   {
-    why: 'the SDK takes one value of a header that came twice; another reader may take the other',
+    why: 'the SDK uses one value of a repeated header, although another reader may use the other',
     sdks: [
       '@polar-sh/sdk',
       'stripe',
@@ -42,82 +42,82 @@ export const DIFFERENCES: readonly Difference[] = [
     ours: 'repeated_header',
   },
   {
-    why: 'the SDK reads a time as far as it is a number, and signs that number instead of the text',
+    why: 'the SDK parses the numeric prefix of a timestamp, and signs that number instead of the text',
     sdks: ['stripe', 'standardwebhooks', 'svix', '@slack/bolt', '@paddle/paddle-node-sdk', '@mux/mux-node'],
     ours: 'bad_timestamp',
   },
   {
-    why: 'the SDK drops a zero before a time, and signs what is left',
+    why: 'the SDK strips leading zeros from a timestamp before it computes the signature',
     sdks: ['@polar-sh/sdk', 'standardwebhooks', 'svix', '@slack/bolt', '@hubspot/api-client'],
     ours: 'signature_mismatch',
     when: anyHeader(/^0+[1-9]\d{9}/),
   },
   {
-    why: 'the SDK cuts a signature at a second equals sign',
+    why: 'the SDK truncates a signature at a second equals sign',
     sdks: ['stripe', '@slack/bolt', '@paddle/paddle-node-sdk', '@mux/mux-node'],
     ours: 'malformed_signature',
   },
   {
-    why: 'the same beside a false signature: ours has compared that one by then',
+    why: 'the SDK truncates a signature at a second equals sign, while the preset reports the mismatch of another signature',
     sdks: ['stripe', '@paddle/paddle-node-sdk', '@mux/mux-node'],
     ours: 'signature_mismatch',
     when: anyHeader(/[0-9a-f]{64}=(?:[,;]|$)/),
     byChance: true,
   },
   {
-    why: 'the SDK passes over a sign at the end that is not base64, where ours sees a signature of another length',
+    why: 'the SDK ignores a trailing character that is not base64, while the preset sees a signature of another length',
     sdks: ['@line/bot-sdk'],
     ours: 'signature_mismatch',
     when: anyHeader(/[^\x20-\x7e]$/),
     byChance: true,
   },
   {
-    why: 'the SDK passes over what is not base64, so one signature has many spellings',
+    why: 'the SDK ignores characters that are not base64, so one signature has many spellings',
     sdks: ['@polar-sh/sdk', '@sendgrid/eventwebhook', '@line/bot-sdk', 'sns-validator'],
     ours: 'malformed_signature',
   },
   {
-    why: 'the SDK takes a last byte of one hex digit',
+    why: 'the SDK accepts a single hex digit as the last byte',
     sdks: ['discord-interactions'],
     ours: 'malformed_signature',
     byChance: true,
   },
   {
-    why: 'the SDK takes base64url too',
+    why: 'the SDK also accepts base64url',
     sdks: ['@line/bot-sdk'],
     ours: 'signature_mismatch',
     when: anyHeader(/[-_]/),
   },
   {
-    why: 'the SDK takes an id with a full stop, which could be moved between id and time; the specification forbids it',
+    why: 'the SDK accepts an ID with a full stop, which the specification forbids because it separates the ID from the timestamp',
     sdks: ['@polar-sh/sdk', 'standardwebhooks', 'svix'],
     ours: 'bad_id',
   },
   {
-    why: 'the SDK has no limit to the number of signatures, each of which has to be compared',
+    why: 'the SDK does not limit the number of signatures, each of which must be compared',
     sdks: ['@polar-sh/sdk', 'stripe', 'standardwebhooks', 'svix', '@paddle/paddle-node-sdk', '@mux/mux-node'],
     ours: 'too_many_signatures',
   },
   {
-    why: 'the SDK fails on an empty signature, even beside a good one',
+    why: 'the SDK fails on an empty signature, even if another one is valid',
     sdks: ['stripe'],
     ours: 'accepted',
     when: header('stripe-signature', /v1=?(,|$)/),
   },
   {
-    why: 'the SDK looks at the last signature alone, and there are two while a secret is replaced',
+    why: 'the SDK checks only the last signature, although there are two during a secret rotation',
     sdks: ['@paddle/paddle-node-sdk'],
     ours: 'accepted',
     when: header('paddle-signature', /h1=.*;h1=/),
   },
   {
-    why: 'the SDK has no verdict on an empty body',
+    why: 'the SDK refuses to verify an empty body',
     sdks: ['@octokit/webhooks-methods', '@shopify/shopify-api'],
     ours: 'accepted',
     when: ({ body }) => body.byteLength === 0,
   },
   {
-    why: 'the SDK turns the body into text, and bytes that are none are one sign to it: different bodies have one signature',
+    why: 'the SDK decodes invalid UTF-8 to the replacement character, so different bodies have the same signature',
     sdks: [
       '@polar-sh/sdk',
       'stripe',

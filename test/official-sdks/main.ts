@@ -72,7 +72,9 @@ for (const judge of JUDGES) {
 if (problems.length === 0) {
   const listed = DIFFERENCES.filter(({ byChance }) => byChance !== true);
   const expected = listed.flatMap(({ sdks, why }) => sdks.map((sdk) => `${sdk}: ${why}`));
-  problems.push(...expected.filter((one) => !met.has(one)).map((one) => `listed, but no difference any more: ${one}`));
+  problems.push(
+    ...expected.filter((one) => !met.has(one)).map((one) => `this listed difference no longer occurs: ${one}`),
+  );
 }
 
 if (problems.length > 0) {
@@ -82,7 +84,7 @@ if (problems.length > 0) {
 } else {
   const sdks = new Set(JUDGES.map(({ sdk }) => sdk)).size;
   console.log(
-    `Official SDKs: ${sdks} of them judged ${judged} deliveries as our presets do, but for ${DIFFERENCES.length} ` +
+    `Official SDKs: ${sdks} agree with the presets on ${judged} deliveries, except for ${DIFFERENCES.length} ` +
       `intended differences (test/official-sdks/differences.ts). Seed ${seed}.`,
   );
 }

@@ -85,8 +85,8 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
 
   it.each([
     ['throttled', () => ({ before: sdkError('ThrottlingException') })],
-    ['not answered', () => ({ before: lostAnswer() })],
-    ['applied and not answered', () => ({ after: lostAnswer() })],
+    ['lost before it arrived', () => ({ before: lostAnswer() })],
+    ['applied without a response', () => ({ after: lostAnswer() })],
   ])('runs the first attempt after retrying a claim that was %s', async (_case, interference) => {
     const { stage, process } = await make();
     let met = false;
@@ -111,8 +111,8 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
 
   it.each<[string, ProcessOptions, number, number]>([
     ['five times', {}, 100, 5],
-    ['for a third of what the provider waits', { deadline: seconds(3) }, 100, 4],
-    ['while there would be time to begin', { remainingMs: 5000 }, 1000, 3],
+    ['for a third of the provider’s deadline', { deadline: seconds(3) }, 100, 4],
+    ['while there is time to start the handler', { remainingMs: 5000 }, 1000, 3],
   ])('retries an unanswered claim %s, then reports the store as down', async (_howLong, options, eachTakes, tries) => {
     const { stage, process, clock } = await make();
     stage.intercept(() => {
@@ -317,8 +317,8 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
 
   it.each([
     ['throttled', 'ThrottlingException', 'STORE_THROTTLED'],
-    ['silent', 'TimeoutError', 'STORE_UNAVAILABLE'],
-    ['closed to the function', 'AccessDeniedException', 'STORE_MISCONFIGURED'],
+    ['unresponsive', 'TimeoutError', 'STORE_UNAVAILABLE'],
+    ['denying access', 'AccessDeniedException', 'STORE_MISCONFIGURED'],
   ])('writes nothing when DynamoDB is %s, and applies the redelivery', async (_case, name, reason) => {
     const { stage, process } = await make();
     stage.intercept(() => ({ before: sdkError(name) }));

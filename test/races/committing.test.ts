@@ -143,7 +143,7 @@ describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
 
   it.each([
     ['unanswered', lostAnswer],
-    ['busy at last', conflict],
+    ['rejected with a conflict', conflict],
   ])(
     "does not park an event whose last attempt committed, even if the commit's retries were %s",
     async (_how, next) => {

@@ -45,7 +45,7 @@ function readAlarm(properties: Readonly<Record<string, unknown>>, stackName: str
     (name) => properties[name],
   );
   if (operator !== 'GreaterThanOrEqualToThreshold' || periods !== 1 || points !== undefined) {
-    throw new Error(`an alarm of a kind that is not evaluated here: ${JSON.stringify(properties)}`);
+    throw new Error(`unsupported kind of alarm: ${JSON.stringify(properties)}`);
   }
   return {
     name: String(properties['AlarmName']).replace(`${stackName}-`, ''),
@@ -84,7 +84,7 @@ export function isRinging(
 ): boolean {
   if (values.length === 0) return ringsWhenSilent;
   const evaluate = statisticOf(statistic);
-  if (evaluate === undefined) throw new Error(`a statistic that is not evaluated here: ${statistic}`);
+  if (evaluate === undefined) throw new Error(`unsupported statistic: ${statistic}`);
   return evaluate(values) >= threshold;
 }
 

@@ -39,7 +39,7 @@ describe('Express', () => {
       '200 applied',
     ],
     ['express.json()', express.json(), CONSUMED],
-  ])('after %s, responds with %3$s', async (_what, parser, summary) => {
+  ])('applies the event after %s only if that parser keeps the raw body', async (_what, parser, summary) => {
     const { wrap } = await aNodeApplication(servers());
 
     expect(await deliver(await serveExpress((app) => app.post('/webhook', parser, wrap(echo))))).toBe(summary);

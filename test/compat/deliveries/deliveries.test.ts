@@ -120,7 +120,7 @@ describe.each(recordings)('$name from $release', (subject) => {
 
   const outcome = CASES[subject.name]?.similar?.outcome;
   if (outcome !== undefined && subject.release === 'f4b8760') {
-    it(`makes another body with its earlier ID ${outcome}`, async () => {
+    it(`gives the outcome ${outcome} to a different body that had the same earlier ID`, async () => {
       const { redeliver, receiver } = await upgrade(subject, subject.applied);
 
       await redeliver(subject.similar);
@@ -144,7 +144,7 @@ it.each([
   ['attemptNumber', { attemptNumber: 3 }, applied(0)],
   ['more than attemptNumber', { attemptNumber: 3, toObjectId: 8 }, ambiguous(1)],
 ])(
-  'treats a retry of a HubSpot association from f4b8760 as a duplicate only if nothing but attemptNumber changed: %s',
+  'deduplicates or parks a HubSpot association from f4b8760 whose retry changed %s',
   async (_what, changes, expected) => {
     const subject = recordings.find(({ name, release }) => name === 'hubspot association' && release === 'f4b8760');
     assert(subject !== undefined);

@@ -35,7 +35,7 @@ export function createMemoryDynamoDB(options: Options = {}): MemoryDynamoDB {
     command: { readonly input: object },
     options: { readonly abortSignal?: AbortSignal } = {},
   ): Promise<object> {
-    if (typeof options === 'function') throw new Error('there are no callbacks here');
+    if (typeof options === 'function') throw new Error('callbacks are not supported');
     const { abortSignal } = options;
     const name = command.constructor.name as CommandName;
     const input = structuredClone(command.input);

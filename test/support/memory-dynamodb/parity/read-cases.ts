@@ -74,7 +74,7 @@ const batchCases: readonly ParityCase[] = [
     ],
   },
   {
-    title: 'batches that are none',
+    title: 'invalid batches',
     steps: [
       batch({}),
       batch({ [EVENTS]: { Keys: [] } }),
@@ -101,7 +101,7 @@ const queryCases: readonly ParityCase[] = [
     ],
   },
   {
-    title: 'key conditions that are none',
+    title: 'invalid key conditions',
     steps: [
       where('entry = :n', { ':n': N(1) }),
       where('account > :a'),

@@ -34,7 +34,7 @@ const REST = 4 * 1024 * 1024 - 10 * 400_000;
 
 export const transactionCases: readonly ParityCase[] = [
   {
-    title: 'all four actions apply',
+    title: 'a transaction with all four actions',
     steps: [
       putEvent({ n: N(1) }, 'old'),
       putEvent({ n: N(1) }, 'gone'),
@@ -47,7 +47,7 @@ export const transactionCases: readonly ParityCase[] = [
     ],
   },
   {
-    title: 'one refusal cancels all',
+    title: 'a transaction with one failed condition',
     steps: [
       putEvent({ n: N(1) }),
       transact([put('e2'), put('e1', {}, { ...absent, ...withOld }), add('e3', 1)]),
@@ -55,7 +55,7 @@ export const transactionCases: readonly ParityCase[] = [
     ],
   },
   {
-    title: 'every refusal has its reason',
+    title: 'a transaction with several failed conditions',
     steps: [
       putEvent({ n: N(1) }),
       transact([
@@ -82,14 +82,17 @@ export const transactionCases: readonly ParityCase[] = [
   { title: 'a put that is too large', steps: [transact([put('e2'), put('e1', { fill: S('x'.repeat(409_600)) })])] },
   { title: 'two actions on one item', steps: [transact([put('e1'), add('e1', 1)])] },
   { title: 'a check and a write of one item', steps: [transact([check('e1', 'attribute_not_exists(id)'), put('e1')])] },
-  { title: '100 items', steps: [transact(many(100))] },
-  { title: '101 items', steps: [transact(many(101))] },
-  { title: 'no items', steps: [transact([])] },
-  { title: 'an action that is none', steps: [transact([{}])] },
-  { title: 'two actions in one', steps: [transact([{ ...put('e1'), ...add('e2', 1) }])] },
-  { title: '4 MB', steps: [transact(large(11, REST))] },
-  { title: '4 MB and a byte', steps: [transact(large(11, REST + 1))] },
-  { title: 'a table that is not there', steps: [transact([put('e1'), put('e2', {}, { TableName: 'nowhere' })])] },
+  { title: 'a transaction of 100 items', steps: [transact(many(100))] },
+  { title: 'a transaction of 101 items', steps: [transact(many(101))] },
+  { title: 'an empty transaction', steps: [transact([])] },
+  { title: 'an empty action', steps: [transact([{}])] },
+  { title: 'two actions in one transaction item', steps: [transact([{ ...put('e1'), ...add('e2', 1) }])] },
+  { title: 'a transaction of 4 MB', steps: [transact(large(11, REST))] },
+  { title: 'a transaction one byte over 4 MB', steps: [transact(large(11, REST + 1))] },
+  {
+    title: 'a transaction on a missing table',
+    steps: [transact([put('e1'), put('e2', {}, { TableName: 'nowhere' })])],
+  },
   { title: 'a key of the wrong type', steps: [transact([put('e1'), put('e2', { id: N(1) })])] },
   { title: 'a key that is missing', steps: [transact([put('e1'), { Put: { TableName: EVENTS, Item: { n: N(1) } } }])] },
   { title: 'a key of 2049 bytes', steps: [transact([put('e1'), put('k'.repeat(2049))])] },

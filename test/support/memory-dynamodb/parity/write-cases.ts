@@ -81,9 +81,9 @@ const keyCases: readonly ParityCase[] = [
   { title: 'an empty index key', steps: [put({ Item: event({ attention: S('') }) })] },
   { title: 'an index key of 2049 bytes', steps: [put({ Item: event({ attention: S('k'.repeat(2049)) }) })] },
   { title: 'an index key of the wrong type', steps: [put({ Item: event({ attention: N(1) }) })] },
-  { title: 'a table that is not there', steps: [put({ TableName: 'nowhere' }), get({ TableName: 'nowhere' })] },
+  { title: 'a missing table', steps: [put({ TableName: 'nowhere' }), get({ TableName: 'nowhere' })] },
   {
-    title: 'equal numbers are one key',
+    title: 'numeric keys that are equal but written differently',
     steps: [
       put({ TableName: LEDGER, Item: { account: S('a'), entry: N('1.0'), n: N(1) } }),
       put({ TableName: LEDGER, Item: { account: S('a'), entry: N('10e-1'), n: N(2) } }),
@@ -94,7 +94,7 @@ const keyCases: readonly ParityCase[] = [
 
 const sizeCases: readonly ParityCase[] = [
   { title: 'a put of the largest item', steps: [putEvent(eventOfSize(MAX_ITEM_BYTES))] },
-  { title: 'a put of one byte more', steps: [putEvent(eventOfSize(MAX_ITEM_BYTES + 1))] },
+  { title: 'a put one byte over the item size limit', steps: [putEvent(eventOfSize(MAX_ITEM_BYTES + 1))] },
   {
     title: 'an update to the largest item',
     steps: [
@@ -103,7 +103,7 @@ const sizeCases: readonly ParityCase[] = [
     ],
   },
   {
-    title: 'an update to one byte more',
+    title: 'an update one byte over the item size limit',
     steps: [
       putEvent(eventOfSize(MAX_ITEM_BYTES - 2)),
       updateEvent({ UpdateExpression: 'SET a = :a', ExpressionAttributeValues: { ':a': S('12') } }),
@@ -132,14 +132,14 @@ const returnCases: readonly ParityCase[] = [
     steps: [putEvent({ n: N(1) }), remove({ ...absent, ...withOld }), remove({ ReturnValues: 'ALL_OLD' }), remove({})],
   },
   { title: 'a delete of a missing item', steps: [remove({ ReturnValues: 'ALL_OLD' })] },
-  { title: 'return values a put does not have', steps: [put({ ReturnValues: 'ALL_NEW' })] },
-  { title: 'return values a delete does not have', steps: [remove({ ReturnValues: 'UPDATED_OLD' })] },
+  { title: 'a put with unsupported ReturnValues', steps: [put({ ReturnValues: 'ALL_NEW' })] },
+  { title: 'a delete with unsupported ReturnValues', steps: [remove({ ReturnValues: 'UPDATED_OLD' })] },
   {
     title: 'an update without an expression',
     steps: [updateEvent({ ReturnValues: 'ALL_NEW' }), updateEvent({ ReturnValues: 'ALL_OLD' }), updateEvent({})],
   },
   {
-    title: 'names that are used, unused, undefined',
+    title: 'used, unused and undefined expression placeholders',
     steps: [
       updateEvent({
         UpdateExpression: 'SET #a.#b = :v',
