@@ -32,14 +32,14 @@ jobs:
       - uses: actions/upload-artifact@v6
         with: { name: release, path: dist/release/*.tgz, if-no-files-found: error }
 
-  # Whatever runs here could publish in our name: no code of ours, and none that we depend on.
+  # Any code in this job could publish the package, so it runs neither this repository's code nor its dependencies.
   publish:
     needs: build
     if: ${{ !inputs.dry-run }}
     runs-on: ubuntu-latest
     environment: npm
     permissions:
-      id-token: write # in the place of a stored token: npm trusts this workflow
+      id-token: write # npm's trusted publishing uses this instead of a stored token
     steps:
       - uses: actions/setup-node@v6
         with: { node-version: 24 }

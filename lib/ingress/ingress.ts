@@ -149,7 +149,7 @@ export class Ingress extends Construct {
     const throttle = { rateLimit: settings.throttleRatePerSecond, burstLimit: settings.throttleBurst };
     const stage = new HttpStage(this, 'Stage', { httpApi: api, stageName: '$default', autoDeploy: true, throttle });
     const { defaultChild } = stage.node;
-    if (!(defaultChild instanceof CfnStage)) throw new Error('the stage is not one of this stack');
+    if (!(defaultChild instanceof CfnStage)) throw new Error('the API stage has no CfnStage resource');
     // Set on the L1 construct, because `HttpStage` lacks this prop in older CDK versions.
     defaultChild.accessLogSettings = {
       destinationArn: accessLog.logGroupArn,

@@ -75,7 +75,7 @@ export class Storage extends Construct {
       partitionKey: { name: OUTBOX.partitionKey, type: AttributeType.STRING },
       dynamoStream: StreamViewType.NEW_IMAGE,
     });
-    if (outbox.tableStreamArn === undefined) throw new Error('the outbox was made without a stream');
+    if (outbox.tableStreamArn === undefined) throw new Error('the outbox table has no stream');
     this.outbox = outbox;
     this.outboxStreamArn = outbox.tableStreamArn;
     this.sequences = new TableV2(this, 'Sequences', {

@@ -8,10 +8,10 @@ const place = { region: 'us-east-1', accountId: '111122223333' };
 
 describe('every policy of the stack', () => {
   it.each([
-    ['as it comes', {}],
+    ['with the defaults', {}],
     ['with every setting', EVERYTHING],
-    ['with a deliverer', DELIVERING],
-    ['with what reconciles', RECONCILING],
+    ['with deliverTo', DELIVERING],
+    ['with reconcileEvery', RECONCILING],
   ])('is accepted by the IAM policy validator, %s', async (_what, options) => {
     const template = parseTemplate(aStack(options).template.toJSON(), { stackName: 'Oncehook', directory: '' });
     const resolver = createResolver(template, place);

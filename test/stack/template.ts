@@ -5,7 +5,7 @@ export interface Resource {
   readonly Type: string;
   // About forty resource types each have their own properties. With `unknown`, every assertion would need a cast or a
   // type guard that proves nothing.
-  // biome-ignore lint/suspicious/noExplicitAny: it reaches assertions alone, which fail on what is not there
+  // biome-ignore lint/suspicious/noExplicitAny: only assertions read it, and they fail on a missing property
   readonly Properties: any;
   readonly DependsOn?: readonly string[];
   readonly DeletionPolicy?: string;

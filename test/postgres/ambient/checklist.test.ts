@@ -164,7 +164,10 @@ it('has a scenario for each section, and each section has two samples', () => {
 });
 
 it.each(
-  SECTIONS.flatMap(({ title }) => [[title, 'goes wrong', 0] as const, [title, 'is right with the fix', 1] as const]),
+  SECTIONS.flatMap(({ title }) => [
+    [title, 'fails without the fix', 0] as const,
+    [title, 'works with the fix', 1] as const,
+  ]),
 )('%s %s', async (title, _ending, index) => {
   const sample = SECTIONS.find((section) => section.title === title)?.samples[index]?.[1] ?? '';
   const pattern = PATTERNS[title];

@@ -7,7 +7,12 @@ import type { Library } from './libraries.ts';
 import type { Servers } from './servers.ts';
 
 const CASES: Cases = {
-  async 'judges an error that it caught in its own savepoint'({ db, send, library, ...f }) {
+  async 'commits, warns or fails according to the error that it caught in its own savepoint'({
+    db,
+    send,
+    library,
+    ...f
+  }) {
     const catching = (state: string) =>
       db.handler(async (_event, { tx }) => {
         await library.raw(tx, 'savepoint s');

@@ -70,7 +70,7 @@ export function describeStores(cases: Readonly<Record<string, (f: StoreFixture) 
   describe.each([
     ['DynamoDB', onDynamoDb],
     ['PostgreSQL', onPostgres],
-  ])('%s', (_name, on) => {
+  ])('event processing on %s', (_name, on) => {
     it.each(Object.entries(cases))(
       '%s',
       (_title, test) =>
