@@ -4,7 +4,7 @@ import { MAX_EVENTS } from '../../../lambda/providers/engine/batch.ts';
 import { adyenItem, adyenItemOf, CODE_SENDERS } from '../../support/code-senders.ts';
 import { rejected, VERIFIED, verdictOf } from '../../support/verdict.ts';
 import type { Delivery } from './contract/delivery.ts';
-import { testNames } from './contract/names.ts';
+import { testEventIds } from './contract/names.ts';
 import { testPreset } from './contract/preset.ts';
 
 const authorisation = (changes: object = {}): Delivery => {
@@ -14,8 +14,8 @@ const authorisation = (changes: object = {}): Delivery => {
 
 testPreset(adyen, CODE_SENDERS.adyen, {
   first: authorisation(),
-  name: 'AUTHORISATION|psp-1|false',
-  copies: {
+  eventId: 'AUTHORISATION|psp-1|false',
+  duplicates: {
     'with another date': authorisation({ eventDate: '2' }),
     'with success as a boolean, which signs the same': authorisation({ success: false }),
   },
@@ -27,10 +27,10 @@ testPreset(adyen, CODE_SENDERS.adyen, {
 });
 
 describe('adyen() with an item that has no success field', () => {
-  testNames(adyen(), {
+  testEventIds(adyen(), {
     first: authorisation({ success: undefined }),
-    name: 'AUTHORISATION|psp-1',
-    copies: { 'with another date, which is not signed': authorisation({ success: undefined, eventDate: '2' }) },
+    eventId: 'AUTHORISATION|psp-1',
+    duplicates: { 'with another date, which is not signed': authorisation({ success: undefined, eventDate: '2' }) },
     others: { 'of another payment': authorisation({ success: undefined, pspReference: 'psp-2' }) },
   });
 });

@@ -7,8 +7,8 @@ testPreset(bitbucket, TEXT, {
     headers: { 'x-request-uuid': 'r-1', 'x-hook-uuid': 'h-1', 'x-event-key': 'repo:push', 'x-attempt-number': '1' },
     body: {},
   },
-  name: 'r-1|h-1',
-  copies: {
+  eventId: 'r-1|h-1',
+  duplicates: {
     'on its second attempt': {
       headers: { 'x-request-uuid': 'r-1', 'x-hook-uuid': 'h-1', 'x-event-key': 'repo:push', 'x-attempt-number': '2' },
       body: {},

@@ -8,8 +8,8 @@ testPreset(
   ed25519((key) => key.toString('hex')),
   {
     first: { body: { event: { type: 'ENTITLEMENT_CREATE', timestamp: '2024-10-18T14:42:53.064834', data: {} } } },
-    name: BODY_HASH,
-    copies: {
+    eventId: BODY_HASH,
+    duplicates: {
       'with a new signature': {
         headers: { 'x-signature-timestamp': '1760000300' },
         body: { event: { type: 'ENTITLEMENT_CREATE', timestamp: '2024-10-18T14:42:53.064834', data: {} } },

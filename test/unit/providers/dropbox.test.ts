@@ -5,7 +5,7 @@ import { TEXT } from './contract/senders.ts';
 testPreset(dropbox, TEXT, {
   first: { body: { list_folder: { accounts: ['dbid:1'] } } },
   // The next change to an account has the same body, so the ID includes the time of receipt.
-  name: /^body_[0-9a-f]{64}_\d+$/,
-  copies: {},
+  eventId: /^body_[0-9a-f]{64}_\d+$/,
+  duplicates: {},
   others: { 'the next change of the account': { body: { list_folder: { accounts: ['dbid:1'] } } } },
 });

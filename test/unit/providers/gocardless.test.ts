@@ -9,7 +9,7 @@ const sent = (...ids: readonly string[]): Delivery => ({
 
 testPreset(gocardless, TEXT, {
   first: sent('EV1'),
-  name: 'EV1',
-  copies: { 'in another batch': sent('EV1', 'EV2') },
+  eventId: 'EV1',
+  duplicates: { 'in another batch': sent('EV1', 'EV2') },
   others: { 'the next failure of a payment that was tried again': sent('EV2') },
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { hubspot } from '../../../lambda/oncehook.ts';
 import type { Delivery } from './contract/delivery.ts';
-import type { Names } from './contract/names.ts';
+import type { EventIdCases } from './contract/names.ts';
 import { testPreset } from './contract/preset.ts';
 import { TEXT } from './contract/senders.ts';
 
@@ -20,10 +20,10 @@ const association = (from: number, to: number, attemptNumber = 0): Delivery => (
   ],
 });
 
-const associations: Names = {
+const associations: EventIdCases = {
   first: association(10, 20),
-  name: '1|2|3|1760000000000|10|20',
-  copies: { 'on its second attempt': association(10, 20, 1) },
+  eventId: '1|2|3|1760000000000|10|20',
+  duplicates: { 'on its second attempt': association(10, 20, 1) },
   others: { 'from the other end': association(20, 10), 'to another object': association(10, 21) },
 };
 

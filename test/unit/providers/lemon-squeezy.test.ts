@@ -22,8 +22,8 @@ const subscription = (attributes: object, event = 'subscription_updated'): Deliv
 
 testPreset(lemonSqueezy, TEXT, {
   first: subscription({}),
-  name: 'subscription_updated|1|2025-10-09T08:53:20.000000Z|active|7|1',
-  copies: { 'with a fresh link to the portal': subscription({ urls: { customer_portal: 'signature=2' } }) },
+  eventId: 'subscription_updated|1|2025-10-09T08:53:20.000000Z|active|7|1',
+  duplicates: { 'with a fresh link to the portal': subscription({ urls: { customer_portal: 'signature=2' } }) },
   others: {
     'of the quantity, in the same second': subscription({ first_subscription_item: { quantity: 5 } }),
     'of the variant, in the same second': subscription({ variant_id: 8 }),

@@ -9,7 +9,7 @@ const issue = (updatedAt: string, webhookTimestamp = 1): Delivery => ({
 
 testPreset(linear, TEXT, {
   first: issue('2025-10-09T08:53:19.800Z'),
-  name: 'update|Issue|i-1|2025-10-09T08:53:19.800Z',
-  copies: { 'sent at another time': issue('2025-10-09T08:53:19.800Z', 2) },
+  eventId: 'update|Issue|i-1|2025-10-09T08:53:19.800Z',
+  duplicates: { 'sent at another time': issue('2025-10-09T08:53:19.800Z', 2) },
   others: { 'updated again': issue('2025-10-09T08:53:19.801Z') },
 });

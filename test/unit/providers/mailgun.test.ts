@@ -7,8 +7,8 @@ testPreset(
   { ...TEXT, proves: 'fields' },
   {
     first: { body: { signature: { token: 't-1' }, 'event-data': { event: 'opened' } } },
-    name: 't-1',
-    copies: {
+    eventId: 't-1',
+    duplicates: {
       'with the same signature and other data': {
         body: { signature: { token: 't-1' }, 'event-data': { event: 'clicked' } },
       },

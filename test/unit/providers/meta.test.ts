@@ -10,8 +10,8 @@ const whatsapp = (status: object): Delivery => ({
 
 testPreset(meta, TEXT, {
   first: whatsapp({ status: 'read', recipient_participant_id: '1' }),
-  name: 'm-1|read|1',
-  copies: { 'with another price': whatsapp({ status: 'read', recipient_participant_id: '1', pricing: {} }) },
+  eventId: 'm-1|read|1',
+  duplicates: { 'with another price': whatsapp({ status: 'read', recipient_participant_id: '1', pricing: {} }) },
   others: {
     'read by another member': whatsapp({ status: 'read', recipient_participant_id: '2' }),
     'read by a member without a number': whatsapp({ status: 'read', recipient_participant_user_id: 'u' }),

@@ -12,8 +12,8 @@ const graph = (item: object): Delivery => ({
 
 testPreset(microsoftGraph, CODE_SENDERS['microsoft-graph'], {
   first: graph({ resourceData: { '@odata.etag': 'W/"1"' } }),
-  name: 's-1|updated|users/1/messages/2|W/"1"',
-  copies: {
+  eventId: 's-1|updated|users/1/messages/2|W/"1"',
+  duplicates: {
     'of a subscription that was renewed': graph({
       resourceData: { '@odata.etag': 'W/"1"' },
       subscriptionExpirationDateTime: '2',

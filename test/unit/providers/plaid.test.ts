@@ -5,7 +5,7 @@ import { CODE_SENDERS, plaidKey, signPlaid } from '../../support/code-senders.ts
 import { T0 } from '../../support/manual-clock.ts';
 import { rejected, VERIFIED, type VerdictCase, verdictOf } from '../../support/verdict.ts';
 import type { Delivery } from './contract/delivery.ts';
-import { BODY_HASH, testNames } from './contract/names.ts';
+import { BODY_HASH, testEventIds } from './contract/names.ts';
 import { testPreset } from './contract/preset.ts';
 
 const payment = (changes: object = {}): Delivery => ({
@@ -21,8 +21,8 @@ const payment = (changes: object = {}): Delivery => ({
 
 testPreset(plaid, CODE_SENDERS.plaid, {
   first: payment(),
-  name: BODY_HASH,
-  copies: { 'with another token': { ...payment(), headers: { 'plaid-verification': 'another' } } },
+  eventId: BODY_HASH,
+  duplicates: { 'with another token': { ...payment(), headers: { 'plaid-verification': 'another' } } },
   others: {
     'of another status': payment({ new_payment_status: 'PAYMENT_STATUS_SETTLED' }),
     'without a timestamp': payment({ timestamp: undefined }),
@@ -34,10 +34,10 @@ describe('plaid() with transfer events', () => {
   const transfer = (id: string): Delivery => ({
     body: { webhook_type: 'TRANSFER', webhook_code: 'RECURRING_NEW_TRANSFER', transfer_id: id },
   });
-  testNames(plaid(), {
+  testEventIds(plaid(), {
     first: transfer('t-1'),
-    name: 'RECURRING_NEW_TRANSFER|t-1',
-    copies: { 'without changes': transfer('t-1') },
+    eventId: 'RECURRING_NEW_TRANSFER|t-1',
+    duplicates: { 'without changes': transfer('t-1') },
     others: { 'of the next transfer': transfer('t-2') },
   });
 });

@@ -17,8 +17,8 @@ const click = (link: string): Delivery => ({
 
 testPreset(postmark, CODE_SENDERS.postmark, {
   first: click('https://example.com/1'),
-  name: 'Click|m-1|a@example.com|2026-12-01T08:00:00Z|https://example.com/1',
-  copies: { 'without changes': click('https://example.com/1') },
+  eventId: 'Click|m-1|a@example.com|2026-12-01T08:00:00Z|https://example.com/1',
+  duplicates: { 'without changes': click('https://example.com/1') },
   others: { 'on another link in the same second': click('https://example.com/2') },
 });
 

@@ -14,8 +14,8 @@ const captured = (event: string, entities: Readonly<Record<string, string>>, eve
 
 testPreset(razorpay, TEXT, {
   first: captured('payment.captured', { payment: 'pay-1' }),
-  name: 'payment.captured|pay-1|1760000000',
-  copies: { 'with another unsigned event ID header': captured('payment.captured', { payment: 'pay-1' }, 'e-2') },
+  eventId: 'payment.captured|pay-1|1760000000',
+  duplicates: { 'with another unsigned event ID header': captured('payment.captured', { payment: 'pay-1' }, 'e-2') },
   others: {
     'of another payment': captured('payment.captured', { payment: 'pay-2' }),
     'authorised in the same second': captured('payment.authorized', { payment: 'pay-1' }),

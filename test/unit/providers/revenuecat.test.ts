@@ -11,8 +11,8 @@ testPreset(
   { ...TEXT, proves: 'nothing' },
   {
     first: renewal('e1'),
-    name: 'e1',
-    copies: { 'with a new alias': renewal('e1', ['u2']) },
+    eventId: 'e1',
+    duplicates: { 'with a new alias': renewal('e1', ['u2']) },
     others: { 'the next renewal': renewal('e2') },
   },
 );

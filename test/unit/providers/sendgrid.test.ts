@@ -4,8 +4,8 @@ import { ecdsa } from './contract/senders.ts';
 
 testPreset(sendgrid, ecdsa(), {
   first: { body: [{ sg_event_id: 'e-1', event: 'open' }] },
-  name: 'e-1',
-  copies: {
+  eventId: 'e-1',
+  duplicates: {
     'in another batch': {
       body: [
         { sg_event_id: 'e-1', event: 'open' },

@@ -11,8 +11,8 @@ const order = (headers: Readonly<Record<string, string>>): Delivery => ({
 
 testPreset(shopify, TEXT, {
   first: order({ 'x-shopify-webhook-id': 'w-1' }),
-  name: 'e-1|orders/paid|gid://shopify/Order/1',
-  copies: { 'by a second subscription': order({ 'x-shopify-webhook-id': 'w-2' }) },
+  eventId: 'e-1|orders/paid|gid://shopify/Order/1',
+  duplicates: { 'by a second subscription': order({ 'x-shopify-webhook-id': 'w-2' }) },
   others: {
     'for the same action, on another topic': order({ 'x-shopify-topic': 'orders/updated' }),
     'with equal bytes': order({ 'x-shopify-event-id': 'e-2' }),
@@ -29,8 +29,8 @@ testPreset(
   { ...TEXT, options: { family: 'events' } },
   {
     first: changed('w-1', 'prices'),
-    name: 'w-1',
-    copies: { 'without changes': changed('w-1', 'prices') },
+    eventId: 'w-1',
+    duplicates: { 'without changes': changed('w-1', 'prices') },
     others: { 'by a subscription to other data': changed('w-2', 'stock') },
   },
 );

@@ -4,8 +4,8 @@ import { TEXT } from './contract/senders.ts';
 
 testPreset(slack, TEXT, {
   first: { body: { event_id: 'Ev1', event: { type: 'message' } } },
-  name: 'Ev1',
-  copies: {
+  eventId: 'Ev1',
+  duplicates: {
     'on its first retry': {
       headers: { 'x-slack-retry-num': '1' },
       body: { event_id: 'Ev1', event: { type: 'message' } },

@@ -11,8 +11,8 @@ const ipn = (fields: Readonly<Record<string, string>>): Delivery => ({
 
 testPreset(sslcommerz, CODE_SENDERS.sslcommerz, {
   first: ipn({ val_id: 'v-1' }),
-  name: 'v-1',
-  copies: { 'with its fields in another order': { body: 'val_id=v-1&status=VALID&tran_id=T-1' } },
+  eventId: 'v-1',
+  duplicates: { 'with its fields in another order': { body: 'val_id=v-1&status=VALID&tran_id=T-1' } },
   others: { 'of another payment': ipn({ val_id: 'v-2' }), 'that failed': ipn({ status: 'FAILED' }) },
 });
 

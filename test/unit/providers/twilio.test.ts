@@ -21,8 +21,8 @@ const call = (fields: Readonly<Record<string, string>>, headers = {}): Delivery 
 
 testPreset(twilio, CODE_SENDERS.twilio, {
   first: call({ Digits: '1' }),
-  name: BODY_HASH,
-  copies: {
+  eventId: BODY_HASH,
+  duplicates: {
     'with another idempotency token': call({ Digits: '1' }, { 'i-twilio-idempotency-token': 'another' }),
     'with its parameters in another order': signed('Digits=1&CallStatus=in-progress&CallSid=CA1'),
     'with a moved boundary between parameters': signed('CallSid=CA1CallStatusin-progress&Digits=1'),

@@ -10,8 +10,8 @@ const ticket = (status: string, invocation: string): Delivery => ({
 
 testPreset(zendesk, TEXT, {
   first: ticket('open', 'i-1'),
-  name: 'i-1',
-  copies: { 'without changes': ticket('open', 'i-1') },
+  eventId: 'i-1',
+  duplicates: { 'without changes': ticket('open', 'i-1') },
   others: {
     'when the ticket was solved': ticket('solved', 'i-2'),
     'when it was opened again': ticket('open', 'i-3'),

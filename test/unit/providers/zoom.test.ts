@@ -7,8 +7,8 @@ testPreset(zoom, TEXT, {
   first: {
     body: { event: 'meeting.participant_joined', event_ts: 1, payload: { object: { participant: { id: 1 } } } },
   },
-  name: BODY_HASH,
-  copies: {
+  eventId: BODY_HASH,
+  duplicates: {
     'with a new signature': {
       headers: { 'x-zm-request-timestamp': '1760000300' },
       body: { event: 'meeting.participant_joined', event_ts: 1, payload: { object: { participant: { id: 1 } } } },

@@ -6,7 +6,7 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { type VerdictCase, verdictOf } from '../../../support/verdict.ts';
 import { testCode } from './code.ts';
 import { PUBLIC_URL } from './delivery.ts';
-import { type Names, testNames } from './names.ts';
+import { type EventIdCases, testEventIds } from './names.ts';
 import { testSample } from './sample.ts';
 import { testScheme } from './scheme.ts';
 import { prove, type SchemeSender, type Sent, type Verify } from './senders.ts';
@@ -20,12 +20,12 @@ const BODY = Buffer.from('{"id":"evt_1","type":"thing.happened","signature":{"to
  * Runs the contract tests that every preset must pass, for one set of options.
  *
  * @param sender How the provider authenticates its deliveries.
- * @param names Which deliveries are duplicates, and which are different events.
+ * @param cases Which deliveries are duplicates, and which are different events.
  */
 export function testPreset(
   factory: (options: never) => AnyPreset,
   sender: SchemeSender | CodeSender,
-  names: Names,
+  cases: EventIdCases,
 ): void {
   const options = 'options' in sender ? sender.options : undefined;
   const build = (given: unknown): AnyPreset => Reflect.apply(factory, undefined, [given]);
@@ -122,7 +122,7 @@ export function testPreset(
       expect(() => build({ ...options, toleranceSeconds: 60 })).toThrow('It is an option of the source.');
     });
 
-    testNames(preset, names);
+    testEventIds(preset, cases);
     testSample(preset, secret);
   });
 }
