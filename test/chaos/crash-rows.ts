@@ -4,11 +4,11 @@
  */
 export const CRASH_ROWS = [
   'before the claim',
-  'claimed, the answer lost',
+  'claimed, response lost',
   'in the handler, step not recorded',
   'in the handler, step recorded',
   'before the transaction',
-  'transaction applied, the answer lost',
+  'transaction applied, response lost',
   'before the response',
   'after a failure, before queueing',
   'queued, before the release',

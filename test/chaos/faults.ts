@@ -18,11 +18,11 @@ interface Crash {
 /** `before the response` matches no AWS call, so the emulator triggers it through `killsBeforeResponse`. */
 const CRASHES: Readonly<Record<Exclude<CrashRow, 'before the response'>, Crash>> = {
   'before the claim': { at: 'claim', fault: { kind: 'kill-before' } },
-  'claimed, the answer lost': { at: 'claim', fault: { kind: 'kill-after' } },
+  'claimed, response lost': { at: 'claim', fault: { kind: 'kill-after' } },
   'in the handler, step not recorded': { at: 'step', fault: { kind: 'kill-before' } },
   'in the handler, step recorded': { at: 'step', fault: { kind: 'kill-after' } },
   'before the transaction': { at: 'commit', fault: { kind: 'kill-before' } },
-  'transaction applied, the answer lost': { at: 'commit', fault: { kind: 'kill-after' } },
+  'transaction applied, response lost': { at: 'commit', fault: { kind: 'kill-after' } },
   'after a failure, before queueing': { at: 'queue', fault: { kind: 'kill-before' } },
   'queued, before the release': { at: 'release', fault: { kind: 'kill-before' } },
   'released, before the response': { at: 'release', fault: { kind: 'kill-after' } },

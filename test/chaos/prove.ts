@@ -98,7 +98,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
   const outbox = createOutboxFaults(plan.events, chance);
   const sent = noteSentMessages();
   onStage(
-    `seed ${seed}: ${size.events} events, ${plan.deliveries.length} copies${without.length === 0 ? '' : `, without ${without.join(', ')}`}`,
+    `seed ${seed}: ${size.events} events, ${plan.deliveries.length} deliveries${without.length === 0 ? '' : `, without ${without.join(', ')}`}`,
   );
 
   const outside = await startOutside();
@@ -228,16 +228,14 @@ function shortcomingsOf(
   blackoutsBegun: number,
 ): readonly string[] {
   const tooFew = CRASH_ROWS.filter((row) => (crashes.get(row) ?? 0) < leastCrashes).map(
-    (row) => `only ${crashes.get(row) ?? 0} processes were killed "${row}"; at least ${leastCrashes} must be`,
+    (row) => `only ${crashes.get(row) ?? 0} processes were killed at "${row}"; expected at least ${leastCrashes}`,
   );
   if (without.length > 0) return tooFew;
   return [
     ...tooFew,
-    ...(isDrained ? [] : [`something was still on its way after ${drainMs / 1000} s`]),
-    ...(blackoutsBegun === blackouts
-      ? []
-      : [`DynamoDB was away ${blackoutsBegun} times; ${blackouts} times it must be`]),
-    ...(consumerDuplicates > 0 ? [] : ['no message came to the consumer twice']),
-    ...(outage === undefined || (by.get('sweep') ?? 0) > 0 ? [] : ['the stream was out, and the sweep sent nothing']),
+    ...(isDrained ? [] : [`the queues had not drained after ${drainMs / 1000} s`]),
+    ...(blackoutsBegun === blackouts ? [] : [`${blackoutsBegun} DynamoDB outages occurred; expected ${blackouts}`]),
+    ...(consumerDuplicates > 0 ? [] : ['the consumer received no duplicate message']),
+    ...(outage === undefined || (by.get('sweep') ?? 0) > 0 ? [] : ['the sweep sent nothing during the stream outage']),
   ];
 }

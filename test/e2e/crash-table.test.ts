@@ -95,11 +95,11 @@ const LATER = ['queued', 'processed'] as const;
 
 const ENDINGS: readonly Ending[] = [
   { row: 'before the claim', outcomes: ['processed'], attempts: 1, failures: 0, calls: 1 },
-  { row: 'claimed, the answer lost', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
+  { row: 'claimed, response lost', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
   { row: 'in the handler, step not recorded', outcomes: LATER, attempts: 2, failures: 0, calls: 2 },
   { row: 'in the handler, step recorded', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
   { row: 'before the transaction', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
-  { row: 'transaction applied, the answer lost', outcomes: ['duplicate'], attempts: 1, failures: 0, calls: 1 },
+  { row: 'transaction applied, response lost', outcomes: ['duplicate'], attempts: 1, failures: 0, calls: 1 },
   { row: 'before the response', outcomes: ['duplicate'], attempts: 1, failures: 0, calls: 1 },
   { row: 'after a failure, before queueing', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
   { row: 'queued, before the release', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
