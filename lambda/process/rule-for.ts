@@ -11,19 +11,30 @@ type Routing = Pick<InboundEvent, 'types' | 'itemIndex'> & Partial<Pick<InboundE
 /** The rule for an event: the most specific exact key, then the wildcard with the longest prefix, then `*`. */
 export function ruleFor(source: Source, { types, itemIndex }: Routing): SourceRule<never> | undefined {
   if (itemIndex === 'all') return wholeDeliveryRule;
-  const key = types.find((type) => source.rules.has(type)) ?? wildcardFor(source, types);
+  const exact = types.find((type) => source.rules.has(type));
+  if (exact !== undefined) return source.rules.get(exact);
+  const { controlTypes, forwardedControlTypes } = source.provider;
+  const controlType = types.find((type) => controlTypes?.includes(type));
+  if (controlType !== undefined)
+    return forwardedControlTypes?.includes(controlType) ? controlRuleFor(source, types) : undefined;
+  const key = wildcardFor(source, types);
   return key === undefined ? undefined : source.rules.get(key);
 }
 
+/**
+ * A control message is forwarded, because the route received it before Oncehook was added. Ordinary wildcard handlers
+ * expect only events, and so do the options that read a body: `order` would let a revocation supersede an event.
+ */
+function controlRuleFor({ rules }: Source, types: Routing['types']): SourceRule<never> | undefined {
+  const forwarding = [...rules].flatMap(([key, { isForwarded }]) => (isForwarded === true ? key : []));
+  const key = longestWildcard(forwarding, types);
+  const rule = key === undefined ? undefined : rules.get(key);
+  if (rule === undefined) return undefined;
+  const { order: _order, serialize: _serialize, schema: _schema, version: _version, ...controlRule } = rule;
+  return controlRule;
+}
+
 function wildcardFor(source: Source, types: Routing['types']): string | undefined {
-  const { controlTypes, forwardedControlTypes } = source.provider;
-  const controlType = types.find((type) => controlTypes?.includes(type));
-  if (controlType !== undefined) {
-    // A control message is forwarded, because the route received it before Oncehook was added. Ordinary wildcard
-    // handlers expect only events.
-    const forwarding = [...source.rules].flatMap(([key, { isForwarded }]) => (isForwarded === true ? key : []));
-    return forwardedControlTypes?.includes(controlType) ? longestWildcard(forwarding, types) : undefined;
-  }
   // The exact rule applies this change already; a wildcard would apply it a second time.
   const otherForm = otherFormOf(source, types[0]);
   if (otherForm !== undefined && source.rules.has(otherForm)) return undefined;
