@@ -15,15 +15,21 @@ import { type EventFilter, matches, searchHistory } from './search-history.ts';
 export async function* selectWaiting(services: HistoryServices, given: EventFilter): AsyncIterable<KnownEvent> {
   const { inbox, history } = services;
   const filter = { ...given, status: 'failed' } as const;
+  // The inbox lists an event with an earlier ID under a key that history does not know. Such events are rare.
+  const earlierKeys = new Set<string>();
   for await (const { events } of searchHistory(services, {
     ...filter,
     timelines: ['queued', LEGACY_TIMELINE],
     oldestFirst: true,
-  }))
-    yield* events.filter(({ record }) => record.state === 'queued');
+  })) {
+    for (const event of events.filter(({ record }) => record.state === 'queued')) {
+      if (event.record.rowKey !== undefined) earlierKeys.add(event.record.rowKey);
+      yield event;
+    }
+  }
 
   for await (const page of inbox.attentionPages('failed')) {
-    const keys = page.filter((key) => !isOwnSource(splitKey(key).source));
+    const keys = page.filter((key) => !isOwnSource(splitKey(key).source) && !earlierKeys.has(key));
     const records = await history.readMany(keys);
     const others = keys.filter((key) => records.get(key)?.state !== 'queued');
     for (const [key, listed] of others.length === 0 ? [] : await inbox.readMany(others)) {

@@ -73,7 +73,7 @@ export type EventOutcome =
   | { readonly kind: 'ignored' }
   | { readonly kind: 'in-progress'; readonly retryAfterSeconds: number }
   /** The message was queued before the event was parked, so it does not start another attempt. */
-  | { readonly kind: 'already-parked' }
+  | { readonly kind: 'already-parked'; readonly bodyMismatch?: true }
   /** Another worker took the claim. */
   | { readonly kind: 'claim-lost' }
   /**

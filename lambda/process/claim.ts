@@ -47,7 +47,7 @@ export type ClaimResult =
   /** `leaseUntil` is unknown while a transaction holds the row. */
   | { readonly kind: 'in-progress'; readonly leaseUntil: EpochMs | undefined }
   | { readonly kind: 'expired' }
-  | { readonly kind: 'already-parked' }
+  | { readonly kind: 'already-parked'; readonly row: InboxRow }
   | { readonly kind: 'claim-lost' }
   | { readonly kind: 'too-little-time' };
 
@@ -159,7 +159,7 @@ async function act(
     case 'duplicate':
       return { kind: 'duplicate', row: seen };
     case 'already-parked':
-      return { kind: 'already-parked' };
+      return { kind: 'already-parked', row: seen };
     case 'forgotten':
       if (unproven) return { kind: 'expired' };
       return afterWrite(wanted, await send(() => inbox.replaceForgotten(wanted, seen)), 'new');

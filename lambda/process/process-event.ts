@@ -86,6 +86,7 @@ async function withClaim(
       if (context.olderThanWindow === 'park') await context.park('expired', undefined);
       return { kind: 'expired' };
     case 'already-parked':
+      return { kind: 'already-parked', ...(claimed.row.bodyHash !== event.bodyHash && { bodyMismatch: true }) };
     case 'claim-lost':
     case 'too-little-time':
       return { kind: claimed.kind };
@@ -113,6 +114,8 @@ async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutco
     case 'process':
       return apply(job, event, { markers: verdict.markers });
     case 'ambiguous':
+      // Only the event's own message knows whether an operator has already decided that it is new.
+      if (context.caller.kind === 'extra') return { kind: 'claim-lost' };
       return apply(job, event, { ambiguity: ambiguousWith(verdict.row) });
     case 'duplicate':
       return verdict.hasOwnRow ? closeOwnRow(verdict.row.key) : duplicate(job, event, verdict.row);

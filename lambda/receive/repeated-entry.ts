@@ -16,7 +16,7 @@ import { ID_RULE } from './event-id.ts';
 export function repeatedEntry(source: Source, event: InboundEvent, outcome: EventOutcome): InboundEvent | undefined {
   const { eventId, itemIndex, bodyHash, earlierIds = [] } = event;
   if (source.provider.parkEqualEntries !== true || typeof itemIndex !== 'number') return undefined;
-  const isInDoubt = outcome.kind === 'already-parked' || (outcome.kind === 'duplicate' && outcome.bodyMismatch);
+  const isInDoubt = (outcome.kind === 'already-parked' || outcome.kind === 'duplicate') && outcome.bodyMismatch;
   if (!isInDoubt || earlierIds.some(({ idRule }) => idRule === ID_RULE)) return undefined;
   // Rule 2 identified entries by position, and its ID has passed through the source's `id` function.
   const byPosition =
