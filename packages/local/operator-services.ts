@@ -1,7 +1,7 @@
 import type { Cleanup } from './cleanup.ts';
 import { startStacksServer } from './cloudformation/stacks-server.ts';
 import type { DeployedStack } from './deployed-stack.ts';
-import { startTablesFront } from './dynamodb/tables-front.ts';
+import { startOperatorProxy } from './dynamodb/operator-proxy.ts';
 import type { Endpoints } from './endpoints.ts';
 import type { LogFeed } from './functions/log-feed.ts';
 import { type LambdaServerDeps, startLambdaServer } from './lambda/lambda-server.ts';
@@ -25,7 +25,7 @@ export async function startOperatorServices(deps: OperatorServicesDeps): Promise
   const { accessKeyId } = services.credentials;
   const target = services.endpoints.dynamodb;
   const started = {
-    dynamodb: await startTablesFront({ accessKeyId, target, tables: () => stack().tables }),
+    dynamodb: await startOperatorProxy({ accessKeyId, target, tables: () => stack().tables }),
     cloudformation: await startStacksServer({ accessKeyId, stack, outputs: () => stack().outputs() }),
     logs: await startLogsServer({ accessKeyId, logs, logGroups: () => stack().logGroups }),
     monitoring: await startMetricsServer({ accessKeyId, logs, countVisible: services.sqs.countVisible }),

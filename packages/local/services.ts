@@ -1,7 +1,7 @@
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Cleanup } from './cleanup.ts';
 import { type EmbeddedDynamoDb, startEmbeddedDynamoDb } from './dynamodb/embedded/embedded-dynamodb.ts';
-import { type DynamoDbAccess, isReachable } from './dynamodb/is-answering.ts';
+import { type DynamoDbAccess, isReachable } from './dynamodb/is-reachable.ts';
 import type { FunctionEndpoints } from './endpoints.ts';
 import type { Credentials } from './local-aws.ts';
 import { type ObjectStore, openObjectStore } from './s3/object-store.ts';

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { DynamoDbError } from '../../packages/local/dynamodb/embedded/errors.ts';
 import { readJson } from '../../packages/local/dynamodb/embedded/read-json.ts';
 import { createStore } from '../../packages/local/dynamodb/embedded/store.ts';
-import { writeJson } from '../../packages/local/gateway/json-answer.ts';
+import { writeJson } from '../../packages/local/gateway/json-response.ts';
 import { selfSigned } from '../support/self-signed.ts';
 import { tables } from './tables.ts';
 

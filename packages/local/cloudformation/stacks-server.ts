@@ -2,7 +2,7 @@ import type { DeployedStack } from '../deployed-stack.ts';
 import type { ServiceResponse } from '../gateway/gateway-service.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { CLOUDFORMATION_XML, describeCloudFormationError } from '../gateway/services/cloudformation.ts';
-import { type Xml, xmlResponse } from '../gateway/xml-answer.ts';
+import { type Xml, xmlResponse } from '../gateway/xml-response.ts';
 import type { Output } from '../template/outputs.ts';
 
 export interface StacksServerDeps {

@@ -9,7 +9,7 @@
  */
 import { assertNever } from '../../../lambda/core/assert-never.ts';
 import type { InvocationResult } from '../functions/invocation.ts';
-import { readBatchResponse } from './batch-answer.ts';
+import { readBatchResponse } from './batch-response.ts';
 import type { DiscardCondition } from './discarded-batch.ts';
 import type { StreamMappingSpec } from './mapping-spec.ts';
 import type { StreamRecord } from './stream-record.ts';

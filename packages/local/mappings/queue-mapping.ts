@@ -9,14 +9,14 @@ import type { Message } from '@aws-sdk/client-sqs';
 import { oneLine } from '../../../lambda/core/user-error.ts';
 import type { InvocationResult } from '../functions/invocation.ts';
 import type { Timers } from '../functions/timers.ts';
+import { MAX_ROUNDS, nextRound } from './loop-detection.ts';
 import type { Mapping } from './mapping.ts';
 import type { MappingFaultInjector } from './mapping-faults.ts';
 import type { QueueMappingSpec } from './mapping-spec.ts';
-import { MAX_ROUNDS, nextRound } from './next-round.ts';
 import { createPausable } from './pausable.ts';
-import { readQueueResponse } from './queue-answer.ts';
 import { splitToFit } from './queue-batches.ts';
 import { buildQueueRecord, type QueueRecord } from './queue-record.ts';
+import { readQueueResponse } from './queue-response.ts';
 
 /** The queue operations that a poller uses. They throw the SDK's errors. */
 export interface PolledQueue {

@@ -8,13 +8,14 @@ import {
   SQSClient,
 } from '@aws-sdk/client-sqs';
 import { buildApp } from 'fauxqs';
+import { accessKeyOf } from '../gateway/credential.ts';
+import { xmlError } from '../gateway/xml-error.ts';
 import { LOOPBACK } from '../http/loopback-server.ts';
 import type { Credentials } from '../local-aws.ts';
 import type { PolledQueue } from '../mappings/queue-mapping.ts';
 import type { StackLocation } from '../template/physical-names.ts';
 import type { QueueSpec } from '../template/queue-specs.ts';
 import { allowSqsCharacters } from './message-characters.ts';
-import { requireAccessKey } from './refuse-strangers.ts';
 
 /** Hosts the stack's queues. Messages are kept in memory and lost when the emulator stops. */
 export interface SqsServer extends PolledQueue {
@@ -139,3 +140,24 @@ export async function startSqsServer(location: StackLocation, credentials: Crede
     },
   };
 }
+
+/**
+ * Rejects requests that do not use the emulator's access key, because other users of this machine can also reach the
+ * port.
+ */
+function requireAccessKey(app: ReturnType<typeof buildApp>, accessKeyId: string): void {
+  app.addHook('onRequest', async (request, reply) => {
+    if (accessKeyOf(request.headers.authorization ?? '') === accessKeyId) return;
+    if (request.headers['x-amz-target'] === undefined) {
+      const body = xmlError('InvalidAccessKeyId', 'The AWS Access Key Id you provided does not exist in our records.');
+      await reply.code(403).type('application/xml').send(body);
+    } else {
+      await reply.code(403).type('application/x-amz-json-1.0').send(UNKNOWN_ACCESS_KEY);
+    }
+  });
+}
+
+const UNKNOWN_ACCESS_KEY = {
+  __type: 'com.amazon.coral.service#UnrecognizedClientException',
+  message: 'The security token included in the request is invalid.',
+};

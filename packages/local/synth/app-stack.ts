@@ -2,9 +2,9 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import type { Guardian } from '../processes/guardian.ts';
+import { extractReceiver } from '../template/extract-receiver.ts';
 import { findReceiver } from '../template/receiver.ts';
 import { resourcesOf } from '../template/resource-types.ts';
-import { takeReceiver } from '../template/take-receiver.ts';
 import type { BuiltStack, StackSource } from './stack-source.ts';
 import { synthesize } from './synthesize.ts';
 import { watchFiles } from './watch-files.ts';
@@ -28,7 +28,7 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
 
   async function build(): Promise<BuiltStack> {
     const stacks = await synthesize({ ...app, outDir: join(workDirectory, 'cdk.out') }, guardian);
-    latest = takeReceiver(stacks, findReceiver(stacks, receiver));
+    latest = extractReceiver(stacks, findReceiver(stacks, receiver));
     if (app.sourcesFile !== undefined) requireBundled(app.sourcesFile, latest);
     return latest;
   }

@@ -1,7 +1,7 @@
-import type { TakenReceiver } from '../template/take-receiver.ts';
+import type { ExtractedReceiver } from '../template/extract-receiver.ts';
 
 /** A receiver extracted from its synthesized app. */
-export type BuiltStack = TakenReceiver;
+export type BuiltStack = ExtractedReceiver;
 
 /** Callbacks for the results of a code change. */
 export interface StackListener {

@@ -1,7 +1,7 @@
 /** What the recorder and the test share. It uses only the parts of the emulator that every release has. */
 import { DynamoDBClient, GetItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { unmarshall } from '@aws-sdk/util-dynamodb';
-import { writeJson } from '../../../packages/local/gateway/json-answer.ts';
+import { writeJson } from '../../../packages/local/gateway/json-response.ts';
 import type { LocalAws } from '../../../packages/local/local-aws.ts';
 import { send, standardDelivery } from '../../e2e/official-senders.ts';
 

@@ -6,7 +6,7 @@ import { describeDynamoDbError } from '../../gateway/services/dynamodb.ts';
 import { targetActionOf } from '../../gateway/services/json-service.ts';
 import { LOCAL_REGION } from '../../template/physical-names.ts';
 import { importDynamoDbLocal } from './import-dynamodb-local.ts';
-import { openPersistentStore } from './kept-store.ts';
+import { openPersistentStore } from './persistent-store.ts';
 import { serveRequest } from './serve-request.ts';
 import { createStore, type Store } from './store.ts';
 

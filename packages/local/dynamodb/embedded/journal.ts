@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { DATA_VERSION, damagedFile, requireVersion } from '../../data-format.ts';
-import { writeJson } from '../../gateway/json-answer.ts';
+import { writeJson } from '../../gateway/json-response.ts';
 import type { Item } from './attribute-value.ts';
 import { readJson } from './read-json.ts';
 

@@ -1,5 +1,5 @@
 import type { ServiceResponse } from '../../gateway/gateway-service.ts';
-import { jsonResponse } from '../../gateway/json-answer.ts';
+import { jsonResponse } from '../../gateway/json-response.ts';
 import { describeDynamoDbError } from '../../gateway/services/dynamodb.ts';
 import { DynamoDbError } from './errors.ts';
 import { readJson } from './read-json.ts';

@@ -5,7 +5,7 @@
  */
 import type { StackLocation } from '../../template/physical-names.ts';
 import type { GatewayService, ServiceError, ServiceResponse } from '../gateway-service.ts';
-import { xmlErrorResponse } from '../xml-answer.ts';
+import { xmlErrorResponse } from '../xml-response.ts';
 
 export const CLOUDFORMATION_XML = 'http://cloudformation.amazonaws.com/doc/2010-05-15/';
 

@@ -5,7 +5,7 @@
  */
 import type { StackLocation } from '../../template/physical-names.ts';
 import type { GatewayService, ServiceCall, ServiceError, ServiceRequest, ServiceResponse } from '../gateway-service.ts';
-import { jsonResponse } from '../json-answer.ts';
+import { jsonResponse } from '../json-response.ts';
 
 const CONTENT_TYPE = 'application/json';
 

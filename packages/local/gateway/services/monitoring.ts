@@ -5,7 +5,7 @@
  */
 import { recordOf } from '../../template/template.ts';
 import type { GatewayService, ServiceError, ServiceResponse } from '../gateway-service.ts';
-import { jsonResponse, statusOf } from '../json-answer.ts';
+import { jsonResponse, statusOf } from '../json-response.ts';
 import { jsonService } from './json-service.ts';
 
 const CONTENT_TYPE = 'application/x-amz-json-1.0';

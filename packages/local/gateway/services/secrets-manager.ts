@@ -7,7 +7,7 @@ import type { SecretStore } from '../../secrets/secret-store.ts';
 import type { StackLocation } from '../../template/physical-names.ts';
 import { recordOf } from '../../template/template.ts';
 import type { GatewayService } from '../gateway-service.ts';
-import { jsonResponse, statusOf } from '../json-answer.ts';
+import { jsonResponse, statusOf } from '../json-response.ts';
 
 const CONTENT_TYPE = 'application/x-amz-json-1.1';
 

@@ -7,7 +7,7 @@
 import type { StackLocation } from '../../template/physical-names.ts';
 import { listOf, recordOf } from '../../template/template.ts';
 import type { BatchPart, GatewayService, PartialBatch, ServiceCall, ServiceResponse } from '../gateway-service.ts';
-import { jsonResponse, statusOf } from '../json-answer.ts';
+import { jsonResponse, statusOf } from '../json-response.ts';
 
 type Input = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { InvocationResult } from '../../functions/invocation.ts';
-import { readQueueResponse } from '../../mappings/queue-answer.ts';
+import { readQueueResponse } from '../../mappings/queue-response.ts';
 
 const IDS = ['a', 'b', 'c'];
 const returning = (payload: unknown): InvocationResult => ({ kind: 'returned', payload: JSON.stringify(payload) });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readBatchResponse } from '../../mappings/batch-answer.ts';
+import { readBatchResponse } from '../../mappings/batch-response.ts';
 
 const BATCH = ['100', '200', '300'];
 const responseTo = (payload: string, reports = true) =>

@@ -1,13 +1,13 @@
 import { createBackEnd } from '../gateway/back-end.ts';
 import type { ServiceError, ServiceResponse } from '../gateway/gateway-service.ts';
-import { jsonResponse } from '../gateway/json-answer.ts';
+import { jsonResponse } from '../gateway/json-response.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { describeDynamoDbError } from '../gateway/services/dynamodb.ts';
 import { targetActionOf } from '../gateway/services/json-service.ts';
 import type { TableSpec } from '../template/table-specs.ts';
 import { recordOf } from '../template/template.ts';
 
-export interface TablesFrontDeps {
+export interface OperatorProxyDeps {
   readonly accessKeyId: string;
   /** The URL of DynamoDB Local. */
   readonly target: string;
@@ -18,7 +18,7 @@ export interface TablesFrontDeps {
  * Starts a proxy in front of DynamoDB Local for users' tools. It serves `DescribeContinuousBackups`, which DynamoDB
  * Local lacks, from the template's settings; no backups are actually made. All other requests are forwarded unchanged.
  */
-export async function startTablesFront({ accessKeyId, target, tables }: TablesFrontDeps): Promise<ServiceServer> {
+export async function startOperatorProxy({ accessKeyId, target, tables }: OperatorProxyDeps): Promise<ServiceServer> {
   const backEnd = createBackEnd();
   const server = await startServiceServer({
     accessKeyId,

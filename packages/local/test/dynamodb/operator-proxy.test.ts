@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { DescribeContinuousBackupsCommand, DynamoDBClient, GetItemCommand } from '@aws-sdk/client-dynamodb';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startTablesFront } from '../../dynamodb/tables-front.ts';
+import { startOperatorProxy } from '../../dynamodb/operator-proxy.ts';
 import type { ServiceServer } from '../../gateway/service-server.ts';
 import { closeServer, listenOnLoopback } from '../../http/loopback-server.ts';
 import { readStackSpec } from '../../template/stack-spec.ts';
@@ -23,7 +23,7 @@ const clientWith = (accessKeyId: string) => new DynamoDBClient(clientOptions(fro
 beforeEach(async () => {
   const target = `http://127.0.0.1:${await listenOnLoopback(behind, 0)}`;
   const { tables } = readStackSpec(aTemplate(), A_LOCATION);
-  front = await startTablesFront({ accessKeyId: 'LOCAL1', target, tables: () => tables });
+  front = await startOperatorProxy({ accessKeyId: 'LOCAL1', target, tables: () => tables });
   client = clientWith('LOCAL1');
 });
 afterEach(async () => {

@@ -8,10 +8,10 @@ import { Secret } from 'aws-cdk-lib/aws-secretsmanager';
 import { Construct } from 'constructs';
 import { expect, it } from 'vitest';
 import { readAssembly } from '../../packages/local/template/assembly.ts';
+import { extractReceiver } from '../../packages/local/template/extract-receiver.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/template/physical-names.ts';
 import { findReceiver } from '../../packages/local/template/receiver.ts';
 import { readStackSpec } from '../../packages/local/template/stack-spec.ts';
-import { takeReceiver } from '../../packages/local/template/take-receiver.ts';
 import { aFolder } from './a-folder.ts';
 import { aStack, EVERYTHING } from './a-stack.ts';
 
@@ -79,7 +79,7 @@ function addShop(scope: Construct, { env }: StackProps = {}) {
 
 async function take(app: App, wanted?: string) {
   const stacks = await readAssembly(app.synth().directory);
-  const taken = takeReceiver(stacks, findReceiver(stacks, wanted));
+  const taken = extractReceiver(stacks, findReceiver(stacks, wanted));
   return { ...taken, spec: readStackSpec(taken.template, PLACE) };
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openPersistentStore } from '../../../dynamodb/embedded/kept-store.ts';
+import { openPersistentStore } from '../../../dynamodb/embedded/persistent-store.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const TableName = 'rows';

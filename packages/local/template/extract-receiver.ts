@@ -4,7 +4,7 @@ import { isKnown } from './resource-types.ts';
 import { isNestedStack, listOf, nestedStackName, type Resource, recordOf, type Template } from './template.ts';
 
 /** The part of an app that the emulator runs. */
-export interface TakenReceiver {
+export interface ExtractedReceiver {
   /** One template with the receiver's resources and everything they refer to, from any stack. */
   readonly template: Template;
   readonly receiver: Receiver;
@@ -28,10 +28,10 @@ const OWNER_PROPERTIES: Readonly<Record<string, string>> = {
  * Extracts a receiver from its app: every resource under its construct, and everything those refer to, even in other
  * stacks. Logical IDs from other stacks are prefixed with the stack name, and imports become plain references.
  */
-export function takeReceiver(
+export function extractReceiver(
   stacks: readonly SynthesizedStack[],
   { path, stack, receiver }: FoundReceiver,
-): TakenReceiver {
+): ExtractedReceiver {
   const templates = stacks.map(({ template }) => template);
   const isBelow = (resource: Resource): boolean => pathOf(resource).startsWith(`${path}/`);
   // The metadata is in the top-level stack even when the receiver is in a nested one, so find its template by its
