@@ -8,7 +8,7 @@ import { loadSources, readBody, readLocalState, writeNewFile } from '../cli/term
 import { findEntry, findProject } from '../cli/terminal/find-entry.ts';
 import { createInterruption } from '../cli/terminal/interruption.ts';
 import { openResendLog } from '../cli/terminal/resend-log.ts';
-import { startLocalAws } from '../cli/terminal/start-local-aws.ts';
+import { startEmulator } from '../cli/terminal/start-local-aws.ts';
 import { createProcessTerminal, operatorName } from '../cli/terminal/terminal.ts';
 import { createGet, createPost } from '../lambda/adapters/http/request.ts';
 import { systemChance, systemClock } from '../lambda/adapters/system.ts';
@@ -43,7 +43,7 @@ void run(process.argv.slice(2), {
   get: createGet(ANSWER_TIMEOUT),
   hasApp: existsSync(resolve(project, 'cdk.json')),
   createProject: (folder, template) => createProject(folder, root, version, template),
-  startLocalAws: (options) => startLocalAws(project, options, root),
+  startEmulator: (options) => startEmulator(project, options, root),
   // ONCEHOOK_SOURCES is the deprecated name of ONCEHOOK_ENTRY.
   async loadSources(entry = process.env['ONCEHOOK_SOURCES']) {
     const state = readState();

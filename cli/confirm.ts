@@ -4,11 +4,11 @@ import type { Terminal } from './context.ts';
 /**
  * Asks for confirmation before an irreversible action.
  *
- * @param isSure Whether `--yes` was given.
+ * @param isConfirmed Whether `--yes` was given.
  * @throws UserError when the user declines or there is no terminal.
  */
-export async function confirm(terminal: Terminal, question: string, isSure: boolean): Promise<void> {
-  if (isSure) return;
+export async function confirm(terminal: Terminal, question: string, isConfirmed: boolean): Promise<void> {
+  if (isConfirmed) return;
   if (!terminal.isInteractive)
     throw new UserError(`${question} Add --yes to confirm without a terminal. Nothing was changed.`);
   const answer = await terminal.ask(`${question} [y/N] `);
@@ -17,7 +17,7 @@ export async function confirm(terminal: Terminal, question: string, isSure: bool
 }
 
 /** The audit record of an operator action. */
-export interface WhoAndWhy {
+export interface AuditInfo {
   readonly by: string;
   readonly reason: string;
 }
@@ -27,7 +27,7 @@ const MAX_REASON_CHARACTERS = 300;
 const MAX_NAME_CHARACTERS = 100;
 
 /** @throws UserError if the reason or the operator name is blank or too long. */
-export function requireWhoAndWhy({ by, reason }: WhoAndWhy): void {
+export function requireAuditInfo({ by, reason }: AuditInfo): void {
   requireText('--reason', reason, MAX_REASON_CHARACTERS);
   requireText('--by', by, MAX_NAME_CHARACTERS);
 }

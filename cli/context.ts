@@ -2,7 +2,7 @@ import type { Sources } from '../lambda/authoring/define-sources.ts';
 import type { Get, Post } from '../lambda/core/http.ts';
 import type { Chance, Clock } from '../lambda/core/ports.ts';
 import type { Deployment } from './aws/deployment.ts';
-import type { Account, Place, Session, SessionOptions } from './aws/place.ts';
+import type { Account, DeploymentTarget, Session, SessionOptions } from './aws/place.ts';
 import type { SigningSecretStore } from './aws/secrets-manager.ts';
 import type { Template } from './init/templates.ts';
 import type { LocalState } from './local-state.ts';
@@ -21,7 +21,7 @@ export interface Context {
   /** Creates a project. @throws UserError naming any conflicting file. */
   createProject(folder: string, template?: Template): void;
   /** Runs the local emulator for this project's app. @throws UserError if the emulator is not installed. */
-  startLocalAws(options: readonly string[]): Promise<void>;
+  startEmulator(options: readonly string[]): Promise<void>;
   /**
    * Loads the application's sources.
    *
@@ -38,7 +38,7 @@ export interface Context {
   /** Resolves the AWS settings. Without it, clients use the SDK's defaults. @throws UserError */
   openSession?(options: SessionOptions): Promise<Session>;
   /** @throws UserError if the stack does not exist or is not an Oncehook stack. */
-  openDeployment(place: Place): Promise<Deployment>;
+  openDeployment(target: DeploymentTarget): Promise<Deployment>;
   /** Opens a secret by name or ARN, without a stack. */
   openSecrets(account: Account, secretId: string): Promise<SigningSecretStore>;
   /** The operator's name, for audit records. */

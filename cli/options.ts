@@ -2,17 +2,17 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type DurationMs, days, hours, seconds } from '../lambda/core/time.ts';
 import { UserError } from '../lambda/core/user-error.ts';
 import type { Deployment } from './aws/deployment.ts';
-import { choosePlace, describePlace, type Place, type SessionOptions } from './aws/place.ts';
+import { chooseDeploymentTarget, type DeploymentTarget, describeTarget, type SessionOptions } from './aws/place.ts';
 import type { Context } from './context.ts';
 
 /** Options of every command that targets a deployment. */
-export interface PlaceOptions extends SessionOptions {
+export interface TargetOptions extends SessionOptions {
   readonly stack?: string;
   readonly json?: true;
 }
 
 /** Adds the options that select a deployment, and `--json` with the given description. */
-export const withPlaceOptions = (command: Command, json: string): Command =>
+export const withTargetOptions = (command: Command, json: string): Command =>
   command
     .option(
       '--stack <name>',
@@ -36,32 +36,32 @@ const matching =
     throw new InvalidArgumentError(`Expected ${expected}.`);
   };
 
-type PlaceContext = Pick<Context, 'terminal' | 'readLocalState' | 'openSession' | 'openDeployment'>;
+type TargetContext = Pick<Context, 'terminal' | 'readLocalState' | 'openSession' | 'openDeployment'>;
 
 /** Resolves the options to the emulator or a stack. @throws UserError when they select neither. */
-export async function findPlace(options: PlaceOptions, context: PlaceContext): Promise<Place> {
+export async function resolveTarget(options: TargetOptions, context: TargetContext): Promise<DeploymentTarget> {
   const { stack, region } = options;
   for (const flag of ['profile', 'proxy'] as const) {
     if (stack === undefined && options[flag] !== undefined) throw new UserError(`--${flag} requires --stack NAME.`);
   }
-  const place = choosePlace(stack, region, stack === undefined ? context.readLocalState() : undefined);
-  return place.kind === 'local' ? place : { ...place, session: await context.openSession?.(options) };
+  const target = chooseDeploymentTarget(stack, region, stack === undefined ? context.readLocalState() : undefined);
+  return target.kind === 'local' ? target : { ...target, session: await context.openSession?.(options) };
 }
 
 /** Opens a deployment and prints its name to standard error, even if opening it fails. */
-export async function openAndName(place: Place, context: PlaceContext): Promise<Deployment> {
+export async function openAndAnnounce(target: DeploymentTarget, context: TargetContext): Promise<Deployment> {
   let deployment: Deployment | undefined;
   try {
-    deployment = await context.openDeployment(place);
+    deployment = await context.openDeployment(target);
     return deployment;
   } finally {
-    context.terminal.note(describePlace(place, deployment?.accountId));
+    context.terminal.note(describeTarget(target, deployment?.accountId));
   }
 }
 
 /** Opens the deployment that the options select. @throws UserError when there is none. */
-export const openPlace = async (options: PlaceOptions, context: PlaceContext): Promise<Deployment> =>
-  openAndName(await findPlace(options, context), context);
+export const openTarget = async (options: TargetOptions, context: TargetContext): Promise<Deployment> =>
+  openAndAnnounce(await resolveTarget(options, context), context);
 
 /** Reads an option as a whole number within inclusive limits. */
 export const wholeNumber =

@@ -1,9 +1,9 @@
 import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { explainError, explaining } from './explain-error.ts';
+import { explainError, withExplainedErrors } from './explain-error.ts';
 import { alarmPrefix, ownAlarms } from './monitoring.ts';
-import { clientConfig, type Place } from './place.ts';
+import { clientConfig, type DeploymentTarget } from './place.ts';
 
 /** Reads a stack's alarms and counts the subscribers of their topics. Both methods throw a UserError on failure. */
 export interface AlarmInspection {
@@ -15,13 +15,13 @@ export interface AlarmInspection {
 }
 
 /** Reads CloudWatch and SNS. */
-export const createAlarmInspection = (place: Extract<Place, { kind: 'stack' }>): AlarmInspection => ({
+export const createAlarmInspection = (target: Extract<DeploymentTarget, { kind: 'stack' }>): AlarmInspection => ({
   alarms: () =>
-    explaining(
+    withExplainedErrors(
       { service: 'cloudwatch', action: 'DescribeAlarms', resource: 'this account', isLocal: false },
       async () => {
-        const client = new CloudWatchClient(clientConfig(place, 'cloudwatch'));
-        const prefix = await alarmPrefix(place);
+        const client = new CloudWatchClient(clientConfig(target, 'cloudwatch'));
+        const prefix = await alarmPrefix(target);
         const all: MetricAlarm[] = [];
         for await (const page of paginateDescribeAlarms({ client }, { AlarmNamePrefix: prefix }))
           all.push(...(page.MetricAlarms ?? []));
@@ -36,7 +36,7 @@ export const createAlarmInspection = (place: Extract<Place, { kind: 'stack' }>):
     ),
   async confirmedSubscribers(TopicArn) {
     try {
-      const { Attributes } = await new SNSClient(clientConfig(place, 'sns')).send(
+      const { Attributes } = await new SNSClient(clientConfig(target, 'sns')).send(
         new GetTopicAttributesCommand({ TopicArn }),
       );
       return Number(Attributes?.['SubscriptionsConfirmed'] ?? 0);

@@ -1,7 +1,7 @@
 import { once } from '../../lambda/core/once.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { discover } from './discover.ts';
-import { type Account, clientConfig, type Place } from './place.ts';
+import { type Account, clientConfig, type DeploymentTarget } from './place.ts';
 import type { Resources } from './resources.ts';
 import type { SigningSecretStore } from './secrets-manager.ts';
 
@@ -16,21 +16,21 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  *
  * @throws UserError if the stack does not exist or is not an Oncehook stack.
  */
-export async function openDeployment(place: Place) {
-  const isLocal = place.kind === 'local';
-  const { resources, sourceNames, accountId, createdAt, updatedAt, readSources } = await discover(place);
+export async function openDeployment(target: DeploymentTarget) {
+  const isLocal = target.kind === 'local';
+  const { resources, sourceNames, accountId, createdAt, updatedAt, readSources } = await discover(target);
 
   const dynamodb = once(async () => {
     const { DynamoDBClient } = await import('@aws-sdk/client-dynamodb');
-    return new DynamoDBClient(clientConfig(place, 'dynamodb'));
+    return new DynamoDBClient(clientConfig(target, 'dynamodb'));
   });
   const sqs = once(async () => {
     const { SQSClient } = await import('@aws-sdk/client-sqs');
-    return new SQSClient(clientConfig(place, 'sqs'));
+    return new SQSClient(clientConfig(target, 'sqs'));
   });
   const lambda = once(async () => {
     const { LambdaClient } = await import('@aws-sdk/client-lambda');
-    return new LambdaClient(clientConfig(place, 'lambda'));
+    return new LambdaClient(clientConfig(target, 'lambda'));
   });
 
   return {
@@ -71,7 +71,7 @@ export async function openDeployment(place: Place) {
         import('@aws-sdk/client-s3'),
         import('./stored-bodies.ts'),
       ]);
-      return createStoredBodies(new S3Client(clientConfig(place, 's3')), isLocal);
+      return createStoredBodies(new S3Client(clientConfig(target, 's3')), isLocal);
     }),
     /** `undefined` when event history is off. */
     history: once(async () => {
@@ -83,7 +83,7 @@ export async function openDeployment(place: Place) {
       ]);
       return createOperatorHistory(
         { client: await dynamodb(), table, isLocal },
-        createHistoryObjects(clientConfig(place, 's3'), bodiesBucket, isLocal),
+        createHistoryObjects(clientConfig(target, 's3'), bodiesBucket, isLocal),
       );
     }),
     metrics: once(async () => {
@@ -92,7 +92,7 @@ export async function openDeployment(place: Place) {
         import('./metrics.ts'),
       ]);
       return createCloudWatchMetrics(
-        new CloudWatchClient(clientConfig(place, 'cloudwatch')),
+        new CloudWatchClient(clientConfig(target, 'cloudwatch')),
         resources.metricNamespace,
         isLocal,
       );
@@ -107,10 +107,10 @@ export async function openDeployment(place: Place) {
       return createOperatorWorker(await lambda(), resources.eventsUrl, sequences);
     }),
     /** The signing secrets. */
-    secrets: once(() => openSecrets(place, resources.signingSecretId)),
+    secrets: once(() => openSecrets(target, resources.signingSecretId)),
     /** The provider API keys that reconciliation uses. @throws UserError if the deployment stores none. */
     apiKeys: once(async () => {
-      if (resources.apiKeysId !== undefined) return openSecrets(place, resources.apiKeysId);
+      if (resources.apiKeysId !== undefined) return openSecrets(target, resources.apiKeysId);
       throw new UserError('This deployment stores no API keys. Set reconcileEvery on a source and deploy first.');
     }),
   };

@@ -2,7 +2,7 @@ import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { decodeSource, snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
-import { clientConfig, type Place } from './place.ts';
+import { clientConfig, type DeploymentTarget } from './place.ts';
 import { type Resources, receiverOf, resourcesOfLocal, resourcesOfStack, webhookUrlsOf } from './resources.ts';
 
 interface Discovered {
@@ -15,9 +15,9 @@ interface Discovered {
 }
 
 /** Finds a receiver's resources and sources in its stack, or in the emulator's state file. */
-export async function discover(place: Place): Promise<Discovered> {
-  if (place.kind === 'local') {
-    const { state } = place;
+export async function discover(target: DeploymentTarget): Promise<Discovered> {
+  if (target.kind === 'local') {
+    const { state } = target;
     return {
       resources: resourcesOfLocal(state),
       sourceNames: Object.keys(state.secrets).filter((name) => !name.includes(':')),
@@ -27,12 +27,12 @@ export async function discover(place: Place): Promise<Discovered> {
   }
   const { readStack } = await import('./stack.ts');
   const { outputs, accountId, createdAt, updatedAt, readMetadata } = await readStack(
-    clientConfig(place, 'cloudformation'),
-    place.stack,
+    clientConfig(target, 'cloudformation'),
+    target.stack,
   );
-  const receiver = receiverOf(place.stack, outputs, place.receiver);
+  const receiver = receiverOf(target.stack, outputs, target.receiver);
   return {
-    resources: resourcesOfStack(place.stack, outputs, receiver),
+    resources: resourcesOfStack(target.stack, outputs, receiver),
     sourceNames: webhookUrlsOf(outputs, receiver).map((url) => url.slice(url.lastIndexOf('/') + 1)),
     accountId,
     createdAt,

@@ -8,7 +8,7 @@ import { oneLine, UserError } from '../../lambda/core/user-error.ts';
 import { type ServiceName, titleOf } from './place.ts';
 
 /** The request that failed. */
-export interface Asked {
+export interface AwsRequest {
   readonly service: ServiceName;
   /** The IAM action name, without the service prefix. */
   readonly action: string;
@@ -17,21 +17,21 @@ export interface Asked {
   readonly isLocal: boolean;
 }
 
-export function explainError(asked: Asked, error: unknown): UserError {
-  return error instanceof UserError ? error : new UserError(explain(asked, error));
+export function explainError(request: AwsRequest, error: unknown): UserError {
+  return error instanceof UserError ? error : new UserError(explain(request, error));
 }
 
 /** Runs an AWS call and converts its errors to UserErrors. Oncehook's own errors are rethrown unchanged. */
-export async function explaining<T>(asked: Asked, call: () => Promise<T>): Promise<T> {
+export async function withExplainedErrors<T>(request: AwsRequest, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (error) {
     if (isOncehookError(error) || error instanceof UserError) throw error;
-    throw explainError(asked, error);
+    throw explainError(request, error);
   }
 }
 
-function explain({ service, action, resource, isLocal }: Asked, error: unknown): string {
+function explain({ service, action, resource, isLocal }: AwsRequest, error: unknown): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   const name = nameOf(error);
   if (isLocal && /^(ECONNREFUSED|ECONNRESET|UnrecognizedClientException)$/.test(code || name)) {

@@ -1,7 +1,7 @@
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import type { ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
 import { once } from '../../lambda/core/once.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 
 /** The S3 objects that history commands use. Most need none, so the client is loaded on demand. */
 export function createHistoryObjects(config: S3ClientConfig, bodiesBucket: string, isLocal: boolean): ObjectStore {
@@ -14,7 +14,7 @@ export function createHistoryObjects(config: S3ClientConfig, bodiesBucket: strin
     return { s3, client, stored: createStoredBodies(client, isLocal) };
   });
   const ask = <T>(action: string, bucket: string, call: () => Promise<T>): Promise<T> =>
-    explaining({ service: 's3', action, resource: `bucket ${bucket}`, isLocal }, call);
+    withExplainedErrors({ service: 's3', action, resource: `bucket ${bucket}`, isLocal }, call);
 
   return {
     get: async (at) => (await load()).stored.get(at),

@@ -13,7 +13,7 @@ import {
 } from '@aws-sdk/client-lambda';
 import { once } from '../../lambda/core/once.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 import { nameOfQueue } from './operator-queue.ts';
 import type { Resources } from './resources.ts';
 
@@ -39,9 +39,9 @@ export interface InspectionDeps {
 export function createInspection({ dynamodb, lambda, resources, isLocal }: InspectionDeps) {
   const nameOf = (table: OwnTable): string => resources[`${table}Table`];
   const askTable = <T>(action: string, table: OwnTable, call: () => Promise<T>): Promise<T> =>
-    explaining({ service: 'dynamodb', action, resource: `table ${nameOf(table)}`, isLocal }, call);
+    withExplainedErrors({ service: 'dynamodb', action, resource: `table ${nameOf(table)}`, isLocal }, call);
   const askLambda = <T>(action: string, resource: string, call: (client: Lambda) => Promise<T>): Promise<T> =>
-    explaining({ service: 'lambda', action, resource, isLocal }, async () => call(await lambda()));
+    withExplainedErrors({ service: 'lambda', action, resource, isLocal }, async () => call(await lambda()));
 
   const listed = once(() => askLambda('ListEventSourceMappings', 'this account and Region', listMappings));
   const mappingsOf = async (isOrigin: (arn: string) => boolean): Promise<Mappings> =>
@@ -120,9 +120,9 @@ export async function listMappings(client: Lambda, sourceArn?: string): Promise<
   const all: EventSourceMappingConfiguration[] = [];
   let next: string | undefined;
   do {
-    const answer = await client.send(new ListEventSourceMappingsCommand({ EventSourceArn: sourceArn, Marker: next }));
-    all.push(...(answer.EventSourceMappings ?? []));
-    next = answer.NextMarker;
+    const response = await client.send(new ListEventSourceMappingsCommand({ EventSourceArn: sourceArn, Marker: next }));
+    all.push(...(response.EventSourceMappings ?? []));
+    next = response.NextMarker;
   } while (next !== undefined && next !== '');
   return all;
 }

@@ -5,7 +5,7 @@ import {
 } from '@aws-sdk/client-cloudwatch';
 import { type MetricName, SOURCE_DIMENSION } from '../../lambda/contract.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 
 export interface MetricQuery {
   readonly name: MetricName;
@@ -55,7 +55,7 @@ export function createCloudWatchMetrics(client: Client, namespace: string, isLoc
 export const createSeriesReader =
   (client: Client, namespace: string, isLocal: boolean): SeriesReader =>
   (queries, source, period) =>
-    explaining(
+    withExplainedErrors(
       { service: 'cloudwatch', action: 'GetMetricData', resource: `the metrics of ${namespace}`, isLocal },
       async () => {
         const points: DataPoint[][] = queries.map(() => []);

@@ -1,8 +1,8 @@
 import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
 import type { Alarm } from '../console/api.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 import { createSeriesReader, type SeriesReader } from './metrics.ts';
-import { clientConfig, type Place } from './place.ts';
+import { clientConfig, type DeploymentTarget } from './place.ts';
 import { receiverOf } from './resources.ts';
 import { readStack } from './stack.ts';
 
@@ -13,30 +13,36 @@ export interface Monitoring {
   firingAlarms(): Promise<readonly Alarm[]>;
 }
 
-export function createMonitoring(place: Place, namespace: string): Monitoring {
-  const client = new CloudWatchClient(clientConfig(place, 'cloudwatch'));
-  const isLocal = place.kind === 'local';
+export function createMonitoring(target: DeploymentTarget, namespace: string): Monitoring {
+  const client = new CloudWatchClient(clientConfig(target, 'cloudwatch'));
+  const isLocal = target.kind === 'local';
   let prefix: string | undefined;
   return {
     readSeries: createSeriesReader(client, namespace, isLocal),
     firingAlarms: () =>
-      explaining({ service: 'cloudwatch', action: 'DescribeAlarms', resource: 'this account', isLocal }, async () => {
-        if (isLocal) return [];
-        prefix ??= await alarmPrefix(place);
-        const alarms: MetricAlarm[] = [];
-        for await (const page of paginateDescribeAlarms({ client }, { AlarmNamePrefix: prefix, StateValue: 'ALARM' })) {
-          alarms.push(...(page.MetricAlarms ?? []));
-        }
-        return ownAlarms(alarms, prefix);
-      }),
+      withExplainedErrors(
+        { service: 'cloudwatch', action: 'DescribeAlarms', resource: 'this account', isLocal },
+        async () => {
+          if (isLocal) return [];
+          prefix ??= await alarmPrefix(target);
+          const alarms: MetricAlarm[] = [];
+          for await (const page of paginateDescribeAlarms(
+            { client },
+            { AlarmNamePrefix: prefix, StateValue: 'ALARM' },
+          )) {
+            alarms.push(...(page.MetricAlarms ?? []));
+          }
+          return ownAlarms(alarms, prefix);
+        },
+      ),
   };
 }
 
 /** Alarms are named `<stack>[-<receiver>]-<alarm>`. */
-export async function alarmPrefix(place: Extract<Place, { kind: 'stack' }>): Promise<string> {
-  const { outputs } = await readStack(clientConfig(place, 'cloudformation'), place.stack);
-  const receiver = receiverOf(place.stack, outputs, place.receiver);
-  const stack = /:stack\/([^/]+)/.exec(place.stack)?.[1] ?? place.stack;
+export async function alarmPrefix(target: Extract<DeploymentTarget, { kind: 'stack' }>): Promise<string> {
+  const { outputs } = await readStack(clientConfig(target, 'cloudformation'), target.stack);
+  const receiver = receiverOf(target.stack, outputs, target.receiver);
+  const stack = /:stack\/([^/]+)/.exec(target.stack)?.[1] ?? target.stack;
   return receiver === '' ? `${stack}-` : `${stack}-${receiver}-`;
 }
 

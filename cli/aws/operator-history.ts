@@ -25,10 +25,10 @@ export interface OperatorHistory extends Pick<HistoryTable, 'read' | 'readMany' 
   eraseBody(bodyId: string, tombstoneUntil: EpochMs): Promise<void>;
 }
 
-export function createOperatorHistory(place: DynamoTable, objects: ObjectStore): OperatorHistory {
-  const { ask } = createOperatorTable(place);
-  const table = createHistoryTable(place.client, place.table);
-  const bodies = createHistoryBodies(place.client, place.table, objects);
+export function createOperatorHistory(dynamoTable: DynamoTable, objects: ObjectStore): OperatorHistory {
+  const { ask } = createOperatorTable(dynamoTable);
+  const table = createHistoryTable(dynamoTable.client, dynamoTable.table);
+  const bodies = createHistoryBodies(dynamoTable.client, dynamoTable.table, objects);
   const toMessage = createEventMessages(objects);
 
   async function askForPayload<T>(action: string, call: () => Promise<T>): Promise<T> {

@@ -27,9 +27,9 @@ export type AttentionStatus = 'failed' | 'parked';
 export type OperatorInbox = ReturnType<typeof createOperatorInbox>;
 
 /** Inbox operations for operator commands. Every method throws a UserError if DynamoDB fails. */
-export function createOperatorInbox(place: DynamoTable) {
-  const { client, table } = place;
-  const { ask, get, scan, size } = createOperatorTable(place);
+export function createOperatorInbox(dynamoTable: DynamoTable) {
+  const { client, table } = dynamoTable;
+  const { ask, get, scan, size } = createOperatorTable(dynamoTable);
   const readRecords = createReadRecords(client, table);
 
   const queryAttention = (status: AttentionStatus, shard: number, from?: WireItem, limit = PAGE_KEYS) =>
@@ -179,7 +179,7 @@ export function createOperatorInbox(place: DynamoTable) {
           if (!isConditionFailed(error)) throw error;
           // The SDK resends a request whose response was lost, and the resent request fails on the first one's write.
           const item = itemOf(error);
-          return item !== undefined && isMine(decodeRecord(item), seen, entry) ? 'cleared' : 'changed';
+          return item !== undefined && isOwnClear(decodeRecord(item), seen, entry) ? 'cleared' : 'changed';
         }
       }),
   };
@@ -247,7 +247,7 @@ function buildCreateCleared(
   };
 }
 
-function isMine({ row, history }: InboxRecord, seen: InboxRecord, entry: HistoryEntry): boolean {
+function isOwnClear({ row, history }: InboxRecord, seen: InboxRecord, entry: HistoryEntry): boolean {
   const last = history.at(-1);
   return (
     row.status === 'cleared' &&

@@ -8,9 +8,9 @@ import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 export type OperatorOutbox = ReturnType<typeof createOperatorOutbox>;
 
 /** Outbox operations for operator commands. Every method throws a UserError if DynamoDB fails. */
-export function createOperatorOutbox(place: DynamoTable) {
-  const { client, table, isLocal } = place;
-  const { ask, size } = createOperatorTable(place);
+export function createOperatorOutbox(dynamoTable: DynamoTable) {
+  const { client, table, isLocal } = dynamoTable;
+  const { ask, size } = createOperatorTable(dynamoTable);
 
   return {
     /** All rows, a page at a time and in no order. */
@@ -28,8 +28,8 @@ export function createOperatorOutbox(place: DynamoTable) {
     makeDue: (message: PendingMessage): Promise<'due' | 'changed'> =>
       ask('UpdateItem', async () => {
         try {
-          const anew = { state: 'retry', attempts: 0, dueAt: message.createdAt } as const;
-          await client.send(new UpdateCommand(buildNextSend(table, message, anew)));
+          const rescheduled = { state: 'retry', attempts: 0, dueAt: message.createdAt } as const;
+          await client.send(new UpdateCommand(buildNextSend(table, message, rescheduled)));
           return 'due';
         } catch (error) {
           if (isConditionFailed(error)) return 'changed';

@@ -12,7 +12,7 @@ import { MAX_BATCH_MESSAGES } from '../../lambda/contract.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { type DurationMs, type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { oneLine } from '../../lambda/core/user-error.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 
 /** A message to send to a queue. */
 export interface OutgoingMessage {
@@ -42,7 +42,7 @@ export interface SqsQueue {
 /** Queue operations for operator commands. Every method except `release` throws a UserError if SQS fails. */
 export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
   const ask = <T>(action: string, call: () => Promise<T>): Promise<T> =>
-    explaining({ service: 'sqs', action, resource: `queue ${nameOfQueue(url)}`, isLocal }, call);
+    withExplainedErrors({ service: 'sqs', action, resource: `queue ${nameOfQueue(url)}`, isLocal }, call);
 
   return {
     /** The approximate number of messages, including those in flight. */

@@ -1,6 +1,6 @@
 import { DescribeTableCommand, type DynamoDBClient, GetItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import type { WireItem } from '../../lambda/adapters/dynamodb/wire-item.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 import type { TableSize } from './scan-cost.ts';
 
 export interface DynamoTable {
@@ -12,7 +12,7 @@ export interface DynamoTable {
 /** Reads common to all tables. Every method throws a UserError on failure. */
 export function createOperatorTable({ client, table, isLocal }: DynamoTable) {
   const ask = <T>(action: string, call: () => Promise<T>): Promise<T> =>
-    explaining({ service: 'dynamodb', action, resource: `table ${table}`, isLocal }, call);
+    withExplainedErrors({ service: 'dynamodb', action, resource: `table ${table}`, isLocal }, call);
 
   return {
     ask,

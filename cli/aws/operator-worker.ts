@@ -10,7 +10,7 @@ import { SEQUENCES, WORKER_PROTOCOL } from '../../lambda/contract.ts';
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 import { listMappings } from './inspection.ts';
 import { nameOfQueue } from './operator-queue.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
@@ -46,7 +46,7 @@ export function createOperatorWorker(
   const table = createOperatorTable(sequences);
   const queue = nameOfQueue(eventsUrl);
   const ask = <T>(action: string, call: () => Promise<T>): Promise<T> =>
-    explaining(
+    withExplainedErrors(
       { service: 'lambda', action, resource: `the worker of queue ${queue}`, isLocal: sequences.isLocal },
       call,
     );

@@ -23,7 +23,7 @@ interface Remote {
 }
 
 /** The deployment that a command targets. */
-export type Place =
+export type DeploymentTarget =
   | { readonly kind: 'local'; readonly state: LocalState }
   | (Remote & {
       readonly kind: 'stack';
@@ -33,17 +33,17 @@ export type Place =
     });
 
 /** Where AWS requests go: a deployment, or a Region without a stack. */
-export type Account = Place | (Remote & { readonly kind: 'region' });
+export type Account = DeploymentTarget | (Remote & { readonly kind: 'region' });
 
 /**
  * @param stack `<stack>`, its ARN, or `<stack>/<receiver>`.
  * @throws UserError when neither a stack nor a running emulator is available.
  */
-export function choosePlace(
+export function chooseDeploymentTarget(
   stack: string | undefined,
   region: string | undefined,
   state: LocalState | undefined,
-): Place {
+): DeploymentTarget {
   if (stack !== undefined) {
     const [, name = stack, receiver] = /^([A-Za-z0-9-]+)\/([A-Za-z0-9]*)$/.exec(stack) ?? [];
     return { kind: 'stack', stack: name, receiver, region };
@@ -63,10 +63,10 @@ export function describeRemote({ region, session }: Remote, accountId?: string):
   return known.length === 0 ? '' : ` (${known.join(', ')})`;
 }
 
-export const describePlace = (place: Place, accountId?: string): string =>
-  place.kind === 'local'
-    ? `Using the local emulator (${place.state.apiUrl})`
-    : `Using stack ${[place.stack, place.receiver].filter((part) => part !== undefined).join('/')}${describeRemote(place, accountId)}`;
+export const describeTarget = (target: DeploymentTarget, accountId?: string): string =>
+  target.kind === 'local'
+    ? `Using the local emulator (${target.state.apiUrl})`
+    : `Using stack ${[target.stack, target.receiver].filter((part) => part !== undefined).join('/')}${describeRemote(target, accountId)}`;
 
 /** The timeouts are short because an operator is waiting for the command. */
 export const REQUEST_TIMEOUTS = { connectionTimeout: 10_000, requestTimeout: 10_000, throwOnRequestTimeout: true };
@@ -101,15 +101,15 @@ export const titleOf = (service: ServiceName): string => TITLES[service];
  *
  * @throws UserError if the emulator does not provide the service.
  */
-export function clientConfig(place: Account, service: ServiceName) {
+export function clientConfig(target: Account, service: ServiceName) {
   const timeouts = { maxAttempts: 3, requestHandler: REQUEST_TIMEOUTS };
-  if (place.kind !== 'local')
+  if (target.kind !== 'local')
     return {
       ...timeouts,
-      ...(place.region === undefined ? {} : { region: place.region }),
-      ...place.session?.clientConfig(),
+      ...(target.region === undefined ? {} : { region: target.region }),
+      ...target.session?.clientConfig(),
     };
-  const { endpoints, region, credentials } = place.state;
+  const { endpoints, region, credentials } = target.state;
   // The state file lists CloudWatch under its endpoint prefix, `monitoring`.
   const endpoint = endpoints[service === 'cloudwatch' ? 'monitoring' : service];
   if (endpoint === undefined)

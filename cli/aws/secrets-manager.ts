@@ -22,7 +22,7 @@ export type StoredValue =
       readonly createdAt?: EpochMs;
     };
 
-export type WriteEnding =
+export type WriteResult =
   | { readonly kind: 'stored' }
   /** Stored, but a concurrent write may have lost one of the two changes. */
   | { readonly kind: 'raced' }
@@ -42,7 +42,7 @@ export function createSecretsManagerStore(
   secretId: string,
   isLocal: boolean,
 ) {
-  const refusal = (action: string, error: unknown): UserError =>
+  const toUserError = (action: string, error: unknown): UserError =>
     nameOf(error) === 'ResourceNotFoundException'
       ? new UserError(`Cannot find secret ${secretId} in this account and Region. Check --region and AWS_PROFILE.`)
       : explainError({ service: 'secretsmanager', action, resource: secretId, isLocal }, error);
@@ -55,22 +55,22 @@ export function createSecretsManagerStore(
   /** @throws UserError if the secret cannot be read. */
   async function read(): Promise<StoredValue> {
     try {
-      const answer = await client.send(new GetSecretValueCommand({ SecretId: secretId }));
+      const response = await client.send(new GetSecretValueCommand({ SecretId: secretId }));
       return {
         kind: 'value',
-        versionId: answer.VersionId ?? '',
-        text: answer.SecretString,
-        ...(answer.CreatedDate !== undefined && { createdAt: epochMs(answer.CreatedDate.getTime()) }),
+        versionId: response.VersionId ?? '',
+        text: response.SecretString,
+        ...(response.CreatedDate !== undefined && { createdAt: epochMs(response.CreatedDate.getTime()) }),
       };
     } catch (error) {
-      if (nameOf(error) !== 'ResourceNotFoundException') throw refusal('GetSecretValue', error);
+      if (nameOf(error) !== 'ResourceNotFoundException') throw toUserError('GetSecretValue', error);
     }
     // GetSecretValue returns the same error for a missing secret and for a secret without a value.
     try {
       await describeStages();
       return { kind: 'none' };
     } catch (error) {
-      throw refusal('DescribeSecret', error);
+      throw toUserError('DescribeSecret', error);
     }
   }
 
@@ -80,7 +80,7 @@ export function createSecretsManagerStore(
    *
    * @throws UserError when nothing was stored.
    */
-  async function write(text: string, seen: StoredValue): Promise<WriteEnding> {
+  async function write(text: string, seen: StoredValue): Promise<WriteResult> {
     // The token becomes the version ID, so an SDK retry cannot create a second version.
     const versionId = randomUUID();
     try {
@@ -88,7 +88,7 @@ export function createSecretsManagerStore(
         new PutSecretValueCommand({ SecretId: secretId, SecretString: text, ClientRequestToken: versionId }),
       );
     } catch (error) {
-      throw refusal('PutSecretValue', error);
+      throw toUserError('PutSecretValue', error);
     }
     try {
       const stages = await describeStages();
@@ -96,10 +96,10 @@ export function createSecretsManagerStore(
       // A write moves AWSPREVIOUS to the version that it replaced. If that is not the version that we read, someone
       // else wrote in between.
       const before = seen.kind === 'none' ? undefined : seen.versionId;
-      const alone = labelled('AWSCURRENT') === versionId && labelled('AWSPREVIOUS') === before;
-      return { kind: alone ? 'stored' : 'raced' };
+      const isOnlyWrite = labelled('AWSCURRENT') === versionId && labelled('AWSPREVIOUS') === before;
+      return { kind: isOnlyWrite ? 'stored' : 'raced' };
     } catch (error) {
-      return { kind: 'unchecked', reason: refusal('DescribeSecret', error).message };
+      return { kind: 'unchecked', reason: toUserError('DescribeSecret', error).message };
     }
   }
 

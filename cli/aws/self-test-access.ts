@@ -7,10 +7,10 @@ import { SEQUENCES, tableActionsKey } from '../../lambda/contract.ts';
 import type { SelfTestRequest, SelfTestResponse } from '../../lambda/core/self-test.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
-import { explaining } from './explain-error.ts';
+import { withExplainedErrors } from './explain-error.ts';
 import { createHistoryObjects } from './history-objects.ts';
 import type { OwnTable } from './inspection.ts';
-import { clientConfig, type Place } from './place.ts';
+import { clientConfig, type DeploymentTarget } from './place.ts';
 import { receiverOf, resourcesOfStack } from './resources.ts';
 import { readStack } from './stack.ts';
 
@@ -30,12 +30,12 @@ export interface SelfTestAccess {
 const INVOKE_TIMEOUT_MS = 40_000;
 
 /** @returns `undefined` for a deployment of an earlier release, whose functions must not be invoked. */
-export async function openSelfTestAccess(place: Place): Promise<SelfTestAccess | undefined> {
-  const isLocal = place.kind === 'local';
-  const stack = isLocal ? valueAt(place.state, ['stackName']) : place.stack;
+export async function openSelfTestAccess(target: DeploymentTarget): Promise<SelfTestAccess | undefined> {
+  const isLocal = target.kind === 'local';
+  const stack = isLocal ? valueAt(target.state, ['stackName']) : target.stack;
   if (typeof stack !== 'string') return undefined;
-  const { outputs, readMetadata } = await readStack(clientConfig(place, 'cloudformation'), stack);
-  const receiver = receiverOf(stack, outputs, isLocal ? undefined : place.receiver);
+  const { outputs, readMetadata } = await readStack(clientConfig(target, 'cloudformation'), stack);
+  const receiver = receiverOf(stack, outputs, isLocal ? undefined : target.receiver);
   const names = outputs[`${receiver}FunctionNames`];
   if (names === undefined) return undefined;
 
@@ -43,13 +43,14 @@ export async function openSelfTestAccess(place: Place): Promise<SelfTestAccess |
   const tables = valueAt(await readMetadata(), [tableActionsKey(receiver)]);
   const resources = resourcesOfStack(stack, outputs, receiver);
   const { bodiesBucket: bucket = '', historyTable = '' } = resources;
-  const lambda = new LambdaClient(clientConfig(place, 'lambda'));
-  const dynamodb = createDocumentClient(new DynamoDBClient(clientConfig(place, 'dynamodb')));
-  const objects = createHistoryObjects(clientConfig(place, 's3'), bucket, isLocal);
+  const lambda = new LambdaClient(clientConfig(target, 'lambda'));
+  const dynamodb = createDocumentClient(new DynamoDBClient(clientConfig(target, 'dynamodb')));
+  const objects = createHistoryObjects(clientConfig(target, 's3'), bucket, isLocal);
   const deleting = async (table: string, call: () => Promise<unknown>): Promise<void> => {
-    await explaining({ service: 'dynamodb', action: 'DeleteItem', resource: `table ${table}`, isLocal }, call).catch(
-      namePolicy,
-    );
+    await withExplainedErrors(
+      { service: 'dynamodb', action: 'DeleteItem', resource: `table ${table}`, isLocal },
+      call,
+    ).catch(namePolicy);
   };
 
   return {
@@ -61,7 +62,7 @@ export async function openSelfTestAccess(place: Place): Promise<SelfTestAccess |
         FunctionName,
         Payload: JSON.stringify({ oncehook: 'self-test', ...request }),
       });
-      const { FunctionError, Payload } = await explaining(
+      const { FunctionError, Payload } = await withExplainedErrors(
         { service: 'lambda', action: 'InvokeFunction', resource: `function ${FunctionName}`, isLocal },
         () => lambda.send(command, { requestTimeout: INVOKE_TIMEOUT_MS }),
       ).catch(namePolicy);

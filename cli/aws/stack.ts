@@ -2,7 +2,7 @@ import { CloudFormationClient, DescribeStacksCommand, GetTemplateSummaryCommand 
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { type EpochMs, epochMs } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
-import { explainError, explaining } from './explain-error.ts';
+import { explainError, withExplainedErrors } from './explain-error.ts';
 
 type Config = ConstructorParameters<typeof CloudFormationClient>[0];
 
@@ -42,7 +42,7 @@ export async function readStack(config: Config, stack: string): Promise<Stack> {
     createdAt: found.CreationTime === undefined ? undefined : epochMs(found.CreationTime.getTime()),
     updatedAt: found.LastUpdatedTime === undefined ? undefined : epochMs(found.LastUpdatedTime.getTime()),
     readMetadata: () =>
-      explaining({ ...call, action: 'GetTemplateSummary' }, async () => {
+      withExplainedErrors({ ...call, action: 'GetTemplateSummary' }, async () => {
         const { Metadata: json = '{}' } = await client.send(new GetTemplateSummaryCommand({ StackName: stack }));
         return JSON.parse(json);
       }),

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { wholeNumber, withPlaceOptions } from '../options.ts';
+import { wholeNumber, withTargetOptions } from '../options.ts';
 import type { ConsoleOptions } from './server/serve.ts';
 
 export function addConsoleCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
-  withPlaceOptions(program.command('console'), 'print the URL as a JSON object')
+  withTargetOptions(program.command('console'), 'print the URL as a JSON object')
     .summary('browse traffic, events and failures in a web app')
     .description('Serves the web console on 127.0.0.1, using your AWS credentials. Nothing is deployed.')
     .option('--port <n>', 'port to listen on (default: a free port)', wholeNumber(0, 65_535))

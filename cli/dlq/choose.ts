@@ -12,7 +12,7 @@ import { hasIdPart, withNextPart } from '../../lambda/providers/engine/event-nam
 import type { Deployment } from '../aws/deployment.ts';
 import { isList, listOfTypes } from '../filter-values.ts';
 import { requireSourceName } from '../known-source.ts';
-import type { PlaceOptions } from '../options.ts';
+import type { TargetOptions } from '../options.ts';
 import { pastedIdAdvice, withoutResidue } from '../pasted-text.ts';
 import { printable, shellWord } from '../printable.ts';
 import type { HeldMessages } from './hold-messages.ts';
@@ -41,7 +41,7 @@ export interface DlqChoice extends DlqFilter {
 }
 
 /** The options of a subcommand that changes the DLQ. */
-export interface ChoiceOptions extends DlqChoice, PlaceOptions {
+export interface ChoiceOptions extends DlqChoice, TargetOptions {
   readonly all?: true;
   readonly yes?: true;
 }
@@ -56,7 +56,7 @@ export function requireChoice(options: ChoiceOptions): void {
   }
 }
 
-const isMeant = ({ identity, types, reason }: DeadLetter, { source, type, because, keys }: DlqFilter): boolean =>
+const matchesFilter = ({ identity, types, reason }: DeadLetter, { source, type, because, keys }: DlqFilter): boolean =>
   (keys === undefined || keys.has(identity)) &&
   (source === undefined || identity.startsWith(inboxKey(source, ''))) &&
   (type === undefined || types.some((each) => matchesType(type, each))) &&
@@ -76,8 +76,8 @@ export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): A
   for (let batch = await held.next(); batch.length > 0; batch = await held.next()) {
     const read = batch.map((message) => readDeadLetter(filter.queue, message));
     hasExact ||= read.some(({ types }) => types.some((each) => matchesType(type, each)));
-    if (cleaned !== type) fallback.push(read.filter((each) => isMeant(each, { ...filter, type: cleaned })));
-    yield read.filter((each) => isMeant(each, filter));
+    if (cleaned !== type) fallback.push(read.filter((each) => matchesFilter(each, { ...filter, type: cleaned })));
+    yield read.filter((each) => matchesFilter(each, filter));
   }
   if (hasExact) return;
   if (isList(type) && fallback.flat().length === 0) throw listOfTypes();

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
 import { parseType } from '../filter-values.ts';
-import { wholeNumber, withPlaceOptions } from '../options.ts';
+import { wholeNumber, withTargetOptions } from '../options.ts';
 import { MAX_MESSAGES } from './choose.ts';
 import { type DiscardOptions, discard } from './discard.ts';
 import { type ListOptions, list, type ShowOptions, show } from './look.ts';
@@ -15,7 +15,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
     .addHelpText('after', HELP);
 
   const verb = (name: string, summary: string, json = 'print one JSON object per line') =>
-    withPlaceOptions(dlq.command(name), json)
+    withTargetOptions(dlq.command(name), json)
       .summary(summary)
       .addOption(
         new Option('--queue <queue>', 'queue whose DLQ to use')
@@ -74,10 +74,10 @@ Examples:
   npx oncehook dlq redrive --id evt_1PqZ
   npx oncehook dlq discard --id evt_1PqZ --reason 'test data'`;
 
-const LOOKING = `
+const VISIBILITY_NOTE = `
 SQS hides the messages from other operators while this command runs.`;
 
-const LIST_HELP = `${LOOKING}
+const LIST_HELP = `${VISIBILITY_NOTE}
 The reason "receives" means that SQS dead-lettered the message after too many receives.
 
 Exit codes:
@@ -89,7 +89,7 @@ Examples:
   npx oncehook dlq list
   npx oncehook dlq list --queue outbox --stack Webhooks --json`;
 
-const SHOW_HELP = `${LOOKING}
+const SHOW_HELP = `${VISIBILITY_NOTE}
 
 Exit codes:
   0  success

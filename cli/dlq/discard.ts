@@ -7,7 +7,7 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, plus, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
-import { confirm, requireWhoAndWhy } from '../confirm.ts';
+import { confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { asJsonLine } from '../events/report.ts';
 import { printable } from '../printable.ts';
@@ -29,7 +29,7 @@ import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
 /** The visibility timeout for messages while the operator is asked to confirm. */
-export const HIDDEN_WHILE_ASKING: DurationMs = seconds(900);
+export const CONFIRM_VISIBILITY_TIMEOUT: DurationMs = seconds(900);
 
 /**
  * Deleting stops this long before the visibility timeout ends, because another operator can receive a message once it
@@ -63,7 +63,7 @@ export async function discardDeadLetters(
   if (chosen.length === 0) return [];
 
   await confirm(chosen);
-  const end = plus(begun, HIDDEN_WHILE_ASKING - MARGIN);
+  const end = plus(begun, CONFIRM_VISIBILITY_TIMEOUT - MARGIN);
   if (between(clock.now(), end) < 0) {
     throw new UserError('Confirmation timed out. Nothing was deleted; run the command again.');
   }
@@ -133,7 +133,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
   const { queue: name, reason } = options;
   requireChoice(options);
   const by = options.by ?? context.operatorName();
-  requireWhoAndWhy({ by, reason });
+  requireAuditInfo({ by, reason });
   const { hold, ...services } = await openDlq(options, context, 'write');
   const record = (deadLetter: DeadLetter): Promise<void> => recordDiscard(services, deadLetter, { by, reason });
   let discarded = 0;
@@ -157,7 +157,7 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };
-  const chosen = await hold(HIDDEN_WHILE_ASKING, (held, interruption) =>
+  const chosen = await hold(CONFIRM_VISIBILITY_TIMEOUT, (held, interruption) =>
     discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options),
   );
   if (chosen.length === 0) {

@@ -10,7 +10,7 @@ import type { OperatorQueue } from '../aws/operator-queue.ts';
 import type { Context } from '../context.ts';
 
 /** The visibility timeout: long enough to read thousands of messages, and short enough to wait out after a crash. */
-export const HIDDEN_WHILE_LOOKING: DurationMs = seconds(300);
+export const READ_VISIBILITY_TIMEOUT: DurationMs = seconds(300);
 
 export interface HeldMessages {
   /** Returns up to ten more messages, or none at the end of the queue or after an interruption. */
@@ -32,7 +32,7 @@ export async function holdMessages<T>(
   { hide, interruption, onHidden }: HoldOptions,
   work: (held: HeldMessages) => Promise<T>,
 ): Promise<T> {
-  const met = new Set<string>();
+  const seen = new Set<string>();
   const held = new Map<string, QueueMessage>();
   try {
     return await work({
@@ -43,8 +43,8 @@ export async function holdMessages<T>(
         // body, because the bodies of a long queue would exhaust memory.
         for (const message of received) held.set(message.messageId, { ...message, body: '' });
         // Messages reappear if the command outlasts their visibility timeout. A batch of only those ends the iteration.
-        const fresh = received.filter(({ messageId }) => !met.has(messageId));
-        for (const { messageId } of fresh) met.add(messageId);
+        const fresh = received.filter(({ messageId }) => !seen.has(messageId));
+        for (const { messageId } of fresh) seen.add(messageId);
         return fresh;
       },
       async remove(message) {

@@ -6,7 +6,7 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 import type { EventServices } from '../events/event-services.ts';
 import { asJsonLine } from '../events/report.ts';
 import { requireEvent, requireStored } from '../events/show-event.ts';
-import type { PlaceOptions } from '../options.ts';
+import type { TargetOptions } from '../options.ts';
 import { printable } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
 import {
@@ -18,14 +18,14 @@ import {
   MAX_MESSAGES,
   noSuchMessage,
 } from './choose.ts';
-import { HIDDEN_WHILE_LOOKING } from './hold-messages.ts';
+import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
-export interface ListOptions extends DlqFilter, PlaceOptions {
+export interface ListOptions extends DlqFilter, TargetOptions {
   readonly max?: number;
 }
 
@@ -35,7 +35,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const { dlq, hold, ...services } = await openDlq(options, context, 'read');
   const depth = await dlq.depth();
   let listed = 0;
-  const wasInterrupted = await hold(HIDDEN_WHILE_LOOKING, async (held, interruption) => {
+  const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
     for await (const deadLetters of listDeadLetters(held, options)) {
       for (const deadLetter of deadLetters.slice(0, max - listed)) {
         if (listed === 0 && options.json !== true) terminal.print(DLQ_HEADER);
@@ -65,7 +65,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   return EXIT.done;
 }
 
-export interface ShowOptions extends DlqFilter, PlaceOptions {
+export interface ShowOptions extends DlqFilter, TargetOptions {
   readonly body?: true;
   readonly output?: string;
 }
@@ -75,7 +75,7 @@ export async function show(id: string, options: ShowOptions, context: Context): 
   const { output } = options;
   if (output !== undefined && options.body !== true) throw new UserError('--output writes the body. Add --body.');
   const { hold, ...services } = await openDlq(options, context, 'read');
-  const deadLetter = await hold(HIDDEN_WHILE_LOOKING, async (held, interruption) => {
+  const deadLetter = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
     const [found] = await findDeadLetters(held, options, id, interruption);
     if (interruption.aborted) throw new UserError('Interrupted before the whole DLQ was searched.');
     return found;

@@ -2,7 +2,7 @@ import type { DurationMs } from '../../lambda/core/time.ts';
 import type { OperatorQueue } from '../aws/operator-queue.ts';
 import type { Context } from '../context.ts';
 import { type EventServices, openEventServices } from '../events/event-services.ts';
-import { openPlace, type PlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions } from '../options.ts';
 import type { DlqFilter } from './choose.ts';
 import { type HeldMessages, holdDeadLetters } from './hold-messages.ts';
 import { withHistory } from './parked-in-history.ts';
@@ -15,11 +15,11 @@ export interface OpenDlq extends EventServices {
 
 /** Opens the dead-letter queue that the options select. */
 export async function openDlq(
-  options: DlqFilter & PlaceOptions,
+  options: DlqFilter & TargetOptions,
   context: Context,
   access: 'read' | 'write',
 ): Promise<OpenDlq> {
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   const dlq = await deployment.queue(`${options.queue}Dlq`);
   const services = await openEventServices(deployment, context.clock);
   return {

@@ -11,7 +11,7 @@ import { isFinished } from '../../lambda/core/inbox/inbox-row.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
 import { days, type EpochMs, epochMs } from '../../lambda/core/time.ts';
-import type { WhoAndWhy } from '../confirm.ts';
+import type { AuditInfo } from '../confirm.ts';
 import type { EventServices, HistoryServices } from '../events/event-services.ts';
 import { splitKey } from '../events/event-summary.ts';
 import { type HistoryPage, searchHistory, searchLegacy } from '../events/search-history.ts';
@@ -120,7 +120,7 @@ function toMessage({
 export async function recordDiscard(
   { history, inbox, clock }: EventServices,
   deadLetter: DeadLetter,
-  decision: WhoAndWhy,
+  decision: AuditInfo,
 ): Promise<void> {
   if (history === undefined || deadLetter.kind !== 'event') return;
   const now = clock.now();

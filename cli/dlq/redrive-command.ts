@@ -4,18 +4,18 @@ import { visibleWindow } from '../doctor/checks.ts';
 import { asJsonLine } from '../events/report.ts';
 import { printable } from '../printable.ts';
 import { type ChoiceOptions, explainNoMatch, requireChoice } from './choose.ts';
-import { HIDDEN_WHILE_LOOKING } from './hold-messages.ts';
+import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
-import { describeEnding, type RedriveEnding, type RedriveWish, redriveDeadLetters } from './redrive.ts';
+import { describeOutcome, type RedriveOutcome, type RedriveSelection, redriveDeadLetters } from './redrive.ts';
 import { nameOf } from './report.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
-export type RedriveOptions = ChoiceOptions & RedriveWish;
+export type RedriveOptions = ChoiceOptions & RedriveSelection;
 
 const PROGRESS_EVERY = 100;
 
-const SUMMARIES: Readonly<Record<RedriveEnding['kind'], string>> = {
+const SUMMARIES: Readonly<Record<RedriveOutcome['kind'], string>> = {
   redriven: 'redriven',
   expired: 'skipped as possibly older than the dedup window (see --process-expired)',
   ambiguous: 'skipped as possibly applied under an earlier event ID (see --process-ambiguous)',
@@ -46,22 +46,22 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
     await confirm(terminal, question, options.yes === true);
   }
 
-  const counts = new Map<RedriveEnding['kind'], number>([['redriven', 0]]);
+  const counts = new Map<RedriveOutcome['kind'], number>([['redriven', 0]]);
   let done = 0;
-  const onEnding = (deadLetter: DeadLetter, ending: RedriveEnding): void => {
-    counts.set(ending.kind, (counts.get(ending.kind) ?? 0) + 1);
+  const onOutcome = (deadLetter: DeadLetter, outcome: RedriveOutcome): void => {
+    counts.set(outcome.kind, (counts.get(outcome.kind) ?? 0) + 1);
     if (options.json === true) {
       const name =
         deadLetter.kind === 'event'
           ? `${deadLetter.envelope.source} ${deadLetter.envelope.eventId}`
           : deadLetter.identity;
-      terminal.print(asJsonLine({ name, messageId: deadLetter.message.messageId, ...ending }));
-    } else terminal.print(printable(`${nameOf(deadLetter)}  ${describeEnding(ending)}`));
+      terminal.print(asJsonLine({ name, messageId: deadLetter.message.messageId, ...outcome }));
+    } else terminal.print(printable(`${nameOf(deadLetter)}  ${describeOutcome(outcome)}`));
     done += 1;
     if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of about ${Math.max(depth, done)}`);
   };
-  const wasInterrupted = await hold(HIDDEN_WHILE_LOOKING, async (held, interruption) => {
-    await redriveDeadLetters({ ...services, queue, window, interruption, onEnding }, held, options);
+  const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
+    await redriveDeadLetters({ ...services, queue, window, interruption, onOutcome }, held, options);
     return interruption.aborted;
   });
 

@@ -25,7 +25,7 @@ import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
 
-export type RedriveEnding =
+export type RedriveOutcome =
   | { readonly kind: 'redriven'; readonly forced: boolean }
   /** The message may be older than the dedup window. */
   | { readonly kind: 'expired' }
@@ -48,7 +48,7 @@ export interface RedriveOverrides {
   readonly processUnconfirmed?: boolean | undefined;
 }
 
-export interface RedriveWish extends DlqChoice, RedriveOverrides {}
+export interface RedriveSelection extends DlqChoice, RedriveOverrides {}
 
 export interface RedriveDeps {
   readonly inbox: Pick<OperatorInbox, 'read'>;
@@ -59,66 +59,70 @@ export interface RedriveDeps {
   readonly queue: Pick<OperatorQueue, 'send'>;
   readonly interruption: AbortSignal;
   /** Called once for each selected message. */
-  readonly onEnding: (deadLetter: DeadLetter, ending: RedriveEnding) => void;
+  readonly onOutcome: (deadLetter: DeadLetter, outcome: RedriveOutcome) => void;
 }
 
 type Readable = Exclude<DeadLetter, { readonly kind: 'unreadable' }>;
 
 /** @throws UserError if an ID matches several events, or if AWS fails. Unsent messages stay in the DLQ. */
-export async function redriveDeadLetters(deps: RedriveDeps, held: HeldMessages, wish: RedriveWish): Promise<void> {
-  const { max = MAX_MESSAGES } = wish;
+export async function redriveDeadLetters(
+  deps: RedriveDeps,
+  held: HeldMessages,
+  options: RedriveSelection,
+): Promise<void> {
+  const { max = MAX_MESSAGES } = options;
   const redriven = new Set<string>();
-  const decisions = new Map<string, { readonly by: DeadLetter; readonly ending: Promise<RedriveEnding> }>();
+  const decisions = new Map<string, { readonly by: DeadLetter; readonly outcome: Promise<RedriveOutcome> }>();
   const startedAt = deps.clock.now();
   const isRecent = createRecentCheck(startedAt);
   let sent = 0;
 
-  async function redrive(deadLetter: DeadLetter): Promise<RedriveEnding> {
+  async function redrive(deadLetter: DeadLetter): Promise<RedriveOutcome> {
     if (deadLetter.kind === 'unreadable') return { kind: 'unreadable', problem: deadLetter.problem };
     const decision = deadLetter.reason === 'unconfirmed' ? decisions.get(deadLetter.identity) : undefined;
     if (decision !== undefined && wasParkedBefore(deadLetter, decision.by, startedAt))
-      return removeDuplicate(held, deadLetter, await decision.ending);
+      return removeDuplicate(held, deadLetter, await decision.outcome);
     if (redriven.has(deadLetter.identity)) return { kind: 'again' };
-    if (isRecent(deadLetter) && isOverridden(deadLetter, wish)) return { kind: 'recent' };
+    if (isRecent(deadLetter) && isOverridden(deadLetter, options)) return { kind: 'recent' };
     redriven.add(deadLetter.identity);
     const sending =
-      deadLetter.kind === 'event' ? sendEvent(deps, deadLetter, wish) : sendMessage(deps, deadLetter, wish);
-    if (deadLetter.reason === 'unconfirmed') decisions.set(deadLetter.identity, { by: deadLetter, ending: sending });
-    const ending = await sending;
-    if (ending.kind === 'redriven') {
+      deadLetter.kind === 'event' ? sendEvent(deps, deadLetter, options) : sendMessage(deps, deadLetter, options);
+    if (deadLetter.reason === 'unconfirmed') decisions.set(deadLetter.identity, { by: deadLetter, outcome: sending });
+    const outcome = await sending;
+    if (outcome.kind === 'redriven') {
       sent += 1;
       await removeSent(held, deadLetter);
     }
-    return ending;
+    return outcome;
   }
 
-  for await (const deadLetters of wanted(held, wish, deps.interruption)) {
+  for await (const deadLetters of selectedBatches(held, options, deps.interruption)) {
     // Concurrency is bounded by the size of a receive and by what is left of the limit.
     let rest = deadLetters;
     while (rest.length > 0 && sent < max) {
       const now = rest.slice(0, max - sent);
       rest = rest.slice(now.length);
-      const endings = await Promise.allSettled(
-        now.map(async (deadLetter) => deps.onEnding(deadLetter, await redrive(deadLetter))),
+      const results = await Promise.allSettled(
+        now.map(async (deadLetter) => deps.onOutcome(deadLetter, await redrive(deadLetter))),
       );
-      for (const ending of endings) if (ending.status === 'rejected') throw ending.reason;
+      for (const outcome of results) if (outcome.status === 'rejected') throw outcome.reason;
     }
     if (sent >= max) return;
   }
 }
 
-const isOverridden = ({ reason }: Readable, wish: RedriveOverrides): boolean =>
-  (reason === 'expired' && wish.processExpired === true) ||
-  (reason === 'ambiguous-id' && wish.processAmbiguous === true) ||
-  (reason === 'unconfirmed' && wish.processUnconfirmed === true);
+const isOverridden = ({ reason }: Readable, options: RedriveOverrides): boolean =>
+  (reason === 'expired' && options.processExpired === true) ||
+  (reason === 'ambiguous-id' && options.processAmbiguous === true) ||
+  (reason === 'unconfirmed' && options.processUnconfirmed === true);
 
 async function sendMessage(
   { queue }: RedriveDeps,
   deadLetter: Readable,
-  wish: RedriveOverrides,
-): Promise<RedriveEnding> {
+  options: RedriveOverrides,
+): Promise<RedriveOutcome> {
   const forced = deadLetter.reason === 'expired';
-  if (forced && wish.processExpired !== true) return { kind: 'expired' };
+  if (forced && options.processExpired !== true) return { kind: 'expired' };
   await queue.send(toOutgoing(deadLetter, forced));
   return { kind: 'redriven', forced };
 }
@@ -126,8 +130,8 @@ async function sendMessage(
 async function sendEvent(
   deps: RedriveDeps,
   deadLetter: Extract<DeadLetter, { readonly kind: 'event' }>,
-  wish: RedriveOverrides,
-): Promise<RedriveEnding> {
+  options: RedriveOverrides,
+): Promise<RedriveOutcome> {
   const { history, queue, clock } = deps;
   const { identity, reason, message } = deadLetter;
   const record = await history?.read(identity);
@@ -138,11 +142,11 @@ async function sendEvent(
   const envelope = { ...(stored ?? deadLetter.envelope), parked: deadLetter.envelope.parked };
 
   const isAmbiguous = reason === 'ambiguous-id';
-  if (isAmbiguous && wish.processAmbiguous !== true) return { kind: 'ambiguous' };
+  if (isAmbiguous && options.processAmbiguous !== true) return { kind: 'ambiguous' };
   const isUnconfirmed = reason === 'unconfirmed';
-  if (isUnconfirmed && wish.processUnconfirmed !== true) return { kind: 'unconfirmed' };
-  const isExpired = reason === 'expired' || (await isForgotten(deps, envelope, record?.rowKey ?? identity));
-  if (isExpired && wish.processExpired !== true) return { kind: 'expired' };
+  if (isUnconfirmed && options.processUnconfirmed !== true) return { kind: 'unconfirmed' };
+  const isExpired = reason === 'expired' || (await mayBeUnknownToInbox(deps, envelope, record?.rowKey ?? identity));
+  if (isExpired && options.processExpired !== true) return { kind: 'expired' };
 
   const forced = isExpired || isAmbiguous || isUnconfirmed;
   const outgoing = toOutgoing(deadLetter, forced);
@@ -156,13 +160,17 @@ async function sendEvent(
  * Whether the inbox may no longer know that the event was applied. Beyond the dedup window, only an existing inbox row
  * (a parked event has one) proves whether it was. A batch's row proves nothing about its entries.
  */
-const isForgotten = async ({ inbox, clock, window }: RedriveDeps, envelope: Envelope, key: string): Promise<boolean> =>
+const mayBeUnknownToInbox = async (
+  { inbox, clock, window }: RedriveDeps,
+  envelope: Envelope,
+  key: string,
+): Promise<boolean> =>
   window !== undefined &&
   mayBeForgotten(envelope, clock.now(), window) &&
   (envelope.itemIndex === 'all' || (await inbox.read(key)) === undefined);
 
 /** Yields the selected messages up to ten at a time, and stops after an interruption. */
-async function* wanted(
+async function* selectedBatches(
   held: HeldMessages,
   choice: DlqChoice,
   interruption: AbortSignal,
@@ -186,8 +194,8 @@ const AT_ONCE = 10;
 async function removeDuplicate(
   held: HeldMessages,
   deadLetter: DeadLetter,
-  first: RedriveEnding,
-): Promise<RedriveEnding> {
+  first: RedriveOutcome,
+): Promise<RedriveOutcome> {
   if (first.kind === 'redriven') await removeSent(held, deadLetter);
   return first;
 }
@@ -237,10 +245,10 @@ export function toOutgoing(deadLetter: Readable, force: boolean): OutgoingMessag
   };
 }
 
-export function describeEnding(ending: RedriveEnding): string {
-  switch (ending.kind) {
+export function describeOutcome(outcome: RedriveOutcome): string {
+  switch (outcome.kind) {
     case 'redriven':
-      return ending.forced ? 'redriven (forced)' : 'redriven';
+      return outcome.forced ? 'redriven (forced)' : 'redriven';
     case 'expired':
       return 'skipped: it may be older than the dedup window';
     case 'ambiguous':
@@ -252,10 +260,10 @@ export function describeEnding(ending: RedriveEnding): string {
     case 'discarded':
       return 'skipped: the event was discarded';
     case 'unreadable':
-      return `skipped: ${ending.problem}`;
+      return `skipped: ${outcome.problem}`;
     case 'again':
       return 'skipped: already redriven in this run';
     default:
-      return assertNever(ending);
+      return assertNever(outcome);
   }
 }

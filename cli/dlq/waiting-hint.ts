@@ -26,10 +26,10 @@ async function hintFor({ deployment, inbox }: EventServices, { id, source }: Dlq
   const advice = (selection: string): string =>
     `Use \`oncehook events retry ${selection}\` for an attempt now, or \`oncehook events park ${selection}\` to stop the retries.`;
   if (id === undefined) {
-    const isMeant = (key: string): boolean =>
+    const matchesSource = (key: string): boolean =>
       source === undefined ? !isOwnSource(splitKey(key).source) : splitKey(key).source === source;
     for await (const keys of inbox.attentionPages('failed')) {
-      if (keys.some(isMeant))
+      if (keys.some(matchesSource))
         return `Events that are waiting for a retry are not in the DLQ. ${advice(source === undefined ? '--all' : `--source ${source}`)}`;
     }
     return undefined;

@@ -18,15 +18,15 @@ export const fail = (check: string, detail: string): Finding => ({ check, verdic
 export const skip = (check: string, detail: string): Finding => ({ check, verdict: 'skip', detail });
 
 /** Runs a check, turning an expected error into a finding so that the other checks still run. */
-export async function look(
+export async function runCheck(
   check: string,
   find: (check: string) => Promise<readonly Finding[]>,
-  whenRefused: (check: string, detail: string) => Finding = fail,
+  onExpectedError: (check: string, detail: string) => Finding = fail,
 ): Promise<readonly Finding[]> {
   try {
     return await find(check);
   } catch (error) {
     if (!isExpectedError(error)) throw error;
-    return [whenRefused(check, oneLine(error))];
+    return [onExpectedError(check, oneLine(error))];
   }
 }

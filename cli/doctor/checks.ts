@@ -15,7 +15,7 @@ import { plural, printable } from '../printable.ts';
 import { describeMistake, describeProblem } from '../secret/new-secret.ts';
 import { ANY_SECRET } from '../secret/secret-format.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
-import { type Finding, fail, look, ok, warn } from './check.ts';
+import { type Finding, fail, ok, runCheck, warn } from './check.ts';
 
 /** Each source needs a usable signing secret. Findings never include any part of one. */
 export const checkSecrets = (lists: SecretLists, names: readonly string[], sources: Sources): readonly Finding[] =>
@@ -40,10 +40,10 @@ export async function checkApiKeys(
   deployment: Pick<Deployment, 'apiKeys'>,
   sources: Sources,
 ): Promise<readonly Finding[]> {
-  const asked = [...sources.values()].filter(({ reconcileEvery }) => reconcileEvery !== undefined);
-  if (asked.length === 0) return [];
+  const reconciled = [...sources.values()].filter(({ reconcileEvery }) => reconcileEvery !== undefined);
+  if (reconciled.length === 0) return [];
   const lists = decodeSecretLists(await (await deployment.apiKeys()).read());
-  return asked.map(({ name: source }) => {
+  return reconciled.map(({ name: source }) => {
     const [check, name] = [`API key of ${source}`, apiKeyNameOf(source)];
     const keys = secretsOf(lists, name);
     if (keys !== 'broken' && keys.length > 0) return ok(check, 'set');
@@ -86,7 +86,7 @@ const TABLES: readonly OwnTable[] = ['inbox', 'outbox', 'sequences'];
 /** Checks TTL, replicas and backups. */
 export async function checkTables(inspection: Inspection): Promise<readonly Finding[]> {
   const findings = await Promise.all([
-    look('TTL of the inbox', async (check) => {
+    runCheck('TTL of the inbox', async (check) => {
       const { status, attribute } = await inspection.timeToLive();
       if (!/^ENABL(ED|ING)$/.test(status))
         return [fail(check, `is ${status}, so records never expire. Enable TTL on the table.`)];
@@ -94,14 +94,14 @@ export async function checkTables(inspection: Inspection): Promise<readonly Find
       return [fail(check, `uses ${attribute}. Change it to ${INBOX.ttlAttribute}`)];
     }),
     ...TABLES.map((table) =>
-      look(`replicas of the ${table}`, async (check) => {
+      runCheck(`replicas of the ${table}`, async (check) => {
         const regions = (await inspection.replicaRegions(table)).join(', ');
         if (regions === '') return [ok(check, 'none')];
         return [fail(check, `in ${regions}, where an event can be applied again. Remove the replicas.`)];
       }),
     ),
     ...TABLES.map((table) =>
-      look(
+      runCheck(
         `backup of the ${table}`,
         async (check) => [
           (await inspection.hasPointInTimeRecovery(table))
@@ -123,7 +123,7 @@ export async function checkDeadLetters(
   const dlqs: readonly DlqName[] = ['events', 'outbox', ...(deployment.hasDeliveries ? ['deliveries' as const] : [])];
   const findings = await Promise.all(
     dlqs.map((dlq) =>
-      look(`DLQ of the ${dlq} queue`, async (check) => {
+      runCheck(`DLQ of the ${dlq} queue`, async (check) => {
         const depth = await (await deployment.queue(`${dlq}Dlq`)).depth();
         if (depth === 0) return [ok(check, 'empty')];
         return [

@@ -3,12 +3,12 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { applicationSources, deployedSources } from '../deployed-sources.ts';
 import { knownSource } from '../known-source.ts';
-import { findPlace, openAndName, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { openAndAnnounce, resolveTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { printable } from '../printable.ts';
 import type { Finding } from './check.ts';
 import { examine } from './doctor.ts';
 
-interface DoctorOptions extends PlaceOptions {
+interface DoctorOptions extends TargetOptions {
   readonly deep?: true;
   readonly probes: boolean;
   readonly probe?: string;
@@ -16,7 +16,7 @@ interface DoctorOptions extends PlaceOptions {
 }
 
 export function addDoctorCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
-  withPlaceOptions(program.command('doctor'), 'print one JSON object per line')
+  withTargetOptions(program.command('doctor'), 'print one JSON object per line')
     .summary('check a deployment for problems')
     .description('Check the secrets, tables, queues, quotas and webhook URLs of a deployment.')
     .addOption(new Option('--deep', 'start every function and follow synthetic events').conflicts(['probes', 'probe']))
@@ -52,8 +52,8 @@ async function runDoctor(options: DoctorOptions, context: Context): Promise<Exit
   if ((probe === undefined) !== (type === undefined))
     throw new UserError('--probe and --probe-type must be used together.');
   if (probe !== undefined && !probes) throw new UserError('--probe cannot be used with --no-probes.');
-  const place = await findPlace(options, context);
-  const deployment = await openAndName(place, context);
+  const target = await resolveTarget(options, context);
+  const deployment = await openAndAnnounce(target, context);
   const sources = (await deployedSources(deployment)) ?? (await applicationSources(context));
   const handled =
     probe === undefined || type === undefined
@@ -73,7 +73,9 @@ async function runDoctor(options: DoctorOptions, context: Context): Promise<Exit
   await report(examine({ ...context, deployment, sources }, { probes: probes && !deep, handled }));
   if (deep) {
     const { selfTest } = await import('./deep/self-test.ts');
-    await context.untilInterrupted((interruption) => report(selfTest({ ...context, deployment, interruption }, place)));
+    await context.untilInterrupted((interruption) =>
+      report(selfTest({ ...context, deployment, interruption }, target)),
+    );
   }
   terminal.note(`${counts.ok} ok, ${counts.warn} warn, ${counts.fail} fail`);
   return counts.fail === 0 ? EXIT.done : EXIT.refused;

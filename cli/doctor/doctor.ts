@@ -8,7 +8,7 @@ import { openEventServices } from '../events/event-services.ts';
 import { visibleNote } from '../pause/pause.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
 import { checkHistoryCleanup } from './backlog-checks.ts';
-import { type Finding, look, skip, warn } from './check.ts';
+import { type Finding, runCheck, skip, warn } from './check.ts';
 import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTables, checkWindow } from './checks.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
 import { recentStart } from './recent-period.ts';
@@ -41,30 +41,32 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   }
   const names = deps.sources === undefined ? deployment.sourceNames : [...sources.keys()];
   let lists: SecretLists = {};
-  yield await look('secrets', async () => {
+  yield await runCheck('secrets', async () => {
     lists = decodeSecretLists(await (await deployment.secrets()).read());
     return checkSecrets(lists, names, sources);
   });
-  yield await look('API keys', () => checkApiKeys(deployment, sources));
-  yield await look('mappings', async () => checkMappings(await deployment.inspection(), await visibleNote(deployment)));
-  yield await look('tables', async () => checkTables(await deployment.inspection()));
+  yield await runCheck('API keys', () => checkApiKeys(deployment, sources));
+  yield await runCheck('mappings', async () =>
+    checkMappings(await deployment.inspection(), await visibleNote(deployment)),
+  );
+  yield await runCheck('tables', async () => checkTables(await deployment.inspection()));
   yield await checkDeadLetters(deployment);
   const since = once(() => recentStart(deployment, clock.now()));
-  yield await look(
+  yield await runCheck(
     'wrong signatures',
     (check) => unlessUnreported(deployment, checkSignatures(check, deployment, clock.now(), since)),
     warn,
   );
-  yield await look(
+  yield await runCheck(
     'waiting events',
     async (check) => checkWaiting(check, await openEventServices(deployment, clock), since),
     warn,
   );
-  yield await look('history cleanup', (check) => checkHistoryCleanup(check, deployment, clock.now()), warn);
-  yield await look('dedup window', async () => checkWindow(await deployment.inspection(), sources), warn);
-  yield await look('Lambda concurrency', (check) => checkConcurrency(check, deployment), warn);
-  yield await look('body mismatches', (check) => checkBodyMismatches(check, deployment, clock.now()), warn);
-  yield await look(
+  yield await runCheck('history cleanup', (check) => checkHistoryCleanup(check, deployment, clock.now()), warn);
+  yield await runCheck('dedup window', async () => checkWindow(await deployment.inspection(), sources), warn);
+  yield await runCheck('Lambda concurrency', (check) => checkConcurrency(check, deployment), warn);
+  yield await runCheck('body mismatches', (check) => checkBodyMismatches(check, deployment, clock.now()), warn);
+  yield await runCheck(
     'event warnings',
     (check) => unlessUnreported(deployment, checkEventWarnings(check, deployment, clock.now())),
     warn,
@@ -72,7 +74,7 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
   if (!options.probes) return;
 
   const probe = { ...deps, webhooksUrl: deployment.webhooksUrl };
-  yield await look('probe of an unknown source', () => probeUnknownSource(probe));
+  yield await runCheck('probe of an unknown source', () => probeUnknownSource(probe));
   for (const each of sources.values()) {
     yield await probeWithSecret(deps, each, lists, (source, secret) => probeSource(probe, source, secret));
   }
@@ -103,7 +105,7 @@ function probeWithSecret(
   lists: SecretLists,
   run: (source: Source, secret: string) => Promise<readonly Finding[]>,
 ): Promise<readonly Finding[]> {
-  return look(`probe of ${deployed.name}`, async (check) => {
+  return runCheck(`probe of ${deployed.name}`, async (check) => {
     const secret = usableSecret(deployed, lists);
     // The secret check has reported this.
     if (secret === undefined) return [];

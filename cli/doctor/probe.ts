@@ -17,7 +17,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { isWanted } from '../../lambda/process/rule-for.ts';
 import { setAt } from '../../lambda/providers/engine/body-path.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
-import type { Answer } from '../send/answer.ts';
+import type { DeliveryResponse } from '../send/answer.ts';
 import { predictEvents } from '../send/predict-events.ts';
 import { type PreparedDelivery, prepareDelivery } from '../send/prepare-delivery.ts';
 import { samplesOf } from '../send/samples-of.ts';
@@ -39,10 +39,10 @@ const NO_TYPE = 'oncehook.doctor';
 
 export async function probeUnknownSource({ post, webhooksUrl }: ProbeDeps): Promise<readonly Finding[]> {
   const headers = { 'content-type': 'application/json' };
-  const answered = await post({ url: `${webhooksUrl}/${NO_SOURCE}`, headers, body: Buffer.from('{}') });
-  if (answered.kind === 'unreachable') throw new UserError(answered.reason);
+  const response = await post({ url: `${webhooksUrl}/${NO_SOURCE}`, headers, body: Buffer.from('{}') });
+  if (response.kind === 'unreachable') throw new UserError(response.reason);
   const check = 'probe of an unknown source';
-  return [answered.status === 404 ? ok(check, '404') : fail(check, `got ${answered.status}, expected 404`)];
+  return [response.status === 404 ? ok(check, '404') : fail(check, `got ${response.status}, expected 404`)];
 }
 
 /** Sends an invalid and a valid signature. @throws UserError when there is no response. */
@@ -95,8 +95,8 @@ export async function probeHandler(
   type: string,
 ): Promise<readonly Finding[]> {
   const signable = requireSignable(source);
-  const wish = { type, id: undefined, file: undefined, now: deps.clock.now(), uuid: deps.chance.token() };
-  const delivery = await prepareDelivery({ ...wish, source: signable });
+  const options = { type, id: undefined, file: undefined, now: deps.clock.now(), uuid: deps.chance.token() };
+  const delivery = await prepareDelivery({ ...options, source: signable });
   const status = source.provider.successStatus;
   const check = `probe of ${source.name} ${type}`;
   const first = judge(check, await sendOnce(deps, signable, secret, delivery, false), [
@@ -104,11 +104,11 @@ export async function probeHandler(
     [status, 'queued'],
   ]);
   if (first.verdict !== 'ok') return [first];
-  const copy = judge(`${check}, copy`, await sendOnce(deps, signable, secret, delivery, false), [
+  const duplicate = judge(`${check}, copy`, await sendOnce(deps, signable, secret, delivery, false), [
     [status, 'duplicate'],
     [status, 'queued'],
   ]);
-  return [first, copy];
+  return [first, duplicate];
 }
 
 /** A delivery of the probe's type, or `undefined` if none can be built. */
@@ -129,24 +129,24 @@ async function sendOnce(
   secret: string,
   delivery: PreparedDelivery,
   tamper: boolean,
-): Promise<Answer> {
-  const answers: Answer[] = [];
+): Promise<DeliveryResponse> {
+  const responses: DeliveryResponse[] = [];
   const url = `${webhooksUrl}/${source.name}`;
   const { unreachable } = await send(
     { url, source, secret, delivery, times: 1, concurrency: 1, retry: 0, tamper },
-    { post, clock, onAnswer: (answer) => answers.push(answer) },
+    { post, clock, onResponse: (response) => responses.push(response) },
   );
-  const [answer] = answers;
-  if (answer === undefined) throw new UserError(unreachable ?? 'No response.');
-  return answer;
+  const [response] = responses;
+  if (response === undefined) throw new UserError(unreachable ?? 'No response.');
+  return response;
 }
 
-type Wanted = readonly [status: number, outcome: string];
+type ExpectedResponse = readonly [status: number, outcome: string];
 
-function judge(check: string, { status, outcome }: Answer, wanted: readonly Wanted[]): Finding {
-  if (wanted.some(([code, word]) => status === code && outcome === word)) return ok(check, `${status} ${outcome}`);
+function judge(check: string, { status, outcome }: DeliveryResponse, expected: readonly ExpectedResponse[]): Finding {
+  if (expected.some(([code, word]) => status === code && outcome === word)) return ok(check, `${status} ${outcome}`);
   const got = outcome === undefined ? `${status} (not from Oncehook)` : `${status} ${outcome}`;
-  return fail(check, `got ${got}, expected ${wanted.map((each) => each.join(' ')).join(' or ')}`);
+  return fail(check, `got ${got}, expected ${expected.map((each) => each.join(' ')).join(' or ')}`);
 }
 
 /**

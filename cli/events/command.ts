@@ -1,13 +1,13 @@
 import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
-import { wholeNumber, withPlaceOptions } from '../options.ts';
+import { wholeNumber, withTargetOptions } from '../options.ts';
 import { statusOption, withFilterOptions } from './filter-options.ts';
 import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { addWaitingCommands } from './waiting-commands.ts';
 import {
+  type AuditOptions,
   type BackfillOptions,
   backfill,
-  type DecisionOptions,
   type EraseOptions,
   erase,
   replay,
@@ -23,12 +23,12 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .addHelpText('after', HELP);
 
   const forMany = (name: string): Command =>
-    withFilterOptions(withPlaceOptions(events.command(name), 'print one JSON object per line'));
+    withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line'));
   const forOne = (name: string): Command =>
-    withPlaceOptions(events.command(name), 'print one JSON object')
+    withTargetOptions(events.command(name), 'print one JSON object')
       .argument('<source>', 'source name')
       .argument('<id>', 'event ID');
-  const withDecision = (command: Command): Command =>
+  const withAuditOptions = (command: Command): Command =>
     command
       .requiredOption('--reason <text>', 'reason to record with the event')
       .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
@@ -42,7 +42,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
 
-  withPlaceOptions(events.command('show'), 'print one JSON object')
+  withTargetOptions(events.command('show'), 'print one JSON object')
     .summary("show an event's status, attempts or payload")
     .description("Shows an event's status, result and warnings, and each known delivery, attempt and application.")
     .usage('[options] [source] <id>')
@@ -76,15 +76,15 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .addHelpText('after', BACKFILL_HELP)
     .action(async (options: BackfillOptions) => end(await backfill(options, context)));
 
-  withDecision(forOne('replay'))
+  withAuditOptions(forOne('replay'))
     .summary('apply one event again')
     .description("Clears an event's inbox row and queues its stored payload. The handler's writes are made again.")
     .addHelpText('after', REPLAY_HELP)
-    .action(async (source: string, id: string, options: DecisionOptions) =>
+    .action(async (source: string, id: string, options: AuditOptions) =>
       end(await replay(source, id, options, context)),
     );
 
-  withDecision(forMany('erase').addOption(statusOption()))
+  withAuditOptions(forMany('erase').addOption(statusOption()))
     .summary('delete payloads, errors and tags from history')
     .description(
       'Permanently deletes the payload, errors, responses and tags of one event, or of all that match the filters.',

@@ -15,7 +15,7 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import { encodeRetryMessage } from '../../lambda/core/queue/retry-message.ts';
 import { epochMs, milliseconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import type { WhoAndWhy } from '../confirm.ts';
+import type { AuditInfo } from '../confirm.ts';
 import { requireControl } from '../pause/require-control.ts';
 import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
@@ -59,7 +59,7 @@ export function createRetry({ deployment }: HistoryServices, clock: Clock, rate:
 }
 
 export const createPark =
-  ({ deployment, history, inbox, clock }: HistoryServices, decision: WhoAndWhy): WaitingAction =>
+  ({ deployment, history, inbox, clock }: HistoryServices, decision: AuditInfo): WaitingAction =>
   async (event) => {
     const { key } = summaryOf(event);
     const obstacle = obstacleOf(event);

@@ -1,13 +1,13 @@
 import { type HistoryRecord, newRecord, TOMBSTONE_DAYS, withExpiry } from '../../lambda/core/history/history-record.ts';
 import { days, plus } from '../../lambda/core/time.ts';
-import type { WhoAndWhy } from '../confirm.ts';
+import type { AuditInfo } from '../confirm.ts';
 import type { HistoryServices } from './event-services.ts';
 import type { KnownEvent } from './event-summary.ts';
 import { searchHistory } from './search-history.ts';
 import { updateRecord } from './update-record.ts';
 
 /** Where an event's data can remain after an erasure. */
-export const unreachablePlaces = (isByTag: boolean): readonly string[] => [
+export const unerasableLocations = (isByTag: boolean): readonly string[] => [
   ...(isByTag
     ? ["events without this tag. Tags are set at receipt, so also erase by the customer's order and payment IDs"]
     : []),
@@ -41,7 +41,7 @@ export async function findBatchSiblings(
 export async function eraseEvent(
   { history, clock }: HistoryServices,
   { record, inbox }: KnownEvent,
-  decision: WhoAndWhy,
+  decision: AuditInfo,
 ): Promise<void> {
   const at = clock.now();
   const initial =

@@ -3,14 +3,14 @@ import { type DurationMs, days, plus } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { parseText, parseTime, parseType } from '../filter-values.ts';
 import { requireSourceName } from '../known-source.ts';
-import { lastOption, type PlaceOptions } from '../options.ts';
+import { lastOption, type TargetOptions } from '../options.ts';
 import type { HistoryServices } from './event-services.ts';
 import { EVENT_STATUSES } from './event-summary.ts';
 import { requireOneTag, resolveTag } from './resolve-tag.ts';
 import { resolveType } from './resolve-type.ts';
 import type { EventFilter } from './search-history.ts';
 
-export interface FilterOptions extends EventFilter, PlaceOptions {
+export interface FilterOptions extends EventFilter, TargetOptions {
   readonly last?: DurationMs;
 }
 

@@ -2,7 +2,7 @@ import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { encodeFixture } from '../../lambda/history/fixture.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { openPlace, type PlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
 import { HISTORY_IS_OFF, openEventServices, requireHistory } from './event-services.ts';
@@ -18,7 +18,7 @@ export interface ListOptions extends FilterOptions {
 
 export async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const services = requireHistory(await openEventServices(await openPlace(options, context), clock));
+  const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
   const filter = await filterOf(options, services);
   let listed = 0;
   let cursor: string | undefined;
@@ -34,7 +34,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   return EXIT.done;
 }
 
-export interface ShowOptions extends PlaceOptions {
+export interface ShowOptions extends TargetOptions {
   readonly body?: true;
   readonly responses?: true;
 }
@@ -47,7 +47,7 @@ export async function show(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const services = await openEventServices(await openPlace(options, context), clock);
+  const services = await openEventServices(await openTarget(options, context), clock);
   const event = await (source === undefined
     ? requireEventOfAnySource(services, id)
     : requireEvent(services, source, id));
@@ -65,7 +65,7 @@ export async function show(
   return EXIT.done;
 }
 
-export interface ExportOptions extends PlaceOptions {
+export interface ExportOptions extends TargetOptions {
   readonly output?: string;
 }
 
@@ -76,12 +76,12 @@ export async function exportEvent(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const services = requireHistory(await openEventServices(await openPlace(options, context), clock));
+  const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
   const stored = await requireStored(services, await requireEvent(services, source, id));
   const { eventId, types, receivedAt } = stored;
-  const { bytes, received, headers, itemIndex: place } = await payloadOf(stored);
+  const { bytes, received, headers, itemIndex: position } = await payloadOf(stored);
   const content = received === undefined ? { body: bytes } : { body: received, decoded: Buffer.from(bytes).toString() };
-  const itemIndex = place === 'all' ? undefined : place;
+  const itemIndex = position === 'all' ? undefined : position;
   const fixture = Buffer.from(
     encodeFixture({ source, eventId, type: types[0], receivedAt: toIso(receivedAt), headers, itemIndex, ...content }),
   );

@@ -7,7 +7,7 @@ import { fromEnvelope, unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
-import type { WhoAndWhy } from '../confirm.ts';
+import type { AuditInfo } from '../confirm.ts';
 import { changedMeanwhile, clearEvent, effectsOfRerun, ORDERED_REPLAY, requireClearable } from '../inbox/clear.ts';
 import type { HistoryServices } from './event-services.ts';
 import { type KnownEvent, statusOf } from './event-summary.ts';
@@ -40,7 +40,7 @@ export async function replayEvent(
   { deployment, history, inbox, clock }: HistoryServices,
   event: KnownEvent,
   stored: StoredEvent,
-  decision: WhoAndWhy,
+  decision: AuditInfo,
 ): Promise<void> {
   const queue = await deployment.queue('events');
   const body = await history.toMessage({ ...stored, force: true });

@@ -1,9 +1,9 @@
-import { requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
+import { type AuditInfo, requireAuditInfo } from '../confirm.ts';
 import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
 import { findHeldSequences } from '../dlq/held-sequences.ts';
-import { type HeldMessages, HIDDEN_WHILE_LOOKING, holdMessages } from '../dlq/hold-messages.ts';
+import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
-import { describeEnding, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
+import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
 import { visibleWindow } from '../doctor/checks.ts';
 import type { EventServices } from './event-services.ts';
 
@@ -35,9 +35,9 @@ export async function redriveEvents(
         queue,
         window,
         interruption,
-        onEnding({ identity }, ending) {
-          if (ending.kind !== 'again')
-            report({ key: identity, ok: ending.kind === 'redriven', message: describeEnding(ending) });
+        onOutcome({ identity }, outcome) {
+          if (outcome.kind !== 'again')
+            report({ key: identity, ok: outcome.kind === 'redriven', message: describeOutcome(outcome) });
         },
       },
       held,
@@ -50,9 +50,9 @@ export async function redriveEvents(
 export async function discardEvents(
   services: EventServices,
   keys: readonly string[],
-  { by, reason, possiblyApplied }: WhoAndWhy & { readonly possiblyApplied?: boolean | undefined },
+  { by, reason, possiblyApplied }: AuditInfo & { readonly possiblyApplied?: boolean | undefined },
 ): Promise<readonly ActionResult[]> {
-  requireWhoAndWhy({ by, reason });
+  requireAuditInfo({ by, reason });
   let warnings: ReadonlyMap<string, string> = new Map();
   return resolve(services, keys, (held, report) =>
     discardDeadLetters(
@@ -80,7 +80,7 @@ async function resolve(
 ): Promise<readonly ActionResult[]> {
   const results = new Map<string, ActionResult>();
   const dlq = await services.deployment.queue('eventsDlq');
-  await holdMessages(dlq, { hide: HIDDEN_WHILE_LOOKING, interruption, onHidden: () => {} }, (held) =>
+  await holdMessages(dlq, { hide: READ_VISIBILITY_TIMEOUT, interruption, onHidden: () => {} }, (held) =>
     act(withHistory(held, services, interruption, 'write'), (result) => results.set(result.key, result)),
   );
   return keys.map((key) => results.get(key) ?? { key, ok: false, message: NOT_FOUND });

@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
 import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { confirm, requireWhoAndWhy } from '../confirm.ts';
+import { confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { openPlace, wholeNumber, withPlaceOptions } from '../options.ts';
+import { openTarget, wholeNumber, withTargetOptions } from '../options.ts';
 import { isStopped } from '../pause/pause.ts';
 import { printable } from '../printable.ts';
 import { createPark, createRetry, DEFAULT_RATE, openControl, type WaitingAction } from './control-waiting.ts';
@@ -25,7 +25,7 @@ type Named = readonly [source: string | undefined, id: string | undefined];
 /** Adds `events retry` and `events park`. */
 export function addWaitingCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
   const add = (name: string): Command =>
-    withFilterOptions(withPlaceOptions(events.command(name), 'print one JSON object per line'))
+    withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line'))
       .argument('[source]', 'source name')
       .argument('[id]', 'event ID')
       .addOption(
@@ -63,7 +63,7 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         options: WaitingOptions & { readonly reason?: string; readonly by?: string },
       ) => {
         const decision = { by: options.by ?? context.operatorName(), reason: options.reason ?? 'no reason given' };
-        requireWhoAndWhy(decision);
+        requireAuditInfo(decision);
         const services = await open('park', [source, id], options, context);
         end(
           await run(
@@ -90,7 +90,7 @@ async function open(
       `Select the events to ${command} with either a source and an event ID, filters such as --source, or --all.`,
     );
   }
-  return openControl(await openEventServices(await openPlace(options, context), context.clock), command);
+  return openControl(await openEventServices(await openTarget(options, context), context.clock), command);
 }
 
 interface Plan {

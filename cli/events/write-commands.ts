@@ -1,12 +1,12 @@
 import { UserError } from '../../lambda/core/user-error.ts';
-import { confirm, requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
+import { type AuditInfo, confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { deployedSources } from '../deployed-sources.ts';
 import { visibleWindow } from '../doctor/checks.ts';
-import { openPlace, type PlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions } from '../options.ts';
 import { isOrdered } from '../sequence/is-ordered.ts';
 import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
-import { eraseEvent, findBatchSiblings, unreachablePlaces } from './erase.ts';
+import { eraseEvent, findBatchSiblings, unerasableLocations } from './erase.ts';
 import { type HistoryServices, openEventServices, requireHistory } from './event-services.ts';
 import { detailOf, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
@@ -20,13 +20,13 @@ export interface BackfillOptions extends FilterOptions {
   readonly yes?: true;
 }
 
-export interface DecisionOptions extends PlaceOptions {
+export interface AuditOptions extends TargetOptions {
   readonly reason: string;
   readonly by?: string;
   readonly yes?: true;
 }
 
-export interface EraseOptions extends FilterOptions, DecisionOptions {
+export interface EraseOptions extends FilterOptions, AuditOptions {
   readonly wholeBatch?: true;
 }
 
@@ -80,14 +80,9 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
   return code === EXIT.done ? done : code;
 }
 
-export async function replay(
-  source: string,
-  id: string,
-  options: DecisionOptions,
-  context: Context,
-): Promise<ExitCode> {
+export async function replay(source: string, id: string, options: AuditOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const decision = decisionOf(options, context);
+  const decision = auditInfoOf(options, context);
   const services = await openHistory(options, context);
   const event = await requireEvent(services, source, id);
   const stored = await requireStored(services, event);
@@ -110,7 +105,7 @@ export async function erase(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal } = context;
-  const decision = decisionOf(options, context);
+  const decision = auditInfoOf(options, context);
   if (hasFilter(options) ? source !== undefined : id === undefined) {
     throw new UserError('Select the events to erase with either a source and an event ID, or filters such as --tag.');
   }
@@ -132,7 +127,7 @@ export async function erase(
   const events = [...siblings, ...selected];
   terminal.note(`${countOf(events.length)} to erase.`);
   terminal.note('Erasure cannot reach:');
-  for (const place of unreachablePlaces(options.tag !== undefined)) terminal.note(`- ${place}`);
+  for (const place of unerasableLocations(options.tag !== undefined)) terminal.note(`- ${place}`);
   if (events.length === 0) return EXIT.done;
   for (const event of events.slice(0, PREVIEWED)) terminal.note(summaryAsLine(summaryOf(event)));
   const unfinished = events.filter((event) => ['queued', 'failed', 'parked'].includes(statusOf(event))).length;
@@ -159,7 +154,7 @@ export async function erase(
  */
 function runBulk<Item>(
   { terminal, untilInterrupted }: Context,
-  { json }: PlaceOptions,
+  { json }: TargetOptions,
   kind: 'queued' | 'erased',
   total: number,
   items: AsyncIterable<Item> | Iterable<Item>,
@@ -187,11 +182,11 @@ function runBulk<Item>(
   });
 }
 
-const openHistory = async (options: PlaceOptions, context: Context): Promise<HistoryServices> =>
-  requireHistory(await openEventServices(await openPlace(options, context), context.clock));
+const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>
+  requireHistory(await openEventServices(await openTarget(options, context), context.clock));
 
-function decisionOf({ by, reason }: DecisionOptions, context: Context): WhoAndWhy {
+function auditInfoOf({ by, reason }: AuditOptions, context: Context): AuditInfo {
   const decision = { by: by ?? context.operatorName(), reason };
-  requireWhoAndWhy(decision);
+  requireAuditInfo(decision);
   return decision;
 }

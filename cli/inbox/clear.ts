@@ -18,7 +18,7 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
-import { requireWhoAndWhy, type WhoAndWhy } from '../confirm.ts';
+import { type AuditInfo, requireAuditInfo } from '../confirm.ts';
 import { printable } from '../printable.ts';
 
 /** @throws UserError if the row is a marker, is already cleared, or has an active lease. */
@@ -123,19 +123,19 @@ export async function clearEvent(
   inbox: Pick<OperatorInbox, 'clear'>,
   clock: Pick<Clock, 'now'>,
   seen: InboxRecord,
-  wish: WhoAndWhy,
+  audit: AuditInfo,
 ): Promise<HistoryEntry> {
-  requireWhoAndWhy(wish);
+  requireAuditInfo(audit);
   requireClearable(seen, clock.now());
-  const entry = { at: toIso(clock.now()), ...wish, was: seen.row.status, processedAt: seen.processedAt };
-  const ending = await inbox.clear(seen, entry);
-  switch (ending) {
+  const entry = { at: toIso(clock.now()), ...audit, was: seen.row.status, processedAt: seen.processedAt };
+  const result = await inbox.clear(seen, entry);
+  switch (result) {
     case 'cleared':
       return entry;
     case 'changed':
       throw changedMeanwhile();
     default:
-      return assertNever(ending);
+      return assertNever(result);
   }
 }
 

@@ -4,11 +4,11 @@ import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { INBOX_STATUSES, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
-import { confirm, requireWhoAndWhy } from '../confirm.ts';
+import { confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { deployedSources } from '../deployed-sources.ts';
 import { requireSourceName } from '../known-source.ts';
-import { openPlace, type PlaceOptions, wholeNumber, withPlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions, wholeNumber, withTargetOptions } from '../options.ts';
 import { residueOf } from '../pasted-text.ts';
 import { printable, shellWord } from '../printable.ts';
 import { isOrdered } from '../sequence/is-ordered.ts';
@@ -27,7 +27,7 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
     .description('Inspect the processing status of events, or clear an event so that it can be applied again.')
     .addHelpText('after', HELP);
 
-  withPlaceOptions(inbox.command('show'), 'print one JSON object')
+  withTargetOptions(inbox.command('show'), 'print one JSON object')
     .summary('show the status of an event')
     .description('Show the status, attempts, result and last error of an event.')
     .argument('<source>', SOURCE)
@@ -38,7 +38,7 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
       end(await show(source, eventId, options, context)),
     );
 
-  withPlaceOptions(inbox.command('list'), 'print one JSON object per line')
+  withTargetOptions(inbox.command('list'), 'print one JSON object per line')
     .summary('list failed and parked events')
     .description('List failed and parked events. With --all, print the estimated cost and scan the whole table.')
     .addOption(
@@ -54,7 +54,7 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
 
-  withPlaceOptions(inbox.command('clear'), 'print one JSON object')
+  withTargetOptions(inbox.command('clear'), 'print one JSON object')
     .summary('allow an event to be applied again')
     .description(
       'Clear an event so that its next delivery is applied. Runs no handler, and fails if the record changes before you confirm.',
@@ -119,7 +119,7 @@ Examples:
   npx oncehook inbox clear github 6f1a0f2e --reason 'replay' --stack Webhooks --yes --json`;
 
 async function show(source: string, eventId: string, options: ScanOptions, context: Context): Promise<ExitCode> {
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   const record = await findEvent(deployment, source, eventId, (why) => {
     context.terminal.note(why);
     return agreeToScan(deployment, options, context);
@@ -130,7 +130,7 @@ async function show(source: string, eventId: string, options: ScanOptions, conte
   return EXIT.done;
 }
 
-interface ScanOptions extends PlaceOptions {
+interface ScanOptions extends TargetOptions {
   readonly yes?: true;
 }
 
@@ -153,7 +153,7 @@ async function list(options: ListOptions, context: Context): Promise<ExitCode> {
   const residue = residueOf(options.contains ?? '');
   if (residue !== undefined) terminal.note(`note: --contains has ${residue}, which must match too.`);
   const { status, source, contains, limit = MAX_LINES } = options;
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   if (!isOwnSource(source ?? '')) requireSourceName(deployment, source);
   const inbox = await deployment.inbox();
   const all = options.all === true;
@@ -181,9 +181,9 @@ interface ClearOptions extends ScanOptions {
 
 async function clear(sourceName: string, eventId: string, options: ClearOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const wish = { by: options.by ?? context.operatorName(), reason: options.reason };
-  requireWhoAndWhy(wish);
-  const deployment = await openPlace(options, context);
+  const audit = { by: options.by ?? context.operatorName(), reason: options.reason };
+  requireAuditInfo(audit);
+  const deployment = await openTarget(options, context);
   const record = await findEvent(deployment, sourceName, eventId, (why) => {
     terminal.note(why);
     return agreeToScan(deployment, options, context);
@@ -201,7 +201,7 @@ async function clear(sourceName: string, eventId: string, options: ClearOptions,
   for (const line of consequencesOf(record, hasOrder)) terminal.note(`- ${line}`);
   const name = printable(`${record.row.source} ${shellWord(record.row.eventId)}`);
   await confirm(terminal, `Clear ${name}?`, options.yes === true);
-  const entry = await clearEvent(await deployment.inbox(), clock, record, wish);
+  const entry = await clearEvent(await deployment.inbox(), clock, record, audit);
 
   const redeliver = printable(redeliveryAdvice(source, record.row.eventId));
   if (options.json === true) {

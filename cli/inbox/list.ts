@@ -5,7 +5,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { AttentionStatus, OperatorInbox } from '../aws/operator-inbox.ts';
 
 /** Filters for a listing. */
-export interface ListWish {
+export interface InboxFilter {
   /** If absent, lists failed and parked rows, or every status with `all`. */
   readonly status: InboxStatus | undefined;
   /** A key prefix, such as `<source>#`. */
@@ -25,7 +25,7 @@ const ATTENTION: readonly AttentionStatus[] = ['failed', 'parked'];
  */
 export function listInbox(
   inbox: OperatorInbox,
-  { status, prefix, contains, all }: ListWish,
+  { status, prefix, contains, all }: InboxFilter,
 ): AsyncIterable<readonly ListedRow[]> {
   const isWanted = (row: ListedRow): boolean => {
     if (row.kind === 'unreadable') return row.key.startsWith(prefix) && row.key.includes(contains ?? '');

@@ -4,7 +4,7 @@ import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
-import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import { type RedrivenRow, redriveAll, redriveOne } from './redrive.ts';
 
@@ -17,15 +17,15 @@ export function addOutboxCommand(program: Command, context: Context, end: (code:
     .description('List unsent outbox messages and retry stuck ones.')
     .addHelpText('after', HELP);
 
-  withPlaceOptions(outbox.command('pending'), 'print one JSON object per line')
+  withTargetOptions(outbox.command('pending'), 'print one JSON object per line')
     .alias('list')
     .summary('list unsent messages')
     .description('List committed messages that have not reached the outbox queue. Payloads are not shown.')
     .addOption(new Option('--state <state>', 'filter by state').choices([...STATES]))
     .addHelpText('after', PENDING_HELP)
-    .action(async (options: PlaceOptions & { readonly state?: PendingState }) => end(await pending(options, context)));
+    .action(async (options: TargetOptions & { readonly state?: PendingState }) => end(await pending(options, context)));
 
-  withPlaceOptions(outbox.command('redrive'), 'print one JSON object per line')
+  withTargetOptions(outbox.command('redrive'), 'print one JSON object per line')
     .summary('retry stuck messages')
     .description('Reschedule stuck messages. The next sweep sends them within about a minute.')
     .option('--id <outbox-id>', 'retry one message: <source>#<event ID>#<n>')
@@ -62,9 +62,12 @@ Examples:
   npx oncehook outbox redrive --id 'stripe#evt_1PqZ#1'
   npx oncehook outbox redrive --all --stack Webhooks --json`;
 
-async function pending(options: PlaceOptions & { readonly state?: PendingState }, context: Context): Promise<ExitCode> {
+async function pending(
+  options: TargetOptions & { readonly state?: PendingState },
+  context: Context,
+): Promise<ExitCode> {
   const { terminal } = context;
-  const outbox = await (await openPlace(options, context)).outbox();
+  const outbox = await (await openTarget(options, context)).outbox();
   terminal.note(describeScan('outbox', await outbox.size()));
   let listed = 0;
   for await (const page of outbox.scan()) {
@@ -106,7 +109,7 @@ function asJson(row: OutboxRow) {
   };
 }
 
-interface RedriveOptions extends PlaceOptions {
+interface RedriveOptions extends TargetOptions {
   readonly id?: string;
   readonly all?: true;
 }
@@ -117,7 +120,7 @@ async function redrive(options: RedriveOptions, context: Context): Promise<ExitC
   if ((id === undefined) === (options.all === undefined)) {
     throw new UserError('Pass either --id OUTBOX-ID or --all.');
   }
-  const outbox = await (await openPlace(options, context)).outbox();
+  const outbox = await (await openTarget(options, context)).outbox();
   let due = 0;
   let left = 0;
   let wasInterrupted = false;
@@ -144,10 +147,10 @@ async function redrive(options: RedriveOptions, context: Context): Promise<ExitC
   return left === 0 && !wasInterrupted ? EXIT.done : EXIT.unexpected;
 }
 
-const ENDINGS: Readonly<Record<RedrivenRow['ending'], string>> = {
+const OUTCOME_TEXTS: Readonly<Record<RedrivenRow['ending'], string>> = {
   due: 'rescheduled',
   changed: 'skipped: changed concurrently',
   unreadable: 'skipped: unreadable',
 };
 
-const describe = ({ id, ending }: RedrivenRow): string => printable(`${shellWord(id)}  ${ENDINGS[ending]}`);
+const describe = ({ id, ending }: RedrivenRow): string => printable(`${shellWord(id)}  ${OUTCOME_TEXTS[ending]}`);

@@ -1,18 +1,18 @@
 import type { Command } from 'commander';
-import { requireWhoAndWhy } from '../confirm.ts';
+import { requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { asJsonLine } from '../events/report.ts';
-import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { describeUnheld, pauseWorker, resumeWorker } from './pause.ts';
 
-interface PauseOptions extends PlaceOptions {
+interface PauseOptions extends TargetOptions {
   readonly reason: string;
   readonly by?: string;
   readonly wait: boolean;
 }
 
 export function addPauseCommands(program: Command, context: Context, end: (code: ExitCode) => void): void {
-  withPlaceOptions(program.command('pause'), 'print one JSON object')
+  withTargetOptions(program.command('pause'), 'print one JSON object')
     .summary('hold queued events, for example during a migration')
     .description(
       'Stops the worker. Deliveries are still acknowledged and queued. Returns once running attempts have ended.',
@@ -23,12 +23,12 @@ export function addPauseCommands(program: Command, context: Context, end: (code:
     .addHelpText('after', PAUSE_HELP)
     .action(async (options: PauseOptions) => end(await pause(options, context)));
 
-  withPlaceOptions(program.command('resume'), 'print one JSON object')
+  withTargetOptions(program.command('resume'), 'print one JSON object')
     .summary('process queued events again after a pause')
     .description('Starts the worker again. It processes the events that were queued during the pause.')
     .addHelpText('after', RESUME_HELP)
-    .action(async (options: PlaceOptions) => {
-      const wasPaused = await resumeWorker(await openPlace(options, context), context.clock);
+    .action(async (options: TargetOptions) => {
+      const wasPaused = await resumeWorker(await openTarget(options, context), context.clock);
       const text = wasPaused ? 'Resumed. Queued events are being processed.' : 'The worker was not paused.';
       context.terminal.print(options.json === true ? asJsonLine({ kind: 'resumed', wasPaused }) : text);
       end(EXIT.done);
@@ -38,8 +38,8 @@ export function addPauseCommands(program: Command, context: Context, end: (code:
 async function pause(options: PauseOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const decision = { by: options.by ?? context.operatorName(), reason: options.reason };
-  requireWhoAndWhy(decision);
-  const deployment = await openPlace(options, context);
+  requireAuditInfo(decision);
+  const deployment = await openTarget(options, context);
   const unheld = await describeUnheld(deployment);
   if (unheld !== undefined) terminal.note(`warning: ${unheld}`);
 

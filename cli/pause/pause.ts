@@ -9,7 +9,7 @@ import { type DurationMs, milliseconds, plus, seconds, toIso } from '../../lambd
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorWorker, PauseNote } from '../aws/operator-worker.ts';
-import type { WhoAndWhy } from '../confirm.ts';
+import type { AuditInfo } from '../confirm.ts';
 import { deployedSources } from '../deployed-sources.ts';
 import { requireControl } from './require-control.ts';
 
@@ -38,7 +38,7 @@ export const visibleNote = async (deployment: Pick<Deployment, 'worker'>): Promi
 const LAST_POLL = seconds(20);
 
 /** Disables the mapping. Returns how long attempts may still run. */
-export async function pauseWorker(deployment: Deployment, clock: Clock, decision: WhoAndWhy): Promise<DurationMs> {
+export async function pauseWorker(deployment: Deployment, clock: Clock, decision: AuditInfo): Promise<DurationMs> {
   const timeout = await requireControl(deployment, 'pause');
   const worker = await deployment.worker();
   const { isPaused, note } = await readPause(deployment);

@@ -9,14 +9,14 @@ import { type Reconciled, reconcile } from '../../lambda/reconcile/reconcile.ts'
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { requireIdentifyingSource } from '../deployed-sources.ts';
 import { visibleWindow } from '../doctor/checks.ts';
-import { lastOption, openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { plural } from '../printable.ts';
-import { openOtherPlaces } from './other-places.ts';
+import { openQueueLookup } from './other-places.ts';
 import { readApiKey } from './read-api-key.ts';
 import { reconciledAsJson, reconciledAsText } from './report.ts';
 import { resend, selectForResend } from './resend.ts';
 
-interface ReconcileOptions extends PlaceOptions {
+interface ReconcileOptions extends TargetOptions {
   readonly last: DurationMs;
   readonly endpoint?: string;
   readonly apiUrl?: string;
@@ -26,7 +26,7 @@ interface ReconcileOptions extends PlaceOptions {
 }
 
 export function addReconcileCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
-  withPlaceOptions(program.command('reconcile'), 'print one JSON object per unapplied event, then a summary')
+  withTargetOptions(program.command('reconcile'), 'print one JSON object per unapplied event, then a summary')
     .summary('find and resend events that never arrived')
     .description("Compare the provider's event list with the inbox, and optionally resend missing events.")
     .argument('<source>', 'a Stripe, GitHub or PayPal source')
@@ -82,7 +82,7 @@ export async function runReconcile(
   const { terminal, clock } = context;
   const includeUnconfirmed = options.includeUnconfirmed === true;
   if (includeUnconfirmed && options.resend !== true) throw new UserError('--include-unconfirmed requires --resend.');
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   const source = await requireIdentifyingSource(deployment, context, sourceName);
   const { api, url, findEndpoints } = chooseApi(source, options.last, options);
   const client = await openProvider(context, { api, url, key: await readApiKey(api, context) });
@@ -96,7 +96,7 @@ export async function runReconcile(
     endpoints: await findEndpoints(client, ownUrl, (endpoint) => `${endpoint.id} for ${endpoint.url}`),
     inbox: await deployment.inbox(),
     history: await deployment.history(),
-    places: await openOtherPlaces(deployment, source, window, context),
+    places: await openQueueLookup(deployment, source, window, context),
     createdAt: deployment.createdAt,
     onProgress(sent: number): void {
       if (sent % PROGRESS_EVERY === 0) terminal.note(`${sent} events checked`);

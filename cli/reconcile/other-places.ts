@@ -4,13 +4,13 @@ import type { OtherPlaces } from '../../lambda/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Context } from '../context.ts';
 import { listDeadLetters } from '../dlq/choose.ts';
-import { HIDDEN_WHILE_LOOKING, holdDeadLetters } from '../dlq/hold-messages.ts';
+import { holdDeadLetters, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 
 /**
  * Checks the queues for events that have no inbox row. It reads the events queue's depth immediately, and reads the DLQ
  * only when the first such event is looked up.
  */
-export async function openOtherPlaces(
+export async function openQueueLookup(
   deployment: Pick<Deployment, 'queue'>,
   { name }: Source,
   window: DedupWindow | undefined,
@@ -18,7 +18,7 @@ export async function openOtherPlaces(
 ): Promise<OtherPlaces> {
   const readLetters = async () => {
     const found = new Map<string, string>();
-    await holdDeadLetters(await deployment.queue('eventsDlq'), HIDDEN_WHILE_LOOKING, context, async (held) => {
+    await holdDeadLetters(await deployment.queue('eventsDlq'), READ_VISIBILITY_TIMEOUT, context, async (held) => {
       for await (const deadLetters of listDeadLetters(held, { queue: 'events', source: name })) {
         for (const { identity, reason } of deadLetters) found.set(identity, reason);
       }

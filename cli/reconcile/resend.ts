@@ -51,10 +51,10 @@ export async function resend(
   let sent = 0;
   let done = 0;
   await context.untilInterrupted(async (interruption) => {
-    for await (const [event, ending] of resendEach(deps, events, log)) {
+    for await (const [event, result] of resendEach(deps, events, log)) {
       done += 1;
-      if (ending === 'sent') sent += 1;
-      else terminal.note(printable(`${shellWord(event.eventId)}: ${ending}`));
+      if (result === 'sent') sent += 1;
+      else terminal.note(printable(`${shellWord(event.eventId)}: ${result}`));
       if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of ${events.length}`);
       if (interruption.aborted) return;
     }
@@ -95,20 +95,20 @@ async function resendOnce(
   const name = `${deployment.webhooksUrl} ${key}`;
   if (log.has(name)) return 'skipped, already requested within the last hour';
   log.add(name);
-  const ending = await client.resend(api.resend(event.endpoint, event)).catch((refused: unknown) => {
+  const result = await client.resend(api.resend(event.endpoint, event)).catch((refused: unknown) => {
     // The request had no effect, so the next run may repeat it.
     log.delete(name);
     throw refused;
   });
-  switch (ending.kind) {
+  switch (result.kind) {
     case 'accepted':
       return 'sent';
     case 'gone':
       return `${api.title} no longer has this event`;
     case 'rejected':
       log.delete(name);
-      return `${api.title} rejected the resend (HTTP ${ending.status})`;
+      return `${api.title} rejected the resend (HTTP ${result.status})`;
     case 'unclear':
-      return `result unknown: ${ending.reason}`;
+      return `result unknown: ${result.reason}`;
   }
 }

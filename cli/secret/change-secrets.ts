@@ -28,18 +28,18 @@ export async function changeSecrets(
   const seen = await store.read();
   const lists = replaceBroken ? decodeOrEmpty(seen) : decodeSecretLists(seen);
   const secrets = change(secretsOf(lists, source));
-  const ending = await store.write(encodeSecretLists(withSecrets(lists, source, secrets)), seen);
-  switch (ending.kind) {
+  const result = await store.write(encodeSecretLists(withSecrets(lists, source, secrets)), seen);
+  switch (result.kind) {
     case 'stored':
       return { secrets, warning: undefined };
     case 'unchecked':
-      return { secrets, warning: `Stored, but the check for concurrent changes failed: ${ending.reason}` };
+      return { secrets, warning: `Stored, but the check for concurrent changes failed: ${result.reason}` };
     case 'raced':
       throw new UserError(
         `The secrets were changed concurrently, so one change may be lost. Check with oncehook secret show ${source} and repeat it.`,
       );
     default:
-      return assertNever(ending);
+      return assertNever(result);
   }
 }
 

@@ -7,7 +7,7 @@ import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import { type Context, EXIT, type ExitCode, type Terminal } from '../context.ts';
 import { applicationSources } from '../deployed-sources.ts';
-import { withPlaceOptions } from '../options.ts';
+import { withTargetOptions } from '../options.ts';
 import { plural } from '../printable.ts';
 import { addSecret, dropSecret, readSecrets, type SecretChange, setSecret, withoutSecret } from './change-secrets.ts';
 import { formatMasked, maskSecrets } from './masked-secret.ts';
@@ -38,7 +38,7 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
     .addHelpText('after', HELP);
 
   const subcommand = (name: string, summary: string, act: (request: SecretRequest) => Promise<SecretChange>): Command =>
-    withPlaceOptions(secret.command(name), 'print one JSON object')
+    withTargetOptions(secret.command(name), 'print one JSON object')
       .summary(summary)
       .description(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)
       .argument(

@@ -2,14 +2,14 @@ import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
 import { isName } from '../../lambda/core/outbox/target.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type Account, choosePlace, describePlace, describeRemote } from '../aws/place.ts';
+import { type Account, chooseDeploymentTarget, describeRemote, describeTarget } from '../aws/place.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import type { Context } from '../context.ts';
 import { applicationSources, findSource } from '../deployed-sources.ts';
 import { knownSource } from '../known-source.ts';
-import { openPlace, type PlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions } from '../options.ts';
 
-export interface StoreOptions extends PlaceOptions {
+export interface StoreOptions extends TargetOptions {
   readonly secretId?: string;
   readonly local?: true;
 }
@@ -23,7 +23,7 @@ interface OpenStore {
 /** Opens the Secrets Manager secret that holds the secrets of `name`. */
 export async function openStore(name: string, options: StoreOptions, context: Context): Promise<OpenStore> {
   if (options.secretId !== undefined) return openById(options.secretId, options, context);
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   return {
     store: await (sourceOfApiKeyName(name) === undefined ? deployment.secrets() : deployment.apiKeys()),
     findSource: (source) => findSource(deployment, context, source),
@@ -34,10 +34,10 @@ async function openById(secretId: string, options: StoreOptions, context: Contex
   const { local, region = /^arn:[^:]+:secretsmanager:([^:]+):/.exec(secretId)?.[1] } = options;
   const account: Account =
     local === true
-      ? choosePlace(undefined, undefined, context.readLocalState())
+      ? chooseDeploymentTarget(undefined, undefined, context.readLocalState())
       : { kind: 'region', region, session: await context.openSession?.({ ...options, region }) };
   context.terminal.note(
-    account.kind === 'region' ? `Using secret ${secretId}${describeRemote(account)}` : describePlace(account),
+    account.kind === 'region' ? `Using secret ${secretId}${describeRemote(account)}` : describeTarget(account),
   );
   return {
     store: await context.openSecrets(account, secretId),

@@ -6,7 +6,7 @@ import { printable } from '../printable.ts';
 import { jsonBody } from './json-body.ts';
 
 /** The response to one delivery. */
-export interface Answer {
+export interface DeliveryResponse {
   /** The number of the delivery, from 1. */
   readonly n: number;
   readonly status: number;
@@ -20,24 +20,24 @@ export interface Answer {
 }
 
 /** Parses an untrusted response into fields that are safe to print. */
-export function readAnswer(
+export function parseResponse(
   n: number,
-  answered: Extract<HttpResult, { kind: 'answered' }>,
+  received: Extract<HttpResult, { kind: 'answered' }>,
   durationMs: DurationMs,
-): Answer {
-  const body = jsonBody(Buffer.from(answered.text));
+): DeliveryResponse {
+  const body = jsonBody(Buffer.from(received.text));
   const events = valueAt(body, ['events']);
-  const outcome = answered.headers[OUTCOME_HEADER] ?? valueAt(body, ['outcome']);
+  const outcome = received.headers[OUTCOME_HEADER] ?? valueAt(body, ['outcome']);
   return {
     n,
-    status: answered.status,
+    status: received.status,
     outcome: typeof outcome === 'string' && /^[a-z-]{1,40}$/.test(outcome) ? outcome : undefined,
     eventIds: (Array.isArray(events) ? events : [body])
       .map((event) => valueAt(event, ['eventId']))
       .filter((eventId) => typeof eventId === 'string')
       .map(printable),
     durationMs,
-    retryAfter: readSeconds(answered.headers['retry-after']),
+    retryAfter: readSeconds(received.headers['retry-after']),
   };
 }
 

@@ -8,9 +8,9 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { knownSource } from '../known-source.ts';
 import { wholeNumber } from '../options.ts';
 import { describeProblem, readSecret } from '../secret/new-secret.ts';
-import type { Answer } from './answer.ts';
+import type { DeliveryResponse } from './answer.ts';
 import { chooseTarget, type Target } from './choose-target.ts';
-import { explainAnswer } from './explain-answer.ts';
+import { explainResponse } from './explain-answer.ts';
 import { describeInvalidJson } from './json-body.ts';
 import { prepareDelivery } from './prepare-delivery.ts';
 import { beginReport } from './report-answers.ts';
@@ -142,23 +142,23 @@ async function runSend(
   const { url } = target;
   const report = beginReport({ url, times: options.times, delivery }, options.json === true, terminal.print);
   const plan = { ...options, url, source, secret, delivery, tamper: options.tamper === true };
-  let first: Answer | undefined;
+  let first: DeliveryResponse | undefined;
   let queued = 0;
-  const onAnswer = (answer: Answer): void => {
-    first ??= answer;
-    if (answer.outcome === 'queued') queued += 1;
-    report.answer(answer);
+  const onResponse = (response: DeliveryResponse): void => {
+    first ??= response;
+    if (response.outcome === 'queued') queued += 1;
+    report.response(response);
   };
-  const { unwanted, unreachable } = await send(plan, { post, clock, onAnswer });
+  const { unexpected, unreachable } = await send(plan, { post, clock, onResponse });
   report.end();
-  const explanation = first === undefined ? undefined : explainAnswer(first, plan, clock.now());
+  const explanation = first === undefined ? undefined : explainResponse(first, plan, clock.now());
   if (explanation !== undefined) terminal.note(`note: ${explanation}`);
   if (queued > 1 && source.provider.unnamed !== 'delivery')
     terminal.note(`note: ${queuedNote(source, delivery.eventId, target)}`);
   if (unreachable !== undefined) {
     throw new UserError(target.isLocal ? `${unreachable}. Start the local emulator: npx oncehook start` : unreachable);
   }
-  return unwanted === 0 ? EXIT.done : EXIT.unexpected;
+  return unexpected === 0 ? EXIT.done : EXIT.unexpected;
 }
 
 /** A queued source acknowledges every delivery, so the responses do not show the deduplication. */

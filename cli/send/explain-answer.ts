@@ -1,11 +1,11 @@
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
-import type { Answer } from './answer.ts';
+import type { DeliveryResponse } from './answer.ts';
 import { predictEvents } from './predict-events.ts';
 import type { SendPlan } from './send.ts';
 
 /** The likely cause of a surprising response and its fix. The receiver logs causes but never returns them. */
-export function explainAnswer(
-  { status, outcome }: Answer,
+export function explainResponse(
+  { status, outcome }: DeliveryResponse,
   { url, source, delivery, tamper }: SendPlan,
   now: EpochMs,
 ): string | undefined {

@@ -1,4 +1,4 @@
-import type { Answer } from './answer.ts';
+import type { DeliveryResponse } from './answer.ts';
 import type { PreparedDelivery } from './prepare-delivery.ts';
 
 export interface Sending {
@@ -25,7 +25,7 @@ export function beginReport({ url, times, delivery }: Sending, asJson: boolean, 
     print(`${name} to ${url}${times === 1 ? '' : `, ${times} deliveries`}`);
   }
   return {
-    answer({ n, status, outcome, eventIds, durationMs }: Answer): void {
+    response({ n, status, outcome, eventIds, durationMs }: DeliveryResponse): void {
       if (asJson) {
         print(JSON.stringify({ kind: 'answer', n, status, outcome: outcome ?? null, eventIds, durationMs }));
       } else {
@@ -37,18 +37,18 @@ export function beginReport({ url, times, delivery }: Sending, asJson: boolean, 
       counts.set(label, (counts.get(label) ?? 0) + 1);
     },
     end(): void {
-      const answers = [...counts.values()].reduce((sum, count) => sum + count, 0);
+      const responses = [...counts.values()].reduce((sum, count) => sum + count, 0);
       // `processed` first, then the most frequent.
       const outcomes = [...counts].sort(
         ([one, ones], [other, others]) =>
           Number(other === 'processed') - Number(one === 'processed') || others - ones || (one < other ? -1 : 1),
       );
       if (asJson) {
-        const sum = { answers, outcomes: Object.fromEntries(outcomes) };
+        const sum = { answers: responses, outcomes: Object.fromEntries(outcomes) };
         print(JSON.stringify({ kind: 'summary', url, eventId: eventId ?? null, copies: times, ...sum }));
-      } else if (answers > 0) {
+      } else if (responses > 0) {
         const parts = outcomes.map(([outcome, count]) => `${count} ${outcome}`);
-        print(`${answers} ${answers === 1 ? 'response' : 'responses'}: ${parts.join(', ')}`);
+        print(`${responses} ${responses === 1 ? 'response' : 'responses'}: ${parts.join(', ')}`);
       }
     },
   };

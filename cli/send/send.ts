@@ -5,7 +5,7 @@
 import type { Post } from '../../lambda/core/http.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, epochMs, seconds, toEpochSeconds } from '../../lambda/core/time.ts';
-import { type Answer, readAnswer } from './answer.ts';
+import { type DeliveryResponse, parseResponse } from './answer.ts';
 import type { PreparedDelivery } from './prepare-delivery.ts';
 import type { SignableSource } from './signable-source.ts';
 
@@ -27,12 +27,12 @@ export interface SendDeps {
   readonly post: Post;
   readonly clock: Clock;
   /** Called for each response, in order of arrival. */
-  readonly onAnswer: (answer: Answer) => void;
+  readonly onResponse: (response: DeliveryResponse) => void;
 }
 
-export interface SendEnding {
+export interface SendResult {
   /** Deliveries whose final status was unexpected. */
-  readonly unwanted: number;
+  readonly unexpected: number;
   /** The connection error that stopped the sending early, if any. */
   readonly unreachable: string | undefined;
 }
@@ -42,57 +42,57 @@ export interface SendEnding {
  *
  * @throws UserError if the body lacks the structure that holds the signature, or if the secret cannot be decoded.
  */
-export async function send(plan: SendPlan, { post, clock, onAnswer }: SendDeps): Promise<SendEnding> {
+export async function send(plan: SendPlan, { post, clock, onResponse }: SendDeps): Promise<SendResult> {
   let begun = 0;
-  let unwanted = 0;
+  let unexpected = 0;
   let unreachable: string | undefined;
 
-  async function sendOnce(n: number): Promise<Answer | undefined> {
+  async function sendOnce(n: number): Promise<DeliveryResponse | undefined> {
     const startedAt = clock.now();
     // Providers round the signed timestamp down to whole seconds.
     const timestamp = toEpochSeconds(epochMs(startedAt - (startedAt % 1000)));
     const { id, headers } = plan.delivery;
     const unsigned = { id, timestamp, body: plan.delivery.body, url: plan.source.publicUrl };
     const signed = plan.source.signer.sign(plan.secret, unsigned);
-    const answered = await post({
+    const result = await post({
       url: signed.query === undefined ? plan.url : withQuery(plan.url, signed.query),
       headers: { ...headers, ...signed.headers },
       body: plan.tamper ? tampered(signed.body) : signed.body,
     });
-    if (answered.kind === 'unreachable') {
-      unreachable ??= answered.reason;
+    if (result.kind === 'unreachable') {
+      unreachable ??= result.reason;
       return undefined;
     }
-    return readAnswer(n, answered, between(startedAt, clock.now()));
+    return parseResponse(n, result, between(startedAt, clock.now()));
   }
 
-  async function sendUntilWanted(n: number): Promise<void> {
+  async function sendWithRetries(n: number): Promise<void> {
     for (let again = 0; ; again += 1) {
-      const answer = await sendOnce(n);
-      if (answer === undefined) return;
-      onAnswer(answer);
-      if (isWanted(answer, plan.tamper)) return;
+      const response = await sendOnce(n);
+      if (response === undefined) return;
+      onResponse(response);
+      if (isExpected(response, plan.tamper)) return;
       if (again === plan.retry) {
-        unwanted += 1;
+        unexpected += 1;
         return;
       }
-      await clock.sleep(answer.retryAfter ?? backoff(again));
+      await clock.sleep(response.retryAfter ?? backoff(again));
     }
   }
 
   async function sendInTurn(): Promise<void> {
     while (begun < plan.times && unreachable === undefined) {
       begun += 1;
-      await sendUntilWanted(begun);
+      await sendWithRetries(begun);
     }
   }
 
   const lanes = Math.min(plan.concurrency, plan.times);
   await Promise.all(Array.from({ length: lanes }, sendInTurn));
-  return { unwanted, unreachable };
+  return { unexpected, unreachable };
 }
 
-const isWanted = ({ status }: Answer, tamper: boolean): boolean =>
+const isExpected = ({ status }: DeliveryResponse, tamper: boolean): boolean =>
   tamper ? status === 401 : status >= 200 && status < 300;
 
 /** The longest backoff, in seconds. It is short because the user is waiting. */

@@ -4,14 +4,14 @@ import { holderKeyOf } from '../../lambda/core/inbox/sequence.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { confirm, requireWhoAndWhy } from '../confirm.ts';
+import { confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openEventServices } from '../events/event-services.ts';
 import { asJsonLine, nameOf } from '../events/report.ts';
 import { requireEvent } from '../events/show-event.ts';
-import type { DecisionOptions } from '../events/write-commands.ts';
+import type { AuditOptions } from '../events/write-commands.ts';
 import { requireSourceName } from '../known-source.ts';
-import { openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { printable } from '../printable.ts';
 import { describeSupersession, supersessionsOf } from './report.ts';
 import { planReset, requireNoLock, resetSequence } from './reset.ts';
@@ -23,17 +23,17 @@ export function addSequenceCommand(program: Command, context: Context, end: (cod
     .description('Inspect the sequence of a resource, or reset one that wrongly supersedes events.')
     .addHelpText('after', `\nExamples:\n${SHOW_EXAMPLE}\n${RESET_EXAMPLE}`);
 
-  withPlaceOptions(sequence.command('show'), 'print one JSON object')
+  withTargetOptions(sequence.command('show'), 'print one JSON object')
     .summary('show the sequence of a resource and its resets')
     .description('Show the sequence that DynamoDB holds for a resource, and who has reset it in either store.')
     .argument('<source>', 'source name, "scope:NAME" for a scope, or "also:" for the default scope')
     .argument('<resource>', 'the value of order.resource')
     .addHelpText('after', `${EXIT_CODES}\n\nExamples:\n${SHOW_EXAMPLE}`)
-    .action(async (source: string, resource: string, options: PlaceOptions) =>
+    .action(async (source: string, resource: string, options: TargetOptions) =>
       end(await show(source, resource, options, context)),
     );
 
-  withPlaceOptions(sequence.command('reset'), 'print one JSON object per line')
+  withTargetOptions(sequence.command('reset'), 'print one JSON object per line')
     .summary('move a sequence back to a superseded event')
     .description("Move the sequences that superseded an event back to that event's number. Runs no handler.")
     .argument('<source>', 'source name')
@@ -42,7 +42,7 @@ export function addSequenceCommand(program: Command, context: Context, end: (cod
     .option('--by <name>', 'operator name (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', `${EXIT_CODES}\n\nExamples:\n${RESET_EXAMPLE}`)
-    .action(async (source: string, eventId: string, options: DecisionOptions) =>
+    .action(async (source: string, eventId: string, options: AuditOptions) =>
       end(await reset(source, eventId, options, context)),
     );
 }
@@ -57,10 +57,10 @@ Exit codes:
 
 const IN_SQL = 'SQL handlers keep their current position in the oncehook_sequences table.';
 
-async function show(source: string, resource: string, options: PlaceOptions, context: Context): Promise<ExitCode> {
+async function show(source: string, resource: string, options: TargetOptions, context: Context): Promise<ExitCode> {
   const { print, note } = context.terminal;
   requireNoLock(source);
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   if (!/^(scope|also):/.test(source)) requireSourceName(deployment, source);
   const key = sequenceKey(source, resource);
   const row = await (await deployment.sequences()).read(key);
@@ -78,12 +78,12 @@ async function show(source: string, resource: string, options: PlaceOptions, con
   return EXIT.done;
 }
 
-async function reset(source: string, eventId: string, options: DecisionOptions, context: Context): Promise<ExitCode> {
+async function reset(source: string, eventId: string, options: AuditOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const decision = { by: options.by ?? context.operatorName(), reason: options.reason };
-  requireWhoAndWhy(decision);
+  requireAuditInfo(decision);
   requireNoLock(source);
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   const services = await openEventServices(deployment, clock);
   const { inbox: record } = await requireEvent(services, source, eventId);
   const sequences = await deployment.sequences();

@@ -12,7 +12,7 @@ import { isSamePosition, type SequenceConflict, type SequenceRow } from '../../l
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorSequences } from '../aws/operator-sequences.ts';
-import type { WhoAndWhy } from '../confirm.ts';
+import type { AuditInfo } from '../confirm.ts';
 import { printable } from '../printable.ts';
 
 /** A sequence to reset, and its DynamoDB row as it was read. */
@@ -53,7 +53,7 @@ export async function planReset(
 export async function resetSequence(
   sequences: OperatorSequences,
   { key, seen, last, sequence, holder }: PlannedReset,
-  audit: WhoAndWhy & { readonly at: string },
+  audit: AuditInfo & { readonly at: string },
 ): Promise<void> {
   if (!(await sequences.reset(key, seen, { ...audit, from: last, to: { sequence, holder } }))) throw moved(key);
 }

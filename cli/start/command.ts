@@ -16,7 +16,7 @@ export function addStartCommand(program: Command, context: Context, end: (code: 
           'start does not accept --entry. It uses the entry prop of the construct. To choose a construct, use --receiver.',
         );
       }
-      await context.startLocalAws(options);
+      await context.startEmulator(options);
       end(EXIT.done);
     });
 }

@@ -8,18 +8,18 @@ import { openEventServices } from '../events/event-services.ts';
 import { asJsonLine } from '../events/report.ts';
 import { readBacklog } from '../events/waiting.ts';
 import { requireSourceName } from '../known-source.ts';
-import { lastOption, openPlace, type PlaceOptions, withPlaceOptions } from '../options.ts';
+import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { backlogAsText, SUMMARY_METRICS, statsAsJson, statsAsText } from './report.ts';
 import { periodOf, readStats } from './stats.ts';
 
-interface StatsOptions extends PlaceOptions {
+interface StatsOptions extends TargetOptions {
   readonly last: DurationMs;
   readonly source?: string;
   readonly all?: true;
 }
 
 export function addStatsCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
-  withPlaceOptions(program.command('stats'), 'print every metric as one JSON object')
+  withTargetOptions(program.command('stats'), 'print every metric as one JSON object')
     .summary('show event counts and dedup hits per source')
     .description(
       'Shows a per-source summary from CloudWatch, any other non-zero metrics, and the events that are waiting now.',
@@ -57,7 +57,7 @@ const LONGEST = days(455);
 
 async function runStats(options: StatsOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
-  const deployment = await openPlace(options, context);
+  const deployment = await openTarget(options, context);
   requireSourceName(deployment, options.source);
   const metrics = await deployment.metrics();
   const period = periodOf(clock.now(), options.last);

@@ -5,7 +5,7 @@ import { valueAt } from '../../lambda/providers/engine/read-location.ts';
 import { readJson } from './read-json.ts';
 
 /** The default entry module, as in a project created by `init`. */
-const USUAL_ENTRY = 'lambda/webhooks.ts';
+const DEFAULT_ENTRY = 'lambda/webhooks.ts';
 
 /** The nearest folder at or above `start` that has a `cdk.json`, or `start` if there is none. */
 export function findProject(start: string): string {
@@ -23,7 +23,7 @@ export function findProject(start: string): string {
 export function findEntry(project: string): string {
   // Skip paths that no longer exist, because the project may have moved since the synth.
   const synthesized = synthesizedEntries(join(project, 'cdk.out')).filter((path) => existsSync(path));
-  const [entry = join(project, USUAL_ENTRY), ...others] = synthesized;
+  const [entry = join(project, DEFAULT_ENTRY), ...others] = synthesized;
   if (others.length > 0) {
     const options = [entry, ...others].map((each) => `--entry ${relative(process.cwd(), each)}`);
     throw new UserError(`The app has ${options.length} receivers. Select one with ${options.join(' or ')}`);

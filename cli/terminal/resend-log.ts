@@ -7,7 +7,7 @@ import type { ResendLog } from '../context.ts';
 import { makeFolderOf } from './make-folder-of.ts';
 
 /** A resent event that has not arrived after this long may be requested again. */
-const REMEMBERED = hours(1);
+const RETENTION = hours(1);
 
 /**
  * Opens the log of requested resends. An event's line is written before its request is sent, so a crash between the two
@@ -19,7 +19,7 @@ const REMEMBERED = hours(1);
  * @throws UserError if the log cannot be read or written.
  */
 export function openResendLog(folder: string, clock: Pick<Clock, 'now'>): ResendLog {
-  const asked = new Map<string, number>();
+  const requested = new Map<string, number>();
   const trying = <T>(action: () => T): T => {
     try {
       return action();
@@ -28,7 +28,7 @@ export function openResendLog(folder: string, clock: Pick<Clock, 'now'>): Resend
     }
   };
   const append = (now: number, line: string) =>
-    trying(() => appendFileSync(join(folder, String(Math.floor(now / REMEMBERED))), line, { mode: 0o600 }));
+    trying(() => appendFileSync(join(folder, String(Math.floor(now / RETENTION))), line, { mode: 0o600 }));
 
   const now = clock.now();
   trying(() => {
@@ -39,27 +39,27 @@ export function openResendLog(folder: string, clock: Pick<Clock, 'now'>): Resend
   trying(() => {
     for (const hour of readdirSync(folder).toSorted((a, b) => Number(a) - Number(b))) {
       const file = join(folder, hour);
-      if (Number(hour) < Math.floor(now / REMEMBERED) - 1) {
+      if (Number(hour) < Math.floor(now / RETENTION) - 1) {
         rmSync(file, { force: true });
         continue;
       }
       for (const line of readFileSync(file, 'utf8').split('\n')) {
         const [at = '', name = ''] = line.split(/ (.*)/);
-        asked.set(name, Number(at));
+        requested.set(name, Number(at));
       }
     }
   });
-  for (const [name, at] of asked) if (!(now - at < REMEMBERED)) asked.delete(name);
+  for (const [name, at] of requested) if (!(now - at < RETENTION)) requested.delete(name);
   return {
-    has: (name) => asked.has(name),
+    has: (name) => requested.has(name),
     add(name) {
       const at = clock.now();
       append(at, `${at} ${name}\n`);
-      asked.set(name, at);
+      requested.set(name, at);
     },
     delete(name) {
       append(clock.now(), `0 ${name}\n`);
-      asked.delete(name);
+      requested.delete(name);
     },
   };
 }

@@ -10,7 +10,7 @@ import { embeddedEmulator, tarballOf } from './installation.ts';
  * @param root The folder of this package.
  * @throws UserError with the command that installs it.
  */
-export async function startLocalAws(project: string, options: readonly string[], root: string): Promise<void> {
+export async function startEmulator(project: string, options: readonly string[], root: string): Promise<void> {
   let program: string;
   try {
     program = embeddedEmulator(root) ?? createRequire(join(project, 'package.json')).resolve('oncehook-local');

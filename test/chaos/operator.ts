@@ -19,7 +19,7 @@ export async function redriveAll({ queues }: LocalAws, { sqs }: Clients, signal:
         inbox: { read: async () => undefined },
         clock: { now: () => epochMs(Date.now()) },
         interruption: signal,
-        onEnding: (_letter, { kind }) => {
+        onOutcome: (_letter, { kind }) => {
           if (kind === 'redriven') redriven += 1;
         },
       },

@@ -312,7 +312,7 @@ export async function operate(who: Who, args: readonly string[], stdin = '') {
       get: createGet(seconds(30)),
       hasApp: true,
       createProject: () => {},
-      startLocalAws: async () => {},
+      startEmulator: async () => {},
       loadSources: async () => (args.includes('hub') ? hubSources : loadSources(entry)),
       readLocalState: () => undefined,
       readFile: async () => Buffer.from(''),

@@ -4,7 +4,7 @@ import { DynamoDBClient, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { SendMessageCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { clientConfig, type Place } from '../../cli/aws/place.ts';
+import { clientConfig, type DeploymentTarget } from '../../cli/aws/place.ts';
 import { openSelfTestAccess } from '../../cli/aws/self-test-access.ts';
 import { readStack } from '../../cli/aws/stack.ts';
 import { textAttributes } from '../../lambda/adapters/sqs/send-batch.ts';
@@ -24,7 +24,7 @@ export const consumer = onceConsumer(trace, { onOutcome: trace });`;
 
 let aws: LocalAws;
 let folder: string;
-let place: Place;
+let place: DeploymentTarget;
 let outputs: Readonly<Record<string, string>>;
 let stop: () => Promise<void>;
 beforeAll(async () => {

@@ -5,7 +5,7 @@ import { createOperatorInbox } from '../../cli/aws/operator-inbox.ts';
 import { createOperatorOutbox } from '../../cli/aws/operator-outbox.ts';
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
 import { discardDeadLetters } from '../../cli/dlq/discard.ts';
-import { type HeldMessages, HIDDEN_WHILE_LOOKING, holdMessages } from '../../cli/dlq/hold-messages.ts';
+import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../../cli/dlq/hold-messages.ts';
 import { redriveDeadLetters } from '../../cli/dlq/redrive.ts';
 import { clearEvent } from '../../cli/inbox/clear.ts';
 import { redriveAll } from '../../cli/outbox/redrive.ts';
@@ -247,7 +247,7 @@ export const operator = (verb: string, act: Role['act'], canBegin?: Role['canBeg
 const lettersIn = (hands: Hands, url: string, work: (held: HeldMessages) => Promise<unknown>): Promise<unknown> =>
   holdMessages(
     createOperatorQueue({ client: hands.sqs, url, isLocal: false }),
-    { hide: HIDDEN_WHILE_LOOKING, interruption: NEVER_ABORTED, onHidden: () => {} },
+    { hide: READ_VISIBILITY_TIMEOUT, interruption: NEVER_ABORTED, onHidden: () => {} },
     work,
   );
 
@@ -265,7 +265,7 @@ export const redrive = (config: Config, name: 'events' | 'outbox', processExpire
       const queue = createOperatorQueue({ client: hands.sqs, url, isLocal: false });
       const deps = { queue, inbox: inboxOf(hands), clock: hands.clock, window: days(config.dedupWindowDays) };
       await lettersIn(hands, dlq, (held) =>
-        redriveDeadLetters({ ...deps, interruption: NEVER_ABORTED, onEnding: () => {} }, held, {
+        redriveDeadLetters({ ...deps, interruption: NEVER_ABORTED, onOutcome: () => {} }, held, {
           queue: name,
           ...(processExpired && { processExpired }),
         }),

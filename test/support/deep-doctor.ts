@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { openDeployment } from '../../cli/aws/deployment.ts';
-import type { Place } from '../../cli/aws/place.ts';
+import type { DeploymentTarget } from '../../cli/aws/place.ts';
 import type { Finding } from '../../cli/doctor/check.ts';
 import { createPost } from '../../lambda/adapters/http/request.ts';
 import { systemChance, systemClock } from '../../lambda/adapters/system.ts';
@@ -21,7 +21,10 @@ export async function startWithEntry(code: (folder: string) => string, context: 
 }
 
 /** The emulator as the CLI reads it from the state file. */
-export const placeOf = (aws: LocalAws, access: Partial<LocalState> = {}): Extract<Place, { kind: 'local' }> => ({
+export const placeOf = (
+  aws: LocalAws,
+  access: Partial<LocalState> = {},
+): Extract<DeploymentTarget, { kind: 'local' }> => ({
   kind: 'local',
   state: JSON.parse(JSON.stringify({ ...stateOf(aws), ...access })),
 });

@@ -2,7 +2,7 @@ import { Hono } from 'hono';
 import { HTTPException } from 'hono/http-exception';
 import type { Clock } from '../../../lambda/core/ports.ts';
 import type { Deployment } from '../../aws/deployment.ts';
-import { requireWhoAndWhy } from '../../confirm.ts';
+import { requireAuditInfo } from '../../confirm.ts';
 import {
   createPark,
   createRetry,
@@ -46,7 +46,7 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   });
   app.post('/park', async (c) => {
     const { keys, ...decision } = await parseBody(PARK, c.req);
-    requireWhoAndWhy(decision);
+    requireAuditInfo(decision);
     const services = await open('park');
     return c.json(await actOnEach(services, keys, createPark(services, decision)));
   });
@@ -57,7 +57,7 @@ export function controlRoutes(connect: () => Promise<{ readonly deployment: Depl
   });
   app.post('/pause', async (c) => {
     const decision = await parseBody(PAUSE, c.req);
-    requireWhoAndWhy(decision);
+    requireAuditInfo(decision);
     return c.json({ runningMs: await pauseWorker((await connect()).deployment, clock, decision) });
   });
   app.post('/resume', async (c) => c.json({ wasPaused: await resumeWorker((await connect()).deployment, clock) }));

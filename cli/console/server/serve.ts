@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { choosePlace, describeRemote, type Place } from '../../aws/place.ts';
+import { chooseDeploymentTarget, type DeploymentTarget, describeRemote } from '../../aws/place.ts';
 import type { Context } from '../../context.ts';
-import { findPlace, openAndName, type PlaceOptions } from '../../options.ts';
+import { openAndAnnounce, resolveTarget, type TargetOptions } from '../../options.ts';
 import { createConnect } from './connect.ts';
 import { listen } from './listen.ts';
 import { remoteEmulator } from './remote-emulator.ts';
 
-export interface ConsoleOptions extends PlaceOptions {
+export interface ConsoleOptions extends TargetOptions {
   readonly port?: number;
   readonly allowWrites?: true;
 }
@@ -17,9 +17,10 @@ export async function serve(options: ConsoleOptions, context: Context): Promise<
   const { terminal, clock, readLocalState } = context;
   const isLocal = stack === undefined;
   const canWrite = isLocal || allowWrites === true;
-  const first = await findPlace(options, context);
-  const deployment = await openAndName(first, context);
-  const current = (): Place => (isLocal ? choosePlace(undefined, undefined, readLocalState()) : first);
+  const first = await resolveTarget(options, context);
+  const deployment = await openAndAnnounce(first, context);
+  const current = (): DeploymentTarget =>
+    isLocal ? chooseDeploymentTarget(undefined, undefined, readLocalState()) : first;
   const connect = createConnect(current, isLocal ? context.openDeployment : async () => deployment);
   await connect();
 

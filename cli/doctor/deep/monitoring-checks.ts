@@ -3,7 +3,7 @@ import { type EpochMs, plus, seconds } from '../../../lambda/core/time.ts';
 import type { AlarmInspection } from '../../aws/alarm-inspection.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import { plural } from '../../printable.ts';
-import { type Finding, look, ok, skip, warn } from '../check.ts';
+import { type Finding, ok, runCheck, skip, warn } from '../check.ts';
 
 /** Checks that a failure would notify someone. Problems are only warnings, because events are processed regardless. */
 export async function checkMonitoring(
@@ -12,8 +12,8 @@ export async function checkMonitoring(
   now: EpochMs,
 ): Promise<readonly Finding[]> {
   const findings = await Promise.all([
-    look('metrics and schedule', (check) => checkSweep(check, deployment, now), warn),
-    look('alarms', (check) => checkAlarms(check, inspection), warn),
+    runCheck('metrics and schedule', (check) => checkSweep(check, deployment, now), warn),
+    runCheck('alarms', (check) => checkAlarms(check, inspection), warn),
   ]);
   return findings.flat();
 }
@@ -42,7 +42,7 @@ async function checkAlarms(check: string, inspection: AlarmInspection): Promise<
   const alarms = await inspection.alarms();
   if (alarms.length === 0) return [warn(check, 'none found. Redeploy the stack.')];
   const firing = alarms.filter(({ isFiring }) => isFiring).map(({ name }) => name);
-  const notifications = await look(
+  const notifications = await runCheck(
     'alarm notifications',
     async (name) => {
       const actions = new Set(alarms.flatMap((alarm) => alarm.actions));

@@ -2,7 +2,7 @@ import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { COPIES, REQUEUES, type Scenario } from '../../../lambda/core/self-test.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { plural } from '../../printable.ts';
-import { type Finding, look, ok, warn } from '../check.ts';
+import { type Finding, ok, runCheck, warn } from '../check.ts';
 import { buildEvent, deleteEvent, type RunDeps, resultOf, type SyntheticEvent, waitUntil } from './synthetic-run.ts';
 
 /** Returns a description of what was verified. @throws UserError with the cause if the verification fails. */
@@ -21,7 +21,7 @@ export async function* runScenarios(deps: RunDeps): AsyncIterable<readonly Findi
   for (const [check, scenario, verify] of steps) {
     const event = buildEvent(deps, scenario);
     sent.push(event);
-    const findings = await look(check, async () => {
+    const findings = await runCheck(check, async () => {
       const { problems, outcomes = [] } = await deps.access.invoke('receive', {
         step: 'deliver',
         scenario,
@@ -33,7 +33,7 @@ export async function* runScenarios(deps: RunDeps): AsyncIterable<readonly Findi
     yield findings;
     if (deps.interruption.aborted || findings.some(({ verdict }) => verdict === 'fail')) break;
   }
-  yield await look(
+  yield await runCheck(
     'cleanup',
     async (check) => {
       await Promise.all(sent.map((event) => deleteEvent(deps, event)));

@@ -2,10 +2,10 @@
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
 import { createAlarmInspection } from '../../aws/alarm-inspection.ts';
-import type { Place } from '../../aws/place.ts';
+import type { DeploymentTarget } from '../../aws/place.ts';
 import { openSelfTestAccess, type SelfTestAccess } from '../../aws/self-test-access.ts';
 import { plural } from '../../printable.ts';
-import { type Finding, fail, look, ok, warn } from '../check.ts';
+import { type Finding, fail, ok, runCheck, warn } from '../check.ts';
 import { checkMappings } from '../checks.ts';
 import { checkMonitoring } from './monitoring-checks.ts';
 import { runScenarios } from './scenarios.ts';
@@ -14,9 +14,9 @@ import { buildBody, type RunDeps } from './synthetic-run.ts';
 type Deps = Omit<RunDeps, 'access'>;
 
 /** Yields the findings as they come. @throws UserError if the stack cannot be read. */
-export async function* selfTest(deps: Deps, place: Place): AsyncIterable<readonly Finding[]> {
+export async function* selfTest(deps: Deps, target: DeploymentTarget): AsyncIterable<readonly Finding[]> {
   const { deployment, interruption, clock } = deps;
-  const access = await openSelfTestAccess(place);
+  const access = await openSelfTestAccess(target);
   if (access === undefined) {
     yield [
       fail(
@@ -30,11 +30,11 @@ export async function* selfTest(deps: Deps, place: Place): AsyncIterable<readonl
   if (access.tables === undefined) yield [warn('your tables', "not checked: the stack's metadata does not list them")];
 
   // The regular checks have already printed these findings. Here they only decide whether to send events.
-  const found = [...(await look('mappings', async () => checkMappings(await deployment.inspection())))];
+  const found = [...(await runCheck('mappings', async () => checkMappings(await deployment.inspection())))];
   // One at a time, because a new account has a concurrency quota of 10.
   for (const role of Object.keys(access.functions)) {
     if (interruption.aborted) break;
-    const findings = await look(`${role} function`, (check) => checkFunction(check, access, role));
+    const findings = await runCheck(`${role} function`, (check) => checkFunction(check, access, role));
     found.push(...findings);
     yield findings;
   }
@@ -46,7 +46,7 @@ export async function* selfTest(deps: Deps, place: Place): AsyncIterable<readonl
   }
   if (interruption.aborted) yield [fail('self-test', 'interrupted')];
   // The emulator evaluates no alarms.
-  else if (place.kind === 'stack') yield await checkMonitoring(deployment, createAlarmInspection(place), clock.now());
+  else if (target.kind === 'stack') yield await checkMonitoring(deployment, createAlarmInspection(target), clock.now());
 }
 
 async function checkFunction(

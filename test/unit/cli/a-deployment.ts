@@ -70,9 +70,9 @@ export async function anOperatorOfADeployment({
     history: async () => undefined,
     bodies: async () => bodies,
     metrics: async () => ({
-      async read(wishes, source, period) {
+      async read(queries, source, period) {
         asked.push({ source, period });
-        return wishes.map(({ name }) => points.get(name) ?? []);
+        return queries.map(({ name }) => points.get(name) ?? []);
       },
       readSeries: async (queries, source) => queries.map(({ name }) => series.get(`${source} ${name}`) ?? []),
     }),

@@ -1,4 +1,4 @@
-import type { SigningSecretStore, StoredValue, WriteEnding } from '../../../cli/aws/secrets-manager.ts';
+import type { SigningSecretStore, StoredValue, WriteResult } from '../../../cli/aws/secrets-manager.ts';
 
 /** An in-memory secret store. `value` is its content, and `meanwhile` runs between a change's read and its write. */
 export function aSecretStore(text?: string) {
@@ -7,17 +7,17 @@ export function aSecretStore(text?: string) {
     value: text,
     writes: 0,
     meanwhile: () => {},
-    ending: undefined as WriteEnding | undefined,
+    result: undefined as WriteResult | undefined,
     async read(): Promise<StoredValue> {
       return versions === 0 ? { kind: 'none' } : { kind: 'value', versionId: String(versions), text: store.value };
     },
-    async write(next: string, seen: StoredValue): Promise<WriteEnding> {
+    async write(next: string, seen: StoredValue): Promise<WriteResult> {
       store.meanwhile();
       const before = versions === 0 ? undefined : String(versions);
       store.value = next;
       store.writes += 1;
       versions += 1;
-      if (store.ending !== undefined) return store.ending;
+      if (store.result !== undefined) return store.result;
       return { kind: before === (seen.kind === 'none' ? undefined : seen.versionId) ? 'stored' : 'raced' };
     },
     /** Simulates a concurrent write. */

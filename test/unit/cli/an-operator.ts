@@ -41,7 +41,7 @@ export function anOperator(changes: Partial<Context> & { readonly stdin?: string
     createProject: () => {
       throw new Error('the test expected no project');
     },
-    startLocalAws: refuse('startLocalAws'),
+    startEmulator: refuse('startEmulator'),
     loadSources: async () => sources,
     readLocalState: () => undefined,
     readFile: readBody,
@@ -73,18 +73,18 @@ const refuse = (name: string) => async () => {
 };
 
 /** A fake `post` that records requests and returns the given responses in order. The last response repeats. */
-export function createPostman(...answers: readonly HttpResult[]) {
+export function createFakePost(...responses: readonly HttpResult[]) {
   const sent: HttpRequest[] = [];
   return {
     sent,
     post: async (request: HttpRequest): Promise<HttpResult> => {
       sent.push(request);
-      return answers[Math.min(sent.length, answers.length) - 1] ?? answered(200, 'processed');
+      return responses[Math.min(sent.length, responses.length) - 1] ?? aResponse(200, 'processed');
     },
   };
 }
 
-export const answered = (
+export const aResponse = (
   status: number,
   outcome?: string,
   headers: Readonly<Record<string, string>> = {},

@@ -29,7 +29,7 @@ it('init prints the commands to run next', async () => {
 
 it('start passes every option to the emulator, including --help', async () => {
   const started: (readonly string[])[] = [];
-  const operator = anOperator({ startLocalAws: async (options) => void started.push(options) });
+  const operator = anOperator({ startEmulator: async (options) => void started.push(options) });
 
   await operator.run('start', '--port', '0', '--help');
 

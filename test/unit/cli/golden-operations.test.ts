@@ -7,7 +7,7 @@ import { anEvent } from '../../support/events.ts';
 import { aMessage, rowOf } from '../../support/outbox.ts';
 import { credit } from '../../support/protocol.ts';
 import { anOperatorOfADeployment } from './a-deployment.ts';
-import { anOperator, answered } from './an-operator.ts';
+import { anOperator, aResponse } from './an-operator.ts';
 
 /*
  * The help and output of the operator commands. Users and their scripts depend on this text, so review every change.
@@ -111,7 +111,7 @@ describe('command output', () => {
     ['doctor', ['doctor']],
   ])('matches the golden file %s', async (name, args) => {
     const scene = await aScene();
-    const operator = scene.operate({ post: async () => answered(404, 'unknown-source') });
+    const operator = scene.operate({ post: async () => aResponse(404, 'unknown-source') });
 
     const code = await operator.run(...args);
 

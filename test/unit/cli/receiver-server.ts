@@ -45,7 +45,7 @@ export async function startReceiver(interfere: Interfere = () => undefined) {
     };
     deliveries.push(delivery);
     const instead = interfere(deliveries.length);
-    const { status, headers = {}, body } = instead ?? (await answer(delivery, seen));
+    const { status, headers = {}, body } = instead ?? (await respond(delivery, seen));
     response.writeHead(status, headers).end(body);
   });
   const port = await listenOnLoopback(server, 0);
@@ -54,7 +54,7 @@ export async function startReceiver(interfere: Interfere = () => undefined) {
 
 export type ReceiverServer = Awaited<ReturnType<typeof startReceiver>>;
 
-async function answer({ path, headers, body }: Delivery, seen: Set<string>) {
+async function respond({ path, headers, body }: Delivery, seen: Set<string>) {
   const source = sources.get(path.replace('/webhooks/', ''));
   if (source === undefined) return { status: 404, headers: {}, body: '{"message":"Not Found"}' };
   const secret = SECRETS[source.name as keyof typeof SECRETS];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { explainError } from '../../../../cli/aws/explain-error.ts';
 import { createInspection } from '../../../../cli/aws/inspection.ts';
 import { createCloudWatchMetrics } from '../../../../cli/aws/metrics.ts';
-import { choosePlace, clientConfig, describePlace } from '../../../../cli/aws/place.ts';
+import { chooseDeploymentTarget, clientConfig, describeTarget } from '../../../../cli/aws/place.ts';
 import { PARTS, resourcesOfLocal, resourcesOfStack } from '../../../../cli/aws/resources.ts';
 import { describeScan } from '../../../../cli/aws/scan-cost.ts';
 import { createStoredBodies } from '../../../../cli/aws/stored-bodies.ts';
@@ -32,19 +32,19 @@ const stackOutputs = () => outputsOf('');
 
 describe('the target of a command', () => {
   it('is the named stack, or else the running emulator', () => {
-    expect(choosePlace('Oncehook-prod', 'eu-west-1', state())).toEqual({
+    expect(chooseDeploymentTarget('Oncehook-prod', 'eu-west-1', state())).toEqual({
       kind: 'stack',
       stack: 'Oncehook-prod',
       region: 'eu-west-1',
     });
-    expect(choosePlace(undefined, undefined, state()).kind).toBe('local');
+    expect(chooseDeploymentTarget(undefined, undefined, state()).kind).toBe('local');
   });
 
   it.each([
     ['the emulator is not running and no stack is given', undefined, undefined, /npx oncehook start/],
     ['--region is given without --stack', 'eu-west-1', state(), /--stack NAME/],
   ])('is an error when %s', (_what, region, local, message) => {
-    expect(() => choosePlace(undefined, region, local)).toThrow(message);
+    expect(() => chooseDeploymentTarget(undefined, region, local)).toThrow(message);
   });
 
   it.each([
@@ -53,18 +53,18 @@ describe('the target of a command', () => {
       'arn:aws:cloudformation:us-east-1:1:stack/Orders/id',
       { stack: 'arn:aws:cloudformation:us-east-1:1:stack/Orders/id' },
     ],
-  ])('is parsed from --stack %s', (stack, place) => {
-    expect(choosePlace(stack, undefined, undefined)).toEqual({ kind: 'stack', ...place });
+  ])('is parsed from --stack %s', (stack, expected) => {
+    expect(chooseDeploymentTarget(stack, undefined, undefined)).toEqual({ kind: 'stack', ...expected });
   });
 
   it('is described in one line', () => {
-    expect(describePlace({ kind: 'stack', stack: 'Orders', receiver: 'Bank', region: undefined })).toBe(
+    expect(describeTarget({ kind: 'stack', stack: 'Orders', receiver: 'Bank', region: undefined })).toBe(
       'Using stack Orders/Bank',
     );
-    expect(describePlace({ kind: 'stack', stack: 'Oncehook-prod', region: 'eu-west-1' })).toBe(
+    expect(describeTarget({ kind: 'stack', stack: 'Oncehook-prod', region: 'eu-west-1' })).toBe(
       'Using stack Oncehook-prod (eu-west-1)',
     );
-    expect(describePlace({ kind: 'local', state: state() })).toBe('Using the local emulator (http://127.0.0.1:3000)');
+    expect(describeTarget({ kind: 'local', state: state() })).toBe('Using the local emulator (http://127.0.0.1:3000)');
   });
 });
 
@@ -188,7 +188,7 @@ describe('AWS errors', () => {
 
 describe('CloudWatch metrics', () => {
   const period = { from: epochMs(0), to: epochMs(3_600_000), stepSeconds: 60 };
-  const WISHES = [
+  const QUERIES = [
     { name: METRICS.duplicates, statistic: 'Sum' },
     { name: METRICS.outboxLagMs, statistic: 'Maximum' },
   ] as const;
@@ -213,7 +213,7 @@ describe('CloudWatch metrics', () => {
     };
 
     const points = await createCloudWatchMetrics(client as never, 'Oncehook/Shop/Webhooks', false).read(
-      WISHES,
+      QUERIES,
       'stripe',
       period,
     );
@@ -250,7 +250,7 @@ describe('CloudWatch metrics', () => {
       },
     };
 
-    await createCloudWatchMetrics(client as never, 'Oncehook/Shop/Webhooks', false).read(WISHES, undefined, period);
+    await createCloudWatchMetrics(client as never, 'Oncehook/Shop/Webhooks', false).read(QUERIES, undefined, period);
 
     expect(dimensions).toMatchObject({ Dimensions: [] });
   });

@@ -41,11 +41,11 @@ function failing(
 describe('the Secrets Manager store', () => {
   it('has no value until the first write', async () => {
     const before = await store.read();
-    const ending = await store.write('{"a":["b"]}', before);
+    const result = await store.write('{"a":["b"]}', before);
     const after = await store.read();
 
     expect(before).toEqual({ kind: 'none' });
-    expect(ending).toEqual({ kind: 'stored' });
+    expect(result).toEqual({ kind: 'stored' });
     expect(after).toMatchObject({ kind: 'value', text: '{"a":["b"]}' });
   });
 
@@ -54,18 +54,18 @@ describe('the Secrets Manager store', () => {
     const seen = await store.read();
     kept.put('signing', 'theirs');
 
-    const ending = await store.write('ours', seen);
+    const result = await store.write('ours', seen);
 
-    expect(ending).toEqual({ kind: 'raced' });
+    expect(result).toEqual({ kind: 'raced' });
   });
 
   it('reports a race if someone writes the first value between its read and its write', async () => {
     const seen = await store.read();
     kept.put('signing', 'theirs');
 
-    const ending = await store.write('ours', seen);
+    const result = await store.write('ours', seen);
 
-    expect(ending).toEqual({ kind: 'raced' });
+    expect(result).toEqual({ kind: 'raced' });
   });
 
   it('reports a race if someone writes just after its write', async () => {
@@ -77,9 +77,9 @@ describe('the Secrets Manager store', () => {
       kept.put('signing', 'theirs');
     });
 
-    const ending = await store.write('ours', seen);
+    const result = await store.write('ours', seen);
 
-    expect(ending).toEqual({ kind: 'raced' });
+    expect(result).toEqual({ kind: 'raced' });
   });
 
   it('throws for a secret that does not exist, instead of treating it as empty', async () => {
@@ -100,9 +100,9 @@ describe('the Secrets Manager store', () => {
   });
 
   it('reports a write as stored but unchecked if DescribeSecret fails afterwards', async () => {
-    const ending = await failing(DescribeSecretCommand, 'AccessDeniedException').write('ours', { kind: 'none' });
+    const result = await failing(DescribeSecretCommand, 'AccessDeniedException').write('ours', { kind: 'none' });
 
-    expect(ending).toMatchObject({ kind: 'unchecked' });
+    expect(result).toMatchObject({ kind: 'unchecked' });
     expect(kept.find('signing')?.versions[0]?.value).toBe('ours');
   });
 

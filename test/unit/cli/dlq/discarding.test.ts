@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { HIDDEN_WHILE_ASKING } from '../../../../cli/dlq/discard.ts';
+import { CONFIRM_VISIBILITY_TIMEOUT } from '../../../../cli/dlq/discard.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { dlqOf, parked } from './a-dlq.ts';
@@ -43,7 +43,7 @@ describe('dlq discard', () => {
 
   it('deletes nothing if the confirmation comes too close to the end of the visibility timeout', async () => {
     dlq().put(parked('evt_1'));
-    const late = aPerson('y', () => scene.clock.advance(HIDDEN_WHILE_ASKING - 59_000));
+    const late = aPerson('y', () => scene.clock.advance(CONFIRM_VISIBILITY_TIMEOUT - 59_000));
 
     const code = await scene.operate({ terminal: late }).run('dlq', 'discard', '--all', '--reason', 'test data');
 
@@ -52,7 +52,7 @@ describe('dlq discard', () => {
 
   it('stops before the visibility timeout ends, and reports how many messages it deleted', async () => {
     for (let n = 0; n < 3; n += 1) dlq().put(parked(`evt_${n}`));
-    const limit = HIDDEN_WHILE_ASKING - 60_000;
+    const limit = CONFIRM_VISIBILITY_TIMEOUT - 60_000;
     let removes = 0;
     dlq().before = (action) => {
       if (action !== 'remove') return;

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { HIDDEN_WHILE_LOOKING } from '../../../../cli/dlq/hold-messages.ts';
+import { READ_VISIBILITY_TIMEOUT } from '../../../../cli/dlq/hold-messages.ts';
 import { UserError } from '../../../../lambda/core/user-error.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import { BODY, dlqOf, parked } from './a-dlq.ts';
@@ -49,7 +49,7 @@ describe('dlq list', () => {
   it('notes that some messages are hidden when it sees fewer than the queue holds', async () => {
     dlq().put(parked('evt_1'));
     dlq().put(parked('evt_2'));
-    await dlq().receive(HIDDEN_WHILE_LOOKING);
+    await dlq().receive(READ_VISIBILITY_TIMEOUT);
     dlq().put(parked('evt_3'));
 
     const { noted } = await run('list');

@@ -18,7 +18,7 @@ import type { CodeScheme } from '../../../../lambda/providers/engine/code-scheme
 import { createReceiver, type Receiver } from '../../../support/receiver.ts';
 import { sources } from '../../../support/three-sources.ts';
 import { anOperatorOfADeployment, ENABLED } from '../a-deployment.ts';
-import { answered, postTo } from '../an-operator.ts';
+import { aResponse, postTo } from '../an-operator.ts';
 
 let scene: Awaited<ReturnType<typeof anOperatorOfADeployment>>;
 let receiver: Receiver;
@@ -154,7 +154,7 @@ describe('doctor', () => {
   });
 
   it('fails if the response is not from Oncehook, or if there is no response', async () => {
-    const stranger = await doctor([], { post: async () => answered(200) });
+    const stranger = await doctor([], { post: async () => aResponse(200) });
     const nobody = await doctor([], {
       post: async () => ({ kind: 'unreachable', reason: 'api.example.test is away' }),
     });
@@ -195,7 +195,7 @@ describe('a signed doctor probe', () => {
       loadSources: async () => others,
       post: async ({ url }) => {
         sent.push(url);
-        return url.endsWith('/taken') ? answered(401, 'unauthenticated') : answered(404, 'unknown-source');
+        return url.endsWith('/taken') ? aResponse(401, 'unauthenticated') : aResponse(404, 'unknown-source');
       },
     });
 

@@ -317,7 +317,7 @@ describe('the check for concurrent secret changes', () => {
 
   it('only prints a note if the check itself fails', async () => {
     const store = aSecretStore();
-    store.ending = { kind: 'unchecked', reason: 'access denied' };
+    store.result = { kind: 'unchecked', reason: 'access denied' };
 
     const { code, noted } = await secret(['set', 'github'], store, { stdin: GITHUB_NEW });
 

@@ -1,6 +1,6 @@
 import { decodeLocalState } from '../../../../cli/local-state.ts';
 import type { HttpResult } from '../../../../lambda/core/http.ts';
-import { anOperator, createPostman } from '../an-operator.ts';
+import { anOperator, createFakePost } from '../an-operator.ts';
 import { createStateFile } from '../state-file.ts';
 
 /** The state of a running emulator. Only its content is used, so the file is removed immediately. */
@@ -10,8 +10,8 @@ LOCAL.remove();
 export const readLocalState = () => decodeLocalState(JSON.stringify(LOCAL.content));
 
 /** An operator whose requests go to a fake emulator that returns these responses. */
-export function atLocalAws(...answers: readonly HttpResult[]) {
-  const { sent, post } = createPostman(...answers);
+export function withFakeEmulator(...responses: readonly HttpResult[]) {
+  const { sent, post } = createFakePost(...responses);
   return { sent, ...anOperator({ post, readLocalState }) };
 }
 

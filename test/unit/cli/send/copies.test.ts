@@ -3,13 +3,13 @@ import { epochMs } from '../../../../lambda/core/time.ts';
 import { stripe } from '../../../../lambda/oncehook.ts';
 import { verifySignature } from '../../../../lambda/providers/engine/signature.ts';
 import { T0 } from '../../../support/manual-clock.ts';
-import { anOperator, answered, createPostman } from '../an-operator.ts';
+import { anOperator, aResponse, createFakePost } from '../an-operator.ts';
 import { SECRETS } from '../receiver-server.ts';
-import { atLocalAws, readLocalState, SEND } from './at-local-aws.ts';
+import { readLocalState, SEND, withFakeEmulator } from './at-local-aws.ts';
 
 describe('the deliveries of send --times', () => {
   it('share one body, and each is signed with its own timestamp', async () => {
-    const { sent, post } = createPostman();
+    const { sent, post } = createFakePost();
     const operator = anOperator({
       readLocalState,
       post: async (request) => {
@@ -28,7 +28,7 @@ describe('the deliveries of send --times', () => {
   });
 
   it("go to the source's webhook URL with a JSON content type", async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run(...SEND);
 
@@ -48,7 +48,7 @@ describe('the deliveries of send --times', () => {
         most = Math.max(most, underWay);
         await new Promise((resolve) => setImmediate(resolve));
         underWay -= 1;
-        return answered(200, 'processed');
+        return aResponse(200, 'processed');
       },
     });
 
@@ -58,7 +58,7 @@ describe('the deliveries of send --times', () => {
   });
 
   it('stop at the first connection failure, and earlier responses are still summarized', async () => {
-    const operator = atLocalAws(answered(200, 'processed'), { kind: 'unreachable', reason: 'it hung up' });
+    const operator = withFakeEmulator(aResponse(200, 'processed'), { kind: 'unreachable', reason: 'it hung up' });
 
     const code = await operator.run(...SEND, '--times', '9');
 
@@ -70,11 +70,11 @@ describe('the deliveries of send --times', () => {
 
   it('are limited to 100,000 in total and 256 in parallel', async () => {
     const refused = [
-      await atLocalAws().run(...SEND, '--times', '100001'),
-      await atLocalAws().run(...SEND, '--times', '0'),
-      await atLocalAws().run(...SEND, '--concurrency', '257'),
+      await withFakeEmulator().run(...SEND, '--times', '100001'),
+      await withFakeEmulator().run(...SEND, '--times', '0'),
+      await withFakeEmulator().run(...SEND, '--concurrency', '257'),
     ];
-    const accepted = await atLocalAws().run(...SEND, '--times', '1', '--concurrency', '256');
+    const accepted = await withFakeEmulator().run(...SEND, '--times', '1', '--concurrency', '256');
 
     expect(refused).toEqual([1, 1, 1]);
     expect(accepted).toBe(0);
@@ -83,7 +83,7 @@ describe('the deliveries of send --times', () => {
 
 describe('the exit code of send', () => {
   it('is 2 if any delivery gets a non-2xx response', async () => {
-    const operator = atLocalAws(answered(200, 'processed'), answered(500, 'failed'));
+    const operator = withFakeEmulator(aResponse(200, 'processed'), aResponse(500, 'failed'));
 
     const code = await operator.run(...SEND, '--times', '2');
 
@@ -92,7 +92,7 @@ describe('the exit code of send', () => {
   });
 
   it('is 2 if a tampered delivery is accepted', async () => {
-    const operator = atLocalAws(answered(401, 'unauthenticated'), answered(200, 'processed'));
+    const operator = withFakeEmulator(aResponse(401, 'unauthenticated'), aResponse(200, 'processed'));
 
     const code = await operator.run(...SEND, '--tamper', '--times', '2');
 
@@ -100,7 +100,7 @@ describe('the exit code of send', () => {
   });
 
   it('is 2 for a redirect, which no provider follows', async () => {
-    const code = await atLocalAws(answered(308)).run(...SEND);
+    const code = await withFakeEmulator(aResponse(308)).run(...SEND);
 
     expect(code).toBe(2);
   });
@@ -108,7 +108,7 @@ describe('the exit code of send', () => {
 
 describe('send --tamper', () => {
   it('changes one byte of the signed body', async () => {
-    const operator = atLocalAws(answered(401, 'unauthenticated'));
+    const operator = withFakeEmulator(aResponse(401, 'unauthenticated'));
 
     await operator.run(...SEND, '--tamper', '--id', 'evt_1');
 
@@ -123,7 +123,7 @@ describe('send --tamper', () => {
   });
 
   it('fails for an empty body', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     const code = await operator.run(...SEND, '--tamper', '--file', '/dev/null');
 
@@ -134,7 +134,10 @@ describe('send --tamper', () => {
 
 describe('send --retry', () => {
   it("waits for the response's Retry-After", async () => {
-    const operator = atLocalAws(answered(503, 'in-progress', { 'retry-after': '7' }), answered(200, 'duplicate'));
+    const operator = withFakeEmulator(
+      aResponse(503, 'in-progress', { 'retry-after': '7' }),
+      aResponse(200, 'duplicate'),
+    );
 
     const code = await operator.run(...SEND, '--retry', '3');
 
@@ -144,7 +147,7 @@ describe('send --retry', () => {
   });
 
   it('backs off exponentially up to 30 s without Retry-After, and stops after the given number of retries', async () => {
-    const operator = atLocalAws(answered(500, 'failed'));
+    const operator = withFakeEmulator(aResponse(500, 'failed'));
 
     const code = await operator.run(...SEND, '--retry', '7');
 
@@ -154,7 +157,7 @@ describe('send --retry', () => {
   });
 
   it('is off by default', async () => {
-    const operator = atLocalAws(answered(503, 'in-progress', { 'retry-after': '7' }));
+    const operator = withFakeEmulator(aResponse(503, 'in-progress', { 'retry-after': '7' }));
 
     await operator.run(...SEND);
 
@@ -164,7 +167,7 @@ describe('send --retry', () => {
 
 describe('the output of send', () => {
   it("never contains a response's terminal escape sequences", async () => {
-    const { post } = createPostman({
+    const { post } = createFakePost({
       kind: 'answered',
       status: 200,
       headers: { 'x-oncehook-outcome': 'pro\u001b[31mcessed' },
@@ -179,7 +182,7 @@ describe('the output of send', () => {
   });
 
   it('shows the number of events in a batch response', async () => {
-    const { post } = createPostman({
+    const { post } = createFakePost({
       kind: 'answered',
       status: 200,
       headers: {},
@@ -193,7 +196,7 @@ describe('the output of send', () => {
   });
 
   it('is one JSON object per line with --json', async () => {
-    const operator = atLocalAws(answered(200, 'processed'), answered(404));
+    const operator = withFakeEmulator(aResponse(200, 'processed'), aResponse(404));
 
     await operator.run(...SEND, '--json', '--times', '2', '--id', 'evt_1');
 

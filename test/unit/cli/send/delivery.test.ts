@@ -7,12 +7,12 @@ import { epochMs } from '../../../../lambda/core/time.ts';
 import { defineSources, github, hmac } from '../../../../lambda/oncehook.ts';
 import { verifySignature } from '../../../../lambda/providers/engine/signature.ts';
 import { T0 } from '../../../support/manual-clock.ts';
-import { anOperator, createPostman } from '../an-operator.ts';
-import { atLocalAws, LOCAL, readLocalState, SEND } from './at-local-aws.ts';
+import { anOperator, createFakePost } from '../an-operator.ts';
+import { LOCAL, readLocalState, SEND, withFakeEmulator } from './at-local-aws.ts';
 
 describe('the event ID of send', () => {
   it('is in the body for Stripe', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run(...SEND, '--id', 'evt_mine');
 
@@ -20,7 +20,7 @@ describe('the event ID of send', () => {
   });
 
   it('is a header for GitHub and Standard Webhooks', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run('send', 'github', 'push', '--id', 'delivery-1');
     await operator.run('send', 'bazaar', 'slip.credited', '--id', 'msg_1');
@@ -32,7 +32,7 @@ describe('the event ID of send', () => {
   });
 
   it("is generated in the provider's format by default", async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run(...SEND);
     await operator.run('send', 'github', 'push');
@@ -50,7 +50,7 @@ describe('the event ID of send', () => {
     ['is not valid in a header', ['send', 'github', 'push', '--id', 'a\nb']],
     ['contains the dot that separates the signed fields', ['send', 'bazaar', 'slip.credited', '--id', 'a.b']],
   ])('is rejected if it %s', async (_why, args) => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     const code = await operator.run(...args);
 
@@ -74,7 +74,7 @@ describe('send --file', () => {
 
   it('sends every byte unchanged, even if the file is not text', async () => {
     const bytes = Uint8Array.from([0xff, 0x00, 0x0a, 0x7b]);
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run(...SEND, '--file', fileWith(bytes));
 
@@ -83,7 +83,7 @@ describe('send --file', () => {
   });
 
   it('puts --id in a header, or notes that it is ignored if the ID is in the body', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run('send', 'github', 'push', '--id', 'd-1', '--file', fileWith('{"commits":[]}'));
     await operator.run(...SEND, '--id', 'evt_2', '--file', fileWith('{"id":"evt_1","type":"invoice.paid"}'));
@@ -93,7 +93,7 @@ describe('send --file', () => {
   });
 
   it('notes when the payload has a different type than the one given', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run(...SEND, '--file', fileWith('{"id":"evt_1","type":"charge.refunded"}'));
 
@@ -110,7 +110,7 @@ describe('send --file', () => {
     ['push', 'payload=%7B%7D', 'push', []],
     ['issues.opened', '{"action":"closed"}', 'issues', ['note: The payload has type issues.closed, not issues.opened']],
   ])("sets GitHub's event header for the type %s", async (type, body, header, notes) => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run('send', 'github', type, '--file', fileWith(body));
 
@@ -119,7 +119,7 @@ describe('send --file', () => {
   });
 
   it('sends a GitHub form payload with the form content type', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     await operator.run('send', 'github', 'push', '--file', fileWith('payload=%7B%7D'));
 
@@ -127,7 +127,7 @@ describe('send --file', () => {
   });
 
   it('reports a file that cannot be read', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     const code = await operator.run(...SEND, '--file', join(folder, 'absent'));
 
@@ -138,7 +138,7 @@ describe('send --file', () => {
 
 describe('send without --file', () => {
   it('rejects a type that has no sample, and lists the available samples', async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     const code = await operator.run('send', 'github', 'star.created');
 
@@ -149,7 +149,7 @@ describe('send without --file', () => {
   });
 
   it('does not mistake an inherited property such as toString for a sample', async () => {
-    const code = await atLocalAws().run('send', 'stripe', 'toString');
+    const code = await withFakeEmulator().run('send', 'stripe', 'toString');
 
     expect(code).toBe(1);
   });
@@ -164,7 +164,7 @@ describe('send without --file', () => {
       redelivers: true,
     });
     const sources = defineSources({ till: { provider: till, on: { 'sale.made': async () => undefined } } });
-    const { sent, post } = createPostman();
+    const { sent, post } = createFakePost();
     const operator = anOperator({ post, stdin: 'a secret of some length\n', loadSources: async () => sources });
 
     const code = await operator.run(
@@ -186,7 +186,7 @@ describe('send without --file', () => {
         on: { sale: async () => undefined },
       },
     });
-    const { sent, post } = createPostman();
+    const { sent, post } = createFakePost();
     const operator = anOperator({ post, stdin: 'a secret of some length', loadSources: async () => sources });
 
     await operator.run('send', 'till', 'sale', '--url', 'http://shop.example/', '--secret-stdin', '--id', 'x');
@@ -201,7 +201,7 @@ describe('send without --file', () => {
 
 describe('the target and secret of send', () => {
   it("include a secret typed at a hidden prompt for a URL other than the emulator's", async () => {
-    const { sent, post } = createPostman();
+    const { sent, post } = createFakePost();
     const operator = anOperator({ post, readLocalState, typed: 'a secret that was typed' });
 
     await operator.run('send', 'github', 'push', '--url', 'https://hooks.example/webhooks/github');
@@ -213,7 +213,7 @@ describe('the target and secret of send', () => {
   });
 
   it("use the emulator's secret for any URL on the emulator's origin", async () => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     const code = await operator.run(...SEND, '--url', 'http://127.0.0.1:3000/webhooks/other');
 
@@ -230,7 +230,7 @@ describe('the target and secret of send', () => {
     ],
     ['empty', ['--secret-stdin'], /^oncehook: The secret is empty\. Nothing was sent\.$/],
   ])('cause an error if the secret is %s', async (_why, args, message) => {
-    const operator = atLocalAws();
+    const operator = withFakeEmulator();
 
     const code = await operator.run(...SEND, ...args);
 
@@ -242,7 +242,7 @@ describe('the target and secret of send', () => {
   it.each(['ftp://hooks.example/', 'hooks.example', 'https://me:hush@hooks.example/'])(
     'cause an error for the URL %s',
     async (url) => {
-      const operator = atLocalAws();
+      const operator = withFakeEmulator();
 
       const code = await operator.run(...SEND, '--url', url);
 

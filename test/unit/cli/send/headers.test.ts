@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeLocalState } from '../../../../cli/local-state.ts';
 import { type AnyPreset, defineSources, github, gitlab, shopify, stripe, twitch } from '../../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../../packages/local/testing/test-receiver.ts';
-import { anOperator, answered, createPostman } from '../an-operator.ts';
+import { anOperator, aResponse, createFakePost } from '../an-operator.ts';
 
 const STATE = decodeLocalState(
   JSON.stringify({
@@ -17,7 +17,7 @@ const STATE = decodeLocalState(
 
 /** Runs `oncehook send shop …` against a receiver that responds with `outcome`. */
 async function send(provider: AnyPreset, args: readonly string[], outcome = 'processed') {
-  const { post, sent } = createPostman(answered(200, outcome));
+  const { post, sent } = createFakePost(aResponse(200, outcome));
   const sources = defineSources({ shop: { provider, on: { '*': async () => {} } } });
   const operator = anOperator({ post, loadSources: async () => sources, readLocalState: () => STATE });
   const code = await operator.run('send', 'shop', ...args);

@@ -17,8 +17,8 @@ describe('a sample', () => {
     const apiVersion = '2026-09-30.dahlia';
     const source = requireSignable(sourceOf(stripe({ apiVersion }), 'invoice.paid'));
 
-    const wish = { source, type: 'invoice.paid', id: undefined, file: undefined, now: NOW, uuid: 'a' };
-    const { body } = await prepareDelivery(wish);
+    const options = { source, type: 'invoice.paid', id: undefined, file: undefined, now: NOW, uuid: 'a' };
+    const { body } = await prepareDelivery(options);
 
     expect(JSON.parse(Buffer.from(body).toString())).toMatchObject({ api_version: apiVersion });
   });

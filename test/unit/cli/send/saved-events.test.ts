@@ -3,7 +3,7 @@ import { encodeFixture } from '../../../../lambda/history/fixture.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { createReceiver } from '../../../support/receiver.ts';
 import { sources } from '../../../support/three-sources.ts';
-import { anOperator, answered, postTo } from '../an-operator.ts';
+import { anOperator, aResponse, postTo } from '../an-operator.ts';
 
 const SECRET = `whsec_${Buffer.alloc(24, 7).toString('base64')}`;
 const WEBHOOKS = 'https://api.example.test/webhooks';
@@ -65,7 +65,7 @@ it.each([
 });
 
 it('send points out a trailing slash after a 404', async () => {
-  const operator = anOperator({ post: async () => answered(404), stdin: SECRET });
+  const operator = anOperator({ post: async () => aResponse(404), stdin: SECRET });
 
   await operator.run('send', 'stripe', 'invoice.paid', '--secret-stdin', '--url', `${WEBHOOKS}/stripe/`);
 

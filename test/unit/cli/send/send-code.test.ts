@@ -45,8 +45,8 @@ const post: Post = async (request): Promise<HttpResult> => {
   const { pathname, search } = new URL(request.url);
   const event = { rawQueryString: search.slice(1) };
   const { body, headers } = request;
-  const answer = await receiver.send(pathname.replace('/webhooks/', ''), { body, headers, event });
-  return { kind: 'answered', status: answer.statusCode, headers: answer.headers, text: answer.body };
+  const response = await receiver.send(pathname.replace('/webhooks/', ''), { body, headers, event });
+  return { kind: 'answered', status: response.statusCode, headers: response.headers, text: response.body };
 };
 
 async function send(...args: readonly string[]) {
@@ -127,10 +127,10 @@ describe('send, for a provider whose signature scheme is implemented in code,', 
       readLocalState: () => LOCAL,
       loadSources: async () => sources,
       async post(request) {
-        const answer = await post(request);
+        const response = await post(request);
         receiver.secretText = JSON.stringify(seeds);
         receiver.clock.advance(60_000);
-        return answer;
+        return response;
       },
     });
 

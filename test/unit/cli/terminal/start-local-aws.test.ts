@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startLocalAws } from '../../../../cli/terminal/start-local-aws.ts';
+import { startEmulator } from '../../../../cli/terminal/start-local-aws.ts';
 
 let project: string;
 beforeEach(() => {
@@ -14,14 +14,14 @@ describe('start, in a project without oncehook-local,', () => {
   const installed = () => join(project, 'node_modules/oncehook');
 
   it('suggests installing a tarball, never a package name from a registry', async () => {
-    await expect(startLocalAws(project, [], installed())).rejects.toThrow(/: npm install --save-dev \.\/\S+\.tgz$/);
+    await expect(startEmulator(project, [], installed())).rejects.toThrow(/: npm install --save-dev \.\/\S+\.tgz$/);
   });
 
   it('suggests the tarball next to the one that Oncehook was installed from', async () => {
     mkdirSync(installed(), { recursive: true });
     writeFileSync(join(project, 'package.json'), '{"dependencies":{"oncehook":"file:packed/oncehook-1.2.3.tgz"}}');
 
-    await expect(startLocalAws(project, [], installed())).rejects.toThrow(
+    await expect(startEmulator(project, [], installed())).rejects.toThrow(
       `npm install --save-dev ${join(project, 'packed/oncehook-local-1.2.3.tgz')}`,
     );
   });
@@ -30,7 +30,7 @@ describe('start, in a project without oncehook-local,', () => {
     mkdirSync(installed(), { recursive: true });
     writeFileSync(join(project, 'package.json'), '{"dependencies":');
 
-    await expect(startLocalAws(project, [], installed())).rejects.toThrow(
+    await expect(startEmulator(project, [], installed())).rejects.toThrow(
       expect.objectContaining({ name: 'Refusal', message: expect.stringMatching(/Cannot read .*package\.json: /) }),
     );
   });
