@@ -106,7 +106,7 @@ export function stripe<Event extends { readonly type: string } = never>(
             json: ['livemode'],
             is: mode === 'live',
             ignore: otherMode === 'ignore',
-            otherwise: `livemode is ${mode !== 'live'}, and this source takes ${mode} events alone: see the option mode of stripe()`,
+            otherwise: `livemode is ${mode !== 'live'}, but this source accepts only ${mode} events; check the mode option of stripe()`,
           },
         }),
   });

@@ -2,7 +2,7 @@ import { type DeliverTo, readTargets } from '../../lambda/authoring/read-targets
 import { fromJson, type SettingRule } from './setting-rules.ts';
 
 const ALLOWED =
-  'an object by target, `{ "<name>": { "url": "https://…", "topics": ["…"], "timeoutSeconds": 10 } }`, or its JSON text';
+  'an object that maps names to targets, `{ "<name>": { "url": "https://…", "topics": ["…"], "timeoutSeconds": 10 } }`, or its JSON text';
 
 /** The validation rule for `deliverTo`. Errors never quote the rejected value, because a URL may contain a key. */
 export const deliverTo: SettingRule<DeliverTo> = {

@@ -22,7 +22,7 @@ describe('the consume function', () => {
     expect(messages.ScalingConfig).toEqual({ MaximumConcurrency: 50 });
   });
 
-  it("has a timeout of at most a sixth of the queue's visibility timeout (SQS-01)", () => {
+  it("has a timeout of at most a sixth of the queue's visibility timeout", () => {
     const { Timeout } = lambda(template, 'Consume').Properties;
 
     expect(Timeout).toBe(30);

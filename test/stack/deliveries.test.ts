@@ -74,7 +74,7 @@ describe('the deliver function', () => {
     [1, 16],
     [30, 45],
   ])(
-    'allows for a request timeout of %j s, and times out within the visibility timeout (SQS-01)',
+    'allows for a request timeout of %j s, and times out within the visibility timeout',
     (timeoutSeconds, expected) => {
       const quick = { url: 'https://example.com', timeoutSeconds: 1 };
       const one = withTargets({ billing: { ...BILLING.billing, timeoutSeconds }, quick }).template;
@@ -215,7 +215,7 @@ describe('the deliverTo setting', () => {
     (deliverTo) => {
       const [problem = '', ...others] = problemsOf(deliverTo);
 
-      expect(problem).toMatch(/^deliverTo: must be an object by target, /);
+      expect(problem).toMatch(/^deliverTo: must be an object that maps names to targets, /);
       expect(problem).not.toContain('billing');
       expect(others).toEqual([]);
     },

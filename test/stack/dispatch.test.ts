@@ -18,7 +18,7 @@ describe("the outbox stream's event source mapping", () => {
     expect(mapping.FunctionName).toEqual({ Ref: expect.stringMatching(/^OutboxDispatchFunction/) });
   });
 
-  it('passes only rows inserted by a commit, not updates by dispatch or the sweep (STR-07)', () => {
+  it('passes only rows inserted by a commit, not updates by dispatch or the sweep', () => {
     const patterns = mapping.FilterCriteria.Filters.map(({ Pattern }: { readonly Pattern: string }) =>
       JSON.parse(Pattern),
     );
@@ -28,18 +28,18 @@ describe("the outbox stream's event source mapping", () => {
     ]);
   });
 
-  it('reports individual failed records instead of failing the whole batch (STR-06)', () => {
+  it('reports individual failed records instead of failing the whole batch', () => {
     expect(mapping.FunctionResponseTypes).toEqual(['ReportBatchItemFailures']);
     expect(mapping.BisectBatchOnFunctionError).toBe(true);
   });
 
-  it('discards a batch after five retries or six hours, well before the stream expires it (STR-02)', () => {
+  it('discards a batch after five retries or six hours, well before the stream expires it', () => {
     expect(mapping.MaximumRetryAttempts).toBe(5);
     expect(mapping.MaximumRecordAgeInSeconds).toBe(6 * 3600);
     expect(mapping.MaximumRecordAgeInSeconds).toBeLessThan(DAY_IN_SECONDS / 2);
   });
 
-  it('reports discarded batches to the stream failures queue (STR-02)', () => {
+  it('reports discarded batches to the stream failures queue', () => {
     expect(mapping.DestinationConfig).toEqual({
       OnFailure: { Destination: { 'Fn::GetAtt': [expect.stringMatching(/^OutboxQueuesStreamFailures/), 'Arn'] } },
     });

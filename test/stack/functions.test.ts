@@ -83,7 +83,7 @@ describe('the functions', () => {
   });
 });
 
-describe.each(['dev', 'prod'])('every log group of %s (CDK-05)', (stage) => {
+describe.each(['dev', 'prod'])('every log group of %s', (stage) => {
   const { template } = aStack({ context: { stage, logRetentionDays: 7 } });
   const groups = resourcesOfType(template, 'AWS::Logs::LogGroup');
 

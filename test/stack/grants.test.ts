@@ -179,7 +179,7 @@ const OBJECTS = 'RetriesQueuesBodiesBucket83F77531.Arn/*';
 
 const INDEXES = 'AccountsBE8A900E.Arn/index/*';
 
-describe('the roles (CDK-08)', () => {
+describe('the roles', () => {
   const customerKeyArn = 'arn:aws:kms:eu-central-1:111122223333:key/0d990263-018e-4e65-a703-eff731de951e';
 
   it.each([{}, { stage: 'prod' }, { customerKeyArn }])(

@@ -4,7 +4,7 @@ import { onlyResource, resourcesOfType } from './template.ts';
 
 const { template } = aStack({ context: { throttleRatePerSecond: 300, throttleBurst: '900' } });
 
-describe('the HTTP API (CDK-09)', () => {
+describe('the HTTP API', () => {
   const routes = Object.entries(resourcesOfType(template, 'AWS::ApiGatewayV2::Route'));
 
   it('has a route for each source, for any method, and none for other names', () => {

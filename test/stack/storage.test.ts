@@ -18,7 +18,7 @@ const tablesOf = (template: Template) =>
 const template = aStack().template;
 
 describe('the inbox', () => {
-  it('has a TTL on the attribute that the code writes (TTL-04)', () => {
+  it('has a TTL on the attribute that the code writes', () => {
     expect(table(template, 'Inbox').Properties.TimeToLiveSpecification).toEqual({
       AttributeName: INBOX.ttlAttribute,
       Enabled: true,
@@ -79,7 +79,7 @@ describe.each(STAGES)('every table of %s', (stage) => {
   });
 });
 
-describe('a stack that is deleted (CDK-02)', () => {
+describe('a stack that is deleted', () => {
   const policies = ({ DeletionPolicy, UpdateReplacePolicy }: Resource) => [DeletionPolicy, UpdateReplacePolicy];
 
   it('retains its tables in prod, with deletion protection', () => {
@@ -101,7 +101,7 @@ describe('a stack that is deleted (CDK-02)', () => {
   });
 });
 
-describe('an upgrade (CDK-01)', () => {
+describe('an upgrade', () => {
   const statefulOf = (built: Template) =>
     Object.fromEntries(
       Object.entries(resourcesOf(built))

@@ -34,7 +34,7 @@ describe("the worker's event source mapping", () => {
     expect(events.MaximumBatchingWindowInSeconds).toBeUndefined();
   });
 
-  it('reports batch item failures (SQS-04)', () => {
+  it('reports batch item failures', () => {
     expect(events.FunctionResponseTypes).toEqual(['ReportBatchItemFailures']);
   });
 
@@ -48,7 +48,7 @@ describe("the worker's event source mapping", () => {
 });
 
 describe('the events queue', () => {
-  it.each([3, 120, 900])('has a visibility timeout of six times the worker timeout of %i s (SQS-01)', (seconds) => {
+  it.each([3, 120, 900])('has a visibility timeout of six times the worker timeout of %i s', (seconds) => {
     const built = stackWith({ workTimeoutSeconds: seconds });
 
     expect(queue(built, 'RetriesQueuesQueue').Properties.VisibilityTimeout).toBe(6 * seconds);

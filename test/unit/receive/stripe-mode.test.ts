@@ -45,7 +45,7 @@ describe('a Stripe source', () => {
     expect(receiver.rejections).toEqual([
       {
         kind: 'malformed',
-        reason: 'livemode is false, and this source takes live events alone: see the option mode of stripe()',
+        reason: 'livemode is false, but this source accepts only live events; check the mode option of stripe()',
       },
     ]);
     expect(receiver.stage.calls).toEqual([]);

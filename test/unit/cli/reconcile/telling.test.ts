@@ -36,7 +36,7 @@ describe('reconcile', () => {
     const { code, printed } = await scene.reconcile();
 
     expect([code, printed[0]]).toEqual([2, 'stripe, last 24 h: 1 sent, 0 applied, 1 refused, 0 missing']);
-    expect(printed[2]).toContain('livemode is true, and this source takes test events alone');
+    expect(printed[2]).toContain('livemode is true, but this source accepts only test events');
   });
 
   it('prints one JSON object per line with --json', async () => {
