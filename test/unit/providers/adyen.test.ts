@@ -4,7 +4,7 @@ import { MAX_EVENTS } from '../../../lambda/providers/engine/batch.ts';
 import { adyenItem, adyenItemOf, CODE_SENDERS } from '../../support/code-senders.ts';
 import { rejected, VERIFIED, verdictOf } from '../../support/verdict.ts';
 import type { Delivery } from './contract/delivery.ts';
-import { testEventIds } from './contract/names.ts';
+import { testEventIds } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 
 const authorisation = (changes: object = {}): Delivery => {

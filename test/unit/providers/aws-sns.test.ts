@@ -11,7 +11,7 @@ import {
 } from '../../support/code-senders.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { rejected, VERIFIED, type VerdictCase, verdictOf } from '../../support/verdict.ts';
-import { byField } from './contract/names.ts';
+import { byField } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 
 testPreset(awsSns, CODE_SENDERS['aws-sns'], byField('MessageId', { Type: 'Notification' }));

@@ -1,5 +1,5 @@
 import { discord } from '../../../lambda/oncehook.ts';
-import { BODY_HASH } from './contract/names.ts';
+import { BODY_HASH } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 import { ed25519 } from './contract/senders.ts';
 

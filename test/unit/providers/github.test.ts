@@ -1,5 +1,5 @@
 import { github } from '../../../lambda/oncehook.ts';
-import { byHeader } from './contract/names.ts';
+import { byHeader } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 import { TEXT } from './contract/senders.ts';
 

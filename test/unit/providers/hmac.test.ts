@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { days, hours, seconds } from '../../../lambda/core/time.ts';
 import { hmac } from '../../../lambda/oncehook.ts';
-import { byField } from './contract/names.ts';
+import { byField } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 import { TEXT } from './contract/senders.ts';
 

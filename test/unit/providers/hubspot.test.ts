@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { hubspot } from '../../../lambda/oncehook.ts';
 import type { Delivery } from './contract/delivery.ts';
-import type { EventIdCases } from './contract/names.ts';
+import type { EventIdCases } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 import { TEXT } from './contract/senders.ts';
 

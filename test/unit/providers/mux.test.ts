@@ -1,5 +1,5 @@
 import { mux } from '../../../lambda/oncehook.ts';
-import { byField } from './contract/names.ts';
+import { byField } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 import { TEXT } from './contract/senders.ts';
 

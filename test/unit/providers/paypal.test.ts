@@ -4,7 +4,7 @@ import { paypal } from '../../../lambda/oncehook.ts';
 import { CODE_SENDERS, PAYPAL_CERTIFICATE, signPaypal } from '../../support/code-senders.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { rejected, VERIFIED, type VerdictCase, verdictOf } from '../../support/verdict.ts';
-import { byField } from './contract/names.ts';
+import { byField } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 
 testPreset(paypal, CODE_SENDERS.paypal, byField('id', { event_type: 'PAYMENT.CAPTURE.COMPLETED' }));

@@ -5,7 +5,7 @@ import { CODE_SENDERS, plaidKey, signPlaid } from '../../support/code-senders.ts
 import { T0 } from '../../support/manual-clock.ts';
 import { rejected, VERIFIED, type VerdictCase, verdictOf } from '../../support/verdict.ts';
 import type { Delivery } from './contract/delivery.ts';
-import { BODY_HASH, testEventIds } from './contract/names.ts';
+import { BODY_HASH, testEventIds } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 
 const payment = (changes: object = {}): Delivery => ({

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { hours } from '../../../lambda/core/time.ts';
 import { standardWebhooks } from '../../../lambda/oncehook.ts';
-import { byHeader } from './contract/names.ts';
+import { byHeader } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 import { TEXT, WHSEC } from './contract/senders.ts';
 

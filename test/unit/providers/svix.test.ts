@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { svix } from '../../../lambda/oncehook.ts';
-import { byHeader } from './contract/names.ts';
+import { byHeader } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 import { TEXT, WHSEC } from './contract/senders.ts';
 

@@ -4,7 +4,7 @@ import { twilio } from '../../../lambda/oncehook.ts';
 import { CODE_SENDERS, signTwilio, TWILIO_URL } from '../../support/code-senders.ts';
 import { rejected, VERIFIED, verdictOf } from '../../support/verdict.ts';
 import type { Delivery } from './contract/delivery.ts';
-import { BODY_HASH } from './contract/names.ts';
+import { BODY_HASH } from './contract/event-ids.ts';
 import { testPreset } from './contract/preset.ts';
 
 /** Signs a form. The result includes the signed text, from which the event ID is derived. */

@@ -6,7 +6,7 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { type VerdictCase, verdictOf } from '../../../support/verdict.ts';
 import { testCode } from './code.ts';
 import { PUBLIC_URL } from './delivery.ts';
-import { type EventIdCases, testEventIds } from './names.ts';
+import { type EventIdCases, testEventIds } from './event-ids.ts';
 import { testSample } from './sample.ts';
 import { testScheme } from './scheme.ts';
 import { prove, type SchemeSender, type Sent, type Verify } from './senders.ts';

@@ -43,10 +43,7 @@ export function byHeader(header: string, rest: Delivery): EventIdCases {
 }
 
 /** Tests that different events never share an ID, and that an event keeps its ID on every retry. */
-export function testEventIds(
-  preset: AnyPreset,
-  { first, name: eventId, copies: duplicates, others }: EventIdCases,
-): void {
+export function testEventIds(preset: AnyPreset, { first, eventId, duplicates, others }: EventIdCases): void {
   const source = sourceOf(preset);
   /** Deliveries arrive a minute apart, because some event IDs include the time of receipt. */
   const idOf = (delivery: Delivery, minute: number) =>
