@@ -1,5 +1,5 @@
 import { createServer, type ServerResponse } from 'node:http';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createManualTimers } from '../../../../test/support/manual-timers.ts';
 import { closeServer, listenOnLoopback } from '../../http/loopback-server.ts';
 import { aFunction, type RunningPool, startPool } from './a-function.ts';
@@ -8,6 +8,7 @@ let running: RunningPool | undefined;
 afterEach(async () => {
   await running?.close();
   running = undefined;
+  vi.unstubAllEnvs();
 });
 
 const start = (...args: Parameters<typeof startPool>): RunningPool => {
@@ -28,6 +29,8 @@ async function startMeeting(count: number) {
 
 describe('an emulated function', () => {
   it('gets Lambda’s environment variables and inherits only PATH', async () => {
+    // This variable is inherited too, if the machine that runs the tests sets it.
+    vi.stubEnv('NODE_EXTRA_CA_CERTS', undefined);
     const { run, pool } = start();
 
     const seen = await run({ do: 'describe' });
