@@ -122,7 +122,7 @@ describe('the in-memory store', () => {
 
     const sent = store.send(putEvent(), () => undefined) as unknown;
 
-    await expect(sent).rejects.toThrow('no callbacks');
+    await expect(sent).rejects.toThrow('callbacks are not supported');
     expect(store.dump(EVENTS)).toEqual([]);
   });
 
