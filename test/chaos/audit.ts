@@ -27,14 +27,14 @@ export interface Audit {
   readonly violations: readonly string[];
 }
 
-export function audit(events: readonly PlannedEvent[], books: Totals): Audit {
-  const { ends, violations: eventViolations } = auditEvents(events, books);
-  const count = (wanted: End): number => [...ends.values()].filter((end) => end === wanted).length;
+export function audit(events: readonly PlannedEvent[], totals: Totals): Audit {
+  const { ends, violations: eventViolations } = auditEvents(events, totals);
+  const count = (wanted: AuditedOutcome): number => [...ends.values()].filter((end) => end === wanted).length;
   const due = events.filter((event) => ends.get(event) !== 'parked');
-  const accounts = auditAccounts(due, books.accounts);
+  const accounts = auditAccounts(due, totals.accounts);
   const messages = auditMessages(
     events.filter((event) => ends.get(event) === 'committed'),
-    books,
+    totals,
   );
   return {
     doubleCredits: accounts.doubleCredits,
@@ -45,19 +45,24 @@ export function audit(events: readonly PlannedEvent[], books: Totals): Audit {
     consumed: messages.consumed,
     doubleConsumed: messages.doubleConsumed,
     lostMessages: messages.lostMessages,
-    violations: [...accounts.violations, ...eventViolations, ...messages.violations, ...auditSteps(due, events, books)],
+    violations: [
+      ...accounts.violations,
+      ...eventViolations,
+      ...messages.violations,
+      ...auditSteps(due, events, totals),
+    ],
   };
 }
 
-type End = 'committed' | 'parked' | 'lost';
+type AuditedOutcome = 'committed' | 'parked' | 'lost';
 
 function auditEvents(
   events: readonly PlannedEvent[],
   { inbox, parked }: Totals,
-): { readonly ends: ReadonlyMap<PlannedEvent, End>; readonly violations: readonly string[] } {
+): { readonly ends: ReadonlyMap<PlannedEvent, AuditedOutcome>; readonly violations: readonly string[] } {
   const states = statesOf(inbox);
   const violations: string[] = [];
-  const ends = new Map<PlannedEvent, End>();
+  const ends = new Map<PlannedEvent, AuditedOutcome>();
   for (const event of events) {
     const key = inboxKey(event.source, event.id);
     const status = states.get(key);
@@ -70,8 +75,8 @@ function auditEvents(
       violations.push(`event ${key}: committed, although its handler always fails`);
   }
   const planned = new Set(events.map(({ source, id }) => inboxKey(source, id)));
-  const strangers = [...parked.keys()].filter((key) => !planned.has(key));
-  return { ends, violations: [...violations, ...strangers.map((key) => `parked ${key}: was never sent`)] };
+  const unexpected = [...parked.keys()].filter((key) => !planned.has(key));
+  return { ends, violations: [...violations, ...unexpected.map((key) => `parked ${key}: was never sent`)] };
 }
 
 const statesOf = (inbox: readonly Row[]): ReadonlyMap<string, string> =>
@@ -161,7 +166,7 @@ function auditSteps(
   const keysOf = (some: readonly PlannedEvent[]): ReadonlyMap<string, PlannedEvent> =>
     new Map(some.filter(({ source }) => source === 'bazaar').map((event) => [stepKey(event), event]));
   const known = keysOf(events);
-  const strangers = [...calls.keys()]
+  const unexpected = [...calls.keys()]
     .filter((key) => !known.has(key))
     .map((key) => `step key ${key}: belongs to no event`);
   const missing = [...keysOf(due)]
@@ -171,7 +176,7 @@ function auditSteps(
     .filter(([, { crash }]) => crash === 'in the handler, step recorded')
     .filter(([key]) => (calls.get(key) ?? 0) > (callsWhenRecorded?.get(key) ?? 1))
     .map(([key, { id }]) => `step of ${id}: called ${calls.get(key)} times although it was recorded`);
-  return [...strangers, ...missing, ...repeated];
+  return [...unexpected, ...missing, ...repeated];
 }
 
 /** The idempotency key of the run's only step. */

@@ -11,10 +11,10 @@ export interface Blackouts {
  * Longer than the window in which timestamps cannot distinguish an old duplicate from a redrive, but shorter than the
  * retries of one write.
  */
-const LASTS_MS = 10_500;
+const DURATION_MS = 10_500;
 
 /** SQS also responds late, but within the functions' request timeout. */
-const ANSWER_MS = 2500;
+const SQS_DELAY_MS = 2500;
 
 /**
  * Starts each blackout after an event is sent to the DLQ and before its inbox row is marked as parked.
@@ -33,9 +33,9 @@ export function createBlackouts(count: number, onParked: () => void, now: () => 
       if (call.service === 'dynamodb') return rest > 0 ? { kind: 'cut', wait: rest } : undefined;
       if (rest > 0 || begun === count || call.functionKey !== 'work' || momentOf(call) !== 'park') return undefined;
       begun += 1;
-      endsAt = now() + LASTS_MS;
+      endsAt = now() + DURATION_MS;
       onParked();
-      return { kind: 'delay-after', wait: ANSWER_MS };
+      return { kind: 'delay-after', wait: SQS_DELAY_MS };
     },
   };
 }

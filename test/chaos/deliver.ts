@@ -33,12 +33,12 @@ export interface DeliverOptions {
 }
 
 interface Sending extends DeliverOptions {
-  readonly takePlace: () => Promise<() => void>;
+  readonly acquire: () => Promise<() => void>;
 }
 
 /** The longest wait between retries. A real provider's backoff of hours is scaled down for the run. */
 const LONGEST_PAUSE_MS = 1500;
-const ANSWER_TIMEOUT_MS = 15_000;
+const RESPONSE_TIMEOUT_MS = 15_000;
 
 export const createTally = (): Tally => ({
   deliveries: 0,
@@ -50,10 +50,10 @@ export const createTally = (): Tally => ({
 });
 
 /** Sends all deliveries in order. Resolves when each one is acknowledged or abandoned. */
-export async function deliver(copies: readonly PlannedEvent[], tally: Tally, wishes: DeliverOptions): Promise<void> {
+export async function deliver(deliveries: readonly PlannedEvent[], tally: Tally, given: DeliverOptions): Promise<void> {
   // Redeliveries share the limit with first deliveries.
-  const options: Sending = { ...wishes, takePlace: createPlaces(wishes.atOnce) };
-  const waiting = copies.entries();
+  const options: Sending = { ...given, acquire: createSemaphore(given.atOnce) };
+  const waiting = deliveries.entries();
   // A delivery that is waiting for its retry does not block the others.
   const resting = new Set<Promise<void>>();
   const sender = async (): Promise<void> => {
@@ -69,7 +69,7 @@ export async function deliver(copies: readonly PlannedEvent[], tally: Tally, wis
 }
 
 /** Creates a semaphore with `atOnce` permits. Acquiring a permit resolves with the function that releases it. */
-function createPlaces(atOnce: number): () => Promise<() => void> {
+function createSemaphore(atOnce: number): () => Promise<() => void> {
   let taken = 0;
   const waiting: (() => void)[] = [];
   return async () => {
@@ -96,14 +96,14 @@ async function sendAgain(event: PlannedEvent, n: number, tally: Tally, options: 
 
 /** Sends one request and returns whether it was acknowledged. */
 async function sendOnce(event: PlannedEvent, tally: Tally, options: Sending): Promise<boolean> {
-  const leave = await options.takePlace();
+  const release = await options.acquire();
   tally.deliveries += 1;
   try {
     const secret = options.secrets[event.source]?.[0] ?? '';
     const response = await fetch(`${options.apiUrl}/webhooks/${event.source}`, {
       method: 'POST',
       ...signEvent(event, secret, options.outside, epochMs(Date.now())),
-      signal: AbortSignal.any([options.signal, AbortSignal.timeout(ANSWER_TIMEOUT_MS)]),
+      signal: AbortSignal.any([options.signal, AbortSignal.timeout(RESPONSE_TIMEOUT_MS)]),
     });
     await response.arrayBuffer();
     count(tally, response.headers.get('x-oncehook-outcome') ?? `gateway ${response.status}`);
@@ -116,7 +116,7 @@ async function sendOnce(event: PlannedEvent, tally: Tally, options: Sending): Pr
     count(tally, 'no response');
     return false;
   } finally {
-    leave();
+    release();
   }
 }
 

@@ -16,7 +16,7 @@ export interface Backlog {
   readonly history: number;
 }
 
-const LOOK_EVERY_MS = 250;
+const POLL_MS = 250;
 
 const COUNTS = [
   'ApproximateNumberOfMessages',
@@ -32,14 +32,14 @@ export async function drain(
 ): Promise<boolean> {
   const giveUpAt = Date.now() + limitMs;
   while (!signal.aborted && Date.now() < giveUpAt) {
-    const backlog = await lookAt(aws, clients);
+    const backlog = await readBacklog(aws, clients);
     onLook?.(backlog);
     if (isEmpty(backlog)) {
       // Delayed commits can still arrive and add outbox rows, so wait for them and check again.
       await aws.gateway.settled();
-      if (isEmpty(await lookAt(aws, clients))) return true;
+      if (isEmpty(await readBacklog(aws, clients))) return true;
     }
-    await sleep(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(POLL_MS, undefined, { signal }).catch(() => undefined);
   }
   return false;
 }
@@ -47,7 +47,7 @@ export async function drain(
 const isEmpty = ({ events, owed, outbox, history }: Backlog): boolean => events + owed + outbox + history === 0;
 
 /** Counts the stages in pipeline order, so that work that moves between two reads is not missed. */
-async function lookAt({ queues, tables }: LocalAws, { dynamodb, sqs }: Clients): Promise<Backlog> {
+async function readBacklog({ queues, tables }: LocalAws, { dynamodb, sqs }: Clients): Promise<Backlog> {
   const count = async (queue: string | undefined): Promise<number> => {
     const { Attributes: attributes = {} } = await sqs.send(
       new GetQueueAttributesCommand({ QueueUrl: queue, AttributeNames: [...COUNTS] }),

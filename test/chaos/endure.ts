@@ -13,11 +13,11 @@ import { type Clients, createClients } from './clients.ts';
 import { createTally, deliver, type Tally } from './deliver.ts';
 import { drain } from './drain.ts';
 import { startSweeping } from './outage.ts';
-import { type Outside, startOutside } from './outside.ts';
+import { type ExternalApi, startExternalApi } from './outside.ts';
 import { type PlannedEvent, planRun, type Size } from './plan.ts';
 import { noteSentMessages } from './sent-messages.ts';
 import { startDemoAws } from './start.ts';
-import { planBlows, strike } from './storm.ts';
+import { disrupt, planDisruptions } from './storm.ts';
 import { readTotals, type Totals } from './totals.ts';
 
 /** One round of deliveries and disruptions. */
@@ -30,19 +30,19 @@ export interface Round {
 }
 
 /** The audit result for all events and messages so far. */
-export interface Reckoning {
+export interface SoakResult {
   readonly audit: Audit;
   /** One line for each problem. Empty if the audit passes. */
   readonly problems: readonly string[];
 }
 
-export interface EnduranceOptions {
+export interface SoakOptions {
   readonly rounds: number;
   readonly seed: string;
   readonly signal: AbortSignal;
   /** Whether to drain and audit after every round, instead of only after the last. */
-  readonly reckonEachRound: boolean;
-  readonly onRound?: (round: Round, reckoning: Reckoning | undefined) => void;
+  readonly auditEachRound: boolean;
+  readonly onRound?: (round: Round, result: SoakResult | undefined) => void;
 }
 
 const SIZE: Size = { events: 12, crashesARow: 0, zombies: 0, hopeless: 1, refused: 0, failingConsumers: 0 };
@@ -60,9 +60,9 @@ const PATIENCE_MS = 60_000;
 const DRAIN_MS = 90_000;
 
 /** @returns The first audit that found a problem, or else the last audit. `undefined` if the run was aborted. */
-export async function endure(options: EnduranceOptions): Promise<Reckoning | undefined> {
+export async function runSoak(options: SoakOptions): Promise<SoakResult | undefined> {
   const dataDirectory = await mkdtemp(join(tmpdir(), 'oncehook-soak-'));
-  const outside = await startOutside();
+  const outside = await startExternalApi();
   try {
     const aws = await startDemoAws({
       dataDirectory,
@@ -86,28 +86,28 @@ export async function endure(options: EnduranceOptions): Promise<Reckoning | und
 }
 
 async function runRounds(
-  { rounds, seed, signal, reckonEachRound, onRound = () => {} }: EnduranceOptions,
-  { storm, reckon }: Soak,
-): Promise<Reckoning | undefined> {
-  let reckoning: Reckoning | undefined;
+  { rounds, seed, signal, auditEachRound, onRound = () => {} }: SoakOptions,
+  { runRound, drainAndAudit }: Soak,
+): Promise<SoakResult | undefined> {
+  let result: SoakResult | undefined;
   for (let n = 1; n <= rounds; n += 1) {
-    const round = await storm(n === 1 ? seed : `${seed}/${n}`);
-    reckoning = reckonEachRound || n === rounds ? await reckon() : undefined;
+    const round = await runRound(n === 1 ? seed : `${seed}/${n}`);
+    result = auditEachRound || n === rounds ? await drainAndAudit() : undefined;
     if (signal.aborted) return undefined;
-    onRound(round, reckoning);
+    onRound(round, result);
     // Stop at the first problem, because later rounds would only report it again.
-    if (reckoning !== undefined && reckoning.problems.length > 0) break;
+    if (result !== undefined && result.problems.length > 0) break;
   }
-  return reckoning;
+  return result;
 }
 
 interface Soak {
-  storm(seed: string): Promise<Round>;
+  runRound(seed: string): Promise<Round>;
   /** Waits until all work is finished, and audits the result. */
-  reckon(): Promise<Reckoning>;
+  drainAndAudit(): Promise<SoakResult>;
 }
 
-function createSoak(aws: LocalAws, clients: Clients, outside: Outside, signal: AbortSignal): Soak {
+function createSoak(aws: LocalAws, clients: Clients, outside: ExternalApi, signal: AbortSignal): Soak {
   const sent = noteSentMessages();
   aws.gateway.faults.use(sent.source);
   const events: PlannedEvent[] = [];
@@ -116,7 +116,7 @@ function createSoak(aws: LocalAws, clients: Clients, outside: Outside, signal: A
   const parked = new Map<string, number>();
 
   return {
-    async storm(seed) {
+    async runRound(seed) {
       const begun = Date.now();
       const chance = createChance(seed);
       const plan = planRun(chance, SIZE, `${sha256Hex(seed).slice(0, 8)}_`);
@@ -124,10 +124,10 @@ function createSoak(aws: LocalAws, clients: Clients, outside: Outside, signal: A
       events.push(...plan.events);
       tallies.push(tally);
 
-      const blows = planBlows(chance);
+      const disruptions = planDisruptions(chance);
       const sendings: Promise<void>[] = [];
-      for (const [n, blow] of blows.entries()) {
-        const part = plan.deliveries.filter((_, place) => place % blows.length === n);
+      for (const [n, disruption] of disruptions.entries()) {
+        const part = plan.deliveries.filter((_, place) => place % disruptions.length === n);
         sendings.push(
           deliver(part, tally, {
             apiUrl: aws.apiUrl,
@@ -139,17 +139,17 @@ function createSoak(aws: LocalAws, clients: Clients, outside: Outside, signal: A
             signal,
           }),
         );
-        await strike(aws, blow);
+        await disrupt(aws, disruption);
       }
       await Promise.all(sendings);
       return { seed, seconds: (Date.now() - begun) / 1000, retries: tally.retries };
     },
 
-    async reckon() {
+    async drainAndAudit() {
       const isDrained = await drain(aws, clients, { limitMs: DRAIN_MS, signal });
-      const books = await readTotals(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
-      for (const [key, count] of books.parked) parked.set(key, count + (parked.get(key) ?? 0));
-      const found = audit(events, { ...books, parked } satisfies Totals);
+      const totals = await readTotals(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
+      for (const [key, count] of totals.parked) parked.set(key, count + (parked.get(key) ?? 0));
+      const found = audit(events, { ...totals, parked } satisfies Totals);
       const givenUp = tallies.reduce((sum, tally) => sum + tally.givenUp, 0);
       return {
         audit: found,

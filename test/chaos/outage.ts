@@ -13,15 +13,15 @@ const SWEEP_EVERY_MS = 1500;
 
 /** Runs the sweep repeatedly. Returns a function that stops it and resolves when the last run has ended. */
 export function startSweeping(aws: LocalAws): () => Promise<void> {
-  const ending = new AbortController();
+  const stopping = new AbortController();
   const sweeping = (async () => {
-    while (!ending.signal.aborted) {
-      await sleep(SWEEP_EVERY_MS, undefined, { signal: ending.signal }).catch(() => undefined);
-      if (!ending.signal.aborted) await aws.fireSchedule('sweep');
+    while (!stopping.signal.aborted) {
+      await sleep(SWEEP_EVERY_MS, undefined, { signal: stopping.signal }).catch(() => undefined);
+      if (!stopping.signal.aborted) await aws.fireSchedule('sweep');
     }
   })();
   return () => {
-    ending.abort();
+    stopping.abort();
     return sweeping;
   };
 }

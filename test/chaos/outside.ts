@@ -3,14 +3,14 @@ import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 /** A fake external API that handlers call in a step. It counts calls by idempotency key. */
-export interface Outside {
+export interface ExternalApi {
   readonly url: string;
   /** How often each key was used. */
   readonly calls: ReadonlyMap<string, number>;
   close(): Promise<void>;
 }
 
-export async function startOutside(): Promise<Outside> {
+export async function startExternalApi(): Promise<ExternalApi> {
   const calls = new Map<string, number>();
   const server = createServer(async (request, response) => {
     const key = await text(request).catch(() => '');

@@ -68,9 +68,9 @@ export const fullSize = (events: number): Size => ({
   dropped: Math.ceil(events / 20),
 });
 
-const MOST_COPIES = 6;
+const MAX_DELIVERIES = 6;
 /** Slow events get fewer duplicates, because each duplicate repeats the delay. */
-const MOST_COPIES_OF_SLOW = 2;
+const MAX_SLOW_DELIVERIES = 2;
 const ACCOUNTS_A_SOURCE = 15;
 const MOST_FAILURES = 3;
 const ID_PREFIXES: Readonly<Record<DemoSource, string>> = { stripe: 'evt', github: 'push', bazaar: 'slip' };
@@ -82,13 +82,13 @@ const SOURCES: readonly DemoSource[] = ['stripe', 'github', 'bazaar'];
  * @param mark Text in the event IDs that distinguishes them from those of other plans.
  */
 export function planRun(chance: Chance, size: Size, mark = ''): Plan {
-  const fates = fatesOf(size);
+  const faults = plannedFaultsOf(size);
   const order = chance.shuffle(
-    fates.map((_, n) => n),
+    faults.map((_, n) => n),
     'fates',
   );
-  const planned = order.map((fate, n) =>
-    planEvent(chance, { n, mark, consumerFails: n < size.failingConsumers }, fates[fate] ?? {}),
+  const planned = order.map((fault, n) =>
+    planEvent(chance, { n, mark, consumerFails: n < size.failingConsumers }, faults[fault] ?? {}),
   );
   const deliveries = planned
     .flatMap(({ event, isSlow }) => Array.from({ length: event.copies }, () => ({ event, isSlow })))
@@ -99,7 +99,7 @@ export function planRun(chance: Chance, size: Size, mark = ''): Plan {
   return { events: planned.map(({ event }) => event), deliveries };
 }
 
-interface Fate {
+interface PlannedFault {
   readonly crash?: CrashRow;
   readonly zombie?: boolean;
   readonly hopeless?: boolean;
@@ -107,8 +107,9 @@ interface Fate {
   readonly dropped?: boolean;
 }
 
-function fatesOf(size: Size): readonly Fate[] {
-  const times = (count: number, fate: Fate): readonly Fate[] => Array.from({ length: count }, () => fate);
+function plannedFaultsOf(size: Size): readonly PlannedFault[] {
+  const times = (count: number, fault: PlannedFault): readonly PlannedFault[] =>
+    Array.from({ length: count }, () => fault);
   const chosen = [
     ...CRASH_ROWS.flatMap((crash) => times(size.crashesARow, { crash })),
     ...times(size.zombies, { zombie: true }),
@@ -122,19 +123,19 @@ function fatesOf(size: Size): readonly Fate[] {
 function planEvent(
   chance: Chance,
   { n, mark, consumerFails }: { readonly n: number; readonly mark: string; readonly consumerFails: boolean },
-  fate: Fate,
+  fault: PlannedFault,
 ): { readonly event: PlannedEvent; readonly isSlow: boolean } {
-  const { crash, zombie = false, hopeless = false, refused = false, dropped = false } = fate;
-  const source = sourceOf(n, fate);
+  const { crash, zombie = false, hopeless = false, refused = false, dropped = false } = fault;
+  const source = sourceOf(n, fault);
   const id = `${ID_PREFIXES[source]}_${mark}${String(n).padStart(5, '0')}`;
-  const copies = chance.between(1, hopeless || refused ? MOST_COPIES_OF_SLOW : MOST_COPIES, 'copies', n);
+  const copies = chance.between(1, hopeless || refused ? MAX_SLOW_DELIVERIES : MAX_DELIVERIES, 'copies', n);
   const event: PlannedEvent = {
     source,
     id: consumerFails ? withFailingConsumer(id) : id,
     account: accountOf(source, chance.between(1, ACCOUNTS_A_SOURCE, 'account', n)),
     amount: source === 'github' ? chance.between(1, 20, 'amount', n) : chance.between(1, 100_000, 'amount', n),
     copies: dropped ? 0 : copies,
-    failures: failuresOf(chance, n, fate),
+    failures: failuresOf(chance, n, fault),
     // Each delivery tries to queue the event at most twice, because it retries once after an error.
     refusals: refused ? 2 * copies + 1 : 0,
     crash,
@@ -144,7 +145,7 @@ function planEvent(
   return { event, isSlow: hopeless || consumerFails || (source === 'github' && crash !== undefined) };
 }
 
-function sourceOf(n: number, { crash, refused = false, dropped = false }: Fate): DemoSource {
+function sourceOf(n: number, { crash, refused = false, dropped = false }: PlannedFault): DemoSource {
   if (dropped) return 'stripe';
   if (refused) return 'github';
   if (crash !== undefined && NEEDS_STEP.includes(crash)) return 'bazaar';
@@ -152,7 +153,7 @@ function sourceOf(n: number, { crash, refused = false, dropped = false }: Fate):
   return SOURCES[n % SOURCES.length] ?? 'stripe';
 }
 
-function failuresOf(chance: Chance, n: number, { crash, zombie, hopeless, refused }: Fate): number {
+function failuresOf(chance: Chance, n: number, { crash, zombie, hopeless, refused }: PlannedFault): number {
   if (hopeless === true) return ALWAYS;
   if (crash !== undefined) return NEEDS_FAILURE.includes(crash) ? 1 : 0;
   if (zombie === true || refused === true) return 0;

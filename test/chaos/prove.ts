@@ -17,7 +17,7 @@ import { auditHistory, createHistoryOutages } from './history.ts';
 import { redriveAll } from './operator.ts';
 import { type Outage, startSweeping, stopStream } from './outage.ts';
 import { createOutboxFaults } from './outbox-faults.ts';
-import { startOutside } from './outside.ts';
+import { startExternalApi } from './outside.ts';
 import { type Plan, type PlannedEvent, planRun, type Size } from './plan.ts';
 import { reconcileStripe } from './reconcile.ts';
 import type { Run } from './report.ts';
@@ -101,7 +101,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     `seed ${seed}: ${size.events} events, ${plan.deliveries.length} deliveries${without.length === 0 ? '' : `, without ${without.join(', ')}`}`,
   );
 
-  const outside = await startOutside();
+  const outside = await startExternalApi();
   const callsWhenRecorded = new Map<string, number>();
   const chaos = createChaosFaults(plan.events, chance, options.heldMs, (event) => {
     const key = stepKey(event);
@@ -135,8 +135,8 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     const consumerDuplicates = countConsumerDuplicates(aws.logs);
     const endSweeping = startSweeping(aws);
     ended = options.onDeliveries?.(() => ({ plan, tally, crashes: crashes(), backlog }));
-    const send = (copies: readonly PlannedEvent[]): Promise<void> =>
-      deliver(copies, tally, {
+    const send = (deliveries: readonly PlannedEvent[]): Promise<void> =>
+      deliver(deliveries, tally, {
         apiUrl: aws.apiUrl,
         secrets: aws.secrets,
         outside: outside.url,
@@ -167,7 +167,7 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
     const redriven = (await Promise.all(redrives)).reduce((sum, count) => sum + count, 0);
     if (signal.aborted) return undefined;
 
-    const books = await readTotals(aws, clients, {
+    const totals = await readTotals(aws, clients, {
       sent: sent.bodies,
       outsideCalls: outside.calls,
       callsWhenRecorded,
@@ -188,8 +188,8 @@ export async function prove(options: ProofOptions): Promise<Run | undefined> {
       sentBy: sent.by,
       consumerDuplicates: consumerDuplicates(),
       reconciled,
-      audit: audit(plan.events, books),
-      history: await auditHistory(clients, historyTable, tally.acknowledgedEvents, books),
+      audit: audit(plan.events, totals),
+      history: await auditHistory(clients, historyTable, tally.acknowledgedEvents, totals),
       historyFaults: historyOutages.injected.throttle + historyOutages.injected.cut,
       shortcomings: shortcomingsOf(options, chaos, sent, consumerDuplicates(), isDrained, blackouts.begun()),
     };

@@ -73,14 +73,14 @@ export function summarise({
   history,
   shortcomings,
 }: Run): Summary {
-  const answers = (outcome: string): number => tally.outcomes.get(outcome) ?? 0;
+  const responses = (outcome: string): number => tally.outcomes.get(outcome) ?? 0;
   return {
     deliveries: tally.deliveries,
     events,
-    processed: answers('processed'),
-    duplicates: answers('duplicate'),
-    inProgress: answers('in-progress'),
-    queued: answers('queued'),
+    processed: responses('processed'),
+    duplicates: responses('duplicate'),
+    inProgress: responses('in-progress'),
+    queued: responses('queued'),
     crashes: [...crashes.values()].reduce((sum, count) => sum + count, 0),
     retries: tally.retries,
     doubleCredits: audit.doubleCredits,

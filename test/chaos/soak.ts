@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { endure } from './endure.ts';
+import { runSoak } from './endure.ts';
 
 const { seed, rounds } = readOptions();
 const stopping = new AbortController();
@@ -12,10 +12,10 @@ process.on('SIGTERM', () => stopping.abort());
 try {
   console.log(`seed ${seed}: ${rounds} rounds`);
   let lastSeed = seed;
-  const reckoning = await endure({
+  const result = await runSoak({
     rounds,
     seed,
-    reckonEachRound: true,
+    auditEachRound: true,
     signal: stopping.signal,
     onRound({ seed: own, seconds, retries }, found) {
       lastSeed = own;
@@ -26,10 +26,10 @@ try {
       for (const problem of found?.problems ?? []) console.log(`  ! ${problem}`);
     },
   });
-  if (reckoning === undefined) {
+  if (result === undefined) {
     console.log('stopped');
     process.exitCode = 130;
-  } else if (reckoning.problems.length === 0) {
+  } else if (result.problems.length === 0) {
     console.log('Nothing was lost, and nothing applied twice.');
   } else {
     console.log(`NOT everything was applied exactly once. Reproduce with: --seed ${lastSeed} --rounds 1`);

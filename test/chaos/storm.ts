@@ -7,13 +7,13 @@ import { assertNever } from '../../lambda/core/assert-never.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import type { Chance } from './chance.ts';
 
-export type Blow =
+export type Disruption =
   | { readonly kind: 'kill'; readonly functionKey: string }
   | { readonly kind: 'poller'; readonly functionKey: string }
   | { readonly kind: 'dynamodb' };
 
 /** Each disruption happens once per round, in a seeded order. */
-const BLOWS: readonly Blow[] = [
+const DISRUPTIONS: readonly Disruption[] = [
   { kind: 'kill', functionKey: 'receive' },
   { kind: 'kill', functionKey: 'work' },
   { kind: 'kill', functionKey: 'dispatch' },
@@ -28,33 +28,33 @@ const BLOWS: readonly Blow[] = [
 const LONGEST_LULL_MS = 250;
 const LONGEST_ABSENCE_MS = 600;
 
-export interface PlannedBlow {
-  readonly blow: Blow;
+export interface PlannedDisruption {
+  readonly disruption: Disruption;
   readonly afterMs: number;
   /** How long a poller stays paused. */
   readonly forMs: number;
 }
 
-export const planBlows = (chance: Chance): readonly PlannedBlow[] =>
-  chance.shuffle(BLOWS, 'blows').map((blow, n) => ({
-    blow,
+export const planDisruptions = (chance: Chance): readonly PlannedDisruption[] =>
+  chance.shuffle(DISRUPTIONS, 'blows').map((disruption, n) => ({
+    disruption,
     afterMs: chance.between(0, LONGEST_LULL_MS, 'lull', n),
     forMs: chance.between(0, LONGEST_ABSENCE_MS, 'absence', n),
   }));
 
 /** Applies a disruption, and resolves when the affected component is available again. */
-export async function strike(aws: LocalAws, { blow, afterMs, forMs }: PlannedBlow): Promise<void> {
+export async function disrupt(aws: LocalAws, { disruption, afterMs, forMs }: PlannedDisruption): Promise<void> {
   await sleep(afterMs);
-  switch (blow.kind) {
+  switch (disruption.kind) {
     case 'kill':
-      await aws.killInstances(blow.functionKey);
+      await aws.killInstances(disruption.functionKey);
       return;
     case 'poller': {
-      const paused = aws.mappings.pause(blow.functionKey);
-      await aws.killInstances(blow.functionKey);
+      const paused = aws.mappings.pause(disruption.functionKey);
+      await aws.killInstances(disruption.functionKey);
       await paused;
       await sleep(forMs);
-      aws.mappings.resume(blow.functionKey);
+      aws.mappings.resume(disruption.functionKey);
       return;
     }
     case 'dynamodb': {
@@ -69,6 +69,6 @@ export async function strike(aws: LocalAws, { blow, afterMs, forMs }: PlannedBlo
       return;
     }
     default:
-      return assertNever(blow);
+      return assertNever(disruption);
   }
 }

@@ -12,7 +12,7 @@ import { defineSources, github, type Handler, onceConsumer, standardWebhooks, st
 import { hasFailingConsumer } from './failing-consumer.ts';
 
 /** The fields that the proof run adds to every body. */
-export interface DemoWishes {
+export interface DemoOptions {
   readonly demo: {
     /** The number of attempts that fail. */
     readonly failures: number;
@@ -23,7 +23,7 @@ export interface DemoWishes {
 
 /** Throws after the handler has run, to prove that none of a failed attempt's writes are applied. */
 const failing =
-  <Body>(handler: Handler<Body>): Handler<Body & DemoWishes> =>
+  <Body>(handler: Handler<Body>): Handler<Body & DemoOptions> =>
   async (event, work) => {
     const result = await handler(event, work);
     if (work.attempt <= event.body.demo.failures) throw new Error(`attempt ${work.attempt} fails, as planned`);
@@ -31,10 +31,10 @@ const failing =
   };
 
 /** Calls the external API in a step, and then credits the account. */
-const creditAndTell: Handler<SlipCredited & DemoWishes> = async (event, work) => {
+const notifyAndCredit: Handler<SlipCredited & DemoOptions> = async (event, work) => {
   await work.step('tell', async (key) => {
-    const answer = await fetch(event.body.demo.outside, { method: 'POST', body: key, signal: work.signal });
-    return { status: answer.status };
+    const response = await fetch(event.body.demo.outside, { method: 'POST', body: key, signal: work.signal });
+    return { status: response.status };
   });
   return creditSlip(event, work);
 };
@@ -42,7 +42,7 @@ const creditAndTell: Handler<SlipCredited & DemoWishes> = async (event, work) =>
 export const sources = defineSources({
   stripe: { provider: stripe(), on: { 'invoice.paid': failing(creditInvoice) } },
   github: { provider: github(), on: { push: failing(countCommits) } },
-  bazaar: { provider: standardWebhooks(), on: { 'slip.credited': failing(creditAndTell) } },
+  bazaar: { provider: standardWebhooks(), on: { 'slip.credited': failing(notifyAndCredit) } },
 });
 
 export const consumer = onceConsumer<{ readonly account: string }>(async (message, work) => {

@@ -9,7 +9,7 @@ import { createClients } from '../chaos/clients.ts';
 import { CRASH_ROWS, type CrashRow, NEEDS_FAILURE } from '../chaos/crash-rows.ts';
 import { drain } from '../chaos/drain.ts';
 import { createChaosFaults } from '../chaos/faults.ts';
-import { type Outside, startOutside } from '../chaos/outside.ts';
+import { type ExternalApi, startExternalApi } from '../chaos/outside.ts';
 import type { PlannedEvent } from '../chaos/plan.ts';
 import { noteSentMessages } from '../chaos/sent-messages.ts';
 import { signEvent } from '../chaos/sign-event.ts';
@@ -32,13 +32,13 @@ const events: readonly PlannedEvent[] = CRASH_ROWS.map((crash, n) => ({
 const chaos = createChaosFaults(events, createChance('crash table'), 0);
 
 let aws: LocalAws;
-let outside: Outside;
-let books: Totals;
+let outside: ExternalApi;
+let totals: Totals;
 /** The responses to each event's deliveries, up to and including the first success. */
-const answers = new Map<CrashRow, readonly (readonly [number, string | null])[]>();
+const responses = new Map<CrashRow, readonly (readonly [number, string | null])[]>();
 
 beforeAll(async () => {
-  outside = await startOutside();
+  outside = await startExternalApi();
   aws = await startDemoAws({
     ...onDynamoDbLocal(),
     scale: { consumerSeconds: 10, outboxHiddenSeconds: 10 },
@@ -59,7 +59,7 @@ beforeAll(async () => {
 
   const clients = createClients(aws);
   await drain(aws, clients, { limitMs: 60_000, signal: new AbortController().signal });
-  books = await readTotals(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
+  totals = await readTotals(aws, clients, { sent: sent.bodies, outsideCalls: outside.calls });
   clients.destroy();
 });
 afterAll(async () => {
@@ -76,10 +76,10 @@ async function deliverUntilAcknowledged(event: PlannedEvent): Promise<void> {
     // Ignore 503: it only means that this machine was too slow to claim the event in time.
     if (response.status !== 503) seen.push([response.status, response.headers.get(OUTCOME_HEADER)]);
   } while (seen.at(-1)?.[0] !== 200);
-  if (event.crash !== undefined) answers.set(event.crash, seen);
+  if (event.crash !== undefined) responses.set(event.crash, seen);
 }
 
-interface Ending {
+interface ExpectedOutcome {
   readonly row: CrashRow;
   /** The allowed outcomes of the acknowledged delivery. There are several where timing decides. */
   readonly outcomes: readonly ('processed' | 'duplicate' | 'queued')[];
@@ -93,7 +93,7 @@ interface Ending {
 /** The redelivery is queued while the lease is active. On a slow machine, it arrives after expiry and is processed. */
 const LATER = ['queued', 'processed'] as const;
 
-const ENDINGS: readonly Ending[] = [
+const EXPECTED_OUTCOMES: readonly ExpectedOutcome[] = [
   { row: 'before the claim', outcomes: ['processed'], attempts: 1, failures: 0, calls: 1 },
   { row: 'claimed, response lost', outcomes: LATER, attempts: 2, failures: 0, calls: 1 },
   { row: 'in the handler, step not recorded', outcomes: LATER, attempts: 2, failures: 0, calls: 2 },
@@ -108,27 +108,27 @@ const ENDINGS: readonly Ending[] = [
 ];
 
 describe('killing the receive function', () => {
-  it.each(ENDINGS)(
+  it.each(EXPECTED_OUTCOMES)(
     'at "$row" responds with 500, and the redelivery\'s outcome is one of $outcomes',
     ({ row, outcomes, attempts, failures, calls }) => {
       const event = events.find(({ crash }) => crash === row);
       const key = inboxKey('bazaar', event?.id ?? '');
-      const inboxRow = books.inbox.find(({ id }) => id === key);
-      const account = books.accounts.find(({ accountId }) => accountId === event?.account);
-      const seen = answers.get(row) ?? [];
+      const inboxRow = totals.inbox.find(({ id }) => id === key);
+      const account = totals.accounts.find(({ accountId }) => accountId === event?.account);
+      const seen = responses.get(row) ?? [];
 
       expect(seen[0]).toEqual([500, null]);
       expect(seen[1]).toEqual([200, expect.toBeOneOf([...outcomes])]);
       expect(seen).toHaveLength(2);
       expect(inboxRow).toMatchObject({ status: 'processed', attempts, failures });
       expect(account).toMatchObject({ balance: event?.amount, entries: 1, receipts: 1 });
-      expect([...books.sent.keys()].filter((id) => id.startsWith(`${key}#`))).toHaveLength(1);
+      expect([...totals.sent.keys()].filter((id) => id.startsWith(`${key}#`))).toHaveLength(1);
       expect(outside.calls.get(sha256Hex(JSON.stringify(['bazaar', event?.id, 'tell'])))).toBe(calls);
     },
   );
 
   it('happens once at each crash point and leaves no audit violations', () => {
     expect(chaos.crashes).toEqual(new Map(CRASH_ROWS.map((row) => [row, 1])));
-    expect(audit(events, books)).toMatchObject({ emitted: events.length, consumed: events.length, violations: [] });
+    expect(audit(events, totals)).toMatchObject({ emitted: events.length, consumed: events.length, violations: [] });
   });
 });

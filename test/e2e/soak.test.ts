@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { endure } from '../chaos/endure.ts';
+import { runSoak } from '../chaos/endure.ts';
 
 describe('killing functions, pollers and DynamoDB at random moments', () => {
   it('loses nothing and applies nothing twice', async ({ signal }) => {
-    const reckoning = await endure({
+    const result = await runSoak({
       rounds: 1,
       seed: '1',
-      reckonEachRound: false,
+      auditEachRound: false,
       signal,
     });
 
-    expect(reckoning?.problems).toEqual([]);
-    expect(reckoning?.audit).toMatchObject({ lostEvents: 0, doubleCredits: 0, lostMessages: 0, doubleConsumed: 0 });
+    expect(result?.problems).toEqual([]);
+    expect(result?.audit).toMatchObject({ lostEvents: 0, doubleCredits: 0, lostMessages: 0, doubleConsumed: 0 });
   });
 });

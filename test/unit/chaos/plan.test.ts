@@ -4,7 +4,7 @@ import { createChance } from '../../chaos/chance.ts';
 import { CRASH_ROWS } from '../../chaos/crash-rows.ts';
 import { hasFailingConsumer } from '../../chaos/failing-consumer.ts';
 import { ALWAYS, fullSize, LEAST_EVENTS, planRun } from '../../chaos/plan.ts';
-import { planBlows } from '../../chaos/storm.ts';
+import { planDisruptions } from '../../chaos/storm.ts';
 
 describe('the plan of a fault-injection run', () => {
   const plan = planRun(createChance('seed'), fullSize(LEAST_EVENTS));
@@ -63,10 +63,10 @@ describe('the plan of a fault-injection run', () => {
 
 describe('the disruptions of a round', () => {
   it('are determined by the seed, and include one of DynamoDB', () => {
-    const blows = planBlows(createChance('seed'));
+    const disruptions = planDisruptions(createChance('seed'));
 
-    expect(planBlows(createChance('seed'))).toEqual(blows);
-    expect(planBlows(createChance('other'))).not.toEqual(blows);
-    expect(blows.filter(({ blow }) => blow.kind === 'dynamodb')).toHaveLength(1);
+    expect(planDisruptions(createChance('seed'))).toEqual(disruptions);
+    expect(planDisruptions(createChance('other'))).not.toEqual(disruptions);
+    expect(disruptions.filter(({ disruption }) => disruption.kind === 'dynamodb')).toHaveLength(1);
   });
 });
