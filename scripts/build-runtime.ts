@@ -47,7 +47,8 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       outdir: resolve(outdir),
       outExtension: { '.js': '.mjs' },
       splitting: true,
-      // The final bundle keeps identifiers, for the user's sake. Whitespace stays here, because the @__PURE__ comments go with it.
+      // Minify identifiers here, because the final bundle keeps them so that the user's code stays readable. Do not minify
+      // whitespace, because that would also remove the @__PURE__ comments.
       minifyIdentifiers: true,
       minifySyntax: true,
       plugins: [
