@@ -7,10 +7,10 @@ import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { Construct } from 'constructs';
 import { METRICS, type MetricName, webhookPath } from '../lambda/contract.ts';
 import { UserError } from '../lambda/core/user-error.ts';
-import { warnOfNetwork } from './config/network-warning.ts';
+import { warnAboutNetwork } from './config/network-warning.ts';
 import type { ReceiverProps } from './config/receiver-props.ts';
 import { resolveProps } from './config/resolve-props.ts';
-import { warnOfSources } from './config/source-warnings.ts';
+import { warnAboutSources } from './config/source-warnings.ts';
 import { EventHistory } from './history/event-history.ts';
 import { Ingress } from './ingress/ingress.ts';
 import { ReceiveFunction } from './ingress/receive.ts';
@@ -142,8 +142,8 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
     const selfTest = new SelfTest(this, 'SelfTest', parts);
     addOutputs(this, { ...parts, selfTest, dashboardUrl: observability.dashboardUrl, operatorPolicyArn: operator.arn });
     addMetadata(this, parts, props);
-    warnOfSources(this, declarations.sources, settings.removalPolicy !== RemovalPolicy.DESTROY);
-    warnOfNetwork(this, settings.network);
+    warnAboutSources(this, declarations.sources, settings.removalPolicy !== RemovalPolicy.DESTROY);
+    warnAboutNetwork(this, settings.network);
     const { securityGroups } = settings.network;
     if (securityGroups !== undefined) this.#connections = new Connections({ securityGroups });
 
@@ -155,9 +155,9 @@ export class Receiver extends Construct implements IGrantable, IConnectable {
     this.metricNamespace = settings.metricNamespace;
     this.webhookUrls = Object.fromEntries(sources.map((name) => [name, `${ingress.url}${webhookPath(name, path)}`]));
     this.alarms = observability.alarms;
-    const yours = [receive, retries.work, ...(consume === undefined ? [] : [consume])];
-    this.grantPrincipal = new JointPrincipal(yours.map(({ role }) => role));
-    for (const { role } of yours) {
+    const handlerFunctions = [receive, retries.work, ...(consume === undefined ? [] : [consume])];
+    this.grantPrincipal = new JointPrincipal(handlerFunctions.map(({ role }) => role));
+    for (const { role } of handlerFunctions) {
       for (const { table } of storage.userTables) {
         acknowledgeWildcard(role, `${table.tableArn}/index/*`, 'Handlers may query every index of this one table.');
       }

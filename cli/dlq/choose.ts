@@ -8,7 +8,7 @@ import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
-import { hasIdPart, withNextPart } from '../../lambda/providers/engine/event-name.ts';
+import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-name.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isList, listOfTypes } from '../filter-values.ts';
 import { requireSourceName } from '../known-source.ts';
@@ -121,7 +121,7 @@ const isNamed = (deadLetter: DeadLetter, id: string): boolean =>
  * not count.
  */
 const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
-  withNextPart(deadLetter.identity).startsWith(withNextPart(id)) ||
+  idPrefixOf(deadLetter.identity).startsWith(idPrefixOf(id)) ||
   (deadLetter.kind === 'event' &&
     (deadLetter.envelope.eventId === id ||
       (!deadLetter.types.includes(id) && hasIdPart(deadLetter.envelope.eventId, id))));

@@ -7,7 +7,7 @@ import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
-import { unprovenJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unproven-body.ts';
 
 /**
  * Adyen standard (payment) webhooks. For webhooks with a signature header, use `hmac()` with `header: 'HmacSignature'`,
@@ -85,7 +85,7 @@ const SIGNED_FIELDS = [
 ] as const;
 
 function verify({ request, secrets }: CodeInput): CodeVerification {
-  const body = unprovenJson(request.body);
+  const body = parseUnverifiedJson(request.body);
   if (body === undefined) return rejected('unreadable_body');
   const entries = valueAt(body, ['notificationItems']);
   if (!Array.isArray(entries) || entries.length === 0) return rejected('missing_item_signature');
@@ -99,7 +99,7 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
   if (items.some(({ signature }) => typeof signature !== 'string' || signature === '')) {
     return rejected('missing_item_signature');
   }
-  if (!items.every(({ item }) => hasOneReading(item))) return rejected('ambiguous_field');
+  if (!items.every(({ item }) => isUnambiguous(item))) return rejected('ambiguous_field');
   // Stop at the first invalid item, so that a forged request with thousands of items costs only one HMAC per secret.
   return matchSecrets(SECRET, secrets, (key) =>
     items.every(({ signature, item }) => isSameText(adyenSignature(item, key), String(signature))),
@@ -107,28 +107,28 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
 }
 
 /** Whether the signed text is unambiguous, so that no other field values could produce it. */
-const hasOneReading = (item: unknown): boolean =>
+const isUnambiguous = (item: unknown): boolean =>
   SIGNED_FIELDS.every((path) => {
     const value = valueAt(item, path);
     if (value === undefined || value === null) return true;
-    if (typeof value !== 'string') return OTHER_KINDS.get(path.join('.'))?.(value) === true;
+    if (typeof value !== 'string') return NON_STRING_FIELDS.get(path.join('.'))?.(value) === true;
     return path === MERCHANT_REFERENCE || !value.includes(':');
   });
 
 /** The signed fields that may have a type other than string. An amount is in minor units, so it is an integer. */
-const OTHER_KINDS: ReadonlyMap<string, (value: unknown) => boolean> = new Map([
+const NON_STRING_FIELDS: ReadonlyMap<string, (value: unknown) => boolean> = new Map([
   ['amount.value', (value: unknown) => Number.isSafeInteger(value)],
   ['success', (value: unknown) => typeof value === 'boolean'],
 ]);
 
 /** Computes the signature of one item, in base64. */
 export function adyenSignature(item: unknown, key: Uint8Array): string {
-  const signed = SIGNED_FIELDS.map((path) => written(valueAt(item, path))).join(':');
+  const signed = SIGNED_FIELDS.map((path) => toSignedText(valueAt(item, path))).join(':');
   return createHmac('sha256', key).update(signed).digest('base64');
 }
 
 /** Converts a field to text as Adyen's SDK does when it signs. */
-const written = (value: unknown): string =>
+const toSignedText = (value: unknown): string =>
   typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean'
     ? String(value)
     : '';

@@ -8,7 +8,7 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { findStaleness } from './engine/signed-timestamp.ts';
-import { unprovenJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unproven-body.ts';
 
 /**
  * Amazon SNS over HTTPS, including providers that notify through it, such as bKash. Raw message delivery is unsigned
@@ -72,7 +72,7 @@ const HASHES: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 function verify({ request, secrets, now, toleranceSeconds, documentOf }: CodeInput): CodeVerification {
-  const body = unprovenJson(request.body);
+  const body = parseUnverifiedJson(request.body);
   if (body === undefined) return rejected('unreadable_body');
   const field = (name: string): string | undefined => {
     const value = valueAt(body, [name]);
@@ -98,9 +98,9 @@ function verify({ request, secrets, now, toleranceSeconds, documentOf }: CodeInp
   if (url === undefined) return rejected('cert_url_not_allowed');
 
   const document = { url, hosts: [host], name: url };
-  const answer = documentOf(document);
-  if (answer === undefined) return { kind: 'document-needed', document };
-  const key = answer.kind === 'found' ? certificateKey(answer.text, now) : undefined;
+  const fetched = documentOf(document);
+  if (fetched === undefined) return { kind: 'document-needed', document };
+  const key = fetched.kind === 'found' ? certificateKey(fetched.text, now) : undefined;
   if (key === undefined) return rejected('key_not_found');
   const signed = names.map((name) => `${name}\n${field(name) ?? ''}\n`).join('');
   if (!verifyRsa(hash, Buffer.from(signed), key, Buffer.from(signature, 'base64')))

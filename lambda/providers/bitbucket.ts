@@ -1,4 +1,4 @@
-import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { BitbucketEventType } from './event-types.ts';
 
@@ -20,7 +20,7 @@ export function bitbucket(options: NoOptions = {}): ProviderPreset & KnownTypes<
     scheme: hmacScheme({
       header: 'x-hub-signature',
       format: { kind: 'prefixed', prefix: 'sha256=' },
-      secret: CHOSEN_TEXT,
+      secret: USER_CHOSEN_SECRET,
     }),
     id: [[{ header: 'x-request-uuid' }, { header: 'x-hook-uuid' }], { header: 'x-request-uuid' }],
     type: [[{ header: 'x-event-key' }]],

@@ -1,4 +1,4 @@
-import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { DropboxEventType } from './event-types.ts';
 
@@ -18,7 +18,7 @@ export function dropbox(options: NoOptions = {}): ProviderPreset & KnownTypes<Dr
   optionsOf('dropbox', options, {});
   return definePreset({
     name: 'dropbox',
-    scheme: hmacScheme({ header: 'x-dropbox-signature', secret: CHOSEN_TEXT }),
+    scheme: hmacScheme({ header: 'x-dropbox-signature', secret: USER_CHOSEN_SECRET }),
     id: [],
     unnamed: 'delivery',
     type: [],

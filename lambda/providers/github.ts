@@ -1,4 +1,4 @@
-import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { BodiesByNameAndAction, NamedPayload, TypedBodies } from './engine/typed-bodies.ts';
 import type { GithubEventType } from './event-types.ts';
@@ -29,7 +29,7 @@ export function github<Event extends NamedPayload = never>(
     scheme: hmacScheme({
       header: 'x-hub-signature-256',
       format: { kind: 'prefixed', prefix: 'sha256=' },
-      secret: CHOSEN_TEXT,
+      secret: USER_CHOSEN_SECRET,
     }),
     otherSignatures: [
       hmacScheme({ hash: 'sha1', header: 'x-hub-signature', format: { kind: 'prefixed', prefix: 'sha1=' } }),

@@ -1,5 +1,5 @@
 import { oneOf } from '../core/options.ts';
-import { CHOSEN_TEXT, definePreset, optionsOf } from './engine/define-preset.ts';
+import { definePreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { Scheme } from './engine/scheme.ts';
 import { standardWebhooksScheme } from './engine/standard-webhooks-scheme.ts';
@@ -61,4 +61,4 @@ export function gitlab(options: GitlabOptions = {}): ProviderPreset & KnownTypes
 const signingToken = (): Scheme =>
   standardWebhooksScheme('webhook', { encoding: 'base64', stripPrefix: 'whsec_', minKeyBytes: 32 });
 
-const SECRET_TOKEN: Scheme = { kind: 'token', header: 'x-gitlab-token', secret: CHOSEN_TEXT };
+const SECRET_TOKEN: Scheme = { kind: 'token', header: 'x-gitlab-token', secret: USER_CHOSEN_SECRET };

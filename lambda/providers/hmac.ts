@@ -1,5 +1,5 @@
 import { choiceOf, type OptionRule, oneOf, optional, positive, textOf, withDefault } from '../core/options.ts';
-import { CHOSEN_TEXT, definePreset, optionsOf, refusalOf } from './engine/define-preset.ts';
+import { definePreset, optionsError, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import {
   DEFAULT_TYPE,
   genericRules,
@@ -72,7 +72,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
   if (timestampUnit !== undefined && timestampHeader === undefined) {
     problems.push('needs timestampHeader where there is timestampUnit');
   }
-  if (problems.length > 0) throw refusalOf('hmac', problems);
+  if (problems.length > 0) throw optionsError('hmac', problems);
 
   const fallback = [options.id].flat().at(-1);
   return definePreset({
@@ -92,7 +92,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
       idHeader,
       signed,
       signs,
-      secret: { ...CHOSEN_TEXT, encoding: secretEncoding },
+      secret: { ...USER_CHOSEN_SECRET, encoding: secretEncoding },
     },
     // Equal entries from an unknown provider cannot be assumed to be duplicates.
     ...(batch !== undefined && {

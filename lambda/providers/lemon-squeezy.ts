@@ -1,4 +1,4 @@
-import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { LemonSqueezyEventType } from './event-types.ts';
 
@@ -18,7 +18,7 @@ export function lemonSqueezy(options: NoOptions = {}): ProviderPreset & KnownTyp
   optionsOf('lemonSqueezy', options, {});
   return definePreset({
     name: 'lemon-squeezy',
-    scheme: hmacScheme({ header: 'x-signature', secret: CHOSEN_TEXT }),
+    scheme: hmacScheme({ header: 'x-signature', secret: USER_CHOSEN_SECRET }),
     id: [
       [
         ...CHANGE,

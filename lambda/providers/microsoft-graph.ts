@@ -6,7 +6,7 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { textAt, valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { decodeSecret } from './engine/secret-key.ts';
-import { unprovenJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unproven-body.ts';
 
 /**
  * Microsoft Graph change notifications without resource data. Each element of `value` is an event.
@@ -60,7 +60,7 @@ const LIFECYCLE_EVENTS = ['missed', 'reauthorizationRequired', 'subscriptionRemo
 const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 14 };
 
 function verify({ request, secrets }: CodeInput): CodeVerification {
-  const body = unprovenJson(request.body);
+  const body = parseUnverifiedJson(request.body);
   if (body === undefined) return rejected('unreadable_body');
   const items = valueAt(body, ['value']);
   if (!Array.isArray(items) || items.length === 0) return rejected('missing_item_signature');

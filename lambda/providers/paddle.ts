@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
+import { definePreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { PaddleEventType } from './event-types.ts';
 
@@ -25,7 +25,7 @@ export function paddle(options: NoOptions = {}): ProviderPreset & KnownTypes<Pad
       timestamp: { from: 'signature', unit: 's', toleranceSeconds: { past: 5, future: 300 } },
       signed: ['timestamp', { text: ':' }, 'body'],
       secret: {
-        ...MADE_TEXT,
+        ...GENERATED_SECRET,
         shape: { pattern: '^pdl_ntfset_', description: 'an endpoint secret key that starts with pdl_ntfset_' },
       },
     }),

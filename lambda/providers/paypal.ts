@@ -93,9 +93,9 @@ function verify(host: string, { request, secrets, now, toleranceSeconds, documen
   if (url === undefined) return rejected('cert_url_not_allowed');
 
   const document = { url, hosts: [host], name: url };
-  const answer = documentOf(document);
-  if (answer === undefined) return { kind: 'document-needed', document };
-  const key = answer.kind === 'found' ? certificateKey(answer.text, now) : undefined;
+  const fetched = documentOf(document);
+  if (fetched === undefined) return { kind: 'document-needed', document };
+  const key = fetched.kind === 'found' ? certificateKey(fetched.text, now) : undefined;
   if (key === undefined) return rejected('key_not_found');
 
   const checksum = crc32(request.body);

@@ -11,7 +11,7 @@ import type { RejectionReason, SecretFormat } from './engine/scheme.ts';
 import { decodeSecret } from './engine/secret-key.ts';
 import { MAX_HEADER_LENGTH } from './engine/signed-headers.ts';
 import { findStaleness } from './engine/signed-timestamp.ts';
-import { unprovenJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unproven-body.ts';
 
 export interface PlaidOptions {
   /** The Plaid environment. Keys are fetched only from its host. @default 'production' */
@@ -84,14 +84,14 @@ function verify(host: string, { request, secrets, now, toleranceSeconds, documen
   if (more.length > 0 || ![head, claims, signature].every((part) => BASE64URL.test(part))) {
     return rejected('malformed_signature');
   }
-  const header = unprovenJson(Buffer.from(head, 'base64url'));
+  const header = parseUnverifiedJson(Buffer.from(head, 'base64url'));
   const kid = valueAt(header, ['kid']);
   if (valueAt(header, ['alg']) !== 'ES256') return rejected('bad_algorithm');
   if (typeof kid !== 'string' || !KEY_ID.test(kid)) return rejected('key_not_found');
   if (signature.length !== SIGNATURE_CHARACTERS) return rejected('malformed_signature');
 
   const wrongClaim = findWrongClaim(
-    unprovenJson(Buffer.from(claims, 'base64url')),
+    parseUnverifiedJson(Buffer.from(claims, 'base64url')),
     request.body,
     now,
     toleranceSeconds,
@@ -103,12 +103,12 @@ function verify(host: string, { request, secrets, now, toleranceSeconds, documen
     const document = keyRequest(host, kid, secret);
     if (document === undefined) continue;
     isUsable = true;
-    const answer = documentOf(document);
-    if (answer === undefined) {
+    const fetched = documentOf(document);
+    if (fetched === undefined) {
       // Do not fetch a key for a token whose claims already fail, whoever signed it.
       return wrongClaim === undefined ? { kind: 'document-needed', document } : rejected(wrongClaim);
     }
-    const key = answer.kind === 'found' ? readKey(answer.text, kid, now) : undefined;
+    const key = fetched.kind === 'found' ? readKey(fetched.text, kid, now) : undefined;
     if (key === undefined) continue;
     isAsked = true;
     const isGenuine = verifyEcdsa(
@@ -152,7 +152,7 @@ function findWrongClaim(
 }
 
 function readKey(text: string, kid: string, now: EpochMs): KeyObject | undefined {
-  const jwk = valueAt(unprovenJson(Buffer.from(text)), ['key']);
+  const jwk = valueAt(parseUnverifiedJson(Buffer.from(text)), ['key']);
   const [x, y, expiredAt] = [valueAt(jwk, ['x']), valueAt(jwk, ['y']), valueAt(jwk, ['expired_at'])];
   const isExpired = typeof expiredAt === 'number' && expiredAt * 1000 <= now;
   const isEs256 = valueAt(jwk, ['kty']) === 'EC' && valueAt(jwk, ['crv']) === 'P-256' && valueAt(jwk, ['kid']) === kid;

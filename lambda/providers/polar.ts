@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { CHOSEN_TEXT, definePreset, optionsOf } from './engine/define-preset.ts';
+import { definePreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { standardWebhooksScheme } from './engine/standard-webhooks-scheme.ts';
 import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
@@ -23,7 +23,7 @@ export function polar<Event extends { readonly type: string } = never>(
   optionsOf('polar', options, {});
   return definePreset({
     name: 'polar',
-    scheme: standardWebhooksScheme('webhook', { ...CHOSEN_TEXT, alsoBase64: true }),
+    scheme: standardWebhooksScheme('webhook', { ...USER_CHOSEN_SECRET, alsoBase64: true }),
     id: [{ header: 'webhook-id' }],
     type: [[{ json: ['type'] }]],
     eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },

@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, Location, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { RazorpayEventType } from './event-types.ts';
 
@@ -20,8 +20,8 @@ export function razorpay(options: NoOptions = {}): ProviderPreset & KnownTypes<R
   optionsOf('razorpay', options, {});
   return definePreset({
     name: 'razorpay',
-    scheme: hmacScheme({ header: 'x-razorpay-signature', secret: CHOSEN_TEXT }),
-    id: [...MONEY.map(about), { header: 'x-razorpay-event-id' }],
+    scheme: hmacScheme({ header: 'x-razorpay-signature', secret: USER_CHOSEN_SECRET }),
+    id: [...MONEY_ENTITIES.map(idPartsFor), { header: 'x-razorpay-event-id' }],
     earlierIdRules: [{ version: 1, id: [{ header: 'x-razorpay-event-id' }], onOtherBody: 'duplicate' }],
     type: [[{ json: ['event'] }]],
     eventTime: { from: { json: ['created_at'] }, unit: 's' },
@@ -41,9 +41,9 @@ export function razorpay(options: NoOptions = {}): ProviderPreset & KnownTypes<R
  * The entities that move money, in order of precedence. `payment` is last, because one payment may have several of the
  * others.
  */
-const MONEY = ['refund', 'transfer', 'dispute', 'payment'];
+const MONEY_ENTITIES = ['refund', 'transfer', 'dispute', 'payment'];
 
-const about = (entity: string): readonly Location[] => [
+const idPartsFor = (entity: string): readonly Location[] => [
   { json: ['event'] },
   { json: ['payload', entity, 'entity', 'id'] },
   { json: ['created_at'] },

@@ -1,5 +1,5 @@
 import { pathsUnder } from './engine/body-path.ts';
-import { CHOSEN_TEXT, definePreset, optionsOf } from './engine/define-preset.ts';
+import { definePreset, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 
 /**
@@ -17,7 +17,7 @@ export function revenueCat(options: NoOptions = {}): ProviderPreset {
   optionsOf('revenueCat', options, {});
   return definePreset({
     name: 'revenuecat',
-    scheme: { kind: 'token', header: 'authorization', secret: CHOSEN_TEXT },
+    scheme: { kind: 'token', header: 'authorization', secret: USER_CHOSEN_SECRET },
     id: [{ json: ['event', 'id'] }],
     type: [[{ json: ['event', 'type'] }]],
     eventTime: { from: { json: ['event', 'event_timestamp_ms'] }, unit: 'ms' },

@@ -1,6 +1,6 @@
 import { oneOf } from '../core/options.ts';
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
+import { definePreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { ShopifyEventType } from './event-types.ts';
 
@@ -52,7 +52,7 @@ export function shopify(options: ShopifyOptions = {}): ProviderPreset & KnownTyp
       header: `${start}-hmac-sha256`,
       encoding: 'base64',
       secret: {
-        ...MADE_TEXT,
+        ...GENERATED_SECRET,
         shape: { pattern: '^(?!shp(at|ca|pa)_)', description: 'the client secret, not an access token' },
       },
     }),

@@ -1,4 +1,4 @@
-import { definePreset, hmacScheme, MADE_TEXT, optionsOf } from './engine/define-preset.ts';
+import { definePreset, GENERATED_SECRET, hmacScheme, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SlackEventType } from './event-types.ts';
 
@@ -28,7 +28,7 @@ export function slack(options: NoOptions = {}): ProviderPreset & KnownTypes<Slac
       timestamp: { from: { header: 'x-slack-request-timestamp' }, unit: 's', toleranceSeconds: 300 },
       signed: [{ text: 'v0:' }, 'timestamp', { text: ':' }, 'body'],
       secret: {
-        ...MADE_TEXT,
+        ...GENERATED_SECRET,
         shape: { pattern: '^(?!xox[a-z]-|xapp-)', description: 'the signing secret, not an API token' },
       },
     }),

@@ -5,7 +5,7 @@ import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
-import { unprovenForm } from './engine/unproven-body.ts';
+import { parseUnverifiedForm } from './engine/unproven-body.ts';
 
 /**
  * SSLCommerz instant payment notifications (IPN).
@@ -36,7 +36,7 @@ export function sslcommerz(options: NoOptions = {}): ProviderPreset<CodeScheme> 
 /** SSLCommerz generates short store passwords, such as `teststore@ssl` (unconfirmed). */
 const SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 8 };
 
-const MUST_BE_THERE = ['tran_id', 'status'];
+const REQUIRED_FIELDS = ['tran_id', 'status'];
 const MUST_BE_SIGNED = ['tran_id', 'val_id', 'amount', 'currency', 'status'];
 
 /** A notification has about 40 fields. */
@@ -46,7 +46,7 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
   const text = Buffer.from(request.body).toString('utf8');
   // Reject JSON: it would be verified as a form but then parsed as JSON, exposing unsigned fields to handlers.
   if (looksLikeJson(text)) return rejected('unreadable_body');
-  const fields = unprovenForm(text, MAX_FIELDS);
+  const fields = parseUnverifiedForm(text, MAX_FIELDS);
   if (fields === undefined) return rejected('unreadable_body');
   const form = new Map(fields);
   if (form.size !== fields.length) return rejected('repeated_header');
@@ -55,10 +55,10 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
   if (!/^[0-9a-f]{32}$/.test(given)) return rejected('malformed_signature');
   const listed = new Set((form.get('verify_key') ?? '').split(',').filter((name) => form.has(name)));
   const isCovered = MUST_BE_SIGNED.every((name) => !form.has(name) || listed.has(name));
-  if (!isCovered || !MUST_BE_THERE.every((name) => listed.has(name))) return rejected('uncovered_field');
+  if (!isCovered || !REQUIRED_FIELDS.every((name) => listed.has(name))) return rejected('uncovered_field');
 
   const signed = new Map([...listed].map((name) => [name, form.get(name) ?? '']));
-  if (!hasFirmBorders(signed)) return rejected('uncovered_field');
+  if (!hasUnambiguousBoundaries(signed)) return rejected('uncovered_field');
   return matchSecrets(SECRET, secrets, (password) => isSameText(sslcommerzSignature(signed, password), given));
 }
 
@@ -66,7 +66,7 @@ function verify({ request, secrets }: CodeInput): CodeVerification {
  * Whether the boundaries between signed fields are unambiguous. A single value `1&b=2` of field `a` is signed like two
  * fields, so names must be plain words, and the values that identify an event or an amount must not contain `&` or `=`.
  */
-const hasFirmBorders = (signed: ReadonlyMap<string, string>): boolean =>
+const hasUnambiguousBoundaries = (signed: ReadonlyMap<string, string>): boolean =>
   [...signed.keys()].every((name) => /^[A-Za-z0-9_]+$/.test(name)) &&
   MUST_BE_SIGNED.every((name) => !/[&=]/.test(signed.get(name) ?? ''));
 

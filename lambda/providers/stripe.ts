@@ -1,6 +1,6 @@
 import { oneOf, optional, textOf } from '../core/options.ts';
 import { pathsUnder } from './engine/body-path.ts';
-import { definePreset, hmacScheme, MADE_TEXT, optionsOf, refusalOf } from './engine/define-preset.ts';
+import { definePreset, GENERATED_SECRET, hmacScheme, optionsError, optionsOf } from './engine/define-preset.ts';
 import type { KnownTypes, ProviderPreset } from './engine/preset.ts';
 import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
 import type { StripeEventType } from './event-types.ts';
@@ -60,7 +60,7 @@ export function stripe<Event extends { readonly type: string } = never>(
     ),
   });
   if (otherMode === 'ignore' && (options.mode === undefined || mode === 'both')) {
-    throw refusalOf('stripe', [
+    throw optionsError('stripe', [
       "needs mode: 'live' or 'test' with otherMode: 'ignore', to know which events to discard",
     ]);
   }
@@ -72,7 +72,7 @@ export function stripe<Event extends { readonly type: string } = never>(
       timestamp: { from: 'signature', unit: 's', toleranceSeconds: 300 },
       signed: ['timestamp', { text: '.' }, 'body'],
       secret: {
-        ...MADE_TEXT,
+        ...GENERATED_SECRET,
         shape: {
           pattern: '^whsec_[A-Za-z0-9+/=_-]+$',
           description: 'an endpoint signing secret that starts with whsec_',

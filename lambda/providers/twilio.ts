@@ -8,7 +8,7 @@ import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { EarlierIdRule, NoOptions, ProviderPreset } from './engine/preset.ts';
 import { textAt, valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
-import { unprovenForm } from './engine/unproven-body.ts';
+import { parseUnverifiedForm } from './engine/unproven-body.ts';
 
 /**
  * Twilio messages, calls, status callbacks and Event Streams. Set `publicUrl` on the source to the URL configured at
@@ -165,7 +165,7 @@ function originalOf(signedUrl: string, parameters: string): { readonly originalT
  * @returns `undefined` if there are too many parameters.
  */
 export function signedParameters(body: Uint8Array): string | undefined {
-  const fields = unprovenForm(Buffer.from(body).toString('utf8'), MAX_PARAMETERS);
+  const fields = parseUnverifiedForm(Buffer.from(body).toString('utf8'), MAX_PARAMETERS);
   if (fields === undefined) return undefined;
   const values = new Map<string, Set<string>>();
   for (const [name, value] of fields) values.set(name, (values.get(name) ?? new Set()).add(value));

@@ -1,4 +1,4 @@
-import { CHOSEN_TEXT, definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
+import { definePreset, hmacScheme, optionsOf, USER_CHOSEN_SECRET } from './engine/define-preset.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { TwitchEventType } from './event-types.ts';
@@ -24,7 +24,7 @@ export function twitch(options: NoOptions = {}): ProviderPreset & KnownTypes<Twi
       timestamp: { from: { header: 'twitch-eventsub-message-timestamp' }, unit: 'iso8601', toleranceSeconds: 600 },
       idHeader: 'twitch-eventsub-message-id',
       signed: ['id', 'timestamp', 'body'],
-      secret: CHOSEN_TEXT,
+      secret: USER_CHOSEN_SECRET,
     }),
     id: [{ header: 'twitch-eventsub-message-id' }],
     type: [[{ json: ['subscription', 'type'] }]],

@@ -3,7 +3,7 @@ import type { InboundRequest } from '../core/event.ts';
 import type { HandshakeResponse } from '../core/outcome.ts';
 import type { Handshake } from '../providers/engine/handshake.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
-import { unprovenForm } from '../providers/engine/unproven-body.ts';
+import { parseUnverifiedForm } from '../providers/engine/unproven-body.ts';
 
 /** Known probe forms are under 100 bytes. Longer bodies are not parsed before verification. */
 const MAX_PROBE_BYTES = 1024;
@@ -24,6 +24,6 @@ function isProbe(handshake: Handshake, { method, body }: InboundRequest): boolea
   if (handshake.method !== 'POST') return true;
   if (body.length > MAX_PROBE_BYTES) return false;
   const { fields } = handshake;
-  const names = unprovenForm(Buffer.from(body).toString(), fields.length)?.map(([name]) => name) ?? [];
+  const names = parseUnverifiedForm(Buffer.from(body).toString(), fields.length)?.map(([name]) => name) ?? [];
   return names.includes(fields[0]) && names.every((name) => fields.includes(name));
 }

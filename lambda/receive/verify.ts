@@ -13,7 +13,7 @@ import type { Invocation } from '../core/ports.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { RejectionReason, Verification } from '../providers/engine/scheme.ts';
 import { verifySignature } from '../providers/engine/signature.ts';
-import { MAX_UNPROVEN_BYTES } from '../providers/engine/unproven-body.ts';
+import { MAX_UNVERIFIED_BYTES } from '../providers/engine/unproven-body.ts';
 import type { CodeVerdict } from './verify-async.ts';
 import { verifyByCode } from './verify-by-code.ts';
 
@@ -44,7 +44,7 @@ export async function verify(
   if (required.some((name) => request.headers[name] === undefined)) {
     return { kind: 'unauthenticated', reason: 'missing_header' };
   }
-  if (signedBytes.byteLength > MAX_UNPROVEN_BYTES && opensBody(scheme)) return { kind: 'too-large' };
+  if (signedBytes.byteLength > MAX_UNVERIFIED_BYTES && opensBody(scheme)) return { kind: 'too-large' };
 
   const check = async (secrets: readonly string[]): Promise<Verified> => {
     if (scheme.kind === 'code') {

@@ -8,7 +8,7 @@ import type { Clock } from '../core/ports.ts';
 import { type DurationMs, epochMs, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import type { ApiPage, ProviderApi, ResendRequest } from '../providers/engine/provider-api.ts';
-import { nameAt } from '../providers/engine/read-answer.ts';
+import { requiredTextAt } from '../providers/engine/read-answer.ts';
 
 export interface ProviderClient {
   /** @throws UserError when the request fails or is denied. */
@@ -74,7 +74,7 @@ export async function openProvider(
         body: Buffer.from('grant_type=client_credentials'),
       }),
     );
-    return nameAt(response.body, 'access_token');
+    return requiredTextAt(response.body, 'access_token');
   }
 
   /** Only for idempotent requests. */

@@ -14,8 +14,8 @@ import {
   retention,
   type SettingRule,
   tracingMode,
+  trueOrFalse,
   wholeNumber,
-  yesOrNo,
 } from './setting-rules.ts';
 
 /** A setting's validation rule and default value. */
@@ -68,7 +68,7 @@ export const SETTINGS = {
     rule: either(wholeNumber(1, 3650), oneOf('forever')),
     fallback: defaultDedupWindowDays,
   } satisfies Setting<DedupWindowDays>,
-  history: withDefault(either(yesOrNo, retention(1, 3650)), false),
+  history: withDefault(either(trueOrFalse, retention(1, 3650)), false),
   receiveTimeoutSeconds: withDefault(wholeNumber(3, LONGEST_RECEIVE_SECONDS), 10),
   receiveMemoryMb: withDefault(wholeNumber(256, 10_240), 512),
   receiveReservedConcurrency: optional(wholeNumber(1, 10_000)),
@@ -81,7 +81,7 @@ export const SETTINGS = {
   workConcurrency: withDefault(wholeNumber(2, 1000), 50),
   consumeConcurrency: withDefault(wholeNumber(2, 1000), 50),
   warmWriteUnits: optional(wholeNumber(4000, 1_000_000)),
-  outboxFifo: withDefault(yesOrNo, false),
+  outboxFifo: withDefault(trueOrFalse, false),
   sweepAfterSeconds: withDefault(wholeNumber(5, 3600), 120),
   deliverTo: optional(deliverTo),
   logRetentionDays: withDefault(oneOf(...LOG_RETENTION_DAYS), 30),
@@ -92,7 +92,7 @@ export const SETTINGS = {
   throttleBurst: withDefault(wholeNumber(1, 100_000), 1250),
   domainName: optional(hostName),
   domainCertificateArn: optional(certificateArn),
-  keepDefaultEndpoint: withDefault(yesOrNo, false),
+  keepDefaultEndpoint: withDefault(trueOrFalse, false),
   customerKeyArn: optional(kmsKeyArn),
 } as const satisfies { readonly [Name in keyof Required<SettingsProps>]: Setting<SettingsProps[Name]> };
 

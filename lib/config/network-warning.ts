@@ -4,13 +4,13 @@ import type { Construct } from 'constructs';
 import type { Settings } from './settings.ts';
 
 /** The AWS services that the functions call, by the last part of their VPC endpoint's service name. */
-const ASKED = { dynamodb: 'DynamoDB', s3: 'S3', sqs: 'SQS', secretsmanager: 'Secrets Manager' } as const;
+const SERVICES = { dynamodb: 'DynamoDB', s3: 'S3', sqs: 'SQS', secretsmanager: 'Secrets Manager' } as const;
 
 /**
  * Warns if the functions' subnets cannot reach AWS services. Such a stack deploys successfully, but every delivery
  * times out.
  */
-export function warnOfNetwork(scope: Construct, { vpc, vpcSubnets }: Settings['network']): void {
+export function warnAboutNetwork(scope: Construct, { vpc, vpcSubnets }: Settings['network']): void {
   if (vpc === undefined) return;
   const { subnets, isPendingLookup } = vpc.selectSubnets(vpcSubnets);
   // Only the VPC's own subnets can be classified. The routes of an imported subnet are unknown.
@@ -38,7 +38,7 @@ const withoutEndpoint = (vpc: IVpc): readonly string[] => {
     .filter(({ vpcId }) => vpcId === vpc.vpcId)
     // A service name may be an intrinsic function such as `Fn::Join`, so search its JSON for the suffix.
     .map((each) => JSON.stringify(Stack.of(each).resolve(each.serviceName)));
-  return Object.entries(ASKED).flatMap(([end, title]) =>
+  return Object.entries(SERVICES).flatMap(([end, title]) =>
     endpoints.some((name) => name.includes(`.${end}"`)) ? [] : [title],
   );
 };

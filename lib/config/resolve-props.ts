@@ -4,7 +4,7 @@ import { Architecture } from 'aws-cdk-lib/aws-lambda';
 import type { ISecret } from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
 import { metricNamespace } from '../../lambda/contract.ts';
-import { besideStackName, ownPartOf } from '../resources/unique-name.ts';
+import { fitWithStackName, qualifierOf } from '../resources/unique-name.ts';
 import type { ReceiverProps } from './receiver-props.ts';
 import type { Settings } from './settings.ts';
 import { checkProps } from './validate-props.ts';
@@ -17,13 +17,13 @@ export function resolveProps(receiver: Construct, props: ReceiverProps): Setting
   const { bundles, environment = {}, secrets = {}, layers = [], removalPolicy = RemovalPolicy.RETAIN } = props;
   const { vpc, vpcSubnets, securityGroups, allowPublicSubnet, ipv6AllowedForDualStack } = props;
   const checked = checkProps(receiver, props);
-  const ownPart = ownPartOf(receiver);
+  const qualifier = qualifierOf(receiver);
   return {
     ...checked,
-    ownPart,
+    qualifier,
     metricNamespace:
       checked.metricNamespace ??
-      metricNamespace(Aws.STACK_NAME, besideStackName(receiver, ownPart, MAX_NAMESPACE - 'Oncehook//'.length)),
+      metricNamespace(Aws.STACK_NAME, fitWithStackName(receiver, qualifier, MAX_NAMESPACE - 'Oncehook//'.length)),
     removalPolicy,
     environment,
     secrets: Object.fromEntries(Object.entries(secrets).map(([key, secret]) => [key, secretIdOf(receiver, secret)])),

@@ -39,7 +39,7 @@ export function oneOf<const Choice extends string | number | boolean>(
   };
 }
 
-export const yesOrNo: SettingRule<boolean> = oneOf(true, false);
+export const trueOrFalse: SettingRule<boolean> = oneOf(true, false);
 
 /** Parses a structured value that was passed on the command line. */
 export function fromJson(given: unknown): unknown {
@@ -65,9 +65,9 @@ export function retention(min: number, max: number): SettingRule<{ readonly days
 
 /** Accepts the CDK's `Tracing` values, or a boolean as in `cdk.json`. */
 export const tracingMode: SettingRule<Tracing> = {
-  allowed: yesOrNo.allowed,
+  allowed: trueOrFalse.allowed,
   parse: (given) => {
-    const isOn = yesOrNo.parse(given);
+    const isOn = trueOrFalse.parse(given);
     if (isOn === undefined) return Object.values(Tracing).find((mode) => mode === given);
     return isOn ? Tracing.ACTIVE : Tracing.DISABLED;
   },

@@ -19,7 +19,7 @@ export interface Settings extends CheckedSettings {
    * The letters and digits that distinguish this receiver's names from others in the stack. Empty if its construct ID
    * is `Default`.
    */
-  readonly ownPart: string;
+  readonly qualifier: string;
   /** CloudWatch namespace of this receiver's own metrics. */
   readonly metricNamespace: string;
   /** The folder that contains one subfolder per function, each with that function's bundle. */

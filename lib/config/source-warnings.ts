@@ -7,8 +7,8 @@ import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts
  *
  * @param keepsData Whether the data outlives the stack, which suggests that the stack receives live events.
  */
-export function warnOfSources(scope: Construct, sources: readonly SourceDescription[], keepsData: boolean): void {
-  warnOfDefaultScope(scope, sources);
+export function warnAboutSources(scope: Construct, sources: readonly SourceDescription[], keepsData: boolean): void {
+  warnAboutDefaultScope(scope, sources);
   for (const { name, provider, onFailure, typesWithTies, hasAmbiguousEntries, forwards } of sources) {
     if (forwards?.isLoopback === true) {
       Annotations.of(scope).addWarningV2(
@@ -51,7 +51,7 @@ export function warnOfSources(scope: Construct, sources: readonly SourceDescript
  * Warns if several ordered sources share the default scope. Only handlers that call `alsoOnce` use that scope, so
  * unless two sources are known to, this adds an info message, which does not fail `--strict`.
  */
-function warnOfDefaultScope(scope: Construct, sources: readonly SourceDescription[]): void {
+function warnAboutDefaultScope(scope: Construct, sources: readonly SourceDescription[]): void {
   const unscoped = sources.filter(({ hasUnscopedOrder }) => hasUnscopedOrder);
   if (unscoped.length < 2) return;
   const message =

@@ -12,7 +12,7 @@ import type { ReceiverProps } from './receiver-props.ts';
 import { type CheckedSettings, readSettings } from './settings.ts';
 
 /** Props that apply only to an API that the construct creates. An existing API has its own domain and throttling. */
-const OF_OUR_API = [
+const OWN_API_PROPS = [
   'domainName',
   'domainCertificateArn',
   'keepDefaultEndpoint',
@@ -21,7 +21,7 @@ const OF_OUR_API = [
 ] as const;
 
 /** The props that are not in `SETTINGS`. */
-const OTHERS: ReadonlySet<string> = new Set([
+const NON_SETTING_PROPS: ReadonlySet<string> = new Set([
   'allowPublicSubnet',
   'api',
   'architecture',
@@ -70,7 +70,7 @@ export function checkProps(
     return 'aliasName' in given[name] ? `${name} must be a key: IAM cannot grant the use of an alias` : [];
   });
   const settings = readSettings(
-    Object.fromEntries(Object.entries(props).filter(([name]) => !OTHERS.has(name))),
+    Object.fromEntries(Object.entries(props).filter(([name]) => !NON_SETTING_PROPS.has(name))),
     props.declarations.sources,
     [...cdkProblems(cdkVersion()), ...found, ...arnProblems, ...propProblems(receiver, props)],
   );
@@ -109,7 +109,7 @@ function propProblems(receiver: Construct, props: Omit<ReceiverProps, 'bundles'>
       ),
     ...(api === undefined
       ? []
-      : OF_OUR_API.filter((name) => props[name] !== undefined).map(
+      : OWN_API_PROPS.filter((name) => props[name] !== undefined).map(
           (name) =>
             `${name} applies only to an API that the construct creates; configure it on your API, or omit \`api\``,
         )),
@@ -136,7 +136,7 @@ function tableProblems(
   }));
   return [
     ...badKeys('tables', { ...tables, ...declarations.tables }),
-    ...passed.flatMap(({ key, table }) => elsewhere(receiver, `tables.${key}`, table)),
+    ...passed.flatMap(({ key, table }) => checkTableLocation(receiver, `tables.${key}`, table)),
     ...defined
       .filter(({ key }) => Object.hasOwn(tables, key))
       .map(({ key }) => `tables.${key} is also declared by defineTables; remove one of the two`),
@@ -169,7 +169,7 @@ function checkRegion(receiver: Construct, name: string, region: string | undefin
 const regionIn = (arn: string): string | undefined => /^arn:[^:]+:[^:]+:([^:]+):/.exec(arn)?.[1];
 
 /** Rejects a table in another account or Region, because a DynamoDB transaction cannot span them. */
-function elsewhere(receiver: Construct, name: string, { tableArn, env }: ITable): readonly string[] {
+function checkTableLocation(receiver: Construct, name: string, { tableArn, env }: ITable): readonly string[] {
   // Only the ARN shows where an imported table is. For a table created in the app, the ARN is a token, so use its
   // `env`.
   const [, region = env.region, account = env.account] = /^arn:[^:]+:dynamodb:([^:]+):([^:]+):/.exec(tableArn) ?? [];

@@ -128,7 +128,7 @@ export class Ingress extends Construct {
       target: `integrations/${integration.integrationId}`,
       authorizationType: 'NONE',
     });
-    refuseTakenRoute(route);
+    rejectDuplicateRoute(route);
     acknowledge(route, {
       id: 'AwsSolutions-APIG4',
       reason:
@@ -142,7 +142,7 @@ export class Ingress extends Construct {
       // One statement lets API Gateway write to all log groups with this prefix. Any other name adds its own entry to
       // an account-wide policy, which fills up after a few dozen groups and then fails the deployment.
       // https://docs.aws.amazon.com/step-functions/latest/dg/bp-cwl.html
-      logGroupName: `/aws/vendedlogs/${uniqueName(this, settings.ownPart, 'access')}`,
+      logGroupName: `/aws/vendedlogs/${uniqueName(this, settings.qualifier, 'access')}`,
       retention: settings.logRetentionDays,
       removalPolicy: durabilityOf(settings).removalPolicy,
     });
@@ -196,7 +196,7 @@ function urlOf(api: IHttpApi): string {
  * Fails synthesis if two routes have the same key, which API Gateway would otherwise reject in the middle of a
  * deployment.
  */
-function refuseTakenRoute(route: CfnRoute): void {
+function rejectDuplicateRoute(route: CfnRoute): void {
   route.node.addValidation({
     validate: () => {
       // Search all stacks, because the API may be in a different stack from the receiver.

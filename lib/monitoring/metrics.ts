@@ -17,12 +17,12 @@ export function metricsIn(namespace: string) {
   const total = (metricName: MetricName, options?: MetricOptions): Metric =>
     new Metric({ namespace, metricName, statistic: Stats.SUM, ...options });
   /** The sum for one source. */
-  const ofSource = (metricName: MetricName, source: string, options?: MetricOptions): Metric =>
+  const forSource = (metricName: MetricName, source: string, options?: MetricOptions): Metric =>
     total(metricName, { dimensionsMap: { [SOURCE_DIMENSION]: source }, label: source, ...options });
 
   return {
     total,
-    ofSource,
+    forSource,
     /** A metric with its usual statistic. @throws UserError for a series that is never emitted. */
     named(name: MetricName, source: string | undefined): Metric {
       const names = Object.values(METRICS);
@@ -41,7 +41,7 @@ export function metricsIn(namespace: string) {
       total(metricName, { statistic: Stats.percentile(percent), label }),
     /** Duplicates as a percentage of received events, for one source or all. It is 0 when nothing was received. */
     duplicateRate(source?: string): IMetric {
-      const of = (metricName: MetricName) => (source === undefined ? total(metricName) : ofSource(metricName, source));
+      const of = (metricName: MetricName) => (source === undefined ? total(metricName) : forSource(metricName, source));
       // IDs must be unique within a widget and use only a-z, 0-9 and _. Source names have no _, so the suffixes cannot
       // collide.
       const suffix = source === undefined ? '' : `_${source.replaceAll('-', '_')}`;

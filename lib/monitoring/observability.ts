@@ -4,7 +4,7 @@ import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
 import { Construct } from 'constructs';
 import { METRICS } from '../../lambda/contract.ts';
 import type { Parts } from '../parts.ts';
-import { besideStackName } from '../resources/unique-name.ts';
+import { fitWithStackName } from '../resources/unique-name.ts';
 import { quietAlarm, reconcileAlarm, thresholdAlarm, wrongSignatureAlarm } from './alarm-props.ts';
 import { alarmsOf } from './alarms.ts';
 import { metricsIn } from './metrics.ts';
@@ -48,8 +48,8 @@ export class Observability extends Construct {
     ]);
 
     const add = (name: string, alarmProps: AlarmProps): Alarm => {
-      const ownPart = besideStackName(this, settings.ownPart, MAX_ALARM_NAME - `--${name}`.length);
-      const alarmName = [Aws.STACK_NAME, ownPart, name].filter((part) => part !== '').join('-');
+      const qualifier = fitWithStackName(this, settings.qualifier, MAX_ALARM_NAME - `--${name}`.length);
+      const alarmName = [Aws.STACK_NAME, qualifier, name].filter((part) => part !== '').join('-');
       const alarm = new Alarm(this, name, { ...alarmProps, alarmName });
       if (alarmTopic !== undefined) alarm.addAlarmAction(new SnsAction(alarmTopic));
       return alarm;

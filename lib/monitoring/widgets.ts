@@ -33,7 +33,7 @@ const graph = (width: number, title: string, props: GraphWidgetProps): IWidget =
 export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly IWidget[])[] {
   const { ingress, receive, retries, outbox, consume, deliveries, reconciliation } = parts;
   const { ownApi: api } = ingress;
-  const { total, ofSource, highest, percentile, duplicateRate } = metrics;
+  const { total, forSource, highest, percentile, duplicateRate } = metrics;
   const { events, deadLetters } = retries.queues;
   const sources = parts.sources.map(({ name }) => name);
   const functions = [
@@ -58,7 +58,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       }),
     ],
     [
-      graph(12, 'Dedup hits by source', { left: sources.map((source) => ofSource(METRICS.duplicates, source)) }),
+      graph(12, 'Dedup hits by source', { left: sources.map((source) => forSource(METRICS.duplicates, source)) }),
       graph(12, 'Dedup hits by source, % of received', {
         left: sources.map((source) => duplicateRate(source)),
         leftYAxis: PERCENT,
@@ -184,7 +184,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
           [
             graph(24, 'Reconciliation: missing events and problems', {
               left: parts.sources.flatMap(({ name, reconcileEveryHours: hours }) =>
-                hours === undefined ? [] : [ofSource(METRICS.missing, name, { statistic: Stats.MAXIMUM })],
+                hours === undefined ? [] : [forSource(METRICS.missing, name, { statistic: Stats.MAXIMUM })],
               ),
               right: [highest(METRICS.reconcileProblems)],
             }),

@@ -14,7 +14,7 @@ export function addMetadata(scope: Construct, parts: Parts, props: ReceiverProps
   const { queues: eventsQueues } = parts.retries;
   const { queues: outboxQueues } = parts.outbox;
   Stack.of(scope).addMetadata(
-    snapshotsKey(settings.ownPart),
+    snapshotsKey(settings.qualifier),
     sources.map(({ snapshot }) => snapshot),
   );
   scope.node.addMetadata('oncehook', {

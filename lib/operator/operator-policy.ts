@@ -6,7 +6,7 @@ import { INBOX, OPERATOR_ACTIONS } from '../../lambda/contract.ts';
 import type { Parts } from '../parts.ts';
 import { acknowledge, acknowledgeWildcard } from '../resources/acknowledge.ts';
 import { acknowledgeObjects } from '../resources/bodies.ts';
-import { allow, onKey } from '../resources/grants.ts';
+import { allow, keyGrants } from '../resources/grants.ts';
 
 /**
  * The permissions for `oncehook --stack`. The stack attaches the policy to nobody, because it can read and replace the
@@ -48,7 +48,7 @@ export class OperatorPolicy extends Construct {
         allow(can.workMapping, mapping),
         allow(can.account, '*'),
         ...(parts.history?.operatorGrants ?? []),
-        ...onKey(storage),
+        ...keyGrants(storage),
       ],
     });
     this.arn = policy.managedPolicyArn;

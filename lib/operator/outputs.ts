@@ -26,7 +26,7 @@ export function addOutputs(scope: Construct, props: OutputsProps): void {
     if (taken.has(id)) throw new UserError(`two sources or tables would share the output ${id}; rename one of them`);
     taken.add(id);
     // Override the generated logical ID, which would end in a hash of the construct path.
-    new CfnOutput(scope, id, { value, description }).overrideLogicalId(`${settings.ownPart}${id}`);
+    new CfnOutput(scope, id, { value, description }).overrideLogicalId(`${settings.qualifier}${id}`);
   };
 
   add('ApiUrl', ingress.url, 'Base URL of the HTTP API');

@@ -56,7 +56,7 @@ export class SelfTest extends Construct {
       acknowledgeWildcard(policy, arn, 'Only the bodies of synthetic events have this prefix.');
 
     Stack.of(this).addMetadata(
-      tableActionsKey(settings.ownPart),
+      tableActionsKey(settings.qualifier),
       JSON.stringify(Object.fromEntries(storage.userTables.map(({ key, actions }) => [key, actions]))),
     );
     this.policyArn = policy.managedPolicyArn;

@@ -13,7 +13,7 @@ import type { OutboxQueues } from './outbox-queues.ts';
 /**
  * Time allowed in addition to the request, for a cold start, reading the secret and changing the message's visibility.
  */
-const ROOM_SECONDS = 15;
+const MARGIN_SECONDS = 15;
 
 const MEMORY_MB = 512;
 
@@ -47,7 +47,7 @@ export class Deliveries extends Construct {
     const { settings, deliverTo, outbox, secret } = props;
 
     const longestRequestMs = Math.max(...readTargets(deliverTo).targets.map(({ timeout }) => timeout));
-    const timeout = Duration.seconds(Math.ceil(longestRequestMs / 1000) + ROOM_SECONDS);
+    const timeout = Duration.seconds(Math.ceil(longestRequestMs / 1000) + MARGIN_SECONDS);
     this.queues = new DeliveryQueues(this, 'Queues', { settings, functionTimeout: timeout });
 
     this.deliver = new FunctionWithRole(this, 'Deliver', {

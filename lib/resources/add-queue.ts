@@ -64,7 +64,7 @@ export function addQueueWithDlq(scope: Construct, props: QueueWithDlqProps): Que
   // The DLQ of a FIFO queue must also be FIFO.
   const kind: QueueProps = isFifo ? { fifo: true, contentBasedDeduplication: false } : {};
   // The queue needs an explicit name: it and its DLQ refer to each other, and two references would form a cycle.
-  const queueName = uniqueName(scope, settings.ownPart, name, isFifo ? '.fifo' : '');
+  const queueName = uniqueName(scope, settings.qualifier, name, isFifo ? '.fifo' : '');
 
   const deadLetters = addQueue(scope, 'DeadLetters', settings, {
     ...kind,

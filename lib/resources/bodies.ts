@@ -9,10 +9,10 @@ import type { PartProps } from './part-props.ts';
  * 14 days in the events queue, 14 in its DLQ, and a margin of two. A body therefore outlives the messages that point to
  * it, unless one is redriven near the end of its retention.
  */
-const KEPT = Duration.days(30);
+const RETENTION = Duration.days(30);
 
 /** How long the parts of an incomplete multipart upload are kept. No event refers to them. */
-const UNFINISHED_KEPT = Duration.days(1);
+const INCOMPLETE_UPLOAD_RETENTION = Duration.days(1);
 
 /**
  * The bucket for bodies that are too large for an SQS message. The message then points to an object with the raw bytes.
@@ -32,7 +32,7 @@ export class Bodies extends Construct {
       encryption: BucketEncryption.S3_MANAGED,
       enforceSSL: true,
       versioned: false,
-      lifecycleRules: [{ expiration: KEPT, abortIncompleteMultipartUploadAfter: UNFINISHED_KEPT }],
+      lifecycleRules: [{ expiration: RETENTION, abortIncompleteMultipartUploadAfter: INCOMPLETE_UPLOAD_RETENTION }],
       removalPolicy: durabilityOf(settings).removalPolicy,
     });
     this.bucket = bucket;

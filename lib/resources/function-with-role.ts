@@ -29,7 +29,7 @@ const NODE_24 = new Runtime('nodejs24.x', RuntimeFamily.NODEJS, { supportsInline
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-vpc.html
  */
-const IN_VPC = new PolicyStatement({
+const VPC_PERMISSIONS = new PolicyStatement({
   actions: [
     'ec2:AssignPrivateIpAddresses',
     'ec2:CreateNetworkInterface',
@@ -106,7 +106,7 @@ export class FunctionWithRole extends Construct {
         [id]: new PolicyDocument({
           statements: [
             ...props.grants,
-            ...(isInVpc ? [IN_VPC] : []),
+            ...(isInVpc ? [VPC_PERMISSIONS] : []),
             new PolicyStatement({
               effect: Effect.ALLOW,
               actions: ['logs:CreateLogStream', 'logs:PutLogEvents'],

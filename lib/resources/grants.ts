@@ -52,7 +52,7 @@ export function receiveGrants(
     allow(['s3:PutObject'], queues.bodies.arnForObjects('*')),
     // To read cached provider certificates and keys, so that a new instance need not download them.
     allow(['s3:GetObject'], queues.bodies.arnForObjects(DOCUMENTS_KEY)),
-    ...onKey(storage),
+    ...keyGrants(storage),
   ];
 }
 
@@ -70,7 +70,7 @@ export function workGrants(storage: Storage, queues: EventsQueues): readonly Pol
     allow(['s3:GetObject'], queues.bodies.arnForObjects('*')),
     // Without it, S3 reports a missing body as access denied.
     allow(['s3:ListBucket'], queues.bodies.bucketArn),
-    ...onKey(storage),
+    ...keyGrants(storage),
   ];
 }
 
@@ -80,7 +80,7 @@ export function consumeGrants(storage: Storage, queues: OutboxQueues): readonly 
     ...inboxGrants(storage),
     allow([...READ_QUEUE, 'sqs:ChangeMessageVisibility'], queues.outbox.queueArn),
     allow(['sqs:SendMessage'], queues.deadLetters.queueArn),
-    ...onKey(storage),
+    ...keyGrants(storage),
   ];
 }
 
@@ -114,7 +114,7 @@ export function dispatchGrants(storage: Storage, queues: OutboxQueues): readonly
     onTable(storage.outbox.tableArn, ['DeleteItem', 'UpdateItem']),
     allow(['sqs:SendMessage'], queues.outbox.queueArn),
     allow(['sqs:SendMessage'], queues.streamFailures.queueArn),
-    ...onKey(storage),
+    ...keyGrants(storage),
   ];
 }
 
@@ -123,7 +123,7 @@ export function sweepGrants(storage: Storage, queues: OutboxQueues): readonly Po
   return [
     onTable(storage.outbox.tableArn, ['Scan', 'DeleteItem', 'UpdateItem']),
     allow(['sqs:SendMessage'], queues.outbox.queueArn),
-    ...onKey(storage),
+    ...keyGrants(storage),
   ];
 }
 
@@ -139,7 +139,7 @@ export const reconcileGrants = (
   onTable(storage.inbox.tableArn, ['BatchGetItem']),
   allow(['secretsmanager:GetSecretValue'], apiKeys.arn),
   allow(['sqs:GetQueueAttributes'], queues.deadLetters.queueArn),
-  ...onKey(storage),
+  ...keyGrants(storage),
 ];
 
 /**
@@ -149,7 +149,7 @@ export const reconcileGrants = (
 export const secretGrants = ({ secretArn, secretFullArn, encryptionKey }: ISecret): readonly PolicyStatement[] => [
   // The ARN of a secret imported by name lacks its random six-character suffix.
   allow(['secretsmanager:GetSecretValue', 'secretsmanager:DescribeSecret'], secretFullArn ?? `${secretArn}-??????`),
-  ...(encryptionKey === undefined ? [] : [through('secretsmanager', encryptionKey, ['kms:Decrypt'])]),
+  ...(encryptionKey === undefined ? [] : [viaService('secretsmanager', encryptionKey, ['kms:Decrypt'])]),
 ];
 
 /** The permissions to apply an event once, including its ordering and its outbox messages. */
@@ -167,16 +167,16 @@ const inboxGrants = (storage: Storage): readonly PolicyStatement[] => [
     ...(actions.includes('Query') ? [onTable(`${table.tableArn}/index/*`, ['Query'])] : []),
     ...(table.encryptionKey === undefined || table.encryptionKey.keyArn === storage.key?.keyArn
       ? []
-      : [through('dynamodb', table.encryptionKey, KEY_ACTIONS)]),
+      : [viaService('dynamodb', table.encryptionKey, KEY_ACTIONS)]),
   ]),
 ];
 
 /** The permission to use the tables' customer managed key through DynamoDB, if there is one. */
-export const onKey = ({ key }: Storage): readonly PolicyStatement[] =>
-  key === undefined ? [] : [through('dynamodb', key, KEY_ACTIONS)];
+export const keyGrants = ({ key }: Storage): readonly PolicyStatement[] =>
+  key === undefined ? [] : [viaService('dynamodb', key, KEY_ACTIONS)];
 
 /** `kms:ViaService` ends in `.amazonaws.com` in every partition, including China. */
-const through = (service: string, key: IKey, actions: readonly string[]): PolicyStatement =>
+const viaService = (service: string, key: IKey, actions: readonly string[]): PolicyStatement =>
   allow(actions, key.keyArn, { StringEquals: { 'kms:ViaService': `${service}.${Aws.REGION}.amazonaws.com` } });
 
 const onTable = (arn: string, actions: readonly string[]): PolicyStatement =>

@@ -12,7 +12,7 @@ const MAX_NAME = 80;
 const ID_LENGTH = 36;
 
 /** The characters that remain beside the UUID, two hyphens and the longest purpose, `deliveries` with `.fifo`. */
-const MAX_OWN_PART = 27;
+const MAX_QUALIFIER = 27;
 
 /** @see https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_CreateStack.html */
 const MAX_STACK_NAME = 128;
@@ -21,7 +21,7 @@ const MAX_STACK_NAME = 128;
  * Returns the letters and digits of a receiver's path within its stack, which distinguish it from other receivers. As
  * in the CDK's logical IDs, `Default` is omitted.
  */
-export const ownPartOf = (receiver: Construct): string =>
+export const qualifierOf = (receiver: Construct): string =>
   receiver.node.scopes
     .slice(Stack.of(receiver).node.scopes.length)
     .map(({ node }) => (node.id === 'Default' ? '' : node.id.replaceAll(/[^A-Za-z0-9]/g, '')))
@@ -31,20 +31,20 @@ export const ownPartOf = (receiver: Construct): string =>
  * Builds a physical name for a resource that CloudFormation cannot name. The name includes the UUID of the stack ID, so
  * a retained resource never conflicts with a later stack of the same name.
  *
- * @param ownPart The text that distinguishes the receiver from others in its stack.
+ * @param qualifier The text that distinguishes the receiver from others in its stack.
  */
-export function uniqueName(scope: Construct, ownPart: string, what: string, ending = ''): string {
-  const rest = `-${what}-${ending}`.length + ID_LENGTH;
-  const begin =
-    ownPart === '' && lengthOfStackName(scope) <= MAX_NAME - rest
+export function uniqueName(scope: Construct, qualifier: string, purpose: string, suffix = ''): string {
+  const rest = `-${purpose}-${suffix}`.length + ID_LENGTH;
+  const prefix =
+    qualifier === '' && lengthOfStackName(scope) <= MAX_NAME - rest
       ? Aws.STACK_NAME
-      : shorten(ownPart || knownStackName(scope), MAX_OWN_PART);
-  return `${begin}-${what}-${Fn.select(2, Fn.split('/', Aws.STACK_ID))}${ending}`;
+      : shorten(qualifier || knownStackName(scope), MAX_QUALIFIER);
+  return `${prefix}-${purpose}-${Fn.select(2, Fn.split('/', Aws.STACK_ID))}${suffix}`;
 }
 
-/** Shortens `ownPart` so that it and the stack name together have at most `max` characters. */
-export const besideStackName = (scope: Construct, ownPart: string, max: number): string =>
-  shorten(ownPart, max - lengthOfStackName(scope));
+/** Shortens `qualifier` so that it and the stack name together have at most `max` characters. */
+export const fitWithStackName = (scope: Construct, qualifier: string, max: number): string =>
+  shorten(qualifier, max - lengthOfStackName(scope));
 
 /** Returns the stack's name. A nested stack is named only at deployment, so the name of its top-level stack is used. */
 export function knownStackName(scope: Construct): string {

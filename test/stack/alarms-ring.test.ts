@@ -24,27 +24,27 @@ const MINUTE_MS = 60_000;
 const DAY = 86_400;
 
 /** For each alarm, one period of data points that must not fire it and one that must. */
-const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; readonly ringing: readonly number[] }>> = {
-  NotAcknowledged: { quiet: [0, 0, 0], ringing: [0, 1, 0] },
-  ManyRefused: { quiet: [300, 300, 300, 99], ringing: [300, 300, 300, 100] },
-  Parked: { quiet: [], ringing: [1] },
-  EventsDlq: { quiet: [0, 0, 0, 0, 0], ringing: [0, 0, 1, 0, 0] },
-  EventsDlqAge: { quiet: [7 * DAY - 120, 7 * DAY - 60], ringing: [7 * DAY - 60, 7 * DAY] },
-  EventsQueueAge: { quiet: [3500, 3599], ringing: [3540, 3600] },
-  EventsQueueRetention: { quiet: [7 * DAY - 120, 7 * DAY - 60], ringing: [7 * DAY - 60, 7 * DAY] },
-  Failed: { quiet: [], ringing: [1] },
-  ReceiveErrors: { quiet: [0, 0, 0], ringing: [0, 0, 1] },
-  ReceiveThrottles: { quiet: [0, 0, 0], ringing: [0, 0, 1] },
-  WorkErrors: { quiet: [0, 0], ringing: [0, 1] },
-  WorkThrottles: { quiet: [0, 0], ringing: [0, 1] },
-  OutboxStuck: { quiet: [0, 0, 0, 0, 0], ringing: [0, 0, 1, 1, 1] },
-  OutboxOldest: { quiet: [0, 9 * MINUTE_MS, 10 * MINUTE_MS - 1], ringing: [9 * MINUTE_MS, 10 * MINUTE_MS] },
-  DispatchIteratorAge: { quiet: [10, 59 * MINUTE_MS], ringing: [59 * MINUTE_MS, 60 * MINUTE_MS] },
-  OutboxDlq: { quiet: [0, 0], ringing: [0, 1] },
-  StreamFailures: { quiet: [0, 0], ringing: [1, 0] },
-  EventsInFlight: { quiet: [79_999, 79_999], ringing: [0, 80_000] },
-  DeliveriesInFlight: { quiet: [79_999, 79_999], ringing: [0, 80_000] },
-  DeliveriesDlq: { quiet: [0, 0], ringing: [0, 1] },
+const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; readonly firing: readonly number[] }>> = {
+  NotAcknowledged: { quiet: [0, 0, 0], firing: [0, 1, 0] },
+  ManyRefused: { quiet: [300, 300, 300, 99], firing: [300, 300, 300, 100] },
+  Parked: { quiet: [], firing: [1] },
+  EventsDlq: { quiet: [0, 0, 0, 0, 0], firing: [0, 0, 1, 0, 0] },
+  EventsDlqAge: { quiet: [7 * DAY - 120, 7 * DAY - 60], firing: [7 * DAY - 60, 7 * DAY] },
+  EventsQueueAge: { quiet: [3500, 3599], firing: [3540, 3600] },
+  EventsQueueRetention: { quiet: [7 * DAY - 120, 7 * DAY - 60], firing: [7 * DAY - 60, 7 * DAY] },
+  Failed: { quiet: [], firing: [1] },
+  ReceiveErrors: { quiet: [0, 0, 0], firing: [0, 0, 1] },
+  ReceiveThrottles: { quiet: [0, 0, 0], firing: [0, 0, 1] },
+  WorkErrors: { quiet: [0, 0], firing: [0, 1] },
+  WorkThrottles: { quiet: [0, 0], firing: [0, 1] },
+  OutboxStuck: { quiet: [0, 0, 0, 0, 0], firing: [0, 0, 1, 1, 1] },
+  OutboxOldest: { quiet: [0, 9 * MINUTE_MS, 10 * MINUTE_MS - 1], firing: [9 * MINUTE_MS, 10 * MINUTE_MS] },
+  DispatchIteratorAge: { quiet: [10, 59 * MINUTE_MS], firing: [59 * MINUTE_MS, 60 * MINUTE_MS] },
+  OutboxDlq: { quiet: [0, 0], firing: [0, 1] },
+  StreamFailures: { quiet: [0, 0], firing: [1, 0] },
+  EventsInFlight: { quiet: [79_999, 79_999], firing: [0, 80_000] },
+  DeliveriesInFlight: { quiet: [79_999, 79_999], firing: [0, 80_000] },
+  DeliveriesDlq: { quiet: [0, 0], firing: [0, 1] },
 };
 
 describe('the alarms', () => {
@@ -52,14 +52,14 @@ describe('the alarms', () => {
     expect(alarms.map(({ name }) => name).toSorted()).toEqual(Object.keys(PERIODS).toSorted());
   });
 
-  it.each(Object.entries(PERIODS))('%s fires at its threshold and not below it', (name, { quiet, ringing }) => {
-    expect([isRinging(alarm(name), quiet), isRinging(alarm(name), ringing)]).toEqual([false, true]);
+  it.each(Object.entries(PERIODS))('%s fires at its threshold and not below it', (name, { quiet, firing }) => {
+    expect([isRinging(alarm(name), quiet), isRinging(alarm(name), firing)]).toEqual([false, true]);
   });
 
   it('do not fire on missing data, except OutboxOldest, which the sweep reports continuously', () => {
-    const ringing = alarms.filter((each) => isRinging(each, [])).map(({ name }) => name);
+    const firing = alarms.filter((each) => isRinging(each, [])).map(({ name }) => name);
 
-    expect(ringing).toEqual(['OutboxOldest']);
+    expect(firing).toEqual(['OutboxOldest']);
   });
 });
 

@@ -5,7 +5,7 @@
 
 import { verifyForwardHeader } from '../../core/forward/forward-header.ts';
 import { between, milliseconds, seconds } from '../../core/time.ts';
-import { answerProbe } from './answer-probe.ts';
+import { respondToProbe } from './answer-probe.ts';
 import { applyOnce, type RouteDeps } from './apply-once.ts';
 import type { RouteSettings } from './options.ts';
 import { createReporter } from './report.ts';
@@ -80,7 +80,7 @@ export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteP
     transactions += 1;
     const observer = startReport(verdict.attempt);
     try {
-      if (verdict.attempt.probe === true) return await answerProbe(deps, verdict.attempt);
+      if (verdict.attempt.probe === true) return await respondToProbe(deps, verdict.attempt);
       return observer.addTo(await applyOnce({ ...deps, observer }, verdict.attempt, shouldPrune, call.run));
     } catch (error) {
       const isResponse = error instanceof Response && !error.ok;

@@ -39,13 +39,13 @@ export interface OpenTransaction {
 }
 
 /** The result of a transaction's body: whether to commit, and the value to return. */
-export interface Ending<T> {
+export interface BodyResult<T> {
   readonly end: 'commit' | 'rollback';
   readonly value: T;
 }
 
 /** The code that runs between `BEGIN` and `COMMIT`. */
-export type Body<T> = (transaction: OpenTransaction) => Promise<Ending<T>>;
+export type Body<T> = (transaction: OpenTransaction) => Promise<BodyResult<T>>;
 
 /** Thrown to rerun a transaction whose handler changed the role, this time restoring it. */
 export const ROLE_CHANGED: Error = new Error('the handler changed the role');
@@ -76,7 +76,7 @@ export async function runBody<T>(
   tx: unknown,
   send: SqlQuery,
   body: Body<T>,
-): Promise<Ending<T> & { readonly transactionId?: string | null | undefined }> {
+): Promise<BodyResult<T> & { readonly transactionId?: string | null | undefined }> {
   const { statements } = scope;
   const { restoresRole } = connection;
   const query: SqlQuery = (text, values) => runAs({ own: scope }, () => send(text, values));
@@ -144,13 +144,13 @@ export async function runBody<T>(
 
   let isCommitting = false;
   try {
-    const ending = await body({
+    const result = await body({
       warn,
       store: createSqlStore(ownQuery, connection.schema),
       isAmbient: runAmbient !== undefined,
       runHandler,
     });
-    if (ending.end === 'rollback') return ending;
+    if (result.end === 'rollback') return result;
     await statements.seal();
     // Detect an aborted transaction with a statement, which fails in one. COMMIT would not fail, and Prisma hides its
     // result.
@@ -159,7 +159,7 @@ export async function runBody<T>(
     // Once the lease is over, the event may have been parked as not applied, or its record pruned.
     requireLease();
     isCommitting = true;
-    return { ...ending, transactionId };
+    return { ...result, transactionId };
   } finally {
     await statements.close();
     if (!isCommitting) await effects.locks.beforeRollback().catch(reconnect);

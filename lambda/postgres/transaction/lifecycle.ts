@@ -62,7 +62,7 @@ export async function runTransaction<T>(
 
   // Kept here because a library replaces the callback's error when its ROLLBACK fails too.
   const seen: {
-    ending?: Awaited<ReturnType<typeof runBody<T>>>;
+    result?: Awaited<ReturnType<typeof runBody<T>>>;
     failure?: { readonly error: unknown };
     isOverdue?: true;
   } = {};
@@ -78,7 +78,7 @@ export async function runTransaction<T>(
     if (scope.phase === 'ended') throw ROLLBACK;
     scope.enter('store');
     try {
-      seen.ending = await runBody(
+      seen.result = await runBody(
         { connection, scope, warn, followsRollback, requireLease, reconnect },
         tx,
         query,
@@ -87,7 +87,7 @@ export async function runTransaction<T>(
     } catch (error) {
       seen.failure = { error };
     }
-    if (seen.ending?.end !== 'commit') throw ROLLBACK;
+    if (seen.result?.end !== 'commit') throw ROLLBACK;
   };
   const transact = async (database: Database<unknown>): Promise<void> => {
     try {
@@ -97,21 +97,21 @@ export async function runTransaction<T>(
       scope.disconnect?.();
       throw error;
     }
-    const id = seen.ending?.transactionId;
+    const id = seen.result?.transactionId;
     if (typeof id === 'string') await verifyCommit(database, id, timeoutMs);
   };
 
   let isCommitted = false;
   try {
     await Promise.race([opened.then(transact), timeout.promise]);
-    isCommitted = seen.ending?.end === 'commit';
+    isCommitted = seen.result?.end === 'commit';
   } catch (error) {
     if (scope.phase === 'begin' || seen.isOverdue) reconnect();
     if (seen.failure !== undefined) throw seen.failure.error;
-    if (seen.ending?.end === 'rollback') return { kind: 'done', value: seen.ending.value };
+    if (seen.result?.end === 'rollback') return { kind: 'done', value: seen.result.value };
     if (seen.isOverdue || isConflict(error) || isLockTimeout(error)) throw error;
     if (scope.phase === 'begin') return { kind: 'not-begun', error };
-    throw seen.ending === undefined ? toUnavailable(error) : toCommitError(error);
+    throw seen.result === undefined ? toUnavailable(error) : toCommitError(error);
   } finally {
     scope.end(isCommitted);
     if (!isCommitted && (scope.effects?.writes() ?? 0) > 0) observer?.onRollback();
@@ -121,8 +121,8 @@ export async function runTransaction<T>(
   if (isCommitted && scope.effects !== undefined) {
     await runCallbacks(scope.effects, Math.min(MAX_TIMEOUT_MS, Math.max(0, between(clock.now(), deadline))));
   }
-  if (seen.ending === undefined) throw toUnavailable(new Error('the adapter did not run the transaction'));
-  return { kind: 'done', value: seen.ending.value };
+  if (seen.result === undefined) throw toUnavailable(new Error('the adapter did not run the transaction'));
+  return { kind: 'done', value: seen.result.value };
 }
 
 /**

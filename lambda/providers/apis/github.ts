@@ -1,6 +1,6 @@
 import { days, seconds } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
-import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
+import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-answer.ts';
 import { valueAt } from '../engine/read-location.ts';
 
 const APP_HOOK = 'app/hook';
@@ -68,12 +68,15 @@ export const api: ProviderApi = {
   firstPage: ({ id }) => `/${id}/deliveries?per_page=100`,
   readPage({ path, body, headers }, { from, to }) {
     const attempts = listAt(body).map((attempt) => ({
-      headers: { 'x-github-delivery': nameAt(attempt, 'guid'), 'x-github-event': nameAt(attempt, 'event') },
+      headers: {
+        'x-github-delivery': requiredTextAt(attempt, 'guid'),
+        'x-github-event': requiredTextAt(attempt, 'event'),
+      },
       body: attempt,
-      sentAt: momentAt(attempt, 'delivered_at'),
-      handle: nameAt(attempt, 'id'),
-      deliveryId: nameAt(attempt, 'guid'),
-      pendingEndpoints: /^2/.test(nameAt(attempt, 'status_code')) ? 0 : 1,
+      sentAt: requiredTimeAt(attempt, 'delivered_at'),
+      handle: requiredTextAt(attempt, 'id'),
+      deliveryId: requiredTextAt(attempt, 'guid'),
+      pendingEndpoints: /^2/.test(requiredTextAt(attempt, 'status_code')) ? 0 : 1,
       isRedelivery: valueAt(attempt, ['redelivery']) === true,
     }));
     const events = attempts.filter(({ isRedelivery, sentAt }) => !isRedelivery && sentAt >= from && sentAt < to);

@@ -1,6 +1,6 @@
 import { days, type EpochMs, toIso } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
-import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
+import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-answer.ts';
 import { textAt, valueAt } from '../engine/read-location.ts';
 
 /**
@@ -33,9 +33,9 @@ export const api: ProviderApi = {
     path: '/v1/notifications/webhooks',
     read: (body) =>
       listAt(body, 'webhooks').map((webhook) => ({
-        id: nameAt(webhook, 'id'),
-        url: nameAt(webhook, 'url'),
-        types: listAt(webhook, 'event_types').map((type) => nameAt(type, 'name')),
+        id: requiredTextAt(webhook, 'id'),
+        url: requiredTextAt(webhook, 'url'),
+        types: listAt(webhook, 'event_types').map((type) => requiredTextAt(type, 'name')),
       })),
   },
   firstPage: (_endpoint, { from, to }) =>
@@ -44,8 +44,8 @@ export const api: ProviderApi = {
     const events = listAt(body, 'events').map((event) => ({
       headers: {},
       body: event,
-      sentAt: momentAt(event, 'create_time'),
-      handle: nameAt(event, 'id'),
+      sentAt: requiredTimeAt(event, 'create_time'),
+      handle: requiredTextAt(event, 'id'),
     }));
     const links = valueAt(body, ['links']);
     const next = Array.isArray(links) ? links.find((link) => valueAt(link, ['rel']) === 'next') : undefined;

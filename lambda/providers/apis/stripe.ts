@@ -1,6 +1,6 @@
 import { days, type EpochMs } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
-import { listAt, momentAt, nameAt } from '../engine/read-answer.ts';
+import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-answer.ts';
 import { textAt, valueAt } from '../engine/read-location.ts';
 
 /** The maximum number of event types in one list request (documented). */
@@ -43,10 +43,10 @@ export const api: ProviderApi = {
     path: '/v1/webhook_endpoints?limit=100',
     read: (body) =>
       listAt(body, 'data').map((endpoint) => ({
-        id: nameAt(endpoint, 'id'),
-        url: nameAt(endpoint, 'url'),
+        id: requiredTextAt(endpoint, 'id'),
+        url: requiredTextAt(endpoint, 'url'),
         types: listAt(endpoint, 'enabled_events').map(String),
-        createdAt: momentAt(endpoint, 'created'),
+        createdAt: requiredTimeAt(endpoint, 'created'),
         isDisabled: valueAt(endpoint, ['status']) === 'disabled',
         isLive: booleanOf(valueAt(endpoint, ['livemode'])),
         isConnect: typeof valueAt(endpoint, ['application']) === 'string',
@@ -66,8 +66,8 @@ export const api: ProviderApi = {
     const events = listAt(body, 'data').map((event) => ({
       headers: {},
       body: event,
-      sentAt: momentAt(event, 'created'),
-      handle: nameAt(event, 'id'),
+      sentAt: requiredTimeAt(event, 'created'),
+      handle: requiredTextAt(event, 'id'),
       pendingEndpoints: numberOf(valueAt(event, ['pending_webhooks'])),
       apiVersion: apiVersionOf(event),
     }));

@@ -1,6 +1,6 @@
 import { UserError } from '../../core/user-error.ts';
 import type { AsyncInput, CodeScheme } from './code-scheme.ts';
-import { CHOSEN_TEXT } from './define-preset.ts';
+import { USER_CHOSEN_SECRET } from './define-preset.ts';
 import type { Verification } from './scheme.ts';
 
 /** Options of {@link asyncScheme}. By default no header is required, and a secret is text of at least 14 bytes. */
@@ -18,7 +18,7 @@ export function asyncScheme({ verify, ...options }: AsyncSchemeOptions): CodeSch
   return {
     kind: 'code',
     requires: [],
-    secret: CHOSEN_TEXT,
+    secret: USER_CHOSEN_SECRET,
     ...options,
     verifyAsync: verify,
     verify() {

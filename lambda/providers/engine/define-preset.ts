@@ -60,18 +60,18 @@ export function optionsOf<Options extends object, const Rules extends OptionRule
   rules: Rules,
 ): OptionValues<Rules> {
   const { problems, values } = readOptions(options, rules);
-  if (values === undefined) throw refusalOf(preset, problems);
+  if (values === undefined) throw optionsError(preset, problems);
   return values;
 }
 
-export const refusalOf = (preset: string, problems: readonly string[]): UserError =>
+export const optionsError = (preset: string, problems: readonly string[]): UserError =>
   new UserError(problems.map((problem) => `${preset}() ${problem}`).join('; '));
 
 /**
  * A text secret that the provider generates. Such secrets have at least 16 bytes, so a shorter one was truncated when
  * it was copied.
  */
-export const MADE_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
+export const GENERATED_SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
 
 /**
  * A text secret that the user chooses. It needs at least 112 bits, NIST's minimum for HMAC keys, because anyone who
@@ -79,7 +79,7 @@ export const MADE_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 16 };
  *
  * @see https://doi.org/10.6028/NIST.SP.800-131Ar2 section 10
  */
-export const CHOSEN_TEXT: SecretFormat = { encoding: 'utf8', minKeyBytes: 14 };
+export const USER_CHOSEN_SECRET: SecretFormat = { encoding: 'utf8', minKeyBytes: 14 };
 
 /**
  * An HMAC scheme for {@link definePreset}. By default: SHA-256 of the body, as bare hex, with a UTF-8 secret of at
@@ -93,6 +93,6 @@ export const hmacScheme = (
   encoding: 'hex',
   format: { kind: 'bare' },
   signed: ['body'],
-  secret: MADE_TEXT,
+  secret: GENERATED_SECRET,
   ...particulars,
 });

@@ -58,21 +58,21 @@ function singleAt(location: SingleLocation, body: unknown, read: Read): string |
 }
 
 /** The separator between the parts of an ID. */
-const JOINT = '|';
+const SEPARATOR = '|';
 
 /** Returns the prefix of all IDs that start with these parts and have more. A provider displays only the first part. */
-export const withNextPart = (parts: string): string => parts + JOINT;
+export const idPrefixOf = (parts: string): string => parts + SEPARATOR;
 
 /** Whether an ID contains these whole parts. A provider shows only one of them, not always the first. */
 export const hasIdPart = (id: string, part: string): boolean =>
-  [part, joinId([part])].some((each) => `${JOINT}${id}${JOINT}`.includes(`${JOINT}${each}${JOINT}`));
+  [part, joinId([part])].some((each) => `${SEPARATOR}${id}${SEPARATOR}`.includes(`${SEPARATOR}${each}${SEPARATOR}`));
 
 /**
  * Joins the parts of an ID. The separator is escaped within parts, so that different parts never produce the same ID.
  */
 function joinId(parts: readonly (string | undefined)[]): string | undefined {
   if (parts.includes(undefined)) return undefined;
-  return parts.map((part = '') => part.replaceAll('%', '%25').replaceAll(JOINT, '%7C')).join(JOINT);
+  return parts.map((part = '') => part.replaceAll('%', '%25').replaceAll(SEPARATOR, '%7C')).join(SEPARATOR);
 }
 
 /** Reads one part of a joined ID. A boolean is allowed here, although it cannot identify an event by itself. */
@@ -85,10 +85,11 @@ function partAt(location: Location, headers: Headers, body: unknown): string | u
  * Placeholders that programs write for a missing value. Used as an ID, one would make all of a sender's events
  * duplicates.
  */
-const NO_VALUE: readonly string[] = ['undefined', 'null', 'NaN', '[object Object]', 'None'];
+const PLACEHOLDERS: readonly string[] = ['undefined', 'null', 'NaN', '[object Object]', 'None'];
 
 /** Whether a part of the ID is such a placeholder. */
-export const hasPlaceholder = (id: string): boolean => id.split(JOINT).some((part) => NO_VALUE.includes(part.trim()));
+export const hasPlaceholder = (id: string): boolean =>
+  id.split(SEPARATOR).some((part) => PLACEHOLDERS.includes(part.trim()));
 
 /** An ID of several body fields, used only for the bodies that pass `test`. */
 export const joinedIf = (test: (body: unknown) => boolean, parts: readonly Location[]): IdLocation => ({
@@ -97,5 +98,5 @@ export const joinedIf = (test: (body: unknown) => boolean, parts: readonly Locat
 
 function givenAt(location: Location, headers: Headers, body: unknown): string | undefined {
   const text = textAt(location, headers, body);
-  return text === undefined || NO_VALUE.includes(text.trim()) ? undefined : text;
+  return text === undefined || PLACEHOLDERS.includes(text.trim()) ? undefined : text;
 }

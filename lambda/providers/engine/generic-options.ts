@@ -1,6 +1,6 @@
 /** Options shared by the generic presets, which serve many providers. */
 import { type OptionRule, type OptionValues, oneOf, optional, textOf } from '../../core/options.ts';
-import { refusalOf } from './define-preset.ts';
+import { optionsError } from './define-preset.ts';
 import type { Handshake } from './handshake.ts';
 import { type Location, type LocationText, parseLocation } from './location.ts';
 import type { BodyFormat, ProviderPreset } from './preset.ts';
@@ -84,7 +84,7 @@ export function standardFields(
 ): Pick<ProviderPreset, 'body' | 'id' | 'type' | 'defaultType' | 'eventTime' | 'headers' | 'handshake' | 'redelivers'> {
   const configured = type?.flat() ?? [];
   const problems = locationProblems(configured, `${prefix}-signature`, body);
-  if (problems.length > 0) throw refusalOf(preset, problems);
+  if (problems.length > 0) throw optionsError(preset, problems);
   return {
     body,
     id: [{ header: `${prefix}-id` }],

@@ -6,23 +6,23 @@ import { textAt, valueAt } from './read-location.ts';
 export function listAt(body: unknown, ...path: readonly string[]): readonly unknown[] {
   const list = valueAt(body, path);
   if (Array.isArray(list)) return list;
-  throw strange(path.length === 0 ? 'list' : `list in ${path.join('.')}`);
+  throw unexpectedResponse(path.length === 0 ? 'list' : `list in ${path.join('.')}`);
 }
 
 /** Returns the string or integer at a path, as text. @throws UserError if it is missing. */
-export function nameAt(body: unknown, ...path: readonly string[]): string {
+export function requiredTextAt(body: unknown, ...path: readonly string[]): string {
   const text = textAt({ json: path }, {}, body);
   if (text !== undefined) return text;
-  throw strange(path.join('.'));
+  throw unexpectedResponse(path.join('.'));
 }
 
 /** Returns the time at a path, given in ISO 8601 or epoch seconds. @throws UserError if it is missing. */
-export function momentAt(body: unknown, ...path: readonly string[]): EpochMs {
-  const text = nameAt(body, ...path);
+export function requiredTimeAt(body: unknown, ...path: readonly string[]): EpochMs {
+  const text = requiredTextAt(body, ...path);
   const at = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text);
   if (Number.isFinite(at)) return epochMs(at);
-  throw strange(`time in ${path.join('.')}`);
+  throw unexpectedResponse(`time in ${path.join('.')}`);
 }
 
-const strange = (missing: string): UserError =>
+const unexpectedResponse = (missing: string): UserError =>
   new UserError(`Unexpected response from the provider's API: no ${missing}. Check the API URL, or update Oncehook.`);

@@ -36,7 +36,7 @@ export const whyUnsignable = (scheme: Scheme): string | undefined =>
 export function signDelivery(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Record<string, string> {
   const key = keyOf(scheme, secret);
   if (scheme.kind === 'token') return { [scheme.header]: secret };
-  refuseUnsignable(scheme);
+  assertSignable(scheme);
   if (scheme.header === undefined) return {};
   const { timestamp, signature } = proofOf(scheme, key, delivery);
   const headers: Record<string, string> = { [scheme.header]: signature };
@@ -61,7 +61,7 @@ export interface BodyStamp {
 export function signBody(scheme: Scheme, secret: string, delivery: UnsignedDelivery): readonly BodyStamp[] {
   const key = keyOf(scheme, secret);
   if (scheme.kind === 'token') return [];
-  refuseUnsignable(scheme);
+  assertSignable(scheme);
   const { timestamp, signature } = proofOf(scheme, key, delivery);
   const from = scheme.timestamp?.from;
   // Mailgun, whose signature is also in the body, writes the time as a string. Other providers write a number.
@@ -78,7 +78,7 @@ function keyOf(scheme: Scheme, secret: string): Uint8Array {
   throw new UserError(`the secret is empty or not ${scheme.secret.encoding}`);
 }
 
-function refuseUnsignable(scheme: Scheme): asserts scheme is DigestScheme {
+function assertSignable(scheme: Scheme): asserts scheme is DigestScheme {
   const why = whyUnsignable(scheme);
   if (why !== undefined) throw new UserError(why);
 }

@@ -86,7 +86,7 @@ export function verifySignature(
   const matched = matchSecrets(scheme.secret, secrets, (key) => isSignedWith(scheme, key, values, candidates));
   if (matched.kind === 'rejected') return matched;
 
-  const staleness = judgeFreshness(scheme, signed.timestamp, body, nowMs, toleranceSeconds);
+  const staleness = checkFreshness(scheme, signed.timestamp, body, nowMs, toleranceSeconds);
   return staleness === undefined ? matched : rejected(staleness);
 }
 
@@ -139,7 +139,7 @@ function isSameDigest(expected: string, candidate: string): boolean {
  *
  * @param read The timestamp, or `undefined` if the scheme has none or it is in a body that has not been parsed yet.
  */
-function judgeFreshness(
+function checkFreshness(
   scheme: SignatureScheme,
   read: ReadTimestamp | undefined,
   body: Uint8Array,

@@ -1,7 +1,7 @@
 /**
  * Parses bodies that have not been verified yet. Some providers put the signature in the body, so anyone who knows the
  * URL can make the receiver parse one. Three limits keep that cheap: such a scheme gets at most
- * {@link MAX_UNPROVEN_BYTES}, JSON is parsed without preserving large integers (which would take ten times as long),
+ * {@link MAX_UNVERIFIED_BYTES}, JSON is parsed without preserving large integers (which would take ten times as long),
  * and a form's fields are counted before any is decoded.
  */
 
@@ -14,13 +14,13 @@ import { textAt } from './read-location.ts';
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/large-message-payloads.html
  */
-export const MAX_UNPROVEN_BYTES = 1024 * 1024;
+export const MAX_UNVERIFIED_BYTES = 1024 * 1024;
 
 /**
  * Parses UTF-8 JSON, or returns `undefined`. Integers beyond 2^53 are rounded here but preserved when the event is
  * parsed, so a verifier must not rely on an unsafe integer.
  */
-export function unprovenJson(bytes: Uint8Array): unknown {
+export function parseUnverifiedJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
   } catch {
@@ -29,7 +29,7 @@ export function unprovenJson(bytes: Uint8Array): unknown {
 }
 
 /** Returns a form's fields in order, or `undefined` if there are more than `most` or its escapes are not UTF-8. */
-export function unprovenForm(text: string, most: number): readonly (readonly [string, string])[] | undefined {
+export function parseUnverifiedForm(text: string, most: number): readonly (readonly [string, string])[] | undefined {
   try {
     return text.split('&', most + 1).length > most ? undefined : formFields(text);
   } catch {
@@ -44,6 +44,6 @@ export function unprovenForm(text: string, most: number): readonly (readonly [st
  * safe integer, as absent, so that the verified value is always the one that handlers see.
  */
 export function readSignedBody(body: Uint8Array): ((path: readonly string[]) => string | undefined) | undefined {
-  const parsed = unprovenJson(body);
+  const parsed = parseUnverifiedJson(body);
   return parsed === undefined ? undefined : (path) => textAt({ json: path }, {}, parsed);
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import { mailgun } from '../../../lambda/oncehook.ts';
 import type { AnyPreset } from '../../../lambda/providers/engine/preset.ts';
-import { MAX_UNPROVEN_BYTES } from '../../../lambda/providers/engine/unproven-body.ts';
+import { MAX_UNVERIFIED_BYTES } from '../../../lambda/providers/engine/unproven-body.ts';
 import { CODE_SENDERS } from '../../support/code-senders.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { signedPayload } from '../providers/golden.ts';
@@ -40,7 +40,7 @@ describe('the 1 MiB limit on a body that must be parsed before verification', ()
       const headers = { 'x-twilio-signature': `${'A'.repeat(27)}=` };
       const send = (bytes: number) => receiver.send('source', { headers, body: padded('{}', bytes) });
 
-      const [most, over] = [await send(MAX_UNPROVEN_BYTES), await send(MAX_UNPROVEN_BYTES + 1)];
+      const [most, over] = [await send(MAX_UNVERIFIED_BYTES), await send(MAX_UNVERIFIED_BYTES + 1)];
 
       expect([most.statusCode, over.statusCode, over.body]).toEqual([401, 413, '{"outcome":"too-large"}']);
       expect(receiver.secretReads()).toBe(1);
@@ -51,7 +51,7 @@ describe('the 1 MiB limit on a body that must be parsed before verification', ()
     const receiver = await make(adyen);
     const { headers, body } = adyen.send('e1', adyen.secret);
 
-    const response = await receiver.send('source', { headers, body: padded(body, MAX_UNPROVEN_BYTES) });
+    const response = await receiver.send('source', { headers, body: padded(body, MAX_UNVERIFIED_BYTES) });
 
     expect(response.statusCode).toBe(200);
   });
