@@ -20,7 +20,7 @@ const alarmsOf = (kind: string) => alarms.filter(({ AlarmDescription }) => Alarm
 
 it('a receiver without reconcileEvery has no reconciliation resources', () => {
   const [all, kept] = [Object.keys(resourcesOf(template)), Object.keys(resourcesOf(without))];
-  const added = all.filter((id) => !kept.includes(id) && !/^Ingress/.test(id));
+  const added = all.filter((id) => !kept.includes(id) && !/^(Ingress|ObservabilityWrongSignature)/.test(id));
 
   expect(added.filter((id) => !/^(Reconciliation|ObservabilityMissing|ObservabilityReconcile)/.test(id))).toEqual([]);
   expect(JSON.stringify(without.toJSON())).not.toMatch(/[Rr]econcil|"Missing"|API_KEYS|ApiKeys/);

@@ -13,7 +13,7 @@ const ERASE = 'events erase --reason request --yes';
 describe('a repeated filter', () => {
   /** Options that select nothing. Any other option with a value counts as a filter, including future ones. */
   const SETTINGS =
-    /^oncehook (start|send) |--(entry|template|stack|region|profile|proxy|secret-id|port|limit|max|output|reason|by|api-url|probe|probe-type|schema)$/;
+    /^oncehook (start|send) |--(entry|template|stack|region|profile|proxy|secret-id|port|limit|max|rate|output|reason|by|api-url|probe|probe-type|schema)$/;
   const VALUES: Readonly<Record<string, readonly string[]>> = {
     last: ['1h', '2h'],
     from: ['2026-01-01', '2026-01-02'],
@@ -23,6 +23,8 @@ describe('a repeated filter', () => {
   const filters = listCommands().flatMap(({ name, command }) =>
     command.options
       .filter(({ required, long }) => required && !SETTINGS.test(`${name} ${long}`))
+      // An option with one choice has no second value.
+      .filter(({ argChoices }) => argChoices?.length !== 1)
       .map(({ long = '' }) => [name, long]),
   );
 

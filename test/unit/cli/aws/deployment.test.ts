@@ -283,7 +283,7 @@ describe('inspecting a deployment', () => {
     const inspection = inspectionOver(
       () => ({}),
       (_name, input) =>
-        'Marker' in input
+        Object(input).Marker !== undefined
           ? { EventSourceMappings: [mapping('arn:aws:dynamodb:us-east-1:1:table/o/stream/2026', 2)] }
           : {
               EventSourceMappings: [
