@@ -7,7 +7,7 @@ import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
 import type { TimelineEntry } from '../console/api.ts';
 import { type Supersession, supersessionsOf } from '../sequence/report.ts';
-import { timelineOf } from './timeline.ts';
+import { type OperatorAction, timelineOf } from './timeline.ts';
 
 /** The inbox's statuses, and those that only history knows. An `archived` event no longer has an inbox row. */
 export const EVENT_STATUSES = [...INBOX_STATUSES, 'queued', 'ignored', 'expired', 'discarded', 'archived'] as const;
@@ -72,15 +72,6 @@ export interface EventDetail extends EventSummary {
   } | null;
   /** When the history record expires, or without one the inbox row. */
   readonly expiresAt: string | null;
-}
-
-interface OperatorAction {
-  readonly action: 'cleared' | 'parked' | 'discarded' | 'erased';
-  readonly at: string;
-  readonly by: string;
-  readonly reason: string;
-  /** The status that a clear replaced. */
-  readonly was?: InboxStatus;
 }
 
 /** Splits an inbox key. A source name has no `#`. */

@@ -1,9 +1,11 @@
 /** Merges what the inbox and history know about an event into one list. The CLI and the console both show it. */
+import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';
 import { isSuccess, type RecordedResponse } from '../../lambda/core/history/route-response.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import type { InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
+import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { seconds, toIso } from '../../lambda/core/time.ts';
 import type { ResponseFacts, TimelineEntry } from '../console/api.ts';
-import type { EventDetail, KnownEvent } from './event-summary.ts';
 
 /**
  * The longest gap between the processed mark and its recorded response. History timestamps a response at the end of the
@@ -11,10 +13,26 @@ import type { EventDetail, KnownEvent } from './event-summary.ts';
  */
 const MARK_TO_RECORD = seconds(30);
 
+/** Something that an operator did to an event. */
+export interface OperatorAction {
+  readonly action: 'cleared' | 'parked' | 'discarded' | 'erased';
+  readonly at: string;
+  readonly by: string;
+  readonly reason: string;
+  /** The status that a clear replaced. */
+  readonly was?: InboxStatus;
+}
+
+interface EventLog {
+  readonly receivedAt: string;
+  readonly failures: readonly { readonly at: string; readonly attempt: number; readonly error: FailureSummary }[];
+  readonly actions: readonly OperatorAction[];
+}
+
 /** Oldest first. It starts with the first delivery. */
 export function timelineOf(
-  { record, inbox }: KnownEvent,
-  { receivedAt, failures, actions }: Pick<EventDetail, 'receivedAt' | 'failures' | 'actions'>,
+  { record, inbox }: { readonly record: HistoryRecord | undefined; readonly inbox: InboxRecord | undefined },
+  { receivedAt, failures, actions }: EventLog,
 ): readonly TimelineEntry[] {
   const unmatched = new Set(record?.responses);
   function take(matches: (response: RecordedResponse) => boolean): Pick<TimelineEntry, 'attempt' | 'response'> {

@@ -3,7 +3,12 @@
  * replaces.
  */
 import { localSettingsOf, statementsOf } from '../transaction/sql-text.ts';
-import type { Level } from './savepoints.ts';
+
+/** The parts of a transaction level that decide how long a setting lasts. */
+interface Level {
+  readonly parent: Level | undefined;
+  readonly isRolledBack: boolean;
+}
 
 /** The log messages of the `changed-semantics` warning. */
 export const DRIFT = {
