@@ -8,7 +8,7 @@ import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
-import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-name.ts';
+import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { isList, listOfTypes } from '../filter-values.ts';
 import { requireSourceName } from '../known-source.ts';

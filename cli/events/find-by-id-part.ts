@@ -4,7 +4,7 @@
  */
 import { HISTORY } from '../../lambda/contract.ts';
 import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../lambda/core/history/timeline.ts';
-import { hasIdPart } from '../../lambda/providers/engine/event-name.ts';
+import { hasIdPart } from '../../lambda/providers/engine/event-id.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import { deployedSources } from '../deployed-sources.ts';
 import { mayHaveCompositeIds } from '../inbox/find-event.ts';

@@ -3,7 +3,7 @@ import { ALSO_MESSAGE_SOURCE, ALSO_SOURCE } from '../../lambda/core/inbox/change
 import { inboxEventId, inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-name.ts';
+import { hasIdPart, isJoined } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { deployedSources } from '../deployed-sources.ts';

@@ -3,7 +3,7 @@ import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { EventFixture } from '../../lambda/history/fixture.ts';
 import { eventsAt } from '../../lambda/providers/engine/batch.ts';
-import { idAt } from '../../lambda/providers/engine/event-name.ts';
+import { idAt } from '../../lambda/providers/engine/event-id.ts';
 import type { AnyPreset } from '../../lambda/providers/engine/preset.ts';
 import { typesAt } from '../../lambda/providers/engine/read-location.ts';
 import type { BuildSample, ProviderSamples } from '../../lambda/providers/engine/sample.ts';

@@ -2,12 +2,12 @@ import { createHmac } from 'node:crypto';
 import { MAX_EVENTS } from './engine/batch.ts';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
-import { joinedIf } from './engine/event-name.ts';
+import { joinedIf } from './engine/event-id.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
-import { parseUnverifiedJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unverified-body.ts';
 
 /**
  * Adyen standard (payment) webhooks. For webhooks with a signature header, use `hmac()` with `header: 'HmacSignature'`,

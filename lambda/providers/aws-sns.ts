@@ -8,7 +8,7 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { findStaleness } from './engine/signed-timestamp.ts';
-import { parseUnverifiedJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unverified-body.ts';
 
 /**
  * Amazon SNS over HTTPS, including providers that notify through it, such as bKash. Raw message delivery is unsigned

@@ -6,7 +6,7 @@ import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import { textAt, valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { decodeSecret } from './engine/secret-key.ts';
-import { parseUnverifiedJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unverified-body.ts';
 
 /**
  * Microsoft Graph change notifications without resource data. Each element of `value` is an event.

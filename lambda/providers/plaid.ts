@@ -11,7 +11,7 @@ import type { RejectionReason, SecretFormat } from './engine/scheme.ts';
 import { decodeSecret } from './engine/secret-key.ts';
 import { MAX_HEADER_LENGTH } from './engine/signed-headers.ts';
 import { findStaleness } from './engine/signed-timestamp.ts';
-import { parseUnverifiedJson } from './engine/unproven-body.ts';
+import { parseUnverifiedJson } from './engine/unverified-body.ts';
 
 export interface PlaidOptions {
   /** The Plaid environment. Keys are fetched only from its host. @default 'production' */

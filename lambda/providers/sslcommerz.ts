@@ -5,7 +5,7 @@ import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { NoOptions, ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
-import { parseUnverifiedForm } from './engine/unproven-body.ts';
+import { parseUnverifiedForm } from './engine/unverified-body.ts';
 
 /**
  * SSLCommerz instant payment notifications (IPN).

@@ -2,13 +2,13 @@ import { createHash, createHmac } from 'node:crypto';
 import { stringify as legacyQuery, parse as parseLegacyQuery } from 'node:querystring';
 import type { CodeInput, CodeScheme, CodeVerification } from './engine/code-scheme.ts';
 import { definePreset, optionsOf } from './engine/define-preset.ts';
-import { joinedIf } from './engine/event-name.ts';
+import { joinedIf } from './engine/event-id.ts';
 import { looksLikeJson } from './engine/form.ts';
 import { isSameText, matchSecrets, rejected } from './engine/match-secrets.ts';
 import type { EarlierIdRule, NoOptions, ProviderPreset } from './engine/preset.ts';
 import { textAt, valueAt } from './engine/read-location.ts';
 import type { SecretFormat } from './engine/scheme.ts';
-import { parseUnverifiedForm } from './engine/unproven-body.ts';
+import { parseUnverifiedForm } from './engine/unverified-body.ts';
 
 /**
  * Twilio messages, calls, status callbacks and Event Streams. Set `publicUrl` on the source to the URL configured at

@@ -1,5 +1,5 @@
 import { definePreset, hmacScheme, optionsOf } from './engine/define-preset.ts';
-import { joinedIf } from './engine/event-name.ts';
+import { joinedIf } from './engine/event-id.ts';
 import type { KnownTypes, NoOptions, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import type { ZoomEventType } from './event-types.ts';

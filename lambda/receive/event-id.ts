@@ -13,7 +13,7 @@ import { stringifyJson } from '../core/encoding/json.ts';
 import type { EarlierId, InboundEvent } from '../core/event.ts';
 import { bodyEventId, inboxEventId, sha256Hex } from '../core/inbox/inbox-key.ts';
 import { summarise } from '../core/outcome.ts';
-import { hasPlaceholder, idAt, literalIdAt } from '../providers/engine/event-name.ts';
+import { hasPlaceholder, idAt, literalIdAt } from '../providers/engine/event-id.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
 

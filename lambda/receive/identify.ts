@@ -9,7 +9,7 @@ import type { InboundEvent, InboundRequest } from '../core/event.ts';
 import { inboxKey, sha256Hex } from '../core/inbox/inbox-key.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';
 import { isRecord } from '../providers/engine/body-path.ts';
-import { repeatedHeader } from '../providers/engine/event-name.ts';
+import { repeatedHeader } from '../providers/engine/event-id.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { typesAt, valueAt } from '../providers/engine/read-location.ts';
 import { batchId, createCollisionMarker, type IdContext, idsOf } from './event-id.ts';

@@ -3,7 +3,7 @@ import type { InboundRequest } from '../core/event.ts';
 import type { HandshakeResponse } from '../core/outcome.ts';
 import type { Handshake } from '../providers/engine/handshake.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
-import { parseUnverifiedForm } from '../providers/engine/unproven-body.ts';
+import { parseUnverifiedForm } from '../providers/engine/unverified-body.ts';
 
 /** Known probe forms are under 100 bytes. Longer bodies are not parsed before verification. */
 const MAX_PROBE_BYTES = 1024;

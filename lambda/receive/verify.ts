@@ -13,7 +13,7 @@ import type { Invocation } from '../core/ports.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import type { RejectionReason, Verification } from '../providers/engine/scheme.ts';
 import { verifySignature } from '../providers/engine/signature.ts';
-import { MAX_UNVERIFIED_BYTES } from '../providers/engine/unproven-body.ts';
+import { MAX_UNVERIFIED_BYTES } from '../providers/engine/unverified-body.ts';
 import type { CodeVerdict } from './verify-async.ts';
 import { verifyByCode } from './verify-by-code.ts';
 

@@ -8,7 +8,7 @@ import type { Clock } from '../core/ports.ts';
 import { type DurationMs, epochMs, seconds } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import type { ApiPage, ProviderApi, ResendRequest } from '../providers/engine/provider-api.ts';
-import { requiredTextAt } from '../providers/engine/read-answer.ts';
+import { requiredTextAt } from '../providers/engine/read-response.ts';
 
 export interface ProviderClient {
   /** @throws UserError when the request fails or is denied. */

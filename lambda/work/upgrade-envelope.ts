@@ -7,7 +7,7 @@
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
-import { hasPlaceholder } from '../providers/engine/event-name.ts';
+import { hasPlaceholder } from '../providers/engine/event-id.ts';
 import { hasChangedRules } from '../receive/event-id.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
 

@@ -6,7 +6,6 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { SettingsProps } from '../props.ts';
 import { DEFAULT_ACTIONS, readTables } from '../resources/user-tables.ts';
 import { settingRegionsOf } from './domain-settings.ts';
-import { forwardProblems } from './forward-problems.ts';
 import { cdkProblems, cdkVersion } from './oldest-cdk.ts';
 import type { ReceiverProps } from './receiver-props.ts';
 import { type CheckedSettings, readSettings } from './settings.ts';
@@ -184,3 +183,16 @@ function checkTableLocation(receiver: Construct, name: string, { tableArn, env }
         `${name} is in the ${what} ${its} and the receiver in ${ours}: a DynamoDB transaction is limited to one ${what}`,
     );
 }
+
+/** Reports the secrets that `forward` reads and the construct lacks. */
+const forwardProblems = ({
+  declarations,
+  secrets = {},
+}: Pick<ReceiverProps, 'declarations' | 'secrets'>): readonly string[] =>
+  declarations.sources.flatMap(({ name, forwards }) =>
+    (forwards?.secrets ?? [])
+      .filter((key) => !Object.hasOwn(secrets, key))
+      // A long key may be a secret's value, pasted by mistake.
+      .map((key) => (key.length < 20 ? key : `${key.slice(0, 4)}…`))
+      .map((key) => `source "${name}": forward() reads the secret "${key}". Add that key to the \`secrets\` prop`),
+  );

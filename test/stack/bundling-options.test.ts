@@ -12,7 +12,7 @@ import { checkBinaries } from '../../lib/bundling/install-modules.ts';
 import { jobFromProps } from '../../lib/bundling/job-from-props.ts';
 import { Oncehook } from '../../lib/oncehook.ts';
 import { aFolder } from './a-folder.ts';
-import { theirStack } from './their-app.ts';
+import { theirStack } from './user-app.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 

@@ -12,7 +12,7 @@ import { checkProps } from '../../lib/config/validate-props.ts';
 import { aPreset, aTable, someSources } from './a-stack.ts';
 import { grantsOf } from './policy-statements.ts';
 import { lambda, onlyResource, queue, resourcesOfType, table } from './template.ts';
-import { receiver, theirStack } from './their-app.ts';
+import { receiver, theirStack } from './user-app.ts';
 
 const FOREIGN_SECRET = 'arn:aws:secretsmanager:eu-central-1:444455556666:secret:mail';
 

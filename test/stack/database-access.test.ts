@@ -5,7 +5,7 @@ import { Vpc } from 'aws-cdk-lib/aws-ec2';
 import { DatabaseInstance, DatabaseInstanceEngine } from 'aws-cdk-lib/aws-rds';
 import { expect, it } from 'vitest';
 import { textOf } from '../unit/docs/pages.ts';
-import { receiver, theirStack } from './their-app.ts';
+import { receiver, theirStack } from './user-app.ts';
 
 it.each(['docs/guides/construct.md', 'lib/receiver.ts'])(
   'the call in %s admits the functions to a database in another stack',

@@ -14,7 +14,7 @@ import { aFolder } from './a-folder.ts';
 import { aTable } from './a-stack.ts';
 import { asList } from './policy-statements.ts';
 import { lambda, resourcesOf, resourcesOfType } from './template.ts';
-import { receiver, theirStack, warningsOf } from './their-app.ts';
+import { receiver, theirStack, warningsOf } from './user-app.ts';
 
 describe('a receiver in an existing app', () => {
   const stack = theirStack();

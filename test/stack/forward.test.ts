@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { bundleFunctions } from '../../lib/bundling/bundle.ts';
 import { Oncehook } from '../../lib/oncehook.ts';
 import { aFolder } from './a-folder.ts';
-import { theirStack } from './their-app.ts';
+import { theirStack } from './user-app.ts';
 
 function entryWith(handler: string): string {
   const entry = join(aFolder(), 'webhooks.ts');

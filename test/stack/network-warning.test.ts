@@ -1,7 +1,7 @@
 import { Template } from 'aws-cdk-lib/assertions';
 import { InterfaceVpcEndpointAwsService, Subnet, SubnetType, Vpc } from 'aws-cdk-lib/aws-ec2';
 import { describe, expect, it } from 'vitest';
-import { receiver, theirStack, warningsOf } from './their-app.ts';
+import { receiver, theirStack, warningsOf } from './user-app.ts';
 
 describe('a VPC with only isolated subnets', () => {
   const warningsWith = (...services: readonly string[]) => {

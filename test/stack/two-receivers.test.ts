@@ -2,7 +2,7 @@ import { Template } from 'aws-cdk-lib/assertions';
 import { HttpApi } from 'aws-cdk-lib/aws-apigatewayv2';
 import { describe, expect, it } from 'vitest';
 import { resourcesOfType } from './template.ts';
-import { receiver, theirStack } from './their-app.ts';
+import { receiver, theirStack } from './user-app.ts';
 
 describe('two receivers in one stack', () => {
   it('have no conflicting resource names or outputs', () => {

@@ -9,7 +9,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { ReceiverProps } from '../../lib/config/receiver-props.ts';
 import { aPreset, someSources } from './a-stack.ts';
 import { lambda } from './template.ts';
-import { receiver, theirStack } from './their-app.ts';
+import { receiver, theirStack } from './user-app.ts';
 
 it('all invalid props are reported at once, by their prop names', () => {
   const stack = theirStack();

@@ -1,7 +1,7 @@
 import { days, seconds } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
-import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-answer.ts';
 import { valueAt } from '../engine/read-location.ts';
+import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-response.ts';
 
 const APP_HOOK = 'app/hook';
 

@@ -1,7 +1,7 @@
 import { days, type EpochMs, toIso } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
-import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-answer.ts';
 import { textAt, valueAt } from '../engine/read-location.ts';
+import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-response.ts';
 
 /**
  * PayPal's API for event notifications. The list covers a whole app, not a single webhook.

@@ -1,7 +1,7 @@
 import { days, type EpochMs } from '../../core/time.ts';
 import type { ProviderApi } from '../engine/provider-api.ts';
-import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-answer.ts';
 import { textAt, valueAt } from '../engine/read-location.ts';
+import { listAt, requiredTextAt, requiredTimeAt } from '../engine/read-response.ts';
 
 /** The maximum number of event types in one list request (documented). */
 const MAX_TYPES = 20;

@@ -1,7 +1,7 @@
 /** Splits and classifies the entries of Meta's batches. Every event has the shape `{ field, value, entry }`. */
 import { listed } from './batch.ts';
 import { isRecord } from './body-path.ts';
-import { idAt } from './event-name.ts';
+import { idAt } from './event-id.ts';
 import { valueAt } from './read-location.ts';
 
 /** The arrays in which Messenger and Instagram deliver conversations. */

@@ -4,7 +4,7 @@ import { UserError } from '../../core/user-error.ts';
 import { computeSignature, type DigestScheme } from './digest.ts';
 import type { Scheme, SignatureFormat, SignedTimestamp } from './scheme.ts';
 import { decodeSecret } from './secret-key.ts';
-import { readSignedBody } from './unproven-body.ts';
+import { readSignedBody } from './unverified-body.ts';
 
 /** The parts of a delivery that a provider may sign. */
 export interface UnsignedDelivery {

@@ -44,7 +44,7 @@ import { isPublicKeySignature, verifiesAny } from './public-key-signature.ts';
 import type { RejectionReason, Scheme, SignatureScheme, TokenScheme, Verification } from './scheme.ts';
 import { type ReadTimestamp, readSignedHeaders, readTimestamp } from './signed-headers.ts';
 import { findStaleness } from './signed-timestamp.ts';
-import { readSignedBody } from './unproven-body.ts';
+import { readSignedBody } from './unverified-body.ts';
 
 /** The part of a request that a signature can cover. */
 export interface SignedRequest {

@@ -2,7 +2,7 @@ import { rejected } from './match-secrets.ts';
 import type { RejectionReason, SignatureScheme, SignedTimestamp } from './scheme.ts';
 import { readSignatureHeader, type SignatureHeader } from './signature-header.ts';
 import { parseTimestamp } from './signed-timestamp.ts';
-import { readSignedBody } from './unproven-body.ts';
+import { readSignedBody } from './unverified-body.ts';
 
 /**
  * The maximum length of a header used in verification. API Gateway limits all of a request's headers to 10,240 bytes

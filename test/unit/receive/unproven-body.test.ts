@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import { mailgun } from '../../../lambda/oncehook.ts';
 import type { AnyPreset } from '../../../lambda/providers/engine/preset.ts';
-import { MAX_UNVERIFIED_BYTES } from '../../../lambda/providers/engine/unproven-body.ts';
+import { MAX_UNVERIFIED_BYTES } from '../../../lambda/providers/engine/unverified-body.ts';
 import { CODE_SENDERS } from '../../support/code-senders.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { signedPayload } from '../providers/golden.ts';
