@@ -39,7 +39,7 @@ describe('a message for a target', () => {
         topic: 'receipt.requested',
         target: 'billing',
         attempt: 3,
-        answer: answered(200),
+        result: answered(200),
         duration: 40,
       },
     ]);

@@ -45,13 +45,13 @@ describe('work.write', () => {
     [
       'a write to the inbox',
       (work) => work.write({ Delete: { TableName: TABLES.inbox, Key: { id: 'x' } } }),
-      /Oncehook's own/,
+      /internal to Oncehook/,
     ],
     [
       'a write to the outbox by its ARN',
       (work) =>
         work.write({ Delete: { TableName: 'arn:aws:dynamodb:us-east-1:123456789012:table/outbox', Key: { id: 'x' } } }),
-      /Oncehook's own/,
+      /internal to Oncehook/,
     ],
     ['no operation', (work) => work.write({}), /exactly one of Put, Update, Delete, ConditionCheck/],
     ['two operations', (work) => work.write({ ...putAccount('a'), ...remove('b') }), /exactly one of/],
