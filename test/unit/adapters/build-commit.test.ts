@@ -37,6 +37,8 @@ describe('a commit in a function that has only the inbox table', () => {
     ['outbox message', { messages: [{ id: 's#e#1', topic: 't', payload: '{}', group: undefined }] }],
     ['order', { order: { resource: 'r', sequence: '1', tie: 'drop' } }],
   ] satisfies [string, Partial<CommitRequest>][])('throws before it is sent if it has an %s', (what, changes) => {
-    expect(() => buildCommit({ inbox: 'inbox' }, request(changes))).toThrow(`this function has no table for an ${what}`);
+    expect(() => buildCommit({ inbox: 'inbox' }, request(changes))).toThrow(
+      `this function has no table for an ${what}`,
+    );
   });
 });
