@@ -110,8 +110,9 @@ export const certificateArn = textOf(
 );
 
 /**
- * The DNS limit for a host name. Each label is limited to 63 characters. @see
- * https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4
+ * The DNS limit for a host name. Each label is limited to 63 characters.
+ *
+ * @see https://www.rfc-editor.org/rfc/rfc1035#section-2.3.4
  */
 const MAX_HOST_NAME = 253;
 const HOST_LABEL = /^(?!-)[a-z0-9-]{1,63}(?<!-)$/;

@@ -51,12 +51,15 @@ export interface FunctionWithRoleProps {
   readonly timeout: Duration;
   readonly memoryMb: number;
   /**
-   * The function's reserved concurrency, which is also its limit. @default none; it shares the account's concurrency
+   * The function's reserved concurrency, which is also its limit.
+   *
+   * @default none; it shares the account's concurrency
    */
   readonly reservedConcurrency?: number | undefined;
   /**
-   * How Lambda treats a function that its own messages invoke. @default Lambda stops the loop after about 16
-   * invocations
+   * How Lambda treats a function that its own messages invoke.
+   *
+   * @default Lambda stops the loop after about 16 invocations
    */
   readonly recursiveLoop?: RecursiveLoop;
   readonly environment: Readonly<Record<string, string>>;

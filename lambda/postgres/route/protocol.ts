@@ -5,9 +5,9 @@
 
 import { verifyForwardHeader } from '../../core/forward/forward-header.ts';
 import { between, milliseconds, seconds } from '../../core/time.ts';
-import { respondToProbe } from './answer-probe.ts';
 import { applyOnce, type RouteDeps } from './apply-once.ts';
 import type { RouteSettings } from './options.ts';
+import { respondToProbe } from './probe.ts';
 import { createReporter } from './report.ts';
 import { misconfigured, respond, respondToError } from './responses.ts';
 import { releaseSlot, takeSlot } from './slots.ts';

@@ -17,8 +17,9 @@ export type Track = <T>(send: () => Promise<T>, sql?: string) => Promise<T>;
 /** The handler's statements in one transaction. */
 export interface Statements {
   /**
-   * Sends a statement. @throws once the transaction is closed, because the statement would follow `ROLLBACK` and commit
-   * on its own.
+   * Sends a statement.
+   *
+   * @throws once the transaction is closed, because the statement would otherwise commit on its own.
    */
   readonly track: Track;
   /** How many statements are running, and how many have ended. */

@@ -5,8 +5,9 @@ import type { RouteDeps } from './apply-once.ts';
 import { misconfigured, respond } from './responses.ts';
 
 /**
- * Responds to a probe: inserts a record as an event would, and rolls back. The route does not run. @throws The same
- * errors as an event's transaction.
+ * Responds to a probe: inserts a record as an event would, and rolls back. The route does not run.
+ *
+ * @throws The same errors as an event's transaction.
  */
 export const respondToProbe = (deps: RouteDeps, probe: ForwardedAttempt): Promise<Response> =>
   transact(deps, plus(probe.deadline, CLOCK_SKEW), async ({ store, isAmbient }) => {
