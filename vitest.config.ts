@@ -15,8 +15,8 @@ const SLOW = [
 ];
 
 /**
- * These run alone. Their functions have three-second timeouts, and on a busy CPU each timeout causes a cold start that
- * makes other invocations time out.
+ * These tests run one at a time. Their functions have three-second timeouts, and on a busy CPU each timeout causes a
+ * cold start that makes other invocations time out.
  */
 const FAULT_RUNS = ['test/e2e/{proof-run,soak}.test.ts'];
 
@@ -28,19 +28,22 @@ const ON_DYNAMODB = ['test/contract/**/*.test.ts', 'test/races/**/*.test.ts'];
 const E2E_SETUP = ['test/support/runtime-setup.ts', 'test/support/dynamodb-local-setup.ts'];
 
 export default defineConfig({
-  // What handlers import is the same module as here, not a second copy that Node would load.
+  // Resolves `oncehook` to the source, so that handlers and tests share one copy of the module.
   resolve: { alias: [{ find: /^oncehook$/, replacement: resolve(import.meta.dirname, 'lambda/oncehook.ts') }] },
   test: {
-    // End-to-end runs wait for leases too, so there is one more than cores; a handful fill the memory of a laptop.
+    // One more worker than cores, because end-to-end tests spend time waiting for leases. More than five would fill a
+    // laptop's memory.
     maxWorkers: Math.min(5, availableParallelism() + 1),
-    // No test mocks a module or leaves state in one, so all share them: a third of the time was loading.
+    // Test files share modules, which saves a third of the run time. This is safe because no test mocks a module or
+    // leaves state in one.
     isolate: false,
     setupFiles: ['test/support/seed-setup.ts'],
-    // They end a test that hangs, and are long enough for any machine: what a test waits for comes by itself.
+    // These timeouts only stop a test that hangs, so they are long enough for the slowest machine.
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 100_000 } },
-    // For the programs that tests start, the stack's app above all: half of a short run is compiling.
+    // Caches compiled code for the programs that tests start, above all the CDK app. Compiling takes half of a short
+    // run.
     env: { NODE_COMPILE_CACHE: resolve(import.meta.dirname, 'node_modules/.cache/node') },
     projects: [
       {
@@ -77,7 +80,8 @@ export default defineConfig({
           globalSetup: ['test/support/runtime-setup.ts'],
         },
       },
-      // The projects up to `package` need registries, a browser or a database server, so each has its own script.
+      // The projects from here to `package` need registries, a browser or a database server, so each has its own npm
+      // script.
       {
         test: {
           name: 'deploy',
