@@ -70,7 +70,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
   }
   if (signed.includes('id') !== (idHeader !== undefined)) problems.push('needs idHeader and {id} in signed together');
   if (timestampUnit !== undefined && timestampHeader === undefined) {
-    problems.push('needs timestampHeader where there is timestampUnit');
+    problems.push('needs timestampHeader when timestampUnit is set');
   }
   if (problems.length > 0) throw optionsError('hmac', problems);
 

@@ -165,7 +165,7 @@ describe('hmac()', () => {
     [{ redelivers: 'sometimes' }, /needs redelivers to be true or false/],
     [{ timestampHeader: 'x-time' }, /needs timestampHeader and \{timestamp\} in signed together/],
     [{ signed: '{timestamp}.{body}' }, /needs timestampHeader and \{timestamp\} in signed together/],
-    [{ timestampUnit: 'ms' }, /needs timestampHeader where there is timestampUnit/],
+    [{ timestampUnit: 'ms' }, /needs timestampHeader when timestampUnit is set/],
     [{ timestampHeader: 'x-time', timestampUnit: 'min', signed: '{timestamp}{body}' }, /needs timestampUnit to be/],
     [{ idHeader: 'x-id' }, /needs idHeader and \{id\} in signed together/],
     [{ signed: '{id}.{body}' }, /needs idHeader and \{id\} in signed together/],
