@@ -44,7 +44,7 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
     return { MessageId: `message-${messages.length}`, MD5OfMessageBody: createHash('md5').update(body).digest('hex') };
   }
 
-  function answer({ method, url = '', headers }: IncomingMessage, body: Buffer): object {
+  function handle({ method, url = '', headers }: IncomingMessage, body: Buffer): object {
     const [service = '', action = ''] = String(headers['x-amz-target']).split('.');
     if (service.startsWith('DynamoDB')) {
       const input = readJson(body.toString()) as Sent['input'];
@@ -70,8 +70,8 @@ export async function startAwsStub(secret: string): Promise<AwsStub> {
   const server = createServer({ cert: certificate, key }, async (request, response) => {
     const body = await buffer(request);
     try {
-      const answered = answer(request, body);
-      response.end(answered instanceof Uint8Array ? answered : writeJson(answered));
+      const output = handle(request, body);
+      response.end(output instanceof Uint8Array ? output : writeJson(output));
     } catch (error) {
       if (!(error instanceof DynamoDbError)) throw error;
       const { name: __type, message, ...fields } = error;

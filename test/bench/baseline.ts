@@ -2,7 +2,7 @@ import type { AwsStub } from './aws-stub.ts';
 import { slip } from './events.ts';
 import { FINE, repeat } from './repeat.ts';
 import { type Program, startSide } from './side.ts';
-import { A_ROUND, WARM_UP } from './single-events.ts';
+import { EVENTS_PER_ROUND, WARM_UP } from './single-events.ts';
 
 const VERSIONS = ['current', 'baseline'] as const;
 type Version = (typeof VERSIONS)[number];
@@ -19,7 +19,7 @@ export async function measureBaseline(programs: Readonly<Record<Version, Program
     async (round) => {
       const times: Partial<Record<Figure, number>> = {};
       for (const version of round % 2 === 0 ? VERSIONS : VERSIONS.toReversed()) {
-        const events = slips(A_ROUND);
+        const events = slips(EVENTS_PER_ROUND);
         for (const kind of ['new', 'duplicate'] as const)
           times[`${version} ${kind}`] = (await warm[version].run(events)).cpuMs;
         const fresh = startSide(programs[version]);

@@ -15,7 +15,7 @@ process.on('message', async ({ events }) => {
   const loadMs = msSince(begun);
 
   const context = { awsRequestId: 'bench', getRemainingTimeInMillis: () => 10_000 };
-  const answers = [];
-  for (const event of events) answers.push(await handler(event, context));
-  process.send({ loadMs, cpuMs: msSince(begun) - loadMs, answers });
+  const responses = [];
+  for (const event of events) responses.push(await handler(event, context));
+  process.send({ loadMs, cpuMs: msSince(begun) - loadMs, responses });
 });

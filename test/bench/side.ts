@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
 /** The CPU time that a function's process spent on a set of events, in milliseconds. */
-export interface Ran {
+export interface RunResult {
   /** The time to load the function. It is close to zero after the first run. */
   readonly loadMs: number;
   readonly cpuMs: number;
 }
 
 /** A function's response to API Gateway or SQS. */
-interface Answer {
+interface FunctionResponse {
   readonly statusCode?: number;
   readonly batchItemFailures?: readonly object[];
 }
@@ -22,7 +22,7 @@ export interface Side {
    *
    * @throws Error if any event fails, because a failure would distort the measurement.
    */
-  run(events: readonly object[]): Promise<Ran>;
+  run(events: readonly object[]): Promise<RunResult>;
   /** Returns the number of bytes logged since the last call. */
   takeLogBytes(): number;
   end(): Promise<void>;
@@ -50,11 +50,11 @@ export function startSide({ file, env }: Program): Side {
   died.catch(() => {});
   return {
     async run(events) {
-      const answered = once(child, 'message');
+      const responded = once(child, 'message');
       child.send({ events });
-      const [message] = await Promise.race([answered, died]);
-      const { answers, ...ran }: Ran & { readonly answers: readonly Answer[] } = message;
-      const failed = answers.find(
+      const [message] = await Promise.race([responded, died]);
+      const { responses, ...ran }: RunResult & { readonly responses: readonly FunctionResponse[] } = message;
+      const failed = responses.find(
         ({ statusCode = 200, batchItemFailures = [] }) => statusCode !== 200 || batchItemFailures.length > 0,
       );
       if (failed !== undefined) throw new Error(`${file} responded with ${JSON.stringify(failed)}`);

@@ -12,10 +12,10 @@ type Figure = `${SideName} ${(typeof KINDS)[number]}`;
 /** The number of warm-up events, enough for V8 to optimize the hot code. */
 export const WARM_UP = 300;
 /** Events per side and round. */
-export const A_ROUND = 10;
+export const EVENTS_PER_ROUND = 10;
 
 /** A function's DynamoDB usage and log volume for one event. */
-export interface Asked {
+export interface Usage {
   readonly requests: number;
   readonly writeUnits: number;
   readonly logBytes: number;
@@ -27,11 +27,11 @@ export async function measureSingleEvents(programs: Programs, aws: AwsStub, limi
   await sides.oncehook.run([slip()]);
   const like = aws.takeSent();
 
-  const asked: Partial<Record<Figure, Asked>> = {};
+  const asked: Partial<Record<Figure, Usage>> = {};
   for (const name of SIDES) {
     await sides[name].run(eventsFor(name, WARM_UP, like));
     const one = eventsFor(name, 1, like);
-    for (const kind of KINDS) asked[`${name} ${kind}`] = await whatIsAsked(aws, sides[name], one);
+    for (const kind of KINDS) asked[`${name} ${kind}`] = await measureUsage(aws, sides[name], one);
   }
 
   const cpu = await repeat(
@@ -39,8 +39,8 @@ export async function measureSingleEvents(programs: Programs, aws: AwsStub, limi
     async (round) => {
       const times: Partial<Record<Figure, number>> = {};
       for (const name of inTurn(round)) {
-        const some = eventsFor(name, A_ROUND, like);
-        for (const kind of KINDS) times[`${name} ${kind}`] = (await sides[name].run(some)).cpuMs / A_ROUND;
+        const some = eventsFor(name, EVENTS_PER_ROUND, like);
+        for (const kind of KINDS) times[`${name} ${kind}`] = (await sides[name].run(some)).cpuMs / EVENTS_PER_ROUND;
       }
       aws.takeSent();
       return times as Record<Figure, number>;
@@ -49,10 +49,10 @@ export async function measureSingleEvents(programs: Programs, aws: AwsStub, limi
     FINE,
   );
   for (const name of SIDES) await sides[name].end();
-  return { ...cpu, asked: asked as Record<Figure, Asked> };
+  return { ...cpu, asked: asked as Record<Figure, Usage> };
 }
 
-async function whatIsAsked(aws: AwsStub, side: Side, one: readonly object[]): Promise<Asked> {
+async function measureUsage(aws: AwsStub, side: Side, one: readonly object[]): Promise<Usage> {
   aws.takeSent();
   side.takeLogBytes();
   await side.run(one);

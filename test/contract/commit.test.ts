@@ -15,11 +15,11 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 
-      const answer = await store.prepareCommit(
+      const verdict = await store.prepareCommit(
         request('token-1', { writes: [creditWrite], messages: [aMessage], result: { ok: true } }),
       )();
 
-      expect(answer).toEqual({ kind: 'committed' });
+      expect(verdict).toEqual({ kind: 'committed' });
       expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 500 }]);
       expect(await stage.items('outbox')).toEqual([
         {
@@ -69,12 +69,12 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       await store.takeOver(wanted('thief'), seen, { attempts: 2, failures: 0 });
       await store.prepareCommit(request('thief', { writes: [creditWrite] }))();
 
-      const answers = [
+      const verdicts = [
         await store.prepareCommit(request('zombie', { writes: [creditWrite] }))(),
         await store.prepareCommit(request('zombie'))(),
       ];
 
-      expect(answers).toEqual([{ kind: 'duplicate' }, { kind: 'duplicate' }]);
+      expect(verdicts).toEqual([{ kind: 'duplicate' }, { kind: 'duplicate' }]);
       expect(await stage.items('accounts')).toEqual([{ accountId: 'acct-1', balance: 500 }]);
     });
 
@@ -154,9 +154,9 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
         },
       };
 
-      const answer = await store.prepareCommit(request('token-1', { writes: [write], messages: [aMessage] }))();
+      const verdict = await store.prepareCommit(request('token-1', { writes: [write], messages: [aMessage] }))();
 
-      expect(answer).toEqual({
+      expect(verdict).toEqual({
         kind: 'condition-failed',
         refused: { table: 'accounts', key: { accountId: 'acct-1' }, item: { accountId: 'acct-1', balance: 7 } },
       });
@@ -200,9 +200,9 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       await stage.put('accounts', { accountId: 'acct-1', balance: 7 });
       await store.putClaim(wanted('token-1'));
 
-      const answer = await store.prepareCommit(request('token-1', { writes: [write] }))();
+      const verdict = await store.prepareCommit(request('token-1', { writes: [write] }))();
 
-      expect(answer).toMatchObject({ kind: 'condition-failed', refused: { item: { balance: 7 } } });
+      expect(verdict).toMatchObject({ kind: 'condition-failed', refused: { item: { balance: 7 } } });
     });
 
     it.each([
@@ -244,9 +244,9 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 
-      const answer = await store.prepareCommit(request('token-1', { writes: [creditWrite, creditWrite] }))();
+      const verdict = await store.prepareCommit(request('token-1', { writes: [creditWrite, creditWrite] }))();
 
-      expect(answer).toMatchObject({ kind: 'invalid' });
+      expect(verdict).toMatchObject({ kind: 'invalid' });
       expect(await stage.items('accounts')).toEqual([]);
     });
 
@@ -298,13 +298,13 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
     it('applies rising sequences and drops an older one and its writes', async () => {
       const { stage, store } = await make();
 
-      const answers = [
+      const verdicts = [
         await commitInOrder(store, 'e1', '9'),
         await commitInOrder(store, 'e2', '10'),
         await commitInOrder(store, 'e3', '4'),
       ];
 
-      expect(answers.map((answer) => answer.kind)).toEqual(['committed', 'committed', 'superseded']);
+      expect(verdicts.map((verdict) => verdict.kind)).toEqual(['committed', 'committed', 'superseded']);
       expect(await stage.items('sequences')).toEqual([
         { resource: 'bazaar#acct-1', lastSequence: 10, eventId: 'e2', v: 1 },
       ]);
@@ -327,14 +327,14 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       const [row] = await stage.items('inbox');
       await stage.put('inbox', { ...row, status: 'claimed', claimToken: 'replay' });
 
-      const answer = await store.prepareCommit(
+      const verdict = await store.prepareCommit(
         request('replay', {
           claim: heldBy('replay', { event: anEvent({ eventId: 'e1' }) }),
           order: { resource: 'acct-1', sequence: '7', tie: 'drop' },
         }),
       )();
 
-      expect(answer).toEqual({ kind: 'committed' });
+      expect(verdict).toEqual({ kind: 'committed' });
     });
 
     it('compares 38 digits exactly', async () => {
@@ -361,7 +361,7 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
   });
 });
 
-function rowOf(answer: Awaited<ReturnType<InboxStore['putClaim']>>) {
-  if (answer.kind !== 'written') throw new Error(`not written: ${answer.kind}`);
-  return answer.row;
+function rowOf(verdict: Awaited<ReturnType<InboxStore['putClaim']>>) {
+  if (verdict.kind !== 'written') throw new Error(`not written: ${verdict.kind}`);
+  return verdict.row;
 }

@@ -49,13 +49,13 @@ async function allItems(client: Client, table: string): Promise<Attributes[]> {
 
 const KEYS: Readonly<Record<string, readonly string[]>> = { [EVENTS]: ['id'], [LEDGER]: ['account', 'entry'] };
 
-interface Ending {
+interface ParityResult {
   readonly outcomes: readonly unknown[];
   /** The final items of each table. */
   readonly items: Readonly<Record<string, readonly Attributes[]>>;
 }
 
-async function endingOn(client: Client, { steps }: ParityCase): Promise<Ending> {
+async function resultOn(client: Client, { steps }: ParityCase): Promise<ParityResult> {
   const outcomes: unknown[] = [];
   for (const command of steps) outcomes.push(await outcomeOf(client, command));
   const items: Record<string, readonly Attributes[]> = {};
@@ -67,7 +67,7 @@ async function createTables(client: Client): Promise<void> {
   for (const command of parityTables()) await client.send(command);
 }
 
-const inOrder = ({ outcomes, items }: Ending): readonly unknown[] => [
+const inOrder = ({ outcomes, items }: ParityResult): readonly unknown[] => [
   ...outcomes,
   ...Object.values(items).map((each) => comparable(each, 'Items')),
 ];
@@ -100,8 +100,8 @@ describe.skipIf(endpoint === '')('the embedded DynamoDB responds like DynamoDB L
       const memory = createMemoryDynamoDB();
       await createTables(memory);
 
-      const expected = await endingOn(local, parityCase);
-      const actual = await endingOn(memory, parityCase);
+      const expected = await resultOn(local, parityCase);
+      const actual = await resultOn(memory, parityCase);
       for (const [table, items] of Object.entries(expected.items)) await remove(local, table, items);
 
       expect(inOrder(actual)).toEqual(inOrder(expected));

@@ -25,13 +25,13 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
     it('lets exactly one of twenty concurrent claims win, and returns its row to the others', async () => {
       const { store } = await make();
 
-      const answers = await Promise.all(Array.from({ length: 20 }, (_, n) => store.putClaim(wanted(`token-${n}`))));
+      const results = await Promise.all(Array.from({ length: 20 }, (_, n) => store.putClaim(wanted(`token-${n}`))));
 
-      const written = answers.filter((answer) => answer.kind === 'written');
+      const written = results.filter((result) => result.kind === 'written');
       expect(written).toHaveLength(1);
-      expect(answers.filter((answer) => answer.kind === 'exists')).toHaveLength(19);
+      expect(results.filter((result) => result.kind === 'exists')).toHaveLength(19);
       const winner = written[0]?.kind === 'written' ? written[0].row.claimToken : '';
-      expect(answers.every((answer) => 'row' in answer && answer.row.claimToken === winner)).toBe(true);
+      expect(results.every((result) => 'row' in result && result.row.claimToken === winner)).toBe(true);
     });
 
     it('stores a claim with its lease in milliseconds and its expiry in whole seconds', async () => {
@@ -81,9 +81,9 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
         name === 'PutItemCommand' ? { before: sdkError('ConditionalCheckFailedException') } : undefined,
       );
 
-      const answer = await store.putClaim(wanted('token-2'));
+      const result = await store.putClaim(wanted('token-2'));
 
-      expect(answer).toMatchObject({ kind: 'exists', row: { claimToken: 'token-1' } });
+      expect(result).toMatchObject({ kind: 'exists', row: { claimToken: 'token-1' } });
     });
   });
 
@@ -92,12 +92,12 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       const { store } = await make();
       const seen = await rowOf(await store.putClaim(wanted('dead')));
 
-      const answers = await Promise.all(
+      const results = await Promise.all(
         Array.from({ length: 10 }, (_, n) => store.takeOver(wanted(`token-${n}`), seen, { attempts: 2, failures: 0 })),
       );
 
-      expect(answers.filter((answer) => answer.kind === 'written')).toHaveLength(1);
-      expect(answers.filter((answer) => answer.kind === 'exists')).toHaveLength(9);
+      expect(results.filter((result) => result.kind === 'written')).toHaveLength(1);
+      expect(results.filter((result) => result.kind === 'exists')).toHaveLength(9);
     });
 
     it('is refused when the holder committed in the meantime', async () => {
@@ -105,9 +105,9 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       const seen = await rowOf(await store.putClaim(wanted('holder')));
       await store.prepareCommit(request('holder'))();
 
-      const answer = await store.takeOver(wanted('late'), seen, { attempts: 2, failures: 0 });
+      const result = await store.takeOver(wanted('late'), seen, { attempts: 2, failures: 0 });
 
-      expect(answer).toMatchObject({ kind: 'exists', row: { status: 'processed', claimToken: 'holder' } });
+      expect(result).toMatchObject({ kind: 'exists', row: { status: 'processed', claimToken: 'holder' } });
     });
 
     it('is refused when another worker has claimed the row since it was read', async () => {
@@ -115,9 +115,9 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       const seen = await rowOf(await store.putClaim(wanted('first')));
       await store.takeOver(wanted('second'), seen, { attempts: 2, failures: 0 });
 
-      const answer = await store.takeOver(wanted('third'), seen, { attempts: 2, failures: 0 });
+      const result = await store.takeOver(wanted('third'), seen, { attempts: 2, failures: 0 });
 
-      expect(answer).toMatchObject({ kind: 'exists', row: { claimToken: 'second' } });
+      expect(result).toMatchObject({ kind: 'exists', row: { claimToken: 'second' } });
     });
 
     it('keeps the original receive time and the finished steps', async () => {
@@ -126,9 +126,9 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       await store.recordStep(heldBy('first'), 'mail', stepOf({ id: 7 }, '2026-12-01T00:00:01.000Z'));
 
       const later = wanted('second', { event: anEvent({ receivedAt: plus(T0, 60_000) }) });
-      const answer = await store.takeOver(later, seen, { attempts: 2, failures: 0 });
+      const result = await store.takeOver(later, seen, { attempts: 2, failures: 0 });
 
-      expect(answer).toMatchObject({
+      expect(result).toMatchObject({
         kind: 'written',
         row: { receivedAt: T0, attempts: 2, steps: { mail: { value: { id: 7 } } } },
       });
@@ -176,9 +176,9 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 
-      const answer = await store.release(heldBy('token-1'), plus(T0, 99), error, FAILED_ONCE);
+      const result = await store.release(heldBy('token-1'), plus(T0, 99), error, FAILED_ONCE);
 
-      expect(answer).toBe('written');
+      expect(result).toBe('written');
       const [row] = await stage.items('inbox');
       expect(row).toMatchObject({
         status: 'failed',
@@ -237,9 +237,9 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
 
-      const answer = await store.park(heldBy('token-1'), plus(T0, 99), error, { attempts: 5, failures: 4 });
+      const result = await store.park(heldBy('token-1'), plus(T0, 99), error, { attempts: 5, failures: 4 });
 
-      expect(answer).toBe('written');
+      expect(result).toBe('written');
       const [row] = await stage.items('inbox');
       expect(row).toMatchObject({
         status: 'parked',
@@ -330,7 +330,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
   });
 });
 
-function rowOf(answer: Awaited<ReturnType<InboxStore['putClaim']>>) {
-  if (answer.kind !== 'written') throw new Error(`not written: ${answer.kind}`);
-  return answer.row;
+function rowOf(result: Awaited<ReturnType<InboxStore['putClaim']>>) {
+  if (result.kind !== 'written') throw new Error(`not written: ${result.kind}`);
+  return result.row;
 }

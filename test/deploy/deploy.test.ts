@@ -7,14 +7,14 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { audit, click, expectText, launchBrowser, openPage, search } from '../console/browser.ts';
 import { runConsole } from '../console/console-process.ts';
 import { deployedApp } from './deployed-app.ts';
-import { openPlace, type Place } from './place.ts';
+import { type DeployTarget, openTarget } from './place.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const signingSecret = `whsec_${randomBytes(24).toString('base64')}`;
 
-let place: Place;
+let place: DeployTarget;
 beforeAll(async () => {
-  place = await openPlace();
+  place = await openTarget();
   await deployedApp(place, root, '', '').succeed('npx cdk bootstrap --no-notices');
 });
 afterAll(() => place.close());

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, inject } from 'vitest';
-import type { Place } from './place.ts';
+import type { DeployTarget } from './place.ts';
 
 const POLLING = { interval: 500, timeout: 60_000 };
 
 /** Deploys and operates the CDK app in `folder`, using the commands from the documentation. */
-export function deployedApp(place: Place, folder: string, stack: string, signingSecret: string) {
+export function deployedApp(place: DeployTarget, folder: string, stack: string, signingSecret: string) {
   const outdir = mkdtempSync(join(tmpdir(), 'oncehook-deployed-'));
   let outputs: Readonly<Record<string, string>> = {};
 
@@ -52,9 +52,11 @@ export function deployedApp(place: Place, folder: string, stack: string, signing
       const [, url] = Object.entries(outputs).find(([, value]) => value.endsWith(`/webhooks/${source}`)) ?? [];
       const line = `npx oncehook send ${source} ${type} --secret-stdin --json --url ${url} ${options}`;
       const { output, errors } = await run(line.trim(), signingSecret);
-      const answers = output.split('\n').flatMap((answer) => (answer.startsWith('{') ? [JSON.parse(answer)] : []));
-      if (answers.length === 0) throw new Error(errors);
-      return answers.flatMap(({ outcome }) => outcome ?? []);
+      const responses = output
+        .split('\n')
+        .flatMap((response) => (response.startsWith('{') ? [JSON.parse(response)] : []));
+      if (responses.length === 0) throw new Error(errors);
+      return responses.flatMap(({ outcome }) => outcome ?? []);
     },
     /** Waits until an event has the given status in the inbox. */
     becomes: (source: string, eventId: string, status: string) =>
@@ -70,7 +72,7 @@ export function deployedApp(place: Place, folder: string, stack: string, signing
       return output.match(/^(fail|warn).*/gm) ?? [];
     },
     async remove(): Promise<void> {
-      if (!place.isPassing) await succeed('npx cdk destroy --force');
+      if (!place.isEphemeral) await succeed('npx cdk destroy --force');
       rmSync(outdir, { recursive: true, force: true });
     },
   };

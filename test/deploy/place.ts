@@ -10,11 +10,11 @@ import { freePort } from '../support/free-port.ts';
 import { selfSigned } from '../support/self-signed.ts';
 
 /** The account or emulator that stacks are deployed to. */
-export interface Place {
+export interface DeployTarget {
   /** The environment variables that a command needs to reach it. */
   readonly environment: NodeJS.ProcessEnv;
   /** Whether closing it also discards everything that was deployed. */
-  readonly isPassing: boolean;
+  readonly isEphemeral: boolean;
   close(): Promise<void>;
 }
 
@@ -26,7 +26,7 @@ const START_TIMEOUT_MS = 60_000;
  * Uses the endpoint in `AWS_ENDPOINT_URL` or, with `AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true`, the account of the
  * current credentials. Otherwise, starts an emulator.
  */
-export function openPlace(): Promise<Place> {
+export function openTarget(): Promise<DeployTarget> {
   const { env } = process;
   const isGiven = env['AWS_ENDPOINT_URL'] !== undefined || env['AWS_IGNORE_CONFIGURED_ENDPOINT_URLS'] === 'true';
   return isGiven ? Promise.resolve({ environment: env, isPassing: false, close: async () => {} }) : startEmulator();
@@ -36,7 +36,7 @@ export function openPlace(): Promise<Place> {
  * Starts MiniStack, a third-party AWS emulator. It enforces IAM policies, so it must use TLS: Oncehook's queues and
  * CDK's bucket deny unencrypted requests.
  */
-export async function startEmulator(): Promise<Place> {
+export async function startEmulator(): Promise<DeployTarget> {
   const guardian = startGuardian();
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-deploy-'));
   guardian.removeAtEnd(folder);
@@ -119,5 +119,5 @@ export async function startEmulator(): Promise<Place> {
     await guardian.stop();
     throw new Error(`the emulator did not start:\n${output}`);
   }
-  return { environment, isPassing: true, close: () => guardian.stop() };
+  return { environment, isEphemeral: true, close: () => guardian.stop() };
 }

@@ -7,13 +7,13 @@ import { afterAll, expect, it } from 'vitest';
 import { projectEnvironment, shell } from '../package/shell.ts';
 import { startCommand } from '../package/start-command.ts';
 import { blocksOf, root } from '../unit/docs/pages.ts';
-import { type Place, startEmulator } from './place.ts';
+import { type DeployTarget, startEmulator } from './place.ts';
 
 const POLLING = { interval: 500, timeout: 100_000 };
 const folder = mkdtempSync(join(tmpdir(), 'oncehook-tutorial-'));
 let cwd = root;
 let emulator: Awaited<ReturnType<typeof startCommand>> | undefined;
-let aws: Place | undefined;
+let aws: DeployTarget | undefined;
 
 afterAll(async () => {
   await emulator?.[Symbol.asyncDispose]();

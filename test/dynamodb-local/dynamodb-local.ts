@@ -57,18 +57,18 @@ export async function startDynamoDbLocal(options: DynamoDbLocalOptions): Promise
   );
   options.guardian.guard(child);
   const ended = once(child, 'exit').catch(() => undefined);
-  let said = '';
+  let log = '';
   for (const output of [child.stdout, child.stderr]) {
     output.on('data', (chunk) => {
-      said = (said + chunk).slice(-2000);
+      log = (log + chunk).slice(-2000);
     });
   }
 
   const url = `http://127.0.0.1:${port}`;
-  const answers = await waitUntilItAnswers(url, options, () => child.exitCode !== null || child.signalCode !== null);
-  if (!answers) {
+  const isReady = await waitUntilReady(url, options, () => child.exitCode !== null || child.signalCode !== null);
+  if (!isReady) {
     child.kill('SIGKILL');
-    throw new Error(`DynamoDB Local does not start: ${said.trim() || 'no output'}`);
+    throw new Error(`DynamoDB Local does not start: ${log.trim() || 'no output'}`);
   }
   return {
     url,
@@ -79,7 +79,7 @@ export async function startDynamoDbLocal(options: DynamoDbLocalOptions): Promise
   };
 }
 
-async function waitUntilItAnswers(url: string, access: DynamoDbAccess, hasEnded: () => boolean): Promise<boolean> {
+async function waitUntilReady(url: string, access: DynamoDbAccess, hasEnded: () => boolean): Promise<boolean> {
   const giveUpAt = Date.now() + START_TIMEOUT_MS;
   while (Date.now() < giveUpAt && !hasEnded()) {
     if (await isReachable(url, access)) return true;

@@ -16,7 +16,7 @@ import type { Call } from '../../packages/local/faults/fault.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { anEvent } from '../support/events.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
-import { type Answer, type SignedDelivery, send } from './official-senders.ts';
+import { type DeliveryResponse, type SignedDelivery, send } from './official-senders.ts';
 
 /** The default of the `maxBodyBytes` setting. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
@@ -101,13 +101,13 @@ const keysInBucket = async (): Promise<readonly string[]> =>
 async function deliver(
   id: string,
   bytes: number,
-): Promise<{ readonly delivery: SignedDelivery; readonly answer: Answer }> {
+): Promise<{ readonly delivery: SignedDelivery; readonly response: DeliveryResponse }> {
   const delivery = await pushOf(id, bytes);
-  const answer = await send(aws.apiUrl, 'github', delivery);
-  if (answer.outcome === 'queued') {
+  const response = await send(aws.apiUrl, 'github', delivery);
+  if (response.outcome === 'queued') {
     await expect.poll(() => accountOf(id)).toEqual({ accountId: id, bodyHash: hashOf(delivery), bodyBytes: bytes });
   }
-  return { delivery, answer };
+  return { delivery, response };
 }
 
 /** The size of the largest body that fits in an SQS message. Base64 encodes three bytes as four. */
@@ -135,9 +135,9 @@ describe('the raw body of a queued delivery', () => {
     const keys = await keysInBucket();
     const inBucket = await deliver('one-more-in', most + 1);
 
-    expect(inMessage.answer).toEqual({ status: 200, outcome: 'queued' });
+    expect(inMessage.response).toEqual({ status: 200, outcome: 'queued' });
     expect(keys).toEqual([]);
-    expect(inBucket.answer).toEqual({ status: 200, outcome: 'queued' });
+    expect(inBucket.response).toEqual({ status: 200, outcome: 'queued' });
     const key = `github/${hashOf(inBucket.delivery)}`;
     expect(await keysInBucket()).toEqual([key]);
     const { Body: stored } = await s3.send(new GetObjectCommand({ Bucket: aws.buckets['bodies'], Key: key }));
@@ -149,9 +149,9 @@ describe('the raw body of a queued delivery', () => {
     const keys = await keysInBucket();
     const tooLarge = await deliver('one-more', MAX_BODY_BYTES + 1);
 
-    expect(largest.answer).toEqual({ status: 200, outcome: 'queued' });
+    expect(largest.response).toEqual({ status: 200, outcome: 'queued' });
     expect(keys).toContain(`github/${hashOf(largest.delivery)}`);
-    expect(tooLarge.answer).toEqual({ status: 413, outcome: 'too-large' });
+    expect(tooLarge.response).toEqual({ status: 413, outcome: 'too-large' });
     expect(await keysInBucket()).toEqual(keys);
   });
 });
@@ -168,13 +168,13 @@ describe('an event of a source that always queues', () => {
     const forNew = aws.gateway.calls.take();
     const { outcome } = await send(aws.apiUrl, 'github', await pushOf('counted', 100));
     await aws.logs.waitFor(({ fields }) => fields?.['eventId'] === 'counted' && fields['outcome'] === 'duplicate');
-    const forCopy = aws.gateway.calls.take();
+    const forDuplicate = aws.gateway.calls.take();
 
     expect(named(forNew, 'receive')).toEqual(['sqs SendMessageBatch']);
     expect(named(forNew, 'work')).toEqual(['dynamodb PutItem', 'dynamodb TransactWriteItems']);
     // Only the work function can detect the duplicate.
     expect(outcome).toBe('queued');
-    expect(named(forCopy, 'receive')).toEqual(['sqs SendMessageBatch']);
-    expect(named(forCopy, 'work')).toEqual(['dynamodb PutItem']);
+    expect(named(forDuplicate, 'receive')).toEqual(['sqs SendMessageBatch']);
+    expect(named(forDuplicate, 'work')).toEqual(['dynamodb PutItem']);
   });
 });

@@ -92,8 +92,8 @@ afterAll(async () => {
 
 async function place(id: string, at: number): Promise<string | null> {
   const { headers, body } = standardDelivery(aws.secrets['shop']?.[0] ?? '', id, 'order.placed', { at });
-  const answer = await fetch(aws.webhookUrl('shop'), { method: 'POST', headers, body });
-  return answer.headers.get('x-oncehook-outcome');
+  const response = await fetch(aws.webhookUrl('shop'), { method: 'POST', headers, body });
+  return response.headers.get('x-oncehook-outcome');
 }
 
 const ordersOf = async () => (await dynamodb.send(new ScanCommand({ TableName: aws.tables['orders'] }))).Items;

@@ -22,7 +22,7 @@ import { covers } from '../../packages/local/iam/grants.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { API_KEY, type ProviderApiServer, startProviderApi } from '../support/provider-api.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
-import { type Answer, type SignedDelivery, send, standardDelivery } from './official-senders.ts';
+import { type DeliveryResponse, type SignedDelivery, send, standardDelivery } from './official-senders.ts';
 
 const CONSUMER = join(import.meta.dirname, '../../lambda/webhooks.ts');
 
@@ -138,7 +138,7 @@ function useFaults(): void {
 }
 
 /** Exercises each code path of `receive` once, and returns the responses in delivery order. */
-async function useReceive(): Promise<readonly Answer[]> {
+async function useReceive(): Promise<readonly DeliveryResponse[]> {
   runs += 1;
   const shop = (id: string, type: string, data: object = {}, happenedAt?: Date): SignedDelivery =>
     standardDelivery(aws.secrets['shop']?.[0] ?? '', `msg_${runs}_${id}`, type, data, happenedAt);
@@ -154,9 +154,9 @@ async function useReceive(): Promise<readonly Answer[]> {
     shop('last', 'moved', { shelf, sequence: 1 }),
     shop('old', 'credited', {}, LONG_AGO),
   ];
-  const answers: Answer[] = [];
-  for (const delivery of deliveries) answers.push(await send(aws.apiUrl, 'shop', delivery));
-  return answers;
+  const responses: DeliveryResponse[] = [];
+  for (const delivery of deliveries) responses.push(await send(aws.apiUrl, 'shop', delivery));
+  return responses;
 }
 
 /** The IDs of all events sent to `work` that are expected to be applied. */
@@ -265,7 +265,7 @@ const isUsedHere = ({ action, resource }: Access): boolean =>
   !resource.endsWith(`/${DOCUMENTS_KEY}`) &&
   (action === 'dynamodb:UpdateItem' || !resource.includes(`/${aws.tables['accounts']}`));
 
-const outcomes = (answers: readonly Answer[]) => answers.map(({ outcome }) => outcome);
+const outcomes = (responses: readonly DeliveryResponse[]) => responses.map(({ outcome }) => outcome);
 
 const USES: Readonly<Record<string, (() => Promise<unknown>) | undefined>> = {
   receive: useReceive,
@@ -278,7 +278,7 @@ const USES: Readonly<Record<string, (() => Promise<unknown>) | undefined>> = {
 
 describe('the functions on the local emulator', () => {
   it('use every permission in their policies and are never denied access', async () => {
-    const [answers] = await Promise.all([
+    const [responses] = await Promise.all([
       useReceive(),
       useWork(),
       useDispatch(),
@@ -287,7 +287,7 @@ describe('the functions on the local emulator', () => {
       useReconcile(),
     ]);
 
-    expect(outcomes(answers)).toEqual(['processed', 'duplicate', 'queued', 'processed', 'superseded', 'expired']);
+    expect(outcomes(responses)).toEqual(['processed', 'duplicate', 'queued', 'processed', 'superseded', 'expired']);
     await expect.poll(() => aws.gateway.iam.unusedGrants().filter(isUsedHere)).toEqual([]);
     expect(aws.gateway.iam.denied).toEqual([]);
   });
@@ -327,12 +327,12 @@ async function withhold(grant: Access): Promise<void> {
 
   const restore = iam.withhold(grant);
   try {
-    const answers = await USES[functionKey]?.();
+    const responses = await USES[functionKey]?.();
     const message = `${JSON.stringify(grant)} was withheld, but no call was denied`;
     await expect.poll(refused, { message, interval: 20 }).not.toEqual([]);
     if (functionKey === 'receive' && !isOfLogs) {
       // Denied logging is exempt: Lambda drops the lines and continues.
-      expect(answers, JSON.stringify(grant)).toContainEqual(
+      expect(responses, JSON.stringify(grant)).toContainEqual(
         expect.objectContaining({ status: expect.toBeOneOf([500, 503]) }),
       );
     }

@@ -123,7 +123,7 @@ async function isSynthesizing({ child }: Runner): Promise<boolean> {
 /** The emulator's temporary directories, which it must remove when it stops. */
 const workFolders = (): readonly string[] => readdirSync(folder).filter((name) => name.startsWith('oncehook-'));
 
-const answers = async (url: string): Promise<boolean> =>
+const isListening = async (url: string): Promise<boolean> =>
   fetch(url).then(
     () => true,
     () => false,
@@ -170,7 +170,7 @@ describe('npm start', () => {
     await expect.poll(() => remainingOf(pidsOf(children))).toEqual([]);
     expect(existsSync(stateFile)).toBe(false);
     expect(workFolders()).toEqual([]);
-    for (const url of [state.apiUrl, ...Object.values(state.endpoints)]) expect(await answers(url)).toBe(false);
+    for (const url of [state.apiUrl, ...Object.values(state.endpoints)]) expect(await isListening(url)).toBe(false);
   });
 
   describe('with an instance frozen and another in its handler', () => {
@@ -192,7 +192,7 @@ describe('npm start', () => {
       const killed = start();
       await killed.until('Press Ctrl-C to stop.');
       const before = readState();
-      const unanswered = sendSlow(before, 'msg_killed');
+      const interrupted = sendSlow(before, 'msg_killed');
       await gate.arrival();
       await sendTwice(before, 'evt_kept');
       const children = await childrenWithFrozen(killed);
@@ -202,8 +202,8 @@ describe('npm start', () => {
 
       await expect.poll(() => remainingOf(pidsOf(children))).toEqual([]);
       await expect.poll(workFolders).toEqual([]);
-      expect(await unanswered).toBe('cut');
-      for (const url of [before.apiUrl, ...Object.values(before.endpoints)]) expect(await answers(url)).toBe(false);
+      expect(await interrupted).toBe('cut');
+      for (const url of [before.apiUrl, ...Object.values(before.endpoints)]) expect(await isListening(url)).toBe(false);
 
       const next = start();
       await next.until('Press Ctrl-C to stop.');
@@ -222,7 +222,7 @@ describe('npm start', () => {
       await expect.poll(() => remainingOf(pidsOf(others))).toEqual([]);
       expect(workFolders()).toEqual([]);
       expect(existsSync(stateFile)).toBe(false);
-      for (const url of [after.apiUrl, ...Object.values(after.endpoints)]) expect(await answers(url)).toBe(false);
+      for (const url of [after.apiUrl, ...Object.values(after.endpoints)]) expect(await isListening(url)).toBe(false);
     });
   });
 

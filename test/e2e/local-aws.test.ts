@@ -14,7 +14,7 @@ import { type Gate, startGate } from './gate.ts';
 import { githubDelivery, type SignedDelivery, send, standardDelivery, stripeDelivery } from './official-senders.ts';
 
 const EVENTS = 5;
-const COPIES = 8;
+const DELIVERIES_PER_EVENT = 8;
 
 let folder: string;
 beforeAll(async () => {
@@ -82,7 +82,7 @@ describe('the project’s own stack on the local emulator', () => {
     (await clients.dynamodb.send(new GetCommand({ TableName: aws.tables['accounts'], Key: { accountId } }))).Item;
 
   /** Waits until the queues and the outbox are empty. */
-  const workedOff = async () =>
+  const drained = async () =>
     expect(await drain(aws, clients, { limitMs: 100_000, signal: new AbortController().signal })).toBe(true);
 
   it.each([
@@ -110,28 +110,30 @@ describe('the project’s own stack on the local emulator', () => {
     const deliveries: SignedDelivery[] = [];
     for (let n = 0; n < EVENTS; n += 1) deliveries.push(await deliver(secretOf(aws, source), `${source}-${n}`));
     const sendUntilTaken = async (delivery: SignedDelivery): Promise<string | undefined> => {
-      let answer = await send(aws.apiUrl, source, delivery);
+      let response = await send(aws.apiUrl, source, delivery);
       // A slow machine responds to some of the concurrent deliveries with 503. Retry them, as a provider would.
-      while (answer.status === 503) answer = await send(aws.apiUrl, source, delivery);
-      return answer.outcome;
+      while (response.status === 503) response = await send(aws.apiUrl, source, delivery);
+      return response.outcome;
     };
 
     const outcomes = await Promise.all(
-      deliveries.map((delivery) => Promise.all(Array.from({ length: COPIES }, () => sendUntilTaken(delivery)))),
+      deliveries.map((delivery) =>
+        Promise.all(Array.from({ length: DELIVERIES_PER_EVENT }, () => sendUntilTaken(delivery))),
+      ),
     );
 
-    for (const copies of outcomes) {
-      const first = copies.filter((outcome) => outcome !== 'queued' && outcome !== 'duplicate');
+    for (const ofOneEvent of outcomes) {
+      const first = ofOneEvent.filter((outcome) => outcome !== 'queued' && outcome !== 'duplicate');
       expect(first.length).toBeLessThanOrEqual(isQueued ? 0 : 1);
       expect(first.filter((outcome) => outcome !== 'processed')).toEqual([]);
     }
     // Each commit emitted one message, and the consumer counted each message once.
     const applied = { balance: 5 * EVENTS, entries: EVENTS, receipts: EVENTS };
-    await workedOff();
+    await drained();
     expect(await accountOf(account)).toMatchObject(applied);
     const late = await Promise.all(deliveries.map(sendUntilTaken));
     expect(late).toEqual(late.map(() => (isQueued ? 'queued' : 'duplicate')));
-    await workedOff();
+    await drained();
     expect(await accountOf(account)).toMatchObject(applied);
   });
 
@@ -147,7 +149,7 @@ describe('the project’s own stack on the local emulator', () => {
 
     const cold = await calls('evt_calls_1');
     const warm = await calls('evt_calls_2');
-    const copy = await calls('evt_calls_2');
+    const duplicate = await calls('evt_calls_2');
 
     const forNew = ['dynamodb PutItem', 'dynamodb TransactWriteItems'];
     const atStart = cold.calls.slice(0, 2).toSorted();
@@ -155,7 +157,7 @@ describe('the project’s own stack on the local emulator', () => {
     expect(cold).toMatchObject({ outcome: 'processed', calls: { length: 4 } });
     expect(cold.calls.slice(2)).toEqual(forNew);
     expect(warm).toEqual({ outcome: 'processed', calls: forNew });
-    expect(copy).toEqual({ outcome: 'duplicate', calls: ['dynamodb PutItem'] });
+    expect(duplicate).toEqual({ outcome: 'duplicate', calls: ['dynamodb PutItem'] });
   });
 
   it('logs the outcome of a delivery', async () => {
@@ -269,12 +271,12 @@ describe('a custom sources module on the local emulator', () => {
 
     const killed = await aws.killInstances('receive');
     gate.open();
-    const answers = [await first];
+    const responses = [await first];
     await endLease('slow', 'msg_killed');
-    answers.push(await send(aws.apiUrl, 'slow', delivery), await send(aws.apiUrl, 'slow', delivery));
+    responses.push(await send(aws.apiUrl, 'slow', delivery), await send(aws.apiUrl, 'slow', delivery));
 
     expect(killed).toBe(1);
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       { status: 500, outcome: undefined },
       { status: 200, outcome: 'processed' },
       { status: 200, outcome: 'duplicate' },

@@ -85,13 +85,17 @@ export function standardDelivery(
   };
 }
 
-export interface Answer {
+export interface DeliveryResponse {
   readonly status: number;
   readonly outcome: string | undefined;
 }
 
 /** Sends a delivery to a source's webhook URL. */
-export async function send(apiUrl: string, source: string, { body, headers }: SignedDelivery): Promise<Answer> {
+export async function send(
+  apiUrl: string,
+  source: string,
+  { body, headers }: SignedDelivery,
+): Promise<DeliveryResponse> {
   const response = await fetch(`${apiUrl}/webhooks/${source}`, { method: 'POST', body, headers: { ...headers } });
   const text = await response.text();
   return { status: response.status, outcome: text === '' ? undefined : JSON.parse(text).outcome };

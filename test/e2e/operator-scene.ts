@@ -32,7 +32,7 @@ import { startTestAws } from '../support/start-test-aws.ts';
 import { createVariantStack } from '../support/variant/variant-stack.ts';
 import { type CliRun, runCli } from '../unit/cli/cli-process.ts';
 import { type Ledger, startLedger } from './ledger.ts';
-import { type Answer, type SignedDelivery, send, standardDelivery } from './official-senders.ts';
+import { type DeliveryResponse, type SignedDelivery, send, standardDelivery } from './official-senders.ts';
 
 const LAMBDA = join(import.meta.dirname, '../../lambda');
 
@@ -74,7 +74,7 @@ const sourcesModule = (ledgerUrl: string): string => `
 /** Sources for the `reconcile` command, which calls the provider's API. They are not deployed. */
 const hubSources = defineSources({ hub: { provider: github(), on: { push: async () => {} } } });
 
-export const PATIENCE = { timeout: 60_000, interval: 50 };
+export const POLLING = { timeout: 60_000, interval: 50 };
 export const HOUR_MS = 3_600_000;
 
 export let folder: string;
@@ -92,7 +92,7 @@ export let operator: Principal;
 let everybody: DynamoDBClient;
 
 /** Starts the emulator that all other functions in this module use. */
-export async function startScene(): Promise<void> {
+export async function startFixture(): Promise<void> {
   folder = await mkdtemp(join(tmpdir(), 'oncehook-test-'));
   entry = join(folder, 'webhooks.ts');
   ledger = await startLedger();
@@ -122,7 +122,7 @@ export async function startScene(): Promise<void> {
   operator = await aws.asPrincipal({ policy: operatorPolicy() });
 }
 
-export async function stopScene(): Promise<void> {
+export async function stopFixture(): Promise<void> {
   sqs?.destroy();
   everybody?.destroy();
   await aws?.stop();
@@ -148,7 +148,7 @@ export function operatorPolicy(): Readonly<Record<string, unknown>> {
 }
 
 export const secretOf = (source: string): string => aws.secrets[source]?.[0] ?? '';
-export const deliver = (source: string, delivery: SignedDelivery): Promise<Answer> =>
+export const deliver = (source: string, delivery: SignedDelivery): Promise<DeliveryResponse> =>
   send(aws.apiUrl, source, delivery);
 export const ofShop = (id: string, type: string, data: object = {}, happenedAt?: Date): SignedDelivery =>
   standardDelivery(secretOf('shop'), id, type, data, happenedAt);
@@ -256,7 +256,7 @@ export async function owe(id: string, changes: Readonly<Record<string, unknown>>
 }
 
 /** Takes a snapshot of all state that a command could change: table items, queue lengths and secrets. */
-export async function everything() {
+export async function takeSnapshot() {
   const rows = await Promise.all(
     Object.values(aws.tables).map(async (name) => {
       const { Items: items = [] } = await tables.send(new ScanCommand({ TableName: name, ConsistentRead: true }));
@@ -281,12 +281,12 @@ export async function everything() {
 /**
  * Waits until all new outbox messages are sent and consumed and, unless `work` is paused, the events queue is empty.
  */
-export const quiet = (isWorking = true) =>
+export const waitUntilIdle = (isWorking = true) =>
   vi.waitFor(async () => {
-    const { rows, counts } = await everything();
+    const { rows, counts } = await takeSnapshot();
     expect(rows.flat().filter((row) => JSON.parse(row).state === 'new')).toEqual([]);
     expect(counts).toMatchObject({ outbox: 0, ...(isWorking ? { events: 0 } : {}) });
-  }, PATIENCE);
+  }, POLLING);
 
 /** Runs a CLI command with the given credentials in this process, which is much faster than a child process. */
 export async function operate(who: Who, args: readonly string[], stdin = '') {

@@ -4,7 +4,7 @@ import { epochMs } from '../../lambda/core/time.ts';
 import { covers, grantsOf } from '../../packages/local/iam/grants.ts';
 import { aws, deliver, hub, ofShop, operatorPolicy, owe, owedAttributes, put } from './operator-scene.ts';
 
-interface Verb {
+interface Command {
   readonly args: readonly string[];
   readonly stdin?: string;
   /**
@@ -18,7 +18,7 @@ interface Verb {
 export const aSecret = (n: number): string => `whsec_${Buffer.alloc(24, n).toString('base64')}`;
 
 /** One invocation of each command, read-only commands first. The round number `n` keeps each round's data separate. */
-export const verbs = (n: number): readonly Verb[] => [
+export const commands = (n: number): readonly Command[] => [
   { args: ['inbox', 'show', 'shop', `msg_done_${n}`] },
   { args: ['inbox', 'list'] },
   { args: ['inbox', 'list', '--all', '--yes'] },

@@ -14,7 +14,6 @@ import {
   cli,
   deliver,
   entriesOf,
-  everything,
   folder,
   HOUR_MS,
   jsonLines,
@@ -28,26 +27,27 @@ import {
   operatorPolicy,
   owe,
   owedAttributes,
-  PATIENCE,
+  POLLING,
   put,
-  quiet,
   rowOf,
   secretOf,
   shown,
-  startScene,
-  stopScene,
+  startFixture,
+  stopFixture,
   sumOf,
   tables,
+  takeSnapshot,
   valuesOf,
   type Who,
+  waitUntilIdle,
 } from './operator-scene.ts';
-import { aSecret, type Grant, grants, isCovered, policyWithout, prepare, verbs } from './operator-verbs.ts';
+import { aSecret, commands, type Grant, grants, isCovered, policyWithout, prepare } from './operator-verbs.ts';
 
-beforeAll(startScene);
-afterAll(stopScene);
+beforeAll(startFixture);
+afterAll(stopFixture);
 
 describe('50 deliveries of two events', () => {
-  const COPIES = 50;
+  const DELIVERIES = 50;
   const EVENTS = ['msg_one', 'msg_two'];
   const runs: CliRun[] = [];
 
@@ -60,7 +60,7 @@ describe('50 deliveries of two events', () => {
       )),
     );
     // A duplicate that was queued while its event was running is counted later, by the worker.
-    await vi.waitFor(() => expect(sumOf(METRICS.duplicates, 'counted')).toBe(COPIES - EVENTS.length), PATIENCE);
+    await vi.waitFor(() => expect(sumOf(METRICS.duplicates, 'counted')).toBe(DELIVERIES - EVENTS.length), POLLING);
   });
 
   it('count as 48 duplicates in the responses, the metrics and oncehook stats', async () => {
@@ -72,15 +72,15 @@ describe('50 deliveries of two events', () => {
     ]);
 
     expect(runs.map(({ code }) => code)).toEqual([0, 0]);
-    expect(outcomes).toHaveLength(COPIES);
+    expect(outcomes).toHaveLength(DELIVERIES);
     expect(count('processed')).toBe(EVENTS.length);
-    expect(count('duplicate') + count('queued')).toBe(COPIES - EVENTS.length);
+    expect(count('duplicate') + count('queued')).toBe(DELIVERIES - EVENTS.length);
     expect(count('duplicate')).toBeGreaterThan(0);
     for (const { code, stdout } of stats) {
       expect(code).toBe(0);
       expect(JSON.parse(stdout)).toMatchObject({
-        duplicateRate: (100 * (COPIES - EVENTS.length)) / COPIES,
-        metrics: { Duplicates: COPIES - EVENTS.length, Received: COPIES, Processed: EVENTS.length, Failed: 0 },
+        duplicateRate: (100 * (DELIVERIES - EVENTS.length)) / DELIVERIES,
+        metrics: { Duplicates: DELIVERIES - EVENTS.length, Received: DELIVERIES, Processed: EVENTS.length, Failed: 0 },
       });
     }
   });
@@ -189,12 +189,12 @@ const says = (input: Readonly<Record<string, unknown>>, word: string) => JSON.st
 
 /** Makes the stack's functions emit every metric that the earlier scenarios did not. */
 async function emitTheRest(): Promise<void> {
-  const copy = ofShop('msg_copy', 'paid', { amount: 1 });
-  await deliver('shop', copy);
+  const original = ofShop('msg_copy', 'paid', { amount: 1 });
+  await deliver('shop', original);
   await deliver('shop', ofShop('msg_copy', 'paid', { amount: 1, attempt: 2 }));
   await deliver('shop', {
-    ...copy,
-    headers: { ...copy.headers, 'webhook-signature': `v1,${Buffer.alloc(32).toString('base64')}` },
+    ...original,
+    headers: { ...original.headers, 'webhook-signature': `v1,${Buffer.alloc(32).toString('base64')}` },
   });
   await deliver('shop', ofShop('msg_second', 'moved', { shelf: 'a', sequence: 2 }));
   await deliver('shop', ofShop('msg_first', 'moved', { shelf: 'a', sequence: 1 }));
@@ -264,7 +264,7 @@ describe('the metrics', () => {
   beforeAll(async () => {
     await emitTheRest();
     const expected = Object.values(METRICS).filter((name) => !ELSEWHERE.includes(name));
-    await vi.waitFor(() => expect(names()).toEqual(expected.toSorted()), PATIENCE);
+    await vi.waitFor(() => expect(names()).toEqual(expected.toSorted()), POLLING);
   });
 
   it('on the dashboard and in the alarms are all emitted with matching dimensions', () => {
@@ -315,7 +315,7 @@ describe('the operator commands', () => {
   });
 
   it("succeed with the operator policy and use all of it except the console's permission", async () => {
-    for (const [n, { args, stdin, code = 0 }] of verbs(1).entries()) {
+    for (const [n, { args, stdin, code = 0 }] of commands(1).entries()) {
       const who = await aws.asPrincipal({ policy: operatorPolicy() });
 
       const ended = await operate(who, onStack(...args), stdin);
@@ -347,10 +347,10 @@ describe('the operator commands', () => {
     // Test two permissions last: without them, a command fails only after its write, or leaves messages hidden.
     const isLast = ({ action }: Grant) => Number(/DescribeSecret|Visibility/.test(action));
     const inTurn = [...neededBy].toSorted(([one], [other]) => isLast(one) - isLast(other));
-    await quiet();
-    let before = await everything();
+    await waitUntilIdle();
+    let before = await takeSnapshot();
     for (const [grant, n] of inTurn) {
-      const { args = [], stdin } = verbs(2)[n] ?? {};
+      const { args = [], stdin } = commands(2)[n] ?? {};
       const who = await aws.asPrincipal({
         policy: policyWithout((each) => each.action === grant.action && each.resource === grant.resource),
       });
@@ -368,7 +368,7 @@ describe('the operator commands', () => {
         who.denied.some((deed) => isCovered(grant, deed)),
         withheld,
       ).toBe(true);
-      const after = await everything();
+      const after = await takeSnapshot();
       if (grant.action !== 'secretsmanager:DescribeSecret') expect(after, withheld).toEqual(before);
       before = after;
       await who.stop();
@@ -405,7 +405,7 @@ const IS_NAMED_ONLY = new Set([
 
 describe('the CLI refuses', () => {
   beforeAll(async () => {
-    await quiet();
+    await waitUntilIdle();
     // Pause the worker, whose retries would change the state that the tests compare.
     await aws.mappings.pause('work');
   });
@@ -419,12 +419,12 @@ describe('the CLI refuses', () => {
    * @returns The command's output.
    */
   async function refused(attempt: () => Promise<{ readonly code: number | null; readonly said: string }>) {
-    await quiet(false);
-    const before = await everything();
+    await waitUntilIdle(false);
+    const before = await takeSnapshot();
     const { code, said } = await attempt();
 
     expect({ code, said }).toEqual({ code: 1, said });
-    expect(await everything()).toEqual(before);
+    expect(await takeSnapshot()).toEqual(before);
     return said;
   }
   const asProcess = async (who: Who, args: readonly string[]) => {

@@ -11,7 +11,7 @@ import { decodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { closeServer, listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';
 import { startTestAws } from '../support/start-test-aws.ts';
-import { type Answer, githubDelivery, type SignedDelivery, send } from './official-senders.ts';
+import { type DeliveryResponse, githubDelivery, type SignedDelivery, send } from './official-senders.ts';
 
 const MAX_ATTEMPTS = 3;
 
@@ -41,7 +41,7 @@ const sourcesModule = (url: string) => `
   export const sources = defineSources({ github: { provider: github(), on: { push } } });
 `;
 
-type Fate = 'work' | 'fail' | 'exit' | 'hang';
+type Behavior = 'work' | 'fail' | 'exit' | 'hang';
 const POISONS = ['exit', 'hang'] as const;
 
 let folder: string;
@@ -50,7 +50,7 @@ let aws: LocalAws;
 let tables: DynamoDBDocumentClient;
 let sqs: SQSClient;
 /** The behaviour of each repository's handler, by attempt number. */
-const fates = new Map<string, (attempt: number) => Fate>();
+const behaviors = new Map<string, (attempt: number) => Behavior>();
 const attempts = new Map<string, number>();
 const deliveries = new Map<string, SignedDelivery>();
 
@@ -60,7 +60,7 @@ beforeAll(async () => {
     const repository = (request.url ?? '').slice(1);
     const attempt = (attempts.get(repository) ?? 0) + 1;
     attempts.set(repository, attempt);
-    response.end(fates.get(repository)?.(attempt));
+    response.end(behaviors.get(repository)?.(attempt));
   });
   const port = await listenOnLoopback(outside, 0);
   await writeFile(join(folder, 'webhooks.ts'), sourcesModule(`http://127.0.0.1:${port}`));
@@ -101,15 +101,15 @@ afterAll(async () => {
 const idOf = (repository: string): string => `delivery-${repository.replace('/', '-')}`;
 
 /** Delivers a push once. GitHub never retries automatically. */
-async function push(repository: string, fate: (attempt: number) => Fate): Promise<void> {
-  fates.set(repository, fate);
+async function push(repository: string, behavior: (attempt: number) => Behavior): Promise<void> {
+  behaviors.set(repository, behavior);
   const delivery = await githubDelivery(aws.secrets['github']?.[0] ?? '', idOf(repository), repository, 3);
   deliveries.set(repository, delivery);
   expect(await deliver(repository)).toEqual({ status: 200, outcome: 'queued' });
 }
 
 /** Sends the repository's delivery, as GitHub's Redeliver button does. */
-async function deliver(repository: string): Promise<Answer> {
+async function deliver(repository: string): Promise<DeliveryResponse> {
   return send(aws.apiUrl, 'github', deliveries.get(repository) ?? { body: '', headers: {} });
 }
 
@@ -177,7 +177,7 @@ describe('a GitHub push', () => {
     expect(await accountOf('octo/fails')).toBeUndefined();
     expect(attempts.get('octo/fails')).toBe(MAX_ATTEMPTS);
 
-    fates.set('octo/fails', () => 'work');
+    behaviors.set('octo/fails', () => 'work');
     expect(await deliver('octo/fails')).toEqual({ status: 200, outcome: 'queued' });
 
     // A message queued within seconds of the parking could be an old duplicate, so it gets only one more attempt.

@@ -38,16 +38,16 @@ export async function startProviderHosts(
   }
   const asked: string[] = [];
   const server = createServer(
-    { SNICallback: (name, answer) => answer(null, contexts.get(name)) },
+    { SNICallback: (name, reply) => reply(null, contexts.get(name)) },
     async (request, response) => {
       const url = `https://${request.headers.host}${request.url}`;
       const chunks: Buffer[] = [];
       for await (const chunk of request) chunks.push(chunk);
       asked.push(url);
       const json = Buffer.concat(chunks).toString();
-      const answer = publish({ name: url, url, hosts: names, ...(json === '' ? {} : { json }) });
-      response.statusCode = !hosts.isUp ? 503 : answer.kind === 'found' ? 200 : 404;
-      response.end(answer.kind === 'found' ? answer.text : '');
+      const reply = publish({ name: url, url, hosts: names, ...(json === '' ? {} : { json }) });
+      response.statusCode = !hosts.isUp ? 503 : reply.kind === 'found' ? 200 : 404;
+      response.end(reply.kind === 'found' ? reply.text : '');
     },
   );
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));

@@ -78,8 +78,8 @@ afterAll(async () => {
 function publish(request: DocumentRequest) {
   // The receiver calls this URL to confirm an SNS subscription.
   if (request.url.includes('Action=ConfirmSubscription')) return { kind: 'found', text: '<ok/>' } as const;
-  const answers = ASKED.map(([, sender]) => sender.publish?.(request));
-  return answers.find((answer) => answer?.kind === 'found') ?? ({ kind: 'absent' } as const);
+  const responses = ASKED.map(([, sender]) => sender.publish?.(request));
+  return responses.find((response) => response?.kind === 'found') ?? ({ kind: 'absent' } as const);
 }
 
 function secretsOfSources(): Readonly<Record<string, readonly string[]>> {
@@ -113,7 +113,7 @@ async function deliver(source: string, { headers, body }: Delivery, query = '') 
 }
 
 /** The logged outcomes of an event's deliveries in order, excluding the intermediate outcome `queued`. */
-const endings = (source: string, id: string): readonly unknown[] =>
+const outcomesOf = (source: string, id: string): readonly unknown[] =>
   aws.logs.entries.flatMap(({ fields = {} }) =>
     fields['source'] === source && fields['eventId'] === id && fields['outcome'] !== 'queued'
       ? [fields['outcome']]
@@ -121,7 +121,7 @@ const endings = (source: string, id: string): readonly unknown[] =>
   );
 
 const becomes = (source: string, ids: readonly string[], outcomes: readonly string[]) =>
-  expect.poll(() => ids.map((id) => endings(source, id)), { interval: 10 }).toEqual(ids.map(() => outcomes));
+  expect.poll(() => ids.map((id) => outcomesOf(source, id)), { interval: 10 }).toEqual(ids.map(() => outcomes));
 
 async function rowsOf(table: string, key: string, source: string) {
   const rows: Record<string, unknown>[] = [];
@@ -178,12 +178,12 @@ describe('a recorded payload with its original signature', () => {
       'stripe-customer-subscription-updated-second-event.json',
     ];
 
-    const answers = [
+    const responses = [
       await deliver('stripe-twins', signedPayload(file)),
       await deliver('stripe-twins', signedPayload(twin)),
     ];
 
-    expect(answers.map(({ status, outcome }) => [status, outcome])).toEqual([
+    expect(responses.map(({ status, outcome }) => [status, outcome])).toEqual([
       [200, 'processed'],
       [200, 'duplicate'],
     ]);
@@ -193,9 +193,9 @@ describe('a recorded payload with its original signature', () => {
   it.each(Object.entries(HANDSHAKES))('%s gets its documented response', async (file, [source, status, type, body]) => {
     const before = await rowsOf('inbox', 'id', source);
 
-    const answered = await deliver(source, signedPayload(file));
+    const response = await deliver(source, signedPayload(file));
 
-    expect(answered).toMatchObject({ status, type, body });
+    expect(response).toMatchObject({ status, type, body });
     expect(await rowsOf('inbox', 'id', source)).toEqual(before);
   });
 });
@@ -230,10 +230,10 @@ describe('a generated delivery', () => {
     "from %s gets 503 and writes nothing while the provider's key host is down",
     async (source, sender) => {
       hosts.isUp = false;
-      const answered = await deliver(source, make(sender, 'early'));
+      const response = await deliver(source, make(sender, 'early'));
       hosts.isUp = true;
 
-      expect([answered.status, answered.outcome]).toEqual([503, 'key-unavailable']);
+      expect([response.status, response.outcome]).toEqual([503, 'key-unavailable']);
       expect(await rowsOf('inbox', 'id', source)).toEqual([]);
     },
   );
@@ -247,10 +247,10 @@ describe('a generated delivery', () => {
     async (source, sender) => {
       await aws.killInstances('receive');
       hosts.isUp = false;
-      const answered = await deliver(source, make(sender, 'e2'));
+      const response = await deliver(source, make(sender, 'e2'));
       hosts.isUp = true;
 
-      expect(answered.status).toBe(200);
+      expect(response.status).toBe(200);
       expect(aws.gateway.iam.denied).not.toContainEqual(expect.objectContaining({ action: 's3:GetObject' }));
     },
   );
@@ -258,9 +258,9 @@ describe('a generated delivery', () => {
   it('from Plaid, which sends no event ID, is processed as a new event each time', async () => {
     const delivery = make(CODE_SENDERS.plaid, 'e1');
 
-    const answers = [await deliver('plaid', delivery), await deliver('plaid', delivery)];
+    const responses = [await deliver('plaid', delivery), await deliver('plaid', delivery)];
 
-    expect(answers.map(({ status }) => status)).toEqual([200, 200]);
+    expect(responses.map(({ status }) => status)).toEqual([200, 200]);
     await expect
       .poll(async () => (await rowsOf('inbox', 'id', 'plaid')).map((row) => row['status']))
       .toEqual(['processed', 'processed']);
@@ -274,9 +274,9 @@ describe('a generated delivery', () => {
       SubscribeURL: 'https://sns.eu-central-1.amazonaws.com/?Action=ConfirmSubscription',
     });
 
-    const answered = await deliver('aws-sns', { headers: {}, body: message });
+    const response = await deliver('aws-sns', { headers: {}, body: message });
 
-    expect([answered.status, answered.body]).toEqual([200, '{"outcome":"handshake"}']);
+    expect([response.status, response.body]).toEqual([200, '{"outcome":"handshake"}']);
     expect(hosts.asked.filter((url) => url.includes('Action=ConfirmSubscription'))).toEqual([
       expect.stringContaining('Token=token-of-sns'),
     ]);

@@ -68,8 +68,8 @@ it('reports an undelivered event as missing until it is redelivered', async () =
     0,
     expect.stringContaining('local emulator'),
   ]);
-  const said = linesOf().flatMap(({ fields }) => (fields?.['message'] === 'reconciled' ? [fields] : []));
-  expect(said).toMatchObject([
+  const summaries = linesOf().flatMap(({ fields }) => (fields?.['message'] === 'reconciled' ? [fields] : []));
+  expect(summaries).toMatchObject([
     { source: 'stripe', sent: 2, applied: 1, missingEvents: 'evt_2', Missing: 1 },
     { source: 'stripe', sent: 2, applied: 2, Missing: 0 },
   ]);

@@ -82,19 +82,19 @@ async function flood(lanes: number, most: number, over: () => boolean = () => fa
   // The delivery is well-formed and recent, but signed with the wrong secret.
   const { body, headers } = standardDelivery(anotherSecret(), 'msg_forged', 'order.paid', { amount: 1 });
   const agent = new Agent({ keepAlive: true, maxSockets: lanes });
-  const answers = new Map<string, number>();
+  const responses = new Map<string, number>();
   let begun = 0;
   await inLanes(
     lanes,
     () => begun < most && !over(),
     async () => {
       begun += 1;
-      const answer = await post(`${aws.apiUrl}/webhooks/shop`, agent, headers, body);
-      answers.set(answer, (answers.get(answer) ?? 0) + 1);
+      const response = await post(`${aws.apiUrl}/webhooks/shop`, agent, headers, body);
+      responses.set(response, (responses.get(response) ?? 0) + 1);
     },
   );
   agent.destroy();
-  return answers;
+  return responses;
 }
 
 /** Posts with `node:http`, which uses half the CPU time of `fetch`. */
@@ -116,11 +116,11 @@ const tally = (values: readonly string[]): Readonly<Record<string, number>> =>
   Object.fromEntries([...Map.groupBy(values, String)].map(([value, those]) => [value, those.length]));
 
 it('1,000 invalid signatures cause only rate-limited secret reads and one DynamoDB call per cold start', async () => {
-  const answers = await flood(16, FLOOD);
+  const responses = await flood(16, FLOOD);
 
   const most = mostReads();
   const { others, reads } = calls();
-  expect([...answers]).toEqual([['401 unauthenticated', FLOOD]]);
+  expect([...responses]).toEqual([['401 unauthenticated', FLOOD]]);
   expect(others.every((call) => call === 'dynamodb GetItem')).toBe(true);
   expect(others.length).toBeLessThanOrEqual(INSTANCES);
   expect(reads.length).toBeGreaterThan(0);
@@ -142,13 +142,13 @@ describe('rotating a secret during 100 deliveries', () => {
 
   /** Returns the responses to distinct events that are delivered before, during and after the rotation. */
   async function rotate(name: string, aheadMs: number): Promise<readonly string[]> {
-    const answers: string[] = [];
+    const responses: string[] = [];
     let begun = 0;
     const deliver = async (secret: string): Promise<void> => {
       begun += 1;
       const delivery = standardDelivery(secret, `${name}-${begun}`, 'order.paid', { amount: 1 });
       const { status, outcome } = await send(aws.apiUrl, 'shop', delivery);
-      answers.push(`${status} ${outcome}`);
+      responses.push(`${status} ${outcome}`);
     };
     const before = currentSecret();
     await inLanes(
@@ -167,7 +167,7 @@ describe('rotating a secret during 100 deliveries', () => {
       () => begun < most,
       () => deliver(added),
     );
-    return answers;
+    return responses;
   }
 
   async function processedEvents(name: string): Promise<number> {
@@ -188,9 +188,9 @@ describe('rotating a secret during 100 deliveries', () => {
   }
 
   it('fails no delivery when the provider switches immediately after the secret is added', async () => {
-    const answers = await rotate('alone', 0);
+    const responses = await rotate('alone', 0);
 
-    expect(tally(answers)).toEqual({ '200 processed': DELIVERIES });
+    expect(tally(responses)).toEqual({ '200 processed': DELIVERIES });
     expect(await processedEvents('alone')).toBe(DELIVERIES);
     // Each instance reads the secret at its cold start, and on the first delivery signed with the new secret.
     expect(Math.max(...calls().reads)).toBeLessThanOrEqual(2);
@@ -200,20 +200,20 @@ describe('rotating a secret during 100 deliveries', () => {
     const callsBefore = aws.gateway.calls.total;
     let over = false;
     const flooding = flood(4, Number.POSITIVE_INFINITY, () => over);
-    let answers: readonly string[];
+    let responses: readonly string[];
     try {
       // Wait until the instances have used up their burst and are limited to one secret read per second.
       await expect.poll(() => aws.gateway.calls.total - callsBefore).toBeGreaterThanOrEqual(INSTANCES * READS_AT_ONCE);
-      answers = await rotate('flooded', AHEAD_MS);
+      responses = await rotate('flooded', AHEAD_MS);
     } finally {
       over = true;
       await flooding;
     }
 
     const most = mostReads();
-    expect(tally(answers)).toEqual({ '200 processed': answers.length });
-    expect(answers.length).toBeGreaterThanOrEqual(DELIVERIES);
-    expect(await processedEvents('flooded')).toBe(answers.length);
+    expect(tally(responses)).toEqual({ '200 processed': responses.length });
+    expect(responses.length).toBeGreaterThanOrEqual(DELIVERIES);
+    expect(await processedEvents('flooded')).toBe(responses.length);
     expect([...(await flooding).keys()]).toEqual(['401 unauthenticated']);
     expect(Math.max(...calls().reads)).toBeLessThanOrEqual(most);
   });

@@ -30,7 +30,7 @@ const SOURCES = `
 
 let aws: LocalAws;
 let folder: string;
-const answers: string[] = [];
+const responses: string[] = [];
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'oncehook-test-'));
@@ -65,7 +65,7 @@ async function post(source: string, { body, headers }: SignedDelivery): Promise<
     body,
     headers: { ...headers, authorization: 'Bearer canary-AUTH', cookie: 'canary-COOKIE' },
   });
-  answers.push(JSON.stringify([...response.headers]) + (await response.text()));
+  responses.push(JSON.stringify([...response.headers]) + (await response.text()));
 }
 
 /** The log lines of all functions, or of the function named `key`. */
@@ -105,12 +105,12 @@ function countsOf(key: string): Readonly<Record<string, number>> {
 describe("the functions' log output", () => {
   it('contains no body, secret or authentication header, and neither do the responses', () => {
     const secret = aws.secrets['shop']?.[0] ?? 'missing';
-    const said = [...functionLines().map(({ text }) => text), ...answers].join('\n');
+    const output = [...functionLines().map(({ text }) => text), ...responses].join('\n');
 
-    expect(said).not.toMatch(/canary/);
-    expect(said).not.toContain(secret);
-    expect(said).not.toContain(secret.replace('whsec_', ''));
-    expect(answers.join('')).not.toMatch(/boom|Error|stack|at /);
+    expect(output).not.toMatch(/canary/);
+    expect(output).not.toContain(secret);
+    expect(output).not.toContain(secret.replace('whsec_', ''));
+    expect(responses.join('')).not.toMatch(/boom|Error|stack|at /);
   });
 
   it("has one line for each delivery's outcome", () => {
@@ -133,7 +133,7 @@ describe("the functions' log output", () => {
 
   it('stays under 2,000 bytes per invocation for large bodies', () => {
     const lines = functionLines();
-    const invocations = answers.length + outcomesOf('work').length;
+    const invocations = responses.length + outcomesOf('work').length;
     const bytes = lines.reduce((sum, { text }) => sum + text.length, 0);
 
     expect(bytes / invocations).toBeLessThan(2000);
@@ -163,8 +163,8 @@ describe("the functions' log output", () => {
   });
 
   it('has no line for an unknown source, which API Gateway rejects with 404', () => {
-    expect(answers).toHaveLength(8);
-    expect(answers.at(-1)).toContain('{"message":"Not Found"}');
+    expect(responses).toHaveLength(8);
+    expect(responses.at(-1)).toContain('{"message":"Not Found"}');
     expect(functionLines('receive').filter(({ fields }) => fields?.['outcome'] === 'unknown-source')).toEqual([]);
   });
 });

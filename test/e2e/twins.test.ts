@@ -50,7 +50,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'oncehook-test-'));
   stripeApi = createServer((request, response) => {
     const customer = (request.url ?? '').replace(/^.*_/, '');
-    const answer = request.url?.startsWith('/v1/')
+    const body = request.url?.startsWith('/v1/')
       ? { id: `in_${customer}`, object: 'invoice', customer, amount_paid: 4900 }
       : {
           id: `evt_thin_${customer}`,
@@ -59,7 +59,7 @@ beforeAll(async () => {
           snapshot_event: `evt_${customer}`,
           related_object: { id: `in_${customer}`, type: 'invoice', url: `/v1/invoices/in_${customer}` },
         };
-    response.setHeader('content-type', 'application/json').end(JSON.stringify(answer));
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
   });
   const port = await listenOnLoopback(stripeApi, 0);
   await writeFile(join(folder, 'webhooks.ts'), sourcesModule(port));
@@ -90,7 +90,7 @@ const sendThin = (customer: string) =>
 const itemOf = async (table: string, key: Readonly<Record<string, string>>) =>
   (await tables.send(new GetCommand({ TableName: aws.tables[table], Key: key, ConsistentRead: true }))).Item;
 const accountOf = (customer: string) => itemOf('accounts', { accountId: customer });
-const endingsOf = async (customer: string) => {
+const statusesOf = async (customer: string) => {
   const rows = [`stripe#evt_${customer}`, `stripe-thin#evt_thin_${customer}`].map((id) => itemOf('inbox', { id }));
   return (await Promise.all(rows)).map((row) => row?.['status']).toSorted();
 };
@@ -108,13 +108,13 @@ it.each([
 it('credits each of three payments once when both forms and their duplicates arrive concurrently', async () => {
   const customers = Array.from({ length: 3 }, (_, n) => `east${n}`);
 
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     customers.flatMap((customer) => [sendThin, sendSnapshot, sendThin, sendSnapshot].map((each) => each(customer))),
   );
 
-  expect(answers.filter(({ status }) => status !== 200)).toEqual([]);
+  expect(responses.filter(({ status }) => status !== 200)).toEqual([]);
   for (const customer of customers) {
-    await expect.poll(() => endingsOf(customer)).toEqual(['processed', 'superseded']);
+    await expect.poll(() => statusesOf(customer)).toEqual(['processed', 'superseded']);
     expect(await accountOf(customer)).toMatchObject({ balance: 4900, entries: 1 });
   }
 });

@@ -4,11 +4,11 @@ import type { BodyStore, Chance, Clock, Invocation } from '../../lambda/core/por
 import { epochMs } from '../../lambda/core/time.ts';
 import type { Item } from '../../packages/local/dynamodb/embedded/attribute-value.ts';
 import { withDocumentCommands } from '../support/document-commands.ts';
-import { type Answer, outcomeOf, type Request } from './faults.ts';
+import { outcomeOf, type Request, type RequestResult } from './faults.ts';
 import { change, type State, type World } from './state.ts';
 
 /** The clock, clients and state that a role's code uses. */
-export interface Hands extends World {
+export interface ActorContext extends World {
   readonly clock: Clock;
   readonly chance: Chance;
   readonly dynamodb: never;
@@ -32,7 +32,7 @@ export interface Role {
    * @default always true
    */
   readonly canBegin?: (world: World) => boolean;
-  readonly act: (hands: Hands) => Promise<void>;
+  readonly act: (context: ActorContext) => Promise<void>;
 }
 
 /** Removes a guard by modifying requests as they are sent. */
@@ -57,11 +57,11 @@ export interface Services {
 /** A point at which an actor resumed: it started, woke from a sleep, or received a response. */
 interface Turn {
   readonly state: State;
-  readonly answer: Answer | undefined;
+  readonly response: RequestResult | undefined;
 }
 
 /** A snapshot from which an actor can be restored. */
-export interface Life {
+export interface ActorSnapshot {
   readonly role: Role;
   readonly name: string;
   readonly phase: 'waiting' | 'acting' | 'over';
@@ -73,12 +73,12 @@ export interface Life {
   readonly endsAt: number;
   readonly frozenUntil: number;
   /** A response that arrived while the actor was frozen, and that it has not handled yet. */
-  readonly held: Answer | undefined;
+  readonly held: RequestResult | undefined;
 }
 
 export type Actor = ReturnType<typeof createActor>;
 
-export const unborn = (role: Role, name: string): Life => ({
+export const initialSnapshot = (role: Role, name: string): ActorSnapshot => ({
   role,
   name,
   phase: 'waiting',
@@ -89,10 +89,10 @@ export const unborn = (role: Role, name: string): Life => ({
   held: undefined,
 });
 
-let current: Hands | undefined;
+let current: ActorContext | undefined;
 
 /** Returns the context of the running actor. Only one actor runs at a time, until its next request. */
-export function acting(): Hands {
+export function acting(): ActorContext {
   if (current === undefined) throw new Error('no actor is running');
   return current;
 }
@@ -102,9 +102,9 @@ const quiet = (): Promise<void> => new Promise((resolve) => process.nextTick(res
 
 const NEVER_ABORTED = new AbortController().signal;
 
-export function createActor(services: Services, life: Life, onProblem: (problem: string) => void) {
+export function createActor(services: Services, snapshot: ActorSnapshot, onProblem: (problem: string) => void) {
   const { world } = services;
-  const { role, name } = life;
+  const { role, name } = snapshot;
   const { aheadMs = 0 } = role;
   const requests: Request[] = [];
   /** Reordered requests, which the code believes have succeeded but which are not sent yet. */
@@ -114,7 +114,7 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
 
   const ask = (action: string, about: string, apply: () => unknown, entries?: Request['entries']): Promise<unknown> =>
     new Promise((resolve, reject) => {
-      const settle = ({ value, error }: Answer): void => (error === undefined ? resolve(value) : reject(error));
+      const settle = ({ value, error }: RequestResult): void => (error === undefined ? resolve(value) : reject(error));
       requests.push({ action, about, apply, settle, entries }, ...delayed.splice(0));
     });
 
@@ -132,7 +132,7 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
       }),
     }) as never;
 
-  const hands: Hands = {
+  const context: ActorContext = {
     get state() {
       return world.state;
     },
@@ -157,7 +157,7 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
         }) as ReturnType<BodyStore['put']>,
       get: ({ key }) => ask('GetObject', key, () => world.state.bodies.get(key)) as ReturnType<BodyStore['get']>,
     },
-    ask: ask as Hands['ask'],
+    ask: ask as ActorContext['ask'],
     invoke(ms) {
       actor.endsAt = world.state.now + ms;
       return { endsAt: epochMs(world.state.now + aheadMs + ms), signal: NEVER_ABORTED };
@@ -175,36 +175,36 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
   };
 
   /** Resumes the actor's code until it waits again. */
-  async function goOn(answer: Answer | undefined): Promise<void> {
-    current = hands;
+  async function resume(response: RequestResult | undefined): Promise<void> {
+    current = context;
     if (actor.phase === 'waiting') {
       actor.phase = 'acting';
-      role.act(hands).then(end, (error: unknown) => {
+      role.act(context).then(end, (error: unknown) => {
         // An OncehookError is an ordinary failed invocation, which Lambda or the provider retries. Any other error is a
         // bug.
         if (!isOncehookError(error)) onProblem(`${name} threw ${error instanceof Error ? error.stack : error}`);
         end();
       });
-    } else if (answer !== undefined) requests.shift()?.settle(answer);
+    } else if (response !== undefined) requests.shift()?.settle(response);
     else sleeps.shift()?.wake();
     await quiet();
   }
 
   const actor = {
-    ...unborn(role, name),
+    ...initialSnapshot(role, name),
     turns: [] as Turn[],
-    phase: 'waiting' as Life['phase'],
+    phase: 'waiting' as ActorSnapshot['phase'],
     /** The actor's pending requests, oldest first. */
     requests,
     /**
      * Starts the actor, wakes it, or delivers the response to its oldest request.
      *
-     * @param said The response as text.
+     * @param responseText The response as text.
      */
-    async turn(answer?: Answer, said = ''): Promise<void> {
-      actor.turns.push({ state: world.state, answer });
-      actor.heard += ` ${world.state.now} ${said}`;
-      await goOn(answer);
+    async turn(response?: RequestResult, responseText = ''): Promise<void> {
+      actor.turns.push({ state: world.state, response });
+      actor.heard += ` ${world.state.now} ${responseText}`;
+      await resume(response);
     },
     /** Advances through the actor's sleeps until it makes a request or finishes. */
     async untilRequest(): Promise<void> {
@@ -219,14 +219,14 @@ export function createActor(services: Services, life: Life, onProblem: (problem:
     },
     /** Restores the actor by replaying the snapshot's turns. The caller must reset the world's state afterwards. */
     async live(): Promise<void> {
-      if (life.phase === 'acting') {
-        for (const { state, answer } of life.turns) {
+      if (snapshot.phase === 'acting') {
+        for (const { state, response } of snapshot.turns) {
           world.state = state;
-          if (answer === undefined) sleeps.sort((one, other) => one.until - other.until);
-          await goOn(answer);
+          if (response === undefined) sleeps.sort((one, other) => one.until - other.until);
+          await resume(response);
         }
       }
-      Object.assign(actor, life, { turns: [...life.turns] });
+      Object.assign(actor, snapshot, { turns: [...snapshot.turns] });
     },
   };
   return actor;

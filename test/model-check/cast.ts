@@ -22,11 +22,11 @@ import { createWorkFunction } from '../../lambda/entry/work-function.ts';
 import { signDelivery } from '../../lambda/providers/engine/sign.ts';
 import { toApiEvent } from '../support/api-event.ts';
 import { CONFIG } from '../support/config.ts';
-import type { Hands, Role } from './actor.ts';
+import type { ActorContext, Role } from './actor.ts';
 import { consumer, PROVIDERS, SECRET, sources } from './handlers.ts';
 import type { Cue } from './play.ts';
 import { messagesIn, nextVisibleAt, receive, remove, toRecord } from './sqs.ts';
-import { change, type Message, type Owed, type World } from './state.ts';
+import { change, type Message, type PendingDelivery, type World } from './state.ts';
 
 /** The functions' configuration in a scenario. A low `maxAttempts` keeps histories short. */
 export type Config = Omit<
@@ -67,23 +67,23 @@ const secretsManager = {
 } as never;
 const exchange = async () => ({ kind: 'unavailable', reason: 'nothing is fetched here' }) as const;
 
-export const partsOf = (hands: Hands) => ({
+export const partsOf = (context: ActorContext) => ({
   sources,
   consumer,
   exchange,
   secretsManager,
   telemetry: SILENT,
-  clock: hands.clock,
-  chance: hands.chance,
-  dynamodb: hands.dynamodb,
-  sqs: hands.sqs,
-  bodies: hands.bodies,
+  clock: context.clock,
+  chance: context.chance,
+  dynamodb: context.dynamodb,
+  sqs: context.sqs,
+  bodies: context.bodies,
 });
 
 const signed = new Map<string, object>();
 
 /** Returns the signed API Gateway event for a body. It is cached, so all deliveries of a body are identical. */
-function deliveryOf({ source, body }: Pick<Owed, 'source' | 'body'>): object {
+function deliveryOf({ source, body }: Pick<PendingDelivery, 'source' | 'body'>): object {
   const known = signed.get(`${source} ${body}`);
   if (known !== undefined) return known;
   const provider = PROVIDERS[source];
@@ -106,23 +106,23 @@ const SENT_AGAIN_MS = 60_000;
 export const delivery = (source: string, body: string, { aheadMs = 0, deployed = sources } = {}): Role => ({
   name: 'receive',
   aheadMs,
-  async act(hands) {
-    const isThis = (owed: Owed): boolean => owed.source === source && owed.body === body;
-    const others = hands.state.owed.filter((owed) => !isThis(owed));
-    change(hands, { owed: [...others, { source, body, dueAt: hands.state.now + SENT_AGAIN_MS }] });
-    const answer = await createReceiveFunction(config, { ...partsOf(hands), sources: deployed })(
+  async act(context) {
+    const isThis = (owed: PendingDelivery): boolean => owed.source === source && owed.body === body;
+    const others = context.state.owed.filter((owed) => !isThis(owed));
+    change(context, { owed: [...others, { source, body, dueAt: context.state.now + SENT_AGAIN_MS }] });
+    const response = await createReceiveFunction(config, { ...partsOf(context), sources: deployed })(
       deliveryOf({ source, body }),
-      hands.invoke(RECEIVE_MS),
+      context.invoke(RECEIVE_MS),
     );
-    if (answer.statusCode < 300) change(hands, { owed: hands.state.owed.filter((owed) => !isThis(owed)) });
+    if (response.statusCode < 300) change(context, { owed: context.state.owed.filter((owed) => !isThis(owed)) });
   },
 });
 
 /** A request from a provider that never retries, such as GitHub. */
 export const singleDelivery = (source: string, body: string): Role => ({
   name: 'receive',
-  async act(hands) {
-    await createReceiveFunction(config, partsOf(hands))(deliveryOf({ source, body }), hands.invoke(RECEIVE_MS));
+  async act(context) {
+    await createReceiveFunction(config, partsOf(context))(deliveryOf({ source, body }), context.invoke(RECEIVE_MS));
   },
 });
 
@@ -130,7 +130,7 @@ export const singleDelivery = (source: string, body: string): Role => ({
  * Invokes a function as an SQS event source mapping does, and deletes the messages that it does not report as failed.
  */
 export async function deliverMessages(
-  hands: Hands,
+  context: ActorContext,
   url: string,
   received: readonly Message[],
   answer: (event: object) => Promise<{ readonly batchItemFailures: readonly { readonly itemIdentifier: string }[] }>,
@@ -139,7 +139,7 @@ export async function deliverMessages(
   const { batchItemFailures } = await answer({ Records: received.map(toRecord(url)) });
   const kept = new Set(batchItemFailures.map(({ itemIdentifier }) => itemIdentifier));
   remove(
-    hands,
+    context,
     url,
     received.filter(({ id }) => !kept.has(id)).map(({ id }) => id),
   );
@@ -151,18 +151,21 @@ const isVisible = (url: string) => (world: World) =>
 export const worker: Role = {
   name: 'work',
   canBegin: isVisible(config.eventsQueueUrl),
-  act: (hands) =>
-    deliverMessages(hands, config.eventsQueueUrl, receive(hands, config.eventsQueueUrl, 1, WORK_HIDDEN_MS), (event) =>
-      createWorkFunction(config, partsOf(hands))(event, hands.invoke(WORK_MS)),
+  act: (context) =>
+    deliverMessages(
+      context,
+      config.eventsQueueUrl,
+      receive(context, config.eventsQueueUrl, 1, WORK_HIDDEN_MS),
+      (event) => createWorkFunction(config, partsOf(context))(event, context.invoke(WORK_MS)),
     ),
 };
 
 /** A worker that receives its message 30 seconds late, as when the queue has a backlog. */
 export const lateWorker: Role = {
   ...worker,
-  act(hands) {
-    change(hands, { now: hands.state.now + 30_000 });
-    return worker.act(hands);
+  act(context) {
+    change(context, { now: context.state.now + 30_000 });
+    return worker.act(context);
   },
 };
 
@@ -171,12 +174,12 @@ export const workerAfterLease = (eventId: string): Role => ({
   name: 'later work',
   canBegin: ({ state }) =>
     [...(state.tables[config.inboxTable]?.values() ?? [])].some(({ status }) => status?.S !== 'claimed'),
-  act(hands) {
-    change(hands, { now: hands.state.now + WORK_MS + 2000 });
-    const received = receive(hands, config.eventsQueueUrl, 10, WORK_HIDDEN_MS);
+  act(context) {
+    change(context, { now: context.state.now + WORK_MS + 2000 });
+    const received = receive(context, config.eventsQueueUrl, 10, WORK_HIDDEN_MS);
     const chosen = received.filter(({ body }) => decodeEnvelope(body).eventId === eventId);
-    return deliverMessages(hands, config.eventsQueueUrl, chosen, (event) =>
-      createWorkFunction(config, partsOf(hands))(event, hands.invoke(WORK_MS)),
+    return deliverMessages(context, config.eventsQueueUrl, chosen, (event) =>
+      createWorkFunction(config, partsOf(context))(event, context.invoke(WORK_MS)),
     );
   },
 });
@@ -185,10 +188,10 @@ export const workerAfterLease = (eventId: string): Role => ({
 export const secondWorker: Role = {
   name: 'work again',
   canBegin: ({ state }) => messagesIn({ state }, config.eventsQueueUrl).some(({ receives }) => receives > 0),
-  act(hands) {
-    const again = messagesIn(hands, config.eventsQueueUrl).filter(({ receives }) => receives > 0);
-    return deliverMessages(hands, config.eventsQueueUrl, again.slice(0, 1), (event) =>
-      createWorkFunction(config, partsOf(hands))(event, hands.invoke(WORK_MS)),
+  act(context) {
+    const again = messagesIn(context, config.eventsQueueUrl).filter(({ receives }) => receives > 0);
+    return deliverMessages(context, config.eventsQueueUrl, again.slice(0, 1), (event) =>
+      createWorkFunction(config, partsOf(context))(event, context.invoke(WORK_MS)),
     );
   },
 };
@@ -196,47 +199,47 @@ export const secondWorker: Role = {
 export const consumerOf = (config: Config, most = 10): Role => ({
   name: 'consume',
   canBegin: isVisible(config.outboxQueueUrl),
-  act: (hands) =>
+  act: (context) =>
     deliverMessages(
-      hands,
+      context,
       config.outboxQueueUrl,
-      receive(hands, config.outboxQueueUrl, most, CONSUME_HIDDEN_MS, {
+      receive(context, config.outboxQueueUrl, most, CONSUME_HIDDEN_MS, {
         maxReceives: MAX_ATTEMPTS,
         dlq: config.outboxDlqUrl,
       }),
-      (event) => createConsumeFunction(config, partsOf(hands))(event, hands.invoke(CONSUME_MS)),
+      (event) => createConsumeFunction(config, partsOf(context))(event, context.invoke(CONSUME_MS)),
     ),
 });
 
 export const dispatcherOf = (config: Config): Role => ({
   name: 'dispatch',
   canBegin: ({ state }) => state.stream.length > 0,
-  async act(hands) {
-    const { stream } = hands.state;
+  async act(context) {
+    const { stream } = context.state;
     const Records = stream.map(([n, NewImage]) => ({ dynamodb: { SequenceNumber: String(n), NewImage } }));
-    const { batchItemFailures: failures } = await createDispatchFunction(config, partsOf(hands))(
+    const { batchItemFailures: failures } = await createDispatchFunction(config, partsOf(context))(
       { Records },
-      hands.invoke(CONSUME_MS),
+      context.invoke(CONSUME_MS),
     );
     const from = Number(failures[0]?.itemIdentifier ?? Number.POSITIVE_INFINITY);
     const isDone = (n: number): boolean => n < from && stream.some(([known]) => known === n);
-    change(hands, { stream: hands.state.stream.filter(([n]) => !isDone(n)) });
+    change(context, { stream: context.state.stream.filter(([n]) => !isDone(n)) });
   },
 });
 
 export const sweeperOf = (config: Config): Role => ({
   name: 'sweep',
-  act: async (hands) => void (await createSweepFunction(config, partsOf(hands))({}, hands.invoke(60_000))),
+  act: async (context) => void (await createSweepFunction(config, partsOf(context))({}, context.invoke(60_000))),
 });
 
 export const operator = (verb: string, act: Role['act'], canBegin?: Role['canBegin']): Role => ({
   name: `operator ${verb}`,
   ...(canBegin === undefined ? {} : { canBegin }),
-  async act(hands) {
+  async act(context) {
     // An operator's action takes a second.
-    change(hands, { now: hands.state.now + 1000 });
+    change(context, { now: context.state.now + 1000 });
     try {
-      await act(hands);
+      await act(context);
     } catch (error) {
       // A UserError is a normal refusal that the operator would see.
       if (!(error instanceof UserError)) throw error;
@@ -244,14 +247,18 @@ export const operator = (verb: string, act: Role['act'], canBegin?: Role['canBeg
   },
 });
 
-const lettersIn = (hands: Hands, url: string, work: (held: HeldMessages) => Promise<unknown>): Promise<unknown> =>
+const lettersIn = (
+  context: ActorContext,
+  url: string,
+  work: (held: HeldMessages) => Promise<unknown>,
+): Promise<unknown> =>
   holdMessages(
-    createOperatorQueue({ client: hands.sqs, url, isLocal: false }),
+    createOperatorQueue({ client: context.sqs, url, isLocal: false }),
     { hide: READ_VISIBILITY_TIMEOUT, interruption: NEVER_ABORTED, onHidden: () => {} },
     work,
   );
 
-export const inboxOf = ({ dynamodb: client }: Hands) =>
+export const inboxOf = ({ dynamodb: client }: ActorContext) =>
   createOperatorInbox({ client, table: config.inboxTable, isLocal: false });
 
 /** Fixes the cause of the failures, and runs `oncehook dlq redrive --all`. */
@@ -260,11 +267,11 @@ export const redrive = (config: Config, name: 'events' | 'outbox', processExpire
     name === 'events' ? [config.eventsQueueUrl, config.eventsDlqUrl] : [config.outboxQueueUrl, config.outboxDlqUrl];
   return operator(
     'redrive',
-    async (hands) => {
-      change(hands, { isMended: true });
-      const queue = createOperatorQueue({ client: hands.sqs, url, isLocal: false });
-      const deps = { queue, inbox: inboxOf(hands), clock: hands.clock, window: days(config.dedupWindowDays) };
-      await lettersIn(hands, dlq, (held) =>
+    async (context) => {
+      change(context, { isFixed: true });
+      const queue = createOperatorQueue({ client: context.sqs, url, isLocal: false });
+      const deps = { queue, inbox: inboxOf(context), clock: context.clock, window: days(config.dedupWindowDays) };
+      await lettersIn(context, dlq, (held) =>
         redriveDeadLetters({ ...deps, interruption: NEVER_ABORTED, onOutcome: () => {} }, held, {
           queue: name,
           ...(processExpired && { processExpired }),
@@ -278,10 +285,10 @@ export const redrive = (config: Config, name: 'events' | 'outbox', processExpire
 /** `oncehook dlq discard --all`. */
 export const discard: Role = operator(
   'discard',
-  (hands) =>
-    lettersIn(hands, config.eventsDlqUrl, (held) =>
+  (context) =>
+    lettersIn(context, config.eventsDlqUrl, (held) =>
       discardDeadLetters(
-        { clock: hands.clock, interruption: NEVER_ABORTED, confirm: async () => {}, onDiscarded: () => {} },
+        { clock: context.clock, interruption: NEVER_ABORTED, confirm: async () => {}, onDiscarded: () => {} },
         held,
         { queue: 'events' },
       ),
@@ -295,11 +302,13 @@ export const clear = (source: string, body: string, eventId: string): Role => {
   const key = inboxKey(source, eventId);
   return operator(
     'clear',
-    async (hands) => {
-      const inbox = inboxOf(hands);
+    async (context) => {
+      const inbox = inboxOf(context);
       const seen = await inbox.read(key);
-      change(hands, { owed: [...hands.state.owed, { source: sender, body, dueAt: hands.state.now + SENT_AGAIN_MS }] });
-      if (seen !== undefined) await clearEvent(inbox, hands.clock, seen, { by: 'ops', reason: 'again' });
+      change(context, {
+        owed: [...context.state.owed, { source: sender, body, dueAt: context.state.now + SENT_AGAIN_MS }],
+      });
+      if (seen !== undefined) await clearEvent(inbox, context.clock, seen, { by: 'ops', reason: 'again' });
     },
     ({ state }) => {
       const row = [...(state.tables[config.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === key);
@@ -320,10 +329,10 @@ export const redriveStuck: Role = operator('outbox', async ({ dynamodb: client }
  */
 export const stuck = (changes: Readonly<Record<string, object | undefined>>): Role => ({
   name: 'stuck',
-  async act(hands) {
-    const { outbox = new Map(), ...others } = hands.state.tables;
+  async act(context) {
+    const { outbox = new Map(), ...others } = context.state.tables;
     const rows = [...outbox].map(([key, row]) => [key, JSON.parse(JSON.stringify({ ...row, ...changes }))] as const);
-    change(hands, { tables: { ...others, outbox: new Map(rows) }, stream: [] });
+    change(context, { tables: { ...others, outbox: new Map(rows) }, stream: [] });
   },
 });
 
@@ -342,25 +351,25 @@ export const otherVersion: Role = {
 /** Advances time by `ms`. */
 export const pause = (ms: number): Role => ({
   name: 'time',
-  act: async (hands) => change(hands, { now: hands.state.now + ms }),
+  act: async (context) => change(context, { now: context.state.now + ms }),
 });
 
 const NEVER_ABORTED = new AbortController().signal;
 
 /** Returns the automatic action that is due first, such as a redelivery, a queue delivery or a sweep. */
 export const cueOf =
-  (config: Config, rings = true) =>
+  (config: Config, isStreamEnabled = true) =>
   (world: World): Cue | undefined => {
     const { now, owed, stream, tables } = world.state;
     const cues: Cue[] = [];
     const add = (at: number | undefined, role: Role): void => {
       if (at !== undefined) cues.push({ at: Math.max(now, at), role });
     };
-    const [unanswered] = owed.toSorted((one, other) => one.dueAt - other.dueAt);
-    if (rings && stream.length > 0) add(now, dispatcherOf(config));
+    const [unacknowledged] = owed.toSorted((one, other) => one.dueAt - other.dueAt);
+    if (isStreamEnabled && stream.length > 0) add(now, dispatcherOf(config));
     add(nextVisibleAt(world, config.eventsQueueUrl), worker);
     add(nextVisibleAt(world, config.outboxQueueUrl), consumerOf(config));
-    if (unanswered !== undefined) add(unanswered.dueAt, delivery(unanswered.source, unanswered.body));
+    if (unacknowledged !== undefined) add(unacknowledged.dueAt, delivery(unacknowledged.source, unacknowledged.body));
     const rows = [...(tables[config.outboxTable]?.values() ?? [])].filter(({ state }) => state?.S !== 'stuck');
     const dueAt = rows.map((row) => Number(row['dueAtMs']?.N) + config.sweepAfterSeconds * 1000);
     if (rows.length > 0) add(Math.min(...dueAt), sweeperOf(config));

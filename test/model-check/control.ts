@@ -18,7 +18,7 @@ import { createOpenEnvelope } from '../../lambda/work/open-envelope.ts';
 import { processBatch } from '../../lambda/work/process-batch.ts';
 import { readMessages } from '../../lambda/work/read-messages.ts';
 import { T0 } from '../support/manual-clock.ts';
-import type { Hands, Role } from './actor.ts';
+import type { ActorContext, Role } from './actor.ts';
 import {
   config,
   cueOf,
@@ -58,22 +58,22 @@ export function waitingEvent(type: string) {
     save: async () => true,
   };
 
-  const command = (verb: string, create: (services: HistoryServices, hands: Hands) => WaitingAction): Role =>
-    operator(verb, async (hands) => {
+  const command = (verb: string, create: (services: HistoryServices, context: ActorContext) => WaitingAction): Role =>
+    operator(verb, async (context) => {
       const queue = async (name: string) =>
         createOperatorQueue({
-          client: hands.sqs,
+          client: context.sqs,
           url: name === 'events' ? config.eventsQueueUrl : config.eventsDlqUrl,
           isLocal: false,
         });
-      const inbox = inboxOf(hands);
-      const services = { inbox, history, clock: hands.clock, deployment: { queue } } as unknown as HistoryServices;
-      await create(services, hands)({ record, inbox: await inbox.read(KEY) });
+      const inbox = inboxOf(context);
+      const services = { inbox, history, clock: context.clock, deployment: { queue } } as unknown as HistoryServices;
+      await create(services, context)({ record, inbox: await inbox.read(KEY) });
     });
 
-  function serve(hands: Hands, event: object) {
-    const parts = partsOf(hands);
-    const invocation = hands.invoke(WORK_MS);
+  function serve(context: ActorContext, event: object) {
+    const parts = partsOf(context);
+    const invocation = context.invoke(WORK_MS);
     const messages = readMessages(event);
     if (!messages.some((message) => isRetryMessage(message.body)))
       return createWorkFunction(config, parts)(event, invocation);
@@ -91,9 +91,12 @@ export function waitingEvent(type: string) {
 
   const work: Role = {
     ...worker,
-    act: (hands) =>
-      deliverMessages(hands, config.eventsQueueUrl, receive(hands, config.eventsQueueUrl, 1, WORK_HIDDEN_MS), (event) =>
-        serve(hands, event),
+    act: (context) =>
+      deliverMessages(
+        context,
+        config.eventsQueueUrl,
+        receive(context, config.eventsQueueUrl, 1, WORK_HIDDEN_MS),
+        (event) => serve(context, event),
       ),
   };
   const cue: Scenario['cue'] = (world) => {
@@ -113,7 +116,7 @@ export function waitingEvent(type: string) {
 }
 
 /** Fixes the cause of the failures. */
-export const mend: Role = { name: 'mend', act: async (hands) => change(hands, { isMended: true }) };
+export const fixCause: Role = { name: 'mend', act: async (context) => change(context, { isFixed: true }) };
 
 /** A clear that found the row failed came before any park, so no park may have been written. */
 export function clearStands(state: State): readonly string[] {

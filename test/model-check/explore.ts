@@ -138,7 +138,11 @@ export function replay(
 const FAULT_EVERY = 12;
 
 /** Runs one long random history. The same seed produces the same history. */
-export function wander(scenario: Scenario, seed: string, say?: (line: string) => void): Promise<readonly string[]> {
+export function playRandomHistory(
+  scenario: Scenario,
+  seed: string,
+  say?: (line: string) => void,
+): Promise<readonly string[]> {
   const chance = createChance(seed);
   let asked = 0;
   const choose: Choose = (count, _nameOf, momentOf) => {

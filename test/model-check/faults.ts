@@ -1,6 +1,6 @@
 import { OncehookError } from '../../lambda/core/errors.ts';
 
-export interface Answer {
+export interface RequestResult {
   readonly value?: unknown;
   readonly error?: unknown;
 }
@@ -12,7 +12,7 @@ export interface Request {
   /** The entries, if the request is an SQS batch. */
   readonly entries?: readonly { readonly Id: string }[] | undefined;
   readonly apply: () => unknown;
-  readonly settle: (answer: Answer) => void;
+  readonly settle: (response: RequestResult) => void;
 }
 
 /** A fault that can affect one request, or `none`. */
@@ -38,7 +38,7 @@ export type Fault =
   /** The request succeeds, but every entry of the batch fails. */
   | 'entries failed';
 
-const OF_WRITES: readonly Fault[] = [
+const WRITE_FAULTS: readonly Fault[] = [
   'refused',
   'unanswered',
   'late',
@@ -49,8 +49,8 @@ const OF_WRITES: readonly Fault[] = [
   'frozen before',
   'frozen after',
 ];
-const OF_READS: readonly Fault[] = ['refused', 'killed before', 'frozen after'];
-const OF_SENDINGS: readonly Fault[] = [
+const READ_FAULTS: readonly Fault[] = ['refused', 'killed before', 'frozen after'];
+const SEND_FAULTS: readonly Fault[] = [
   'refused',
   'unanswered',
   'late',
@@ -59,26 +59,26 @@ const OF_SENDINGS: readonly Fault[] = [
   'frozen before',
   'twice',
 ];
-const OF_DELETIONS: readonly Fault[] = ['refused', 'unanswered', 'killed before', 'killed after'];
+const DELETE_FAULTS: readonly Fault[] = ['refused', 'unanswered', 'killed before', 'killed after'];
 
 const BY_ACTION: Readonly<Record<string, readonly Fault[]>> = {
-  PutItem: OF_WRITES,
-  UpdateItem: OF_WRITES,
-  DeleteItem: OF_WRITES,
-  TransactWriteItems: OF_WRITES,
-  GetItem: OF_READS,
-  Scan: OF_READS,
-  SendMessage: OF_SENDINGS,
-  SendMessageBatch: [...OF_SENDINGS, 'in part', 'entries failed'],
-  ReceiveMessage: OF_READS,
-  DeleteMessage: OF_DELETIONS,
+  PutItem: WRITE_FAULTS,
+  UpdateItem: WRITE_FAULTS,
+  DeleteItem: WRITE_FAULTS,
+  TransactWriteItems: WRITE_FAULTS,
+  GetItem: READ_FAULTS,
+  Scan: READ_FAULTS,
+  SendMessage: SEND_FAULTS,
+  SendMessageBatch: [...SEND_FAULTS, 'in part', 'entries failed'],
+  ReceiveMessage: READ_FAULTS,
+  DeleteMessage: DELETE_FAULTS,
   ChangeMessageVisibility: ['refused', 'killed before'],
   ChangeMessageVisibilityBatch: ['refused', 'killed before'],
-  PutObject: OF_DELETIONS,
-  GetObject: OF_READS,
+  PutObject: DELETE_FAULTS,
+  GetObject: READ_FAULTS,
   // A plain route cannot reject a request that arrives after its lock's lease, and the manual says so.
-  Post: [...OF_DELETIONS, 'frozen after'],
-  PostToWrapped: [...OF_DELETIONS, 'frozen after', 'frozen before', 'late'],
+  Post: [...DELETE_FAULTS, 'frozen after'],
+  PostToWrapped: [...DELETE_FAULTS, 'frozen after', 'frozen before', 'late'],
 };
 
 /** Lists the possible faults for an action, starting with `none`. */
@@ -101,7 +101,7 @@ function errorOf(fault: Fault, action: string): Error {
     : named(name);
 }
 
-function apply(request: Request): Answer {
+function apply(request: Request): RequestResult {
   try {
     return { value: request.apply() };
   } catch (error) {
@@ -114,7 +114,7 @@ function apply(request: Request): Answer {
  *
  * @returns The caller's response, or `undefined` if the caller is no longer waiting for one.
  */
-export function outcomeOf(request: Request, fault: Fault | 'arrives late'): Answer | undefined {
+export function outcomeOf(request: Request, fault: Fault | 'arrives late'): RequestResult | undefined {
   switch (fault) {
     case 'none':
     case 'frozen after':

@@ -42,11 +42,11 @@ function wrappedRoute(world: World, received: Received): PostResult {
 
 function storeFor(action: 'Post' | 'PostToWrapped', route: typeof plainRoute): Store {
   const post: HttpPost = (request) => {
-    const hands = acting();
+    const context = acting();
     const { key, epoch } = receivedIn(request);
     // A reset connection leaves no state in the module, which histories would share.
-    return hands
-      .ask(action, `${key} ${epoch}`, () => route(hands, { key, epoch }))
+    return context
+      .ask(action, `${key} ${epoch}`, () => route(context, { key, epoch }))
       .catch(() => ({ kind: 'no-answer', reason: 'ECONNRESET' }));
   };
   const deps = { post, secret: async () => 'secret', wallClock: { now: () => acting().clock.now() } };

@@ -10,7 +10,7 @@ export interface Guard {
   /**
    * How to remove the guard. For a condition, `part` is the removed clause and `isMeant` selects the affected writes.
    */
-  readonly without: Without & { readonly part?: string; readonly isMeant?: IsMeant };
+  readonly without: Without & { readonly part?: string; readonly isMeant?: WriteFilter };
   /**
    * The scenario that fails without the guard. `fault` triggers the failure, and `found` is text in the reported
    * violation.
@@ -30,17 +30,17 @@ export interface Write {
   readonly ExpressionAttributeValues?: Readonly<Record<string, { readonly S?: string }>>;
 }
 
-type IsMeant = (write: Write) => boolean;
+type WriteFilter = (write: Write) => boolean;
 
 /** Makes a clause always true in the conditions of the selected writes. */
-const condition = (part: string, isMeant: IsMeant): Guard['without'] =>
+const condition = (part: string, isMeant: WriteFilter): Guard['without'] =>
   replacing(part, `(${part} OR NOT ${part})`, isMeant);
 
 /** Makes a clause always false. Use it for an `OR` clause that admits a legitimate write. */
-const permission = (part: string, isMeant: IsMeant): Guard['without'] =>
+const permission = (part: string, isMeant: WriteFilter): Guard['without'] =>
   replacing(part, `(${part} AND NOT ${part})`, isMeant);
 
-function replacing(part: string, instead: string, isMeant: IsMeant): Guard['without'] {
+function replacing(part: string, instead: string, isMeant: WriteFilter): Guard['without'] {
   const taken = (write: Write): Write =>
     write.ConditionExpression?.includes(part) === true && isMeant(write)
       ? { ...write, ConditionExpression: write.ConditionExpression.replace(part, instead) }
@@ -65,7 +65,7 @@ function kindOf({ UpdateExpression: update, Item: item }: Write): 'Put' | 'Updat
   return update === undefined ? 'Delete' : 'Update';
 }
 
-const ending = (status: string) => (write: Write) => write.ExpressionAttributeValues?.[':status']?.S === status;
+const setsStatus = (status: string) => (write: Write) => write.ExpressionAttributeValues?.[':status']?.S === status;
 const TOKEN = 'claimToken = :mine';
 const STATUS = '#status = :claimed';
 
@@ -79,7 +79,7 @@ const at =
     kindOf(write) === kind &&
     `${write.UpdateExpression} ${write.ConditionExpression}`.includes(part);
 
-const claims: IsMeant = (write) => at('inbox', 'Put')(write) && !markers(write);
+const claims: WriteFilter = (write) => at('inbox', 'Put')(write) && !markers(write);
 const takesOver = at('inbox', 'Update', ':mine');
 const steps = at('inbox', 'Update', '#step');
 const holds = at('inbox', 'Update', 'SET heldSequence');
@@ -90,8 +90,8 @@ const locks = at('sequences', 'Update', 'SET lockToken');
 const unlocks = at('sequences', 'Update', 'REMOVE lockToken');
 const names = at('inbox', 'Put', 'appliedAs');
 const markers = at('inbox', 'Put', 'markerOf');
-const reads: IsMeant = (write) => write.TableName === 'accounts';
-const shares: IsMeant = (write) => write.Key?.['resource']?.S?.startsWith('also:') === true;
+const reads: WriteFilter = (write) => write.TableName === 'accounts';
+const shares: WriteFilter = (write) => write.Key?.['resource']?.S?.startsWith('also:') === true;
 
 const [PARKED, STUMBLED, CLEARED, VERSIONS] = [
   'a redrive of an event that a delayed worker parks',
@@ -125,14 +125,14 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'claim: the expired row is unchanged': guard(condition('expiresAt = :seen', claims), 'two deliveries after the window', 'none', 'I1'),
   'takeover: the claim token is unchanged': guard(condition('claimToken = :old', takesOver), STUMBLED, 'frozen before', 'I3'),
   'takeover: the status is unchanged': guard(condition('#status = :seen', takesOver), 'two deliveries', 'frozen before', 'I1'),
-  'commit: the claim token matches': guard(condition(TOKEN, ending('processed')), 'two deliveries', 'frozen before', 'I3'),
-  'commit: the status is claimed': guard(condition(STATUS, ending('processed')), CLEARED, 'frozen before', 'I3'),
-  'release: the claim token matches': guard(condition(TOKEN, ending('failed')), STUMBLED, 'frozen before', 'I3'),
-  'release: the status is claimed': guard(condition(STATUS, ending('failed')), STUMBLED, 'late', 'I3'),
-  'parking: the claim token matches': guard(condition(TOKEN, ending('parked')), PARKED, 'frozen before', 'I3'),
-  'parking: the status is claimed': guard(condition(STATUS, ending('parked')), PARKED, 'late', 'I3'),
-  'superseding: the claim token matches': guard(condition(TOKEN, ending('superseded')), VERSIONS, 'frozen before', 'I3'),
-  'superseding: the status is claimed': guard(condition(STATUS, ending('superseded')), VERSIONS, 'late', 'I3'),
+  'commit: the claim token matches': guard(condition(TOKEN, setsStatus('processed')), 'two deliveries', 'frozen before', 'I3'),
+  'commit: the status is claimed': guard(condition(STATUS, setsStatus('processed')), CLEARED, 'frozen before', 'I3'),
+  'release: the claim token matches': guard(condition(TOKEN, setsStatus('failed')), STUMBLED, 'frozen before', 'I3'),
+  'release: the status is claimed': guard(condition(STATUS, setsStatus('failed')), STUMBLED, 'late', 'I3'),
+  'parking: the claim token matches': guard(condition(TOKEN, setsStatus('parked')), PARKED, 'frozen before', 'I3'),
+  'parking: the status is claimed': guard(condition(STATUS, setsStatus('parked')), PARKED, 'late', 'I3'),
+  'superseding: the claim token matches': guard(condition(TOKEN, setsStatus('superseded')), VERSIONS, 'frozen before', 'I3'),
+  'superseding: the status is claimed': guard(condition(STATUS, setsStatus('superseded')), VERSIONS, 'late', 'I3'),
   'step: the claim token matches': guard(condition(TOKEN, steps), 'a step before a failure', 'frozen before', 'I3'),
   'step: the status is claimed': guard(condition(STATUS, steps), 'a step before a failure', 'late', 'I3'),
   'order: the sequence is higher': guard(condition('lastSequence < :sequence', advances), VERSIONS, 'none', 'order'),

@@ -13,7 +13,7 @@ import { staleEpoch } from '../../lambda/process/verdict.ts';
 import { TABLES } from '../support/config.ts';
 import { acting } from './actor.ts';
 import { FORWARD_STORES } from './forwarding.ts';
-import { booked } from './judges.ts';
+import { countOf } from './judges.ts';
 
 export const SECRET = 'a secret of the schedules';
 
@@ -50,7 +50,7 @@ const order = { resource: () => 'one', sequence: (event: { readonly id: string }
 /** Increments a counter that it reads without a guard, as it would fetch from an API. Only the lock protects it. */
 const sync: Handler<never> = async (event, work) => {
   if (event.id === 'failing' && work.attempt === 1) throw new Error('once');
-  const credits = booked(acting().state, 'counter', 'credits') + 1;
+  const credits = countOf(acting().state, 'counter', 'credits') + 1;
   work.write({ Put: { TableName: TABLES.accounts, Item: { accountId: 'counter', credits } } });
 };
 const serialize = () => 'one';
@@ -79,17 +79,17 @@ const on = {
   nothing: (async () => {}) satisfies Handler<never>,
   /** Fails permanently until the cause is fixed. */
   broken: (async (event, work) => {
-    if (!acting().state.isMended) throw new Permanent('not yet fixed');
+    if (!acting().state.isFixed) throw new Permanent('not yet fixed');
     return credit(event, work);
   }) satisfies Handler<never>,
   /** Fails, and is retried, until the cause is fixed. */
   outage: (async (event, work) => {
-    if (!acting().state.isMended) throw new Error('not yet fixed');
+    if (!acting().state.isFixed) throw new Error('not yet fixed');
     return credit(event, work);
   }) satisfies Handler<never>,
   /** Kills its process until the cause is fixed. */
   deadly: (async (event, work) => {
-    if (!acting().state.isMended) await acting().die();
+    if (!acting().state.isFixed) await acting().die();
     return credit(event, work);
   }) satisfies Handler<never>,
   /** Throws `RetryLater` until the event is a minute old. */
@@ -171,6 +171,6 @@ export const earlierSources = defineSources({ upgraded: { provider: earlier, on 
 
 /** Counts the receipts of each event. The message of the event `deadly` kills its process until the cause is fixed. */
 export const consumer = onceConsumer<{ readonly event: string }>(async ({ payload }, work) => {
-  if (payload.event === 'deadly' && !acting().state.isMended) await acting().die();
+  if (payload.event === 'deadly' && !acting().state.isFixed) await acting().die();
   add(work, payload.event, 'receipts');
 });

@@ -3,7 +3,7 @@ import { TABLES } from '../support/config.ts';
 import type { State } from './state.ts';
 
 /** How often an event was credited, or its receipt counted. */
-export function booked({ tables }: State, id: string, field: 'credits' | 'receipts'): number {
+export function countOf({ tables }: State, id: string, field: 'credits' | 'receipts'): number {
   const rows = [...(tables[TABLES.accounts]?.values() ?? [])];
   return Number(rows.find(({ accountId }) => accountId?.S === id)?.[field]?.N ?? 0);
 }
@@ -14,7 +14,7 @@ export const once =
   (state: State): readonly string[] =>
     ids.flatMap((id) =>
       (['credits', 'receipts'] as const).flatMap((field) => {
-        const times = booked(state, id, field);
+        const times = countOf(state, id, field);
         if (times === 1) return [];
         return [
           times === 0 ? `I2: the ${field} of ${id} are lost` : `I1: the ${field} of ${id} were applied ${times} times`,
@@ -26,7 +26,7 @@ export const once =
 export const times =
   (least: number, most: number) =>
   (state: State): readonly string[] => {
-    const made = booked(state, 'e1', 'credits');
+    const made = countOf(state, 'e1', 'credits');
     return made >= least && made <= most ? [] : [`I1: e1 was applied ${made} times, expected ${least} to ${most}`];
   };
 
@@ -34,7 +34,7 @@ export const times =
 export const oneOf =
   (...ids: readonly string[]) =>
   (state: State): readonly string[] => {
-    const times = ids.reduce((sum, id) => sum + booked(state, id, 'credits'), 0);
+    const times = ids.reduce((sum, id) => sum + countOf(state, id, 'credits'), 0);
     return times === 1 ? [] : [`I1: one change was applied ${times} times`];
   };
 
@@ -46,7 +46,7 @@ export const newest =
     const value = rows.find(({ accountId }) => accountId?.S === 'version')?.['value']?.S;
     return [
       ...(value === last ? [] : [`order: ${value} is stored, but ${last} is newer`]),
-      ...ids.filter((id) => booked(state, id, 'credits') > 1).map((id) => `I1: ${id} was applied more than once`),
+      ...ids.filter((id) => countOf(state, id, 'credits') > 1).map((id) => `I1: ${id} was applied more than once`),
     ];
   };
 
@@ -63,7 +63,7 @@ export const cleared =
   (id: string) =>
   (state: State): readonly string[] => {
     const isCleared = [...(state.tables[TABLES.inbox]?.values() ?? [])].some(({ history }) => history !== undefined);
-    const made = booked(state, id, 'credits');
+    const made = countOf(state, id, 'credits');
     return made === (isCleared ? 2 : 1) ? [] : [`I2: ${id} was cleared, and applied ${made} times in total`];
   };
 
@@ -78,6 +78,6 @@ export function leftOver({ tables, owed, queues }: State): readonly string[] {
 export const total =
   (anomaly: string, expected: number, ...ids: readonly string[]) =>
   (state: State): readonly string[] => {
-    const sum = ids.reduce((all, id) => all + booked(state, id, 'credits'), 0);
+    const sum = ids.reduce((all, id) => all + countOf(state, id, 'credits'), 0);
     return sum === expected ? [] : [`${anomaly}: ${ids.join(' + ')} is ${sum}, expected ${expected}`];
   };

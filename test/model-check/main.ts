@@ -4,7 +4,7 @@
  * failing history is printed with the command that replays it.
  */
 import { parseArgs } from 'node:util';
-import { explore, replay, type Scenario, wander } from './explore.ts';
+import { explore, playRandomHistory, replay, type Scenario } from './explore.ts';
 import { CROWD, SCENARIOS } from './scenarios.ts';
 
 const { values } = parseArgs({
@@ -20,7 +20,7 @@ const { values } = parseArgs({
 
 const say = (line: string): void => console.log(line);
 
-async function tell(scenario: Scenario, path: readonly number[]): Promise<void> {
+async function printReplay(scenario: Scenario, path: readonly number[]): Promise<void> {
   const problems = await replay(scenario, path, say);
   for (const problem of problems) say(problem);
   if (problems.length > 0) process.exitCode = 1;
@@ -37,7 +37,7 @@ async function playAll(): Promise<void> {
     say(`${String(histories).padStart(9)}  ${given.name} (${given.faults} faults, ${played} played)`);
     if (found === undefined) continue;
     say(`\nnode test/model-check/main.ts --replay '${given.name}/${given.faults}/${found.path.join('.')}'`);
-    await tell(given, found.path);
+    await printReplay(given, found.path);
   }
   say(`${String(sum).padStart(9)}  in total, ${(process.cpuUsage().user / 1e6).toFixed(0)} s of CPU time`);
 }
@@ -46,14 +46,14 @@ if (values.replay !== undefined) {
   const [name, faults, path = ''] = values.replay.split('/');
   const scenario = SCENARIOS.find((known) => known.name === name);
   if (scenario === undefined) throw new Error(`no scenario is named ${name}`);
-  await tell({ ...scenario, faults: Number(faults) }, path.split('.').map(Number));
+  await printReplay({ ...scenario, faults: Number(faults) }, path.split('.').map(Number));
 } else if (values.random !== undefined) {
   say(`--seed ${values.seed}`);
   for (let n = 0; n < Number(values.random) && process.exitCode === undefined; n += 1) {
     const seed = n === 0 ? values.seed : `${values.seed}+${n}`;
-    const problems = await wander(CROWD, seed);
+    const problems = await playRandomHistory(CROWD, seed);
     if (problems.length === 0) continue;
-    await wander(CROWD, seed, say);
+    await playRandomHistory(CROWD, seed, say);
     say(`${problems.join('\n')}\nnode test/model-check/main.ts --random 1 --seed '${seed}'`);
     process.exitCode = 1;
   }

@@ -6,12 +6,12 @@
  * completely.
  */
 import { hash } from 'node:crypto';
-import { type Actor, createActor, type Life, type Role, unborn, type Without } from './actor.ts';
+import { type Actor, type ActorSnapshot, createActor, initialSnapshot, type Role, type Without } from './actor.ts';
 import { createDynamoDB } from './dynamodb.ts';
-import { type Answer, type Fault, faultsOf, outcomeOf, type Request } from './faults.ts';
+import { type Fault, faultsOf, outcomeOf, type Request, type RequestResult } from './faults.ts';
 import { createSqs } from './sqs.ts';
 import { change, digestOf, digestOfWorld, type State, type World } from './state.ts';
-import { lockViolations, zombieIn } from './zombie.ts';
+import { claimViolations, lockViolations } from './zombie.ts';
 
 export interface Cue {
   readonly at: number;
@@ -47,7 +47,7 @@ export interface Moment {
   readonly faults: number;
   readonly successors: number;
   readonly late: readonly Late[];
-  readonly lives: readonly Life[];
+  readonly lives: readonly ActorSnapshot[];
   /** The index of the actor whose fault is being chosen. `undefined` if the choice is which actor runs next. */
   readonly mover: number | undefined;
 }
@@ -76,7 +76,7 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
   let problems: string[] = [];
   let writer = '';
   const dynamodb = createDynamoDB(world, (table, old, now) => {
-    if (table === 'inbox') problems.push(...zombieIn(world.state.now, writer, old, now));
+    if (table === 'inbox') problems.push(...claimViolations(world.state.now, writer, old, now));
     if (table === 'sequences') problems.push(...lockViolations(world.state.now, writer, old, now));
     if (table !== 'outbox') return;
     const { named, stream, sentIds } = world.state;
@@ -88,9 +88,10 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     }
   });
   const services = { world, dynamodb, sqs: createSqs(world), without: setting.without };
-  const actorOf = (life: Life): Actor => createActor(services, life, (problem) => problems.push(problem));
+  const actorOf = (snapshot: ActorSnapshot): Actor =>
+    createActor(services, snapshot, (problem) => problems.push(problem));
 
-  let actors = setting.roles.map((role, n) => actorOf(unborn(role, `${role.name} ${n + 1}`)));
+  let actors = setting.roles.map((role, n) => actorOf(initialSnapshot(role, `${role.name} ${n + 1}`)));
   let late: Late[] = [];
   let { faults } = setting;
   let successors = 0;
@@ -113,9 +114,9 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
       faults,
       successors,
       late: [...late],
-      lives: actors.map(({ requests: _, turn: _turn, untilRequest: _until, live: _live, ...life }) => ({
-        ...life,
-        turns: [...life.turns],
+      lives: actors.map(({ requests: _, turn: _turn, untilRequest: _until, live: _live, ...snapshot }) => ({
+        ...snapshot,
+        turns: [...snapshot.turns],
       })),
       mover: mover === undefined ? undefined : actors.indexOf(mover),
     }));
@@ -123,13 +124,15 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     return chosen;
   }
 
-  function happen(name: string, request: Request, fault: Fault | 'arrives late'): Answer | undefined {
+  function happen(name: string, request: Request, fault: Fault | 'arrives late'): RequestResult | undefined {
     writer = name;
-    const answer = fault === 'frozen before' ? undefined : outcomeOf(request, fault);
+    const response = fault === 'frozen before' ? undefined : outcomeOf(request, fault);
     const time = ((world.state.now - setting.begin.now) / 1000).toFixed(3).padStart(12);
-    const ending = answer?.error instanceof Error ? ` → ${answer.error.name}` : '';
-    say?.(`${time} s  ${name}: ${request.action} ${request.about}${fault === 'none' ? '' : `  [${fault}]`}${ending}`);
-    return answer;
+    const errorSuffix = response?.error instanceof Error ? ` → ${response.error.name}` : '';
+    say?.(
+      `${time} s  ${name}: ${request.action} ${request.about}${fault === 'none' ? '' : `  [${fault}]`}${errorSuffix}`,
+    );
+    return response;
   }
 
   function freeze(actor: Actor): void {
@@ -155,20 +158,20 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
     if (chosen === undefined) return;
     const fault = possible[chosen] ?? 'none';
     if (fault !== 'none') faults -= 1;
-    const answer = happen(actor.name, request, fault);
+    const response = happen(actor.name, request, fault);
     if (fault === 'late') late.push({ name: actor.name, request });
     if (fault === 'frozen before') return freeze(actor);
     if (fault === 'frozen after') {
-      actor.held = answer;
+      actor.held = response;
       return freeze(actor);
     }
-    if (answer === undefined) actor.phase = 'over';
-    else await actor.turn(answer, textOf(answer));
+    if (response === undefined) actor.phase = 'over';
+    else await actor.turn(response, textOf(response));
   }
 
   function enter({ at, role }: Cue): Actor {
     change(world, { now: Math.max(world.state.now, at) });
-    const actor = actorOf(unborn(role, `${role.name} ${actors.length + 1}`));
+    const actor = actorOf(initialSnapshot(role, `${role.name} ${actors.length + 1}`));
     actors.push(actor);
     return actor;
   }
@@ -246,7 +249,7 @@ const nameOfMoment = (parts: readonly unknown[], actors: readonly Actor[], late:
     ].join('\n'),
   );
 
-function textOf({ value, error }: Answer): string {
+function textOf({ value, error }: RequestResult): string {
   if (!(error instanceof Error)) return digestOf(value);
   const { Item: item, CancellationReasons: reasons } = error as {
     readonly Item?: object;

@@ -24,7 +24,7 @@ import {
   worker,
   workerAfterLease,
 } from './cast.ts';
-import { clearStands, mend, waitingEvent } from './control.ts';
+import { clearStands, fixCause, waitingEvent } from './control.ts';
 import type { Scenario } from './explore.ts';
 import { savedInOrder } from './forwarding.ts';
 import { earlierSources } from './handlers.ts';
@@ -171,13 +171,13 @@ export const SCENARIOS: readonly Scenario[] = [
     1,
     [down.retry, down.work, down.work],
     once('e1'),
-    down.after(mend, due),
+    down.after(fixCause, due),
   ),
   scenario('a retry while the outage lasts', 1, [down.retry, down.work, down.work], once('e1'), down.after(due)),
-  scenario('a retry against a redelivery', 1, [down.retry, down.work, down.deliver], once('e1'), down.after(mend)),
-  scenario('two retries', 1, [down.retry, down.retry, down.work, down.work], once('e1'), down.after(mend)),
-  scenario('a retry against a park', 1, [down.retry, down.park, down.work], once('e1'), down.after(mend)),
-  scenario('a park against the scheduled attempt', 1, [down.park, down.work], once('e1'), down.after(mend, due)),
+  scenario('a retry against a redelivery', 1, [down.retry, down.work, down.deliver], once('e1'), down.after(fixCause)),
+  scenario('two retries', 1, [down.retry, down.retry, down.work, down.work], once('e1'), down.after(fixCause)),
+  scenario('a retry against a park', 1, [down.retry, down.park, down.work], once('e1'), down.after(fixCause)),
+  scenario('a park against the scheduled attempt', 1, [down.park, down.work], once('e1'), down.after(fixCause, due)),
   scenario('a park while the outage lasts', 1, [down.park, down.work], once('e1'), down.after(due)),
   scenario('a park against a redelivery', 1, [down.park, down.deliver], once('e1'), down.after()),
   scenario('two parks', 1, [down.park, down.park], once('e1'), down.after()),

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { explore, wander } from './explore.ts';
+import { explore, playRandomHistory } from './explore.ts';
 import { eachWrite, GUARDS, type Write } from './guards.ts';
 import { CROWD, lateVersion, SCENARIOS } from './scenarios.ts';
 
@@ -45,7 +45,8 @@ describe('the model checker', () => {
 
   it('finds no violation in 20 random histories with many concurrent actors', async () => {
     const seed = '1';
-    for (let n = 0; n < 20; n += 1) expect(await wander(CROWD, `${seed}+${n}`), `--seed ${seed}+${n}`).toEqual([]);
+    for (let n = 0; n < 20; n += 1)
+      expect(await playRandomHistory(CROWD, `${seed}+${n}`), `--seed ${seed}+${n}`).toEqual([]);
   });
 
   it.each(Object.entries(GUARDS))(

@@ -14,7 +14,7 @@ export interface Message {
 }
 
 /** A delivery that the provider retries until it gets a success response. */
-export interface Owed {
+export interface PendingDelivery {
   readonly source: string;
   readonly body: string;
   readonly dueAt: number;
@@ -37,13 +37,13 @@ export interface State {
   /** The send times of outbox messages, keyed by ID and creation time, and of FIFO deduplication IDs. */
   readonly sentIds: ReadonlyMap<string, number>;
   readonly bodies: ReadonlyMap<string, Uint8Array>;
-  readonly owed: readonly Owed[];
+  readonly owed: readonly PendingDelivery[];
   /** The forwarded events that a route has saved, in that order, each with the epoch of its lock. */
   readonly saved: readonly { readonly key: string; readonly epoch: number }[];
   /** The counter that numbers messages and stream records. */
   readonly named: number;
   /** Whether the cause of the handlers' failures has been fixed. */
-  readonly isMended: boolean;
+  readonly isFixed: boolean;
 }
 
 /** The initial, empty state. */
@@ -58,7 +58,7 @@ export const EMPTY: State = {
   owed: [],
   saved: [],
   named: 0,
-  isMended: false,
+  isFixed: false,
 };
 
 /** A mutable reference to the current state. */

@@ -21,7 +21,7 @@ export function lockViolations(
 }
 
 /** Checks a write to an inbox row: only the claim's holder may change it, and only while it is claimed. */
-export function zombieIn(
+export function claimViolations(
   nowMs: number,
   writer: string,
   old: Item | undefined,

@@ -40,7 +40,7 @@ const problems: string[] = [];
 const met = new Set<string>();
 let judged = 0;
 
-async function hear(judge: Judge): Promise<void> {
+async function checkSdk(judge: Judge): Promise<void> {
   const compare = createComparison(judge);
   const ask = async (...delivery: Parameters<typeof compare>): Promise<boolean> => {
     const comparison = await compare(...delivery);
@@ -61,7 +61,7 @@ mock.timers.setTime(NOW);
 console.log(await checkSamples());
 for (const judge of JUDGES) {
   try {
-    await hear(judge);
+    await checkSdk(judge);
   } catch (error) {
     // The delivery and both verdicts are in the cause.
     const cause = error instanceof Error && error.cause instanceof Error ? `\n${error.cause.message}` : '';

@@ -15,9 +15,9 @@ const keys = {
 };
 
 // The validator fetches the certificate itself, so stub the request to keep the test offline.
-https.get = ((_url: string, answer: (response: unknown) => void) => {
+https.get = ((_url: string, callback: (response: unknown) => void) => {
   const response = Object.assign(new PassThrough(), { statusCode: 200 });
-  answer(response);
+  callback(response);
   return response.end(keys.own.certificate);
 }) as unknown as typeof https.get;
 

@@ -7,18 +7,18 @@ import { once } from 'node:events';
 export async function startCommand(command: string, ready: string, options: SpawnOptionsWithoutStdio) {
   const child = spawn(command, { shell: true, detached: true, ...options });
   const ended = once(child, 'close');
-  let said = '';
+  let printed = '';
   await new Promise<void>((found, fail) => {
     for (const output of [child.stdout, child.stderr]) {
       output.on('data', (chunk) => {
-        said += chunk;
-        if (said.includes(ready)) found();
+        printed += chunk;
+        if (printed.includes(ready)) found();
       });
     }
-    ended.then(() => fail(new Error(`${command} ended:\n${said}`)), fail);
+    ended.then(() => fail(new Error(`${command} ended:\n${printed}`)), fail);
   });
   return {
-    output: (): string => said,
+    output: (): string => printed,
     async [Symbol.asyncDispose]() {
       // Signal the process group, which includes npm and its children.
       process.kill(-(child.pid ?? 0), 'SIGINT');

@@ -137,9 +137,9 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
   it('is not applied by a parked twin after its name expires, unless olderThanWindow is process', async () => {
     const protocol = await make();
     const { stage, process, clock, parked } = protocol;
-    const told: string[] = [];
-    const telling = creditOnce('invoice 7', async (event, work) => {
-      await work.step('mail', async () => void told.push(event.id));
+    const mailed: string[] = [];
+    const mailing = creditOnce('invoice 7', async (event, work) => {
+      await work.step('mail', async () => void mailed.push(event.id));
       return credit()(event, work);
     });
     await process(
@@ -150,12 +150,12 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
     clock.advance(15 * DAY_MS);
 
     expect(await process(thin, creditOnce())).toMatchObject({ kind: 'parked', reason: 'expired' });
-    expect(await process(thin, telling)).toMatchObject({ kind: 'parked', reason: 'expired' });
+    expect(await process(thin, mailing)).toMatchObject({ kind: 'parked', reason: 'expired' });
     expect(parked.map(({ reason }) => reason)).toEqual(['permanent', 'expired', 'expired']);
-    expect(told).toEqual([]);
+    expect(mailed).toEqual([]);
     expect(await stage.items('accounts')).toEqual(ONCE);
 
-    expect((await process(thin, telling, { olderThanWindow: 'process' })).kind).toBe('processed');
+    expect((await process(thin, mailing, { olderThanWindow: 'process' })).kind).toBe('processed');
   });
 
   it('is remembered indefinitely when the window is forever', async () => {
@@ -202,20 +202,20 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
 
   it('does not repeat its steps for a later twin, but does after the first event is cleared', async () => {
     const protocol = await make();
-    const told: string[] = [];
-    const telling = creditOnce('invoice 7', async (event, work) => {
-      await work.step('mail', async () => void told.push(event.id)).catch(() => {});
+    const mailed: string[] = [];
+    const mailing = creditOnce('invoice 7', async (event, work) => {
+      await work.step('mail', async () => void mailed.push(event.id)).catch(() => {});
       return credit()(event, work);
     });
-    await protocol.process(snapshot, telling);
+    await protocol.process(snapshot, mailing);
 
-    expect(await protocol.process(thin, telling)).toEqual(DUPLICATE);
-    expect(told).toEqual(['snapshot']);
+    expect(await protocol.process(thin, mailing)).toEqual(DUPLICATE);
+    expect(mailed).toEqual(['snapshot']);
     expect(await rowOf(protocol, thin.key)).toMatchObject({ status: 'superseded', appliedAs: snapshot.key });
 
     await clear(protocol, snapshot.key);
-    expect((await protocol.process(snapshot, telling)).kind).toBe('processed');
-    expect(told).toEqual(['snapshot', 'snapshot']);
+    expect((await protocol.process(snapshot, mailing)).kind).toBe('processed');
+    expect(mailed).toEqual(['snapshot', 'snapshot']);
   });
 
   it('is detected as applied even if the cancelled transaction does not return the row', async () => {

@@ -94,9 +94,9 @@ async function createLocalStage(): Promise<DynamoStage> {
       const interference = interceptor?.({ ...call, n: calls.length });
       await interference?.wait;
       if (interference?.before !== undefined) throw interference.before;
-      const answer = await real.send(command as never);
+      const response = await real.send(command as never);
       if (interference?.after !== undefined) throw interference.after;
-      return answer;
+      return response;
     },
   } as Pick<DynamoDBClient, 'send'>;
   return stageOn(

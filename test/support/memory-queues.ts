@@ -34,8 +34,8 @@ export function createMemoryQueues(clock: Pick<Clock, 'now'>): MemoryQueues {
     made.before(input.QueueUrl, name);
     const refused = (input.Entries ?? []).filter(({ MessageBody: body }) => made.refuses(body));
     const taken = input.Entries?.filter((entry) => !refused.includes(entry));
-    const answer = run(name.slice(0, -'Command'.length), { ...input, Entries: taken });
-    return { ...answer, Failed: refused.map(({ Id }) => ({ Id, SenderFault: false })) };
+    const response = run(name.slice(0, -'Command'.length), { ...input, Entries: taken });
+    return { ...response, Failed: refused.map(({ Id }) => ({ Id, SenderFault: false })) };
   };
   const made: MemoryQueues = {
     client: { send: send as never },

@@ -27,18 +27,18 @@ export function verdictOf(
   const asked: DocumentRequest[] = [];
   if (scheme.kind !== 'code')
     return { verdict: verifySignature(scheme, request, secrets, at, toleranceSeconds), asked };
-  const answers = new Map<string, DocumentResult>();
+  const documents = new Map<string, DocumentResult>();
   for (let rounds = 0; rounds < 5; rounds += 1) {
     const verdict = scheme.verify({
       request,
       secrets,
       now: at,
       toleranceSeconds,
-      documentOf: ({ name }) => answers.get(name),
+      documentOf: ({ name }) => documents.get(name),
     });
     if (verdict.kind !== 'document-needed') return { verdict, asked };
     asked.push(verdict.document);
-    answers.set(verdict.document.name, publish?.(verdict.document) ?? { kind: 'absent' });
+    documents.set(verdict.document.name, publish?.(verdict.document) ?? { kind: 'absent' });
   }
   throw new Error('no verdict');
 }
