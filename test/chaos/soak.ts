@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { Command, InvalidArgumentError } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { runSoak } from './endure.ts';
+import { runSoak } from './run-soak.ts';
 
 const { seed, rounds } = readOptions();
 const stopping = new AbortController();

@@ -6,8 +6,8 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { audit, click, expectText, launchBrowser, openPage, search } from '../console/browser.ts';
 import { runConsole } from '../console/console-process.ts';
+import { type DeployTarget, openTarget } from './deploy-target.ts';
 import { deployedApp } from './deployed-app.ts';
-import { type DeployTarget, openTarget } from './place.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const signingSecret = `whsec_${randomBytes(24).toString('base64')}`;

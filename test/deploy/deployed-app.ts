@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, inject } from 'vitest';
-import type { DeployTarget } from './place.ts';
+import type { DeployTarget } from './deploy-target.ts';
 
 const POLLING = { interval: 500, timeout: 60_000 };
 

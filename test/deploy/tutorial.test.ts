@@ -7,7 +7,7 @@ import { afterAll, expect, it } from 'vitest';
 import { projectEnvironment, shell } from '../package/shell.ts';
 import { startCommand } from '../package/start-command.ts';
 import { blocksOf, root } from '../unit/docs/pages.ts';
-import { type DeployTarget, startEmulator } from './place.ts';
+import { type DeployTarget, startEmulator } from './deploy-target.ts';
 
 const POLLING = { interval: 500, timeout: 100_000 };
 const folder = mkdtempSync(join(tmpdir(), 'oncehook-tutorial-'));

@@ -8,6 +8,7 @@ import { faultRule } from '../../packages/local/faults/rule.ts';
 import { emittedIn, isRinging, valuesIn } from '../support/shown-metrics.ts';
 import type { CliRun } from '../unit/cli/cli-process.ts';
 import type { SignedDelivery } from './official-senders.ts';
+import { aSecret, commands, type Grant, grants, isCovered, policyWithout, prepare } from './operator-commands.ts';
 import {
   alarm,
   aws,
@@ -40,8 +41,7 @@ import {
   valuesOf,
   type Who,
   waitUntilIdle,
-} from './operator-scene.ts';
-import { aSecret, commands, type Grant, grants, isCovered, policyWithout, prepare } from './operator-verbs.ts';
+} from './operator-fixture.ts';
 
 beforeAll(startFixture);
 afterAll(stopFixture);

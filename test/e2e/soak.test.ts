@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runSoak } from '../chaos/endure.ts';
+import { runSoak } from '../chaos/run-soak.ts';
 
 describe('killing functions, pollers and DynamoDB at random moments', () => {
   it('loses nothing and applies nothing twice', async ({ signal }) => {

@@ -19,6 +19,7 @@ import { processBatch } from '../../lambda/work/process-batch.ts';
 import { readMessages } from '../../lambda/work/read-messages.ts';
 import { T0 } from '../support/manual-clock.ts';
 import type { ActorContext, Role } from './actor.ts';
+import type { Scenario } from './explore.ts';
 import {
   config,
   cueOf,
@@ -30,8 +31,7 @@ import {
   WORK_HIDDEN_MS,
   WORK_MS,
   worker,
-} from './cast.ts';
-import type { Scenario } from './explore.ts';
+} from './roles.ts';
 import { receive } from './sqs.ts';
 import { change, type State } from './state.ts';
 

@@ -12,8 +12,8 @@ import type { Store } from '../../lambda/process/store.ts';
 import { staleEpoch } from '../../lambda/process/verdict.ts';
 import { TABLES } from '../support/config.ts';
 import { acting } from './actor.ts';
+import { countOf } from './final-state-checks.ts';
 import { FORWARD_STORES } from './forwarding.ts';
-import { countOf } from './judges.ts';
 
 export const SECRET = 'a secret of the schedules';
 

@@ -11,7 +11,7 @@ import { createDynamoDB } from './dynamodb.ts';
 import { type Fault, faultsOf, outcomeOf, type Request, type RequestResult } from './faults.ts';
 import { createSqs } from './sqs.ts';
 import { change, digestOf, digestOfWorld, type State, type World } from './state.ts';
-import { claimViolations, lockViolations } from './zombie.ts';
+import { claimViolations, lockViolations } from './write-checks.ts';
 
 export interface Cue {
   readonly at: number;

@@ -3,6 +3,11 @@
 import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { days } from '../../lambda/core/time.ts';
 import type { Role } from './actor.ts';
+import { clearStands, fixCause, waitingEvent } from './control.ts';
+import type { Scenario } from './explore.ts';
+import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, total } from './final-state-checks.ts';
+import { savedInOrder } from './forwarding.ts';
+import { earlierSources } from './handlers.ts';
 import {
   clear,
   config,
@@ -23,12 +28,7 @@ import {
   sweeperOf,
   worker,
   workerAfterLease,
-} from './cast.ts';
-import { clearStands, fixCause, waitingEvent } from './control.ts';
-import type { Scenario } from './explore.ts';
-import { savedInOrder } from './forwarding.ts';
-import { earlierSources } from './handlers.ts';
-import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, total } from './judges.ts';
+} from './roles.ts';
 import { EMPTY } from './state.ts';
 
 const event = (type: string, id = 'e1', more: object = {}): string => JSON.stringify({ id, type, ...more });

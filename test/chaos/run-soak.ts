@@ -11,13 +11,13 @@ import { type Audit, audit } from './audit.ts';
 import { createChance } from './chance.ts';
 import { type Clients, createClients } from './clients.ts';
 import { createTally, deliver, type Tally } from './deliver.ts';
+import { disrupt, planDisruptions } from './disruptions.ts';
 import { drain } from './drain.ts';
+import { type ExternalApi, startExternalApi } from './external-api.ts';
 import { startSweeping } from './outage.ts';
-import { type ExternalApi, startExternalApi } from './outside.ts';
 import { type PlannedEvent, planRun, type Size } from './plan.ts';
 import { noteSentMessages } from './sent-messages.ts';
 import { startDemoAws } from './start.ts';
-import { disrupt, planDisruptions } from './storm.ts';
 import { readTotals, type Totals } from './totals.ts';
 
 /** One round of deliveries and disruptions. */
