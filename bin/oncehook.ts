@@ -8,7 +8,7 @@ import { loadSources, readBody, readLocalState, writeNewFile } from '../cli/term
 import { findEntry, findProject } from '../cli/terminal/find-entry.ts';
 import { createInterruption } from '../cli/terminal/interruption.ts';
 import { openResendLog } from '../cli/terminal/resend-log.ts';
-import { startEmulator } from '../cli/terminal/start-local-aws.ts';
+import { startEmulator } from '../cli/terminal/start-emulator.ts';
 import { createProcessTerminal, operatorName } from '../cli/terminal/terminal.ts';
 import { createGet, createPost } from '../lambda/adapters/http/request.ts';
 import { systemChance, systemClock } from '../lambda/adapters/system.ts';

@@ -2,7 +2,7 @@ import type { Sources } from '../lambda/authoring/define-sources.ts';
 import type { Get, Post } from '../lambda/core/http.ts';
 import type { Chance, Clock } from '../lambda/core/ports.ts';
 import type { Deployment } from './aws/deployment.ts';
-import type { Account, DeploymentTarget, Session, SessionOptions } from './aws/place.ts';
+import type { Account, DeploymentTarget, Session, SessionOptions } from './aws/deployment-target.ts';
 import type { SigningSecretStore } from './aws/secrets-manager.ts';
 import type { Template } from './init/templates.ts';
 import type { LocalState } from './local-state.ts';

@@ -2,7 +2,12 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type DurationMs, days, hours, seconds } from '../lambda/core/time.ts';
 import { UserError } from '../lambda/core/user-error.ts';
 import type { Deployment } from './aws/deployment.ts';
-import { chooseDeploymentTarget, type DeploymentTarget, describeTarget, type SessionOptions } from './aws/place.ts';
+import {
+  chooseDeploymentTarget,
+  type DeploymentTarget,
+  describeTarget,
+  type SessionOptions,
+} from './aws/deployment-target.ts';
 import type { Context } from './context.ts';
 
 /** Options of every command that targets a deployment. */

@@ -1,9 +1,9 @@
 import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { explainError, withExplainedErrors } from './explain-error.ts';
 import { alarmPrefix, ownAlarms } from './monitoring.ts';
-import { clientConfig, type DeploymentTarget } from './place.ts';
 
 /** Reads a stack's alarms and counts the subscribers of their topics. Both methods throw a UserError on failure. */
 export interface AlarmInspection {

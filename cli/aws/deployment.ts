@@ -1,7 +1,7 @@
 import { once } from '../../lambda/core/once.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { type Account, clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { discover } from './discover.ts';
-import { type Account, clientConfig, type DeploymentTarget } from './place.ts';
 import type { Resources } from './resources.ts';
 import type { SigningSecretStore } from './secrets-manager.ts';
 

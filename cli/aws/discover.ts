@@ -2,7 +2,7 @@ import type { Sources } from '../../lambda/authoring/define-sources.ts';
 import { decodeSource, snapshotsKey } from '../../lambda/authoring/source-snapshot.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
-import { clientConfig, type DeploymentTarget } from './place.ts';
+import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { type Resources, receiverOf, resourcesOfLocal, resourcesOfStack, webhookUrlsOf } from './resources.ts';
 
 interface Discovered {

@@ -5,7 +5,7 @@
 import { nameOf } from '../../lambda/adapters/dynamodb/translate-error.ts';
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
-import { type ServiceName, titleOf } from './place.ts';
+import { type ServiceName, titleOf } from './deployment-target.ts';
 
 /** The request that failed. */
 export interface AwsRequest {

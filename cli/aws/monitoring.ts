@@ -1,8 +1,8 @@
 import { CloudWatchClient, type MetricAlarm, paginateDescribeAlarms } from '@aws-sdk/client-cloudwatch';
 import type { Alarm } from '../console/api.ts';
+import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { withExplainedErrors } from './explain-error.ts';
 import { createSeriesReader, type SeriesReader } from './metrics.ts';
-import { clientConfig, type DeploymentTarget } from './place.ts';
 import { receiverOf } from './resources.ts';
 import { readStack } from './stack.ts';
 

@@ -7,10 +7,10 @@ import { SEQUENCES, tableActionsKey } from '../../lambda/contract.ts';
 import type { SelfTestRequest, SelfTestResponse } from '../../lambda/core/self-test.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { valueAt } from '../../lambda/providers/engine/read-location.ts';
+import { clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { withExplainedErrors } from './explain-error.ts';
 import { createHistoryObjects } from './history-objects.ts';
 import type { OwnTable } from './inspection.ts';
-import { clientConfig, type DeploymentTarget } from './place.ts';
 import { receiverOf, resourcesOfStack } from './resources.ts';
 import { readStack } from './stack.ts';
 

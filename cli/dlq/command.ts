@@ -2,10 +2,10 @@ import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
 import { parseType } from '../filter-values.ts';
 import { wholeNumber, withTargetOptions } from '../options.ts';
-import { MAX_MESSAGES } from './choose.ts';
 import { type DiscardOptions, discard } from './discard.ts';
-import { type ListOptions, list, type ShowOptions, show } from './look.ts';
+import { type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { type RedriveOptions, redrive } from './redrive-command.ts';
+import { MAX_MESSAGES } from './select-messages.ts';
 
 export function addDlqCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const dlq = program

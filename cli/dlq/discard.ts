@@ -11,6 +11,12 @@ import { confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { asJsonLine } from '../events/report.ts';
 import { printable } from '../printable.ts';
+import { findHeldSequences } from './held-sequences.ts';
+import type { HeldMessages } from './hold-messages.ts';
+import { openDlq } from './open-dlq.ts';
+import { recordDiscard } from './parked-in-history.ts';
+import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
+import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
 import {
   type ChoiceOptions,
   type DlqChoice,
@@ -19,13 +25,7 @@ import {
   listDeadLetters,
   MAX_MESSAGES,
   requireChoice,
-} from './choose.ts';
-import { findHeldSequences } from './held-sequences.ts';
-import type { HeldMessages } from './hold-messages.ts';
-import { openDlq } from './open-dlq.ts';
-import { recordDiscard } from './parked-in-history.ts';
-import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
-import { deadLetterAsJson, deadLetterAsLine, nameOf } from './report.ts';
+} from './select-messages.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
 /** The visibility timeout for messages while the operator is asked to confirm. */

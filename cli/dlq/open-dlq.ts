@@ -3,9 +3,9 @@ import type { OperatorQueue } from '../aws/operator-queue.ts';
 import type { Context } from '../context.ts';
 import { type EventServices, openEventServices } from '../events/event-services.ts';
 import { openTarget, type TargetOptions } from '../options.ts';
-import type { DlqFilter } from './choose.ts';
 import { type HeldMessages, holdDeadLetters } from './hold-messages.ts';
 import { withHistory } from './parked-in-history.ts';
+import type { DlqFilter } from './select-messages.ts';
 
 export interface OpenDlq extends EventServices {
   readonly dlq: OperatorQueue;

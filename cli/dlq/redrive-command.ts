@@ -3,12 +3,12 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { visibleWindow } from '../doctor/checks.ts';
 import { asJsonLine } from '../events/report.ts';
 import { printable } from '../printable.ts';
-import { type ChoiceOptions, explainNoMatch, requireChoice } from './choose.ts';
 import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { describeOutcome, type RedriveOutcome, type RedriveSelection, redriveDeadLetters } from './redrive.ts';
 import { nameOf } from './report.ts';
+import { type ChoiceOptions, explainNoMatch, requireChoice } from './select-messages.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
 export type RedriveOptions = ChoiceOptions & RedriveSelection;

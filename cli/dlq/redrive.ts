@@ -19,11 +19,11 @@ import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import type { OperatorQueue, OutgoingMessage } from '../aws/operator-queue.ts';
 import { markQueued } from '../events/update-record.ts';
 import { printable } from '../printable.ts';
-import { type DlqChoice, findDeadLetters, listDeadLetters, MAX_MESSAGES } from './choose.ts';
 import type { HeldMessages } from './hold-messages.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { createRecentCheck, wasParkedBefore } from './recently-parked.ts';
+import { type DlqChoice, findDeadLetters, listDeadLetters, MAX_MESSAGES } from './select-messages.ts';
 
 export type RedriveOutcome =
   | { readonly kind: 'redriven'; readonly forced: boolean }

@@ -5,7 +5,7 @@ import { splitKey } from '../events/event-summary.ts';
 import { nameOf } from '../events/report.ts';
 import { isExpectedError } from '../expected-error.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
-import type { DlqChoice } from './choose.ts';
+import type { DlqChoice } from './select-messages.ts';
 
 /** After a selection matched no dead letter, points to the commands for events that are still being retried. */
 export async function pointToWaiting(

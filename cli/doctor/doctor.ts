@@ -7,9 +7,9 @@ import { applicationSources, NO_DEFINITIONS, presetUsesCode } from '../deployed-
 import { openEventServices } from '../events/event-services.ts';
 import { visibleNote } from '../pause/pause.ts';
 import { decodeSecretLists, type SecretLists, secretsOf } from '../secret/secret-lists.ts';
-import { checkHistoryCleanup } from './backlog-checks.ts';
 import { type Finding, runCheck, skip, warn } from './check.ts';
 import { checkApiKeys, checkDeadLetters, checkMappings, checkSecrets, checkTables, checkWindow } from './checks.ts';
+import { checkHistoryCleanup } from './history-cleanup-check.ts';
 import { type ProbeDeps, probeHandler, probeSource, probeUnknownSource } from './probe.ts';
 import { recentStart } from './recent-period.ts';
 import { checkSignatures } from './signature-check.ts';

@@ -11,7 +11,7 @@ import { requireIdentifyingSource } from '../deployed-sources.ts';
 import { visibleWindow } from '../doctor/checks.ts';
 import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { plural } from '../printable.ts';
-import { openQueueLookup } from './other-places.ts';
+import { openQueueLookup } from './queue-lookup.ts';
 import { readApiKey } from './read-api-key.ts';
 import { reconciledAsJson, reconciledAsText } from './report.ts';
 import { resend, selectForResend } from './resend.ts';

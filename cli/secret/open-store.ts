@@ -2,7 +2,7 @@ import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
 import { isName } from '../../lambda/core/outbox/target.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { type Account, chooseDeploymentTarget, describeRemote, describeTarget } from '../aws/place.ts';
+import { type Account, chooseDeploymentTarget, describeRemote, describeTarget } from '../aws/deployment-target.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import type { Context } from '../context.ts';
 import { applicationSources, findSource } from '../deployed-sources.ts';

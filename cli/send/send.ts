@@ -5,8 +5,8 @@
 import type { Post } from '../../lambda/core/http.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { between, type DurationMs, epochMs, seconds, toEpochSeconds } from '../../lambda/core/time.ts';
-import { type DeliveryResponse, parseResponse } from './answer.ts';
 import type { PreparedDelivery } from './prepare-delivery.ts';
+import { type DeliveryResponse, parseResponse } from './response.ts';
 import type { SignableSource } from './signable-source.ts';
 
 export interface SendPlan {

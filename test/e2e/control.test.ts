@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { Stripe } from 'stripe';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openDeployment } from '../../cli/aws/deployment.ts';
-import { clientConfig } from '../../cli/aws/place.ts';
+import { clientConfig } from '../../cli/aws/deployment-target.ts';
 import { readStack } from '../../cli/aws/stack.ts';
 import { systemClock } from '../../lambda/adapters/system.ts';
 import type { LocalAws } from '../../packages/local/local-aws.ts';

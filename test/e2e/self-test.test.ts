@@ -4,7 +4,7 @@ import { DynamoDBClient, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { SendMessageCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { clientConfig, type DeploymentTarget } from '../../cli/aws/place.ts';
+import { clientConfig, type DeploymentTarget } from '../../cli/aws/deployment-target.ts';
 import { openSelfTestAccess } from '../../cli/aws/self-test-access.ts';
 import { readStack } from '../../cli/aws/stack.ts';
 import { textAttributes } from '../../lambda/adapters/sqs/send-batch.ts';

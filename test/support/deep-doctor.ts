@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { openDeployment } from '../../cli/aws/deployment.ts';
-import type { DeploymentTarget } from '../../cli/aws/place.ts';
+import type { DeploymentTarget } from '../../cli/aws/deployment-target.ts';
 import type { Finding } from '../../cli/doctor/check.ts';
 import { createPost } from '../../lambda/adapters/http/request.ts';
 import { systemChance, systemClock } from '../../lambda/adapters/system.ts';

@@ -1,6 +1,6 @@
 import type { Deployment } from '../../aws/deployment.ts';
+import type { DeploymentTarget } from '../../aws/deployment-target.ts';
 import { createMonitoring } from '../../aws/monitoring.ts';
-import type { DeploymentTarget } from '../../aws/place.ts';
 import type { Connection } from './app.ts';
 
 /** Returns a function that reuses one set of AWS clients until `currentPlace` returns a different value. */

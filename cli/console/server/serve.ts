@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { chooseDeploymentTarget, type DeploymentTarget, describeRemote } from '../../aws/place.ts';
+import { chooseDeploymentTarget, type DeploymentTarget, describeRemote } from '../../aws/deployment-target.ts';
 import type { Context } from '../../context.ts';
 import { openAndAnnounce, resolveTarget, type TargetOptions } from '../../options.ts';
 import { createConnect } from './connect.ts';

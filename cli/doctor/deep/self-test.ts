@@ -2,7 +2,7 @@
 import { sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts';
 import { ECHO_HEADER } from '../../../lambda/core/self-test.ts';
 import { createAlarmInspection } from '../../aws/alarm-inspection.ts';
-import type { DeploymentTarget } from '../../aws/place.ts';
+import type { DeploymentTarget } from '../../aws/deployment-target.ts';
 import { openSelfTestAccess, type SelfTestAccess } from '../../aws/self-test-access.ts';
 import { plural } from '../../printable.ts';
 import { type Finding, fail, ok, runCheck, warn } from '../check.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-import { REASONS } from '../../../cli/dlq/choose.ts';
+import { REASONS } from '../../../cli/dlq/select-messages.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { chooseDeploymentTarget, clientConfig, describeTarget } from '../../../../cli/aws/deployment-target.ts';
 import { explainError } from '../../../../cli/aws/explain-error.ts';
 import { createInspection } from '../../../../cli/aws/inspection.ts';
 import { createCloudWatchMetrics } from '../../../../cli/aws/metrics.ts';
-import { chooseDeploymentTarget, clientConfig, describeTarget } from '../../../../cli/aws/place.ts';
 import { PARTS, resourcesOfLocal, resourcesOfStack } from '../../../../cli/aws/resources.ts';
 import { describeScan } from '../../../../cli/aws/scan-cost.ts';
 import { createStoredBodies } from '../../../../cli/aws/stored-bodies.ts';

@@ -8,7 +8,7 @@ import { defineSources, github, hmac } from '../../../../lambda/oncehook.ts';
 import { verifySignature } from '../../../../lambda/providers/engine/signature.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { anOperator, createFakePost } from '../an-operator.ts';
-import { LOCAL, readLocalState, SEND, withFakeEmulator } from './at-local-aws.ts';
+import { LOCAL, readLocalState, SEND, withFakeEmulator } from './fake-emulator.ts';
 
 describe('the event ID of send', () => {
   it('is in the body for Stripe', async () => {

@@ -10,7 +10,7 @@ import { readSecretValues } from '../../../../packages/local/secrets/read-secret
 import { testReceiver } from '../../../../packages/local/testing.ts';
 import { createReceiver } from '../../../support/receiver.ts';
 import { anOperator, postTo } from '../an-operator.ts';
-import { readLocalState } from './at-local-aws.ts';
+import { readLocalState } from './fake-emulator.ts';
 
 const MIB = 1024 * 1024;
 const SECRET = readLocalState().secrets['stripe']?.[0] ?? '';

@@ -9,6 +9,11 @@ import { requireEvent, requireStored } from '../events/show-event.ts';
 import type { TargetOptions } from '../options.ts';
 import { printable } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
+import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
+import { openDlq } from './open-dlq.ts';
+import { isFromHistory } from './parked-in-history.ts';
+import type { DeadLetter } from './read-dead-letter.ts';
+import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
 import {
   type DlqFilter,
   explainNoMatch,
@@ -17,12 +22,7 @@ import {
   listDeadLetters,
   MAX_MESSAGES,
   noSuchMessage,
-} from './choose.ts';
-import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
-import { openDlq } from './open-dlq.ts';
-import { isFromHistory } from './parked-in-history.ts';
-import type { DeadLetter } from './read-dead-letter.ts';
-import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
+} from './select-messages.ts';
 import { pointToWaiting } from './waiting-hint.ts';
 
 export interface ListOptions extends DlqFilter, TargetOptions {

@@ -1,6 +1,6 @@
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
-import type { DeliveryResponse } from './answer.ts';
 import { predictEvents } from './predict-events.ts';
+import type { DeliveryResponse } from './response.ts';
 import type { SendPlan } from './send.ts';
 
 /** The likely cause of a surprising response and its fix. The receiver logs causes but never returns them. */

@@ -3,8 +3,8 @@ import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
 import type { OtherPlaces } from '../../lambda/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Context } from '../context.ts';
-import { listDeadLetters } from '../dlq/choose.ts';
 import { holdDeadLetters, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
+import { listDeadLetters } from '../dlq/select-messages.ts';
 
 /**
  * Checks the queues for events that have no inbox row. It reads the events queue's depth immediately, and reads the DLQ

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { startEmulator } from '../../../../cli/terminal/start-local-aws.ts';
+import { startEmulator } from '../../../../cli/terminal/start-emulator.ts';
 
 let project: string;
 beforeEach(() => {

@@ -1,5 +1,5 @@
-import type { DeliveryResponse } from './answer.ts';
 import type { PreparedDelivery } from './prepare-delivery.ts';
+import type { DeliveryResponse } from './response.ts';
 
 export interface Sending {
   readonly url: string;

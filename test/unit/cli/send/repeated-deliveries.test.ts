@@ -5,7 +5,7 @@ import { verifySignature } from '../../../../lambda/providers/engine/signature.t
 import { T0 } from '../../../support/manual-clock.ts';
 import { anOperator, aResponse, createFakePost } from '../an-operator.ts';
 import { SECRETS } from '../receiver-server.ts';
-import { readLocalState, SEND, withFakeEmulator } from './at-local-aws.ts';
+import { readLocalState, SEND, withFakeEmulator } from './fake-emulator.ts';
 
 describe('the deliveries of send --times', () => {
   it('share one body, and each is signed with its own timestamp', async () => {
