@@ -2,6 +2,7 @@ import { HISTORY } from '../../lambda/contract.ts';
 import { hasExpired } from '../../lambda/core/history/history-record.ts';
 import {
   EVENT_TIMELINES,
+  indexKeysOf,
   LEGACY_TIMELINE,
   partitionsOf,
   positionAt,
@@ -14,10 +15,10 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import { MAX_TAG_BYTES } from '../../lambda/history/tags.ts';
 import type { IndexEntry } from '../aws/operator-history.ts';
+import { isOwnSource } from '../inbox/find-event.ts';
 import { printable } from '../printable.ts';
 import type { HistoryServices } from './event-services.ts';
-import { type EventStatus, type KnownEvent, type RecordedEvent, statusOf } from './event-summary.ts';
-import { failedEntries } from './search-failed.ts';
+import { type EventStatus, type KnownEvent, type RecordedEvent, splitKey, statusOf } from './event-summary.ts';
 
 /** An event must match every field that is set. */
 export interface EventFilter {
@@ -153,4 +154,21 @@ async function readEvents(
     }
     return [{ record, inbox: row?.record, cursor: position }];
   });
+}
+
+/**
+ * Finds failed events through the inbox's attention index, which saves reading the timeline while they are rare.
+ *
+ * @returns `undefined` if there are too many, or if a row has no record under its key, as with an earlier event ID.
+ */
+async function failedEntries({ inbox, history }: HistoryServices): Promise<readonly IndexEntry[] | undefined> {
+  const rowKeys = await inbox.attentionKeys('failed', MAX_KEYS_AT_ONCE);
+  if (rowKeys === undefined) return undefined;
+  const keys = rowKeys.filter((key) => !isOwnSource(splitKey(key).source));
+  const records = await history.readMany(keys);
+  if (records.size < keys.length) return undefined;
+  return [...records.values()].map(({ key, receivedAt, itemIndex }) => ({
+    key,
+    position: indexKeysOf('other', key, receivedAt, itemIndex).position,
+  }));
 }

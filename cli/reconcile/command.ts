@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { type DurationMs, seconds } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import type { ProviderApi } from '../../lambda/providers/engine/provider-api.ts';
 import { chooseApi, knownApis, longestRetention } from '../../lambda/reconcile/choose-api.ts';
 import type { ReconcileStatus } from '../../lambda/reconcile/event-status.ts';
 import { periodUntil } from '../../lambda/reconcile/period.ts';
@@ -10,9 +11,10 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { requireIdentifyingSource } from '../deployed-sources.ts';
 import { visibleWindow } from '../doctor/checks.ts';
 import { lastOption, openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
+import { withoutResidue } from '../pasted-text.ts';
 import { plural } from '../printable.ts';
+import { readSecret } from '../secret/new-secret.ts';
 import { openQueueLookup } from './queue-lookup.ts';
-import { readApiKey } from './read-api-key.ts';
 import { reconciledAsJson, reconciledAsText } from './report.ts';
 import { resend, selectForResend } from './resend.ts';
 
@@ -136,4 +138,16 @@ function* adviceOf({ counts, backfillable }: Reconciled, includeUnconfirmed: boo
   if (counts.has('unconfirmed') && !includeUnconfirmed) {
     yield 'Unconfirmed events may have been applied already. Check your data before using --resend --include-unconfirmed.';
   }
+}
+
+/**
+ * Reads the API key from the environment, or else from standard input or a prompt. @throws UserError if it is empty.
+ */
+async function readApiKey(
+  { title }: ProviderApi,
+  { terminal, apiKey }: Pick<Context, 'terminal' | 'apiKey'>,
+): Promise<string> {
+  const key = withoutResidue(apiKey() ?? (await readSecret(terminal, `${title} API key`, undefined)));
+  if (key === '') throw new UserError('No API key. Set ONCEHOOK_API_KEY, or pipe the key to standard input.');
+  return key;
 }
