@@ -4,7 +4,7 @@ import { TABLES } from '../support/config.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
 import { T0 } from '../support/manual-clock.ts';
-import { lostAnswer, sdkError } from '../support/protocol.ts';
+import { lostResponse, sdkError } from '../support/protocol.ts';
 import { aMessage, creditWrite, EXPIRES, error, FAILED_ONCE, heldBy, makeInbox, request, wanted } from './an-inbox.ts';
 
 describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
@@ -85,7 +85,7 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
       const send = store.prepareCommit(request('token-1', { writes }));
-      stage.intercept(() => ({ after: lostAnswer() }));
+      stage.intercept(() => ({ after: lostResponse() }));
       const first = await send();
       stage.intercept(undefined);
 

@@ -4,7 +4,7 @@ import { days, type EpochSeconds, plus } from '../../lambda/core/time.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
 import { T0 } from '../support/manual-clock.ts';
-import { lostAnswer, sdkError } from '../support/protocol.ts';
+import { lostResponse, sdkError } from '../support/protocol.ts';
 import {
   creditWrite,
   EXPIRES,
@@ -221,7 +221,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
     it('recognizes its own release after a lost response, and counts the failure once', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
-      stage.intercept(() => ({ after: lostAnswer() }));
+      stage.intercept(() => ({ after: lostResponse() }));
       await expect(store.release(heldBy('token-1'), T0, error, FAILED_ONCE)).rejects.toMatchObject({
         code: 'STORE_UNAVAILABLE',
       });
@@ -268,7 +268,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
     it('recognizes its own write on a retry after a lost response', async () => {
       const { stage, store } = await make();
       await store.putClaim(wanted('token-1'));
-      stage.intercept(() => ({ after: lostAnswer() }));
+      stage.intercept(() => ({ after: lostResponse() }));
       await expect(store.park(heldBy('token-1'), T0, error, FAILED_ONCE)).rejects.toMatchObject({
         code: 'STORE_UNAVAILABLE',
       });

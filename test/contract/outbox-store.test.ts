@@ -5,7 +5,7 @@ import { TABLES } from '../support/config.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { T0 } from '../support/manual-clock.ts';
 import { aMessage, rowOf } from '../support/outbox.ts';
-import { lostAnswer } from '../support/protocol.ts';
+import { lostResponse } from '../support/protocol.ts';
 
 const next = { state: 'retry', attempts: 1, dueAt: plus(T0, 5000) } as const;
 
@@ -71,7 +71,7 @@ describe.each(dynamoStages)('OutboxStore contract: %s', (_name, makeStage) => {
 
   it('throws STORE_UNAVAILABLE when DynamoDB does not respond', async () => {
     const { stage, store } = await make();
-    stage.intercept(() => ({ before: lostAnswer() }));
+    stage.intercept(() => ({ before: lostResponse() }));
 
     await expect(store.remove(aMessage())).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' });
     await expect(idsOf(store)).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' });

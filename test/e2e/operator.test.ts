@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { METRICS } from '../../lambda/contract.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { faultRule } from '../../packages/local/faults/rule.ts';
-import { emittedIn, isRinging, valuesIn } from '../support/shown-metrics.ts';
+import { emittedIn, isFiring, valuesIn } from '../support/shown-metrics.ts';
 import type { CliRun } from '../unit/cli/cli-process.ts';
 import type { SignedDelivery } from './official-senders.ts';
 import { aSecret, commands, type Grant, grants, isCovered, policyWithout, prepare } from './operator-commands.ts';
@@ -99,11 +99,11 @@ describe('50 deliveries of two events', () => {
 
   it("trigger none of the alarms on Oncehook's own metrics", () => {
     const own = shown.alarms.filter(
-      ({ metric, ringsWhenSilent }) => metric.namespace === aws.metricNamespace && !ringsWhenSilent,
+      ({ metric, firesWithoutData }) => metric.namespace === aws.metricNamespace && !firesWithoutData,
     );
 
     expect(own.map(({ name }) => name)).toEqual(['Parked', 'Failed', 'OutboxStuck', 'ConsumerFailed']);
-    expect(own.filter((each) => isRinging(each, valuesOf(each)))).toEqual([]);
+    expect(own.filter((each) => isFiring(each, valuesOf(each)))).toEqual([]);
   });
 });
 
@@ -136,9 +136,9 @@ describe('a parked event', () => {
   });
 
   it('triggers the Parked, Failed and EventsDlq alarms', async () => {
-    expect(isRinging(alarm('Parked'), valuesOf(alarm('Parked')))).toBe(true);
-    expect(isRinging(alarm('Failed'), valuesOf(alarm('Failed')))).toBe(true);
-    expect(isRinging(alarm('EventsDlq'), await measured(alarm('EventsDlq')))).toBe(true);
+    expect(isFiring(alarm('Parked'), valuesOf(alarm('Parked')))).toBe(true);
+    expect(isFiring(alarm('Failed'), valuesOf(alarm('Failed')))).toBe(true);
+    expect(isFiring(alarm('EventsDlq'), await measured(alarm('EventsDlq')))).toBe(true);
   });
 
   it("can be listed and inspected with the runbook's commands", async () => {
@@ -298,10 +298,9 @@ describe('the metrics', () => {
     await put(aws.queues['outboxDlq'], '{"account":"ada"}', owedAttributes('shop#msg_dlq#1'));
 
     expect(valuesOf(alarm('OutboxOldest'))[0]).toBeGreaterThanOrEqual(HOUR_MS);
-    for (const each of ['OutboxOldest', 'OutboxStuck'])
-      expect(isRinging(alarm(each), valuesOf(alarm(each)))).toBe(true);
+    for (const each of ['OutboxOldest', 'OutboxStuck']) expect(isFiring(alarm(each), valuesOf(alarm(each)))).toBe(true);
     for (const each of ['OutboxDlq', 'StreamFailures']) {
-      expect(isRinging(alarm(each), await measured(alarm(each)))).toBe(true);
+      expect(isFiring(alarm(each), await measured(alarm(each)))).toBe(true);
     }
   });
 });

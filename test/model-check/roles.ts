@@ -133,10 +133,10 @@ export async function deliverMessages(
   context: ActorContext,
   url: string,
   received: readonly Message[],
-  answer: (event: object) => Promise<{ readonly batchItemFailures: readonly { readonly itemIdentifier: string }[] }>,
+  invoke: (event: object) => Promise<{ readonly batchItemFailures: readonly { readonly itemIdentifier: string }[] }>,
 ): Promise<void> {
   if (received.length === 0) return;
-  const { batchItemFailures } = await answer({ Records: received.map(toRecord(url)) });
+  const { batchItemFailures } = await invoke({ Records: received.map(toRecord(url)) });
   const kept = new Set(batchItemFailures.map(({ itemIdentifier }) => itemIdentifier));
   remove(
     context,

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { lostAnswer, sdkError } from '../support/protocol.ts';
+import { lostResponse, sdkError } from '../support/protocol.ts';
 import { createGate, LEASE_MS } from './support/fixture.ts';
 import { credit, describeStores, type StoreFixture } from './support/stores.ts';
 
@@ -122,7 +122,7 @@ describeStores({
   async 'keeps a lock whose response was lost'(f) {
     let updates = 0;
     f.stage.intercept(({ name }) =>
-      name === 'UpdateItemCommand' && ++updates === 1 ? { after: lostAnswer() } : undefined,
+      name === 'UpdateItemCommand' && ++updates === 1 ? { after: lostResponse() } : undefined,
     );
 
     expect(await f.send(ruleOf(f))).toEqual(PROCESSED);

@@ -7,7 +7,7 @@ import {
   createProtocol,
   credit,
   dieInHandler,
-  lostAnswer,
+  lostResponse,
   type ProcessOptions,
   type Protocol,
   type ProtocolOptions,
@@ -85,8 +85,8 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
 
   it.each([
     ['throttled', () => ({ before: sdkError('ThrottlingException') })],
-    ['lost before it arrived', () => ({ before: lostAnswer() })],
-    ['applied without a response', () => ({ after: lostAnswer() })],
+    ['lost before it arrived', () => ({ before: lostResponse() })],
+    ['applied without a response', () => ({ after: lostResponse() })],
   ])('runs the first attempt after retrying a claim that was %s', async (_case, interference) => {
     const { stage, process } = await make();
     let met = false;
@@ -103,7 +103,7 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
     const protocol = await make();
     const { stage, process, clock } = protocol;
     await dieInHandler(protocol);
-    stage.intercept(({ name }) => (name === 'UpdateItemCommand' ? { after: lostAnswer() } : undefined));
+    stage.intercept(({ name }) => (name === 'UpdateItemCommand' ? { after: lostResponse() } : undefined));
     clock.advance(11_000);
 
     expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 2 });
@@ -117,7 +117,7 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
     const { stage, process, clock } = await make();
     stage.intercept(() => {
       clock.advance(eachTakes);
-      return { before: lostAnswer() };
+      return { before: lostResponse() };
     });
 
     const outcome = await process(anEvent(), credit(), options);

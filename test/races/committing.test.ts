@@ -7,7 +7,7 @@ import {
   createProtocol,
   credit,
   freezeInHandler,
-  lostAnswer,
+  lostResponse,
   type Protocol,
   type ProtocolOptions,
   sdkError,
@@ -126,7 +126,7 @@ describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
     stage.intercept((call) => {
       if (!isTransaction(call) || lost) return undefined;
       lost = true;
-      return { after: lostAnswer() };
+      return { after: lostResponse() };
     });
 
     expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
@@ -135,14 +135,14 @@ describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
 
   it('detects a successful commit during the release when every commit response is lost', async () => {
     const { stage, process } = await make();
-    stage.intercept((call) => (isTransaction(call) ? { after: lostAnswer() } : undefined));
+    stage.intercept((call) => (isTransaction(call) ? { after: lostResponse() } : undefined));
 
     expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
     expect((await stage.items('inbox'))[0]).toMatchObject({ status: 'processed', failures: 0 });
   });
 
   it.each([
-    ['unanswered', lostAnswer],
+    ['unanswered', lostResponse],
     ['rejected with a conflict', conflict],
   ])(
     "does not park an event whose last attempt committed, even if the commit's retries were %s",
@@ -152,7 +152,7 @@ describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
       stage.intercept((call) => {
         if (!isTransaction(call)) return undefined;
         sent += 1;
-        return sent === 1 ? { after: lostAnswer() } : { before: next() };
+        return sent === 1 ? { after: lostResponse() } : { before: next() };
       });
 
       expect(await process(anEvent(), credit())).toEqual({ kind: 'processed', attempt: 1 });
@@ -162,7 +162,7 @@ describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
 
   it("parks an event on its next delivery, without running it, when its last attempt's commit never arrived", async () => {
     const { stage, process, parked } = await make({ maxAttempts: 1 });
-    stage.intercept((call) => (isTransaction(call) ? { before: lostAnswer() } : undefined));
+    stage.intercept((call) => (isTransaction(call) ? { before: lostResponse() } : undefined));
     expect(await process(anEvent(), credit())).toMatchObject({ kind: 'failed', attempt: 1 });
     stage.intercept(undefined);
 
@@ -173,7 +173,7 @@ describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
 
   it('fails the attempt when no commit arrives, and rejects a commit that arrives after the release', async () => {
     const { stage, process } = await make();
-    stage.intercept((call) => (isTransaction(call) ? { before: lostAnswer() } : undefined));
+    stage.intercept((call) => (isTransaction(call) ? { before: lostResponse() } : undefined));
 
     const outcome = await process(anEvent(), credit());
     stage.intercept(undefined);
@@ -189,7 +189,7 @@ describe.each(dynamoStages)('committing on %s', (_name, makeStage) => {
 
   it("logs the handler's error and lets the lease expire when the release gets no response", async () => {
     const { stage, process, clock, warnings } = await make();
-    stage.intercept(({ name }) => (name === 'UpdateItemCommand' ? { before: lostAnswer() } : undefined));
+    stage.intercept(({ name }) => (name === 'UpdateItemCommand' ? { before: lostResponse() } : undefined));
 
     const outcome = await process(anEvent(), async () => {
       throw new Error('boom');

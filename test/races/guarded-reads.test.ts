@@ -4,7 +4,7 @@ import type { Handler, Work } from '../../lambda/core/handler/handler.ts';
 import { TABLES } from '../support/config.ts';
 import { dynamoStages } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
-import { createProtocol, lostAnswer } from '../support/protocol.ts';
+import { createProtocol, lostResponse } from '../support/protocol.ts';
 
 const ACCOUNT = { TableName: TABLES.accounts, Key: { accountId: 'a' } };
 const PROCESSED = { kind: 'processed', attempt: 1 };
@@ -137,7 +137,7 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     const { race, put, runs, stage } = await make();
     let commits = 0;
     stage.intercept(({ name }) =>
-      name === 'TransactWriteItemsCommand' && ++commits === 1 ? { before: lostAnswer() } : undefined,
+      name === 'TransactWriteItemsCommand' && ++commits === 1 ? { before: lostResponse() } : undefined,
     );
 
     const outcome = await race(

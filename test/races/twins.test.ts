@@ -7,7 +7,7 @@ import { anEvent } from '../support/events.ts';
 import {
   createProtocol,
   credit,
-  lostAnswer,
+  lostResponse,
   type Protocol,
   type ProtocolOptions,
   sdkError,
@@ -88,7 +88,7 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
     stage.intercept((call) => {
       if (!isTransaction(call) || lost) return undefined;
       lost = true;
-      return { after: lostAnswer() };
+      return { after: lostResponse() };
     });
 
     expect(await process(snapshot, creditOnce())).toEqual({ kind: 'processed', attempt: 1 });

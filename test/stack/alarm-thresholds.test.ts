@@ -3,7 +3,7 @@ import { createDeliverTelemetry } from '../../lambda/adapters/telemetry/deliver-
 import { milliseconds } from '../../lambda/core/time.ts';
 import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/template/physical-names.ts';
 import { parseTemplate } from '../../packages/local/template/template.ts';
-import { emittedIn, isRinging, readShown, valuesIn } from '../support/shown-metrics.ts';
+import { emittedIn, isFiring, readShown, valuesIn } from '../support/shown-metrics.ts';
 import { collectWrittenLines } from '../support/written-lines.ts';
 import { aStack, DELIVERING, type StackOptions } from './a-stack.ts';
 
@@ -53,11 +53,11 @@ describe('the alarms', () => {
   });
 
   it.each(Object.entries(PERIODS))('%s fires at its threshold and not below it', (name, { quiet, firing }) => {
-    expect([isRinging(alarm(name), quiet), isRinging(alarm(name), firing)]).toEqual([false, true]);
+    expect([isFiring(alarm(name), quiet), isFiring(alarm(name), firing)]).toEqual([false, true]);
   });
 
   it('do not fire on missing data, except OutboxOldest, which the sweep reports continuously', () => {
-    const firing = alarms.filter((each) => isRinging(each, [])).map(({ name }) => name);
+    const firing = alarms.filter((each) => isFiring(each, [])).map(({ name }) => name);
 
     expect(firing).toEqual(['OutboxOldest']);
   });

@@ -17,7 +17,7 @@ import { parseTemplate } from '../../packages/local/template/template.ts';
 import { sdkError } from '../support/protocol.ts';
 import { createReceiver } from '../support/receiver.ts';
 import { startRoute } from '../support/route-server.ts';
-import { isRinging, readShown, valuesIn } from '../support/shown-metrics.ts';
+import { isFiring, readShown, valuesIn } from '../support/shown-metrics.ts';
 import { collectWrittenLines } from '../support/written-lines.ts';
 import { aConsumer } from '../unit/consume/a-consumer.ts';
 import { aStack } from './a-stack.ts';
@@ -82,8 +82,8 @@ function firing(): readonly string[] {
   return alarms
     .filter(
       (alarm) =>
-        !alarm.ringsWhenSilent &&
-        isRinging(
+        !alarm.firesWithoutData &&
+        isFiring(
           alarm,
           valuesIn(lines, alarm.metric).map(({ value }) => value),
         ),

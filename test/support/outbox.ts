@@ -27,7 +27,7 @@ export const rowOf = ({ createdAt, dueAt, group, ...message }: PendingMessage): 
 });
 
 type Batch = SendMessageBatchCommand['input'];
-type BatchAnswer = {
+type BatchResponse = {
   readonly Successful?: readonly { readonly Id: string }[];
   readonly Failed?: readonly { readonly Id: string; readonly SenderFault: boolean; readonly Code: string }[];
 };
@@ -41,7 +41,7 @@ export function createOutbox(stage: DynamoStage, isFifo = false) {
   const batches: Batch[] = [];
   const taken: string[] = [];
   const told: unknown[] = [];
-  const controls: { answer: (batch: Batch) => BatchAnswer | Error } = {
+  const controls: { answer: (batch: Batch) => BatchResponse | Error } = {
     answer: (batch) => ({ Successful: (batch.Entries ?? []).map(({ Id }) => ({ Id: Id ?? '' })) }),
   };
   const client = {

@@ -108,7 +108,7 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
     warnings,
     parked,
     measures,
-    process(event, rule, { remainingMs = 10_000, deadline, signal, queue, ...wishes } = {}) {
+    process(event, rule, { remainingMs = 10_000, deadline, signal, queue, ...overrides } = {}) {
       const invocation: Invocation = {
         endsAt: plus(clock.now(), remainingMs),
         signal: signal ?? new AbortController().signal,
@@ -121,7 +121,7 @@ export function createProtocol(stage: DynamoStage, options: ProtocolOptions = {}
         message: undefined,
         caller: queue === undefined ? { kind: 'provider' } : { kind: 'receiver', queue },
         park: async (reason, error) => void parked.push({ event, reason, error }),
-        ...wishes,
+        ...overrides,
       };
       return processEvent(event, context, invocation);
     },
@@ -170,4 +170,4 @@ export const sdkError = (name: string, more: object = {}): Error =>
   Object.assign(new Error(`injected ${name}`), { name, ...more });
 
 /** The error that the SDK throws when it receives no response. */
-export const lostAnswer = (): Error => sdkError('TimeoutError');
+export const lostResponse = (): Error => sdkError('TimeoutError');

@@ -4,7 +4,7 @@ import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { closeServer, LOOPBACK, listenOnLoopback } from '../../packages/local/http/loopback-server.ts';
 
 /** An event in the provider's own event log. */
-export interface Remembered {
+export interface ProviderEvent {
   readonly id: string;
   readonly type: string;
   readonly at: EpochMs;
@@ -14,7 +14,7 @@ export interface Remembered {
   readonly body?: Readonly<Record<string, unknown>>;
 }
 
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: unknown;
@@ -28,31 +28,31 @@ interface ApiRequest {
 }
 
 /** The fake provider's state: its events, newest first, and the endpoint that it delivers them to. */
-interface Memory {
-  readonly events: Remembered[];
+interface ProviderState {
+  readonly events: ProviderEvent[];
   readonly webhookUrl: string;
   /** Redelivers an event to the endpoint. */
-  readonly resend: (event: Remembered) => Promise<void>;
+  readonly resend: (event: ProviderEvent) => Promise<void>;
 }
 
 /** Responds as the provider's documentation describes. Returns `undefined` for an unknown request. */
-type Api = (request: ApiRequest, memory: Memory) => ApiAnswer | undefined | Promise<ApiAnswer>;
+type Api = (request: ApiRequest, memory: ProviderState) => ApiResponse | undefined | Promise<ApiResponse>;
 
 export const API_KEY = 'client-1:rk_test_a_key_that_nobody_may_see';
 
 /** Redelivers the event and responds with `status`, or returns `notFound` if there is no such event. */
 async function resendOr(
-  notFound: ApiAnswer,
+  notFound: ApiResponse,
   status: number,
-  event: Remembered | undefined,
-  { resend }: Memory,
-): Promise<ApiAnswer> {
+  event: ProviderEvent | undefined,
+  { resend }: ProviderState,
+): Promise<ApiResponse> {
   if (event === undefined) return notFound;
   await resend(event);
-  return answer({}, status);
+  return json({}, status);
 }
 
-const answer = (body: unknown, status = 200, headers: Readonly<Record<string, string>> = {}): ApiAnswer => ({
+const json = (body: unknown, status = 200, headers: Readonly<Record<string, string>> = {}): ApiResponse => ({
   status,
   headers,
   body,
@@ -73,13 +73,13 @@ const stripe: Api = ({ method, path, query }, memory) => {
       status: 'enabled',
       enabled_events: ['*'],
     };
-    return answer({ object: 'list', has_more: false, data: [endpoint] });
+    return json({ object: 'list', has_more: false, data: [endpoint] });
   }
   const [, id] = /^\/v1\/events\/([^/]+)\/retry$/.exec(path) ?? [];
   if (method === 'POST' && id !== undefined) {
     const gone = { code: 'resource_missing', message: `No such notification: '${id}'` };
     const event = events.find((each) => each.id === id);
-    return resendOr(answer({ error: gone }, 404), 200, event, memory);
+    return resendOr(json({ error: gone }, 404), 200, event, memory);
   }
   if (path !== '/v1/events') return undefined;
   const [from, to] = ['created[gte]', 'created[lt]'].map((name) => Number(query.get(name)) * 1000);
@@ -98,7 +98,7 @@ const stripe: Api = ({ method, path, query }, memory) => {
     pending_webhooks: event.isAcknowledged === false ? 1 : 0,
     ...event.body,
   }));
-  return answer({ object: 'list', url: '/v1/events', has_more: first + page.length < found.length, data });
+  return json({ object: 'list', url: '/v1/events', has_more: first + page.length < found.length, data });
 };
 
 /** Builds a delivery ID greater than 2^53, as GitHub's can be. */
@@ -111,9 +111,9 @@ const github: Api = ({ method, path, query }, memory) => {
   const [, attempt] = new RegExp(`^${hook}/(\\d+)/attempts$`).exec(path) ?? [];
   if (method === 'POST' && attempt !== undefined) {
     const event = events.find((_event, n) => attemptId(n) === attempt);
-    return resendOr(answer({ message: 'Not Found' }, 404), 202, event, memory);
+    return resendOr(json({ message: 'Not Found' }, 404), 202, event, memory);
   }
-  if (`${path}/deliveries` === hook) return answer({ id: 42, active: true, events: ['*'] });
+  if (`${path}/deliveries` === hook) return json({ id: 42, active: true, events: ['*'] });
   if (path !== hook) return undefined;
   const size = Number(query.get('per_page') ?? 30);
   const first = Number(query.get('cursor')?.slice(2) ?? 0);
@@ -132,7 +132,7 @@ const github: Api = ({ method, path, query }, memory) => {
     return event.isAcknowledged === false ? [{ ...one, redelivery: true }, one] : [one];
   });
   const next = `<https://api.github.com/repositories/7/hooks/42/deliveries?per_page=${size}&cursor=v1${first + size}>; rel="next"`;
-  return answer(page, 200, first + size < events.length ? { link: next } : {});
+  return json(page, 200, first + size < events.length ? { link: next } : {});
 };
 
 /** PayPal may return fewer events than requested. */
@@ -141,15 +141,15 @@ const PAYPAL_PAGE = 30;
 /** @see https://github.com/paypal/paypal-rest-api-specifications/blob/main/openapi/notifications_webhooks_v1.json */
 const paypal: Api = ({ method, path, query, body }, memory) => {
   const { events, webhookUrl } = memory;
-  if (path === '/v1/oauth2/token') return answer({ access_token: 'a-token', token_type: 'Bearer', expires_in: 32_400 });
+  if (path === '/v1/oauth2/token') return json({ access_token: 'a-token', token_type: 'Bearer', expires_in: 32_400 });
   if (path === '/v1/notifications/webhooks') {
-    return answer({ webhooks: [{ id: '0EH40505U7160970P', url: webhookUrl, event_types: [{ name: '*' }] }] });
+    return json({ webhooks: [{ id: '0EH40505U7160970P', url: webhookUrl, event_types: [{ name: '*' }] }] });
   }
   const list = '/v1/notifications/webhooks-events';
   if (method === 'POST') {
-    if (body !== '{"webhook_ids":["0EH40505U7160970P"]}') return answer({ name: 'INVALID_REQUEST' }, 400);
+    if (body !== '{"webhook_ids":["0EH40505U7160970P"]}') return json({ name: 'INVALID_REQUEST' }, 400);
     const event = events.find(({ id }) => path === `${list}/${id}/resend`);
-    return resendOr(answer({ name: 'RESOURCE_NOT_FOUND' }, 404), 202, event, memory);
+    return resendOr(json({ name: 'RESOURCE_NOT_FOUND' }, 404), 202, event, memory);
   }
   if (path !== list) return undefined;
   const [from = 0, to = 0] = ['start_time', 'end_time'].map((name) => Date.parse(query.get(name) ?? ''));
@@ -164,7 +164,7 @@ const paypal: Api = ({ method, path, query, body }, memory) => {
   }));
   query.set('offset', String(first + PAYPAL_PAGE));
   const next = { rel: 'next', method: 'GET', href: `https://api.sandbox.paypal.com${list}?${query}` };
-  return answer({ events: page, count: page.length, links: first + PAYPAL_PAGE < found.length ? [next] : [] });
+  return json({ events: page, count: page.length, links: first + PAYPAL_PAGE < found.length ? [next] : [] });
 };
 
 const APIS = { stripe, github, paypal };
@@ -172,7 +172,7 @@ export type ApiName = keyof typeof APIS;
 
 /** Starts a fake provider API on loopback. It accepts only {@link API_KEY}. */
 export async function startProviderApi(name: ApiName, webhookUrl: string) {
-  const memory: Memory = {
+  const memory: ProviderState = {
     events: [],
     get webhookUrl() {
       return running.webhookUrl;
@@ -191,9 +191,9 @@ export async function startProviderApi(name: ApiName, webhookUrl: string) {
     /** Method and path of every request. */
     requests: [] as string[],
     /** Overrides the response to a request. A string body is sent unchanged. */
-    interfere: (_request: ApiRequest, _nth: number): ApiAnswer | undefined => undefined,
+    interfere: (_request: ApiRequest, _nth: number): ApiResponse | undefined => undefined,
     /** Called when the API is asked to redeliver an event. */
-    onResend: async (_event: Remembered): Promise<void> => {},
+    onResend: async (_event: ProviderEvent): Promise<void> => {},
     close: () => closeServer(server),
   };
   const server = createServer(async (incoming, response) => {
@@ -202,8 +202,8 @@ export async function startProviderApi(name: ApiName, webhookUrl: string) {
     const isAllowed = authorizations.includes(incoming.headers.authorization ?? '');
     const given =
       running.interfere(request, running.requests.length) ??
-      (isAllowed ? await APIS[name](request, memory) : answer({ message: 'Bad credentials' }, 401)) ??
-      answer({ message: 'Not Found' }, 404);
+      (isAllowed ? await APIS[name](request, memory) : json({ message: 'Bad credentials' }, 401)) ??
+      json({ message: 'Not Found' }, 404);
     const body = typeof given.body === 'string' ? given.body : JSON.stringify(given.body);
     // JavaScript numbers cannot hold 64-bit IDs, so they are serialized as "#123#" and unquoted here.
     response.writeHead(given.status, given.headers ?? {}).end(body.replaceAll(/"#(\d+)#"/g, '$1'));

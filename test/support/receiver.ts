@@ -44,7 +44,7 @@ export interface Receiver {
   cleanUp(): Promise<unknown>;
   readonly warnings: readonly string[];
   /** Returns the event ID and kind of each outcome, excluding `queued`. */
-  endings(): readonly { readonly eventId: string; readonly kind: EventOutcome['kind'] }[];
+  finalOutcomes(): readonly { readonly eventId: string; readonly kind: EventOutcome['kind'] }[];
   /** Redrives all messages in the DLQ, either unchanged, as the SQS console does, or as the CLI rewrites them. */
   redrive(by?: 'console' | 'command line'): void;
   readonly clock: ManualClock;
@@ -137,7 +137,7 @@ export async function createReceiver(
     async workAll(queue) {
       while ((await receiver.work(queue)) !== 'nothing');
     },
-    endings: () =>
+    finalOutcomes: () =>
       outcomes.flatMap(({ kind }, n) => (kind === 'queued' ? [] : [{ eventId: ended[n]?.eventId ?? '', kind }])),
     redrive(by = 'console') {
       for (const message of [...queues.messages(DEAD_LETTERS)]) {

@@ -13,7 +13,7 @@ export interface TemplateAlarm {
   readonly statistic: string;
   readonly periodSeconds: number;
   readonly threshold: number;
-  readonly ringsWhenSilent: boolean;
+  readonly firesWithoutData: boolean;
 }
 
 export interface Shown {
@@ -62,7 +62,7 @@ function readAlarm(properties: Readonly<Record<string, unknown>>, stackName: str
     statistic: String(properties['Statistic']),
     periodSeconds: Number(properties['Period']),
     threshold: Number(properties['Threshold']),
-    ringsWhenSilent: properties['TreatMissingData'] === 'breaching',
+    firesWithoutData: properties['TreatMissingData'] === 'breaching',
   };
 }
 
@@ -78,11 +78,11 @@ function readEntry(entry: readonly unknown[]): readonly Metric[] {
 }
 
 /** Whether an alarm fires, given all the values of one period. */
-export function isRinging(
-  { statistic, threshold, ringsWhenSilent }: TemplateAlarm,
+export function isFiring(
+  { statistic, threshold, firesWithoutData }: TemplateAlarm,
   values: readonly number[],
 ): boolean {
-  if (values.length === 0) return ringsWhenSilent;
+  if (values.length === 0) return firesWithoutData;
   const evaluate = statisticOf(statistic);
   if (evaluate === undefined) throw new Error(`unsupported statistic: ${statistic}`);
   return evaluate(values) >= threshold;

@@ -125,7 +125,7 @@ describe.each(recordings)('$name from $release', (subject) => {
 
       await redeliver(subject.similar);
 
-      expect(receiver.endings()).toMatchObject([{ kind: outcome }]);
+      expect(receiver.finalOutcomes()).toMatchObject([{ kind: outcome }]);
     });
   }
 });
@@ -156,7 +156,7 @@ it.each([
     await receiver.sendSigned('s', { body: JSON.stringify([{ ...entry, ...changes }]) });
     await receiver.workAll();
 
-    expect([counts(), receiver.endings().length]).toEqual([expected, 1]);
+    expect([counts(), receiver.finalOutcomes().length]).toEqual([expected, 1]);
   },
 );
 

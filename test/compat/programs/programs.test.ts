@@ -36,15 +36,15 @@ it.each([
 });
 
 it('still ignores a Twilio status without a handler', async () => {
-  const { deliver, endings } = await start();
+  const { deliver, finalOutcomes } = await start();
 
   await deliver('sms', 'MessageSid=SM1&MessageStatus=delivered');
 
-  expect(endings()).toMatchObject([{ kind: 'ignored' }]);
+  expect(finalOutcomes()).toMatchObject([{ kind: 'ignored' }]);
 });
 
 it('applies the orders of two unrelated shops that use the same order numbers', async () => {
-  const { deliver, clock, workAll, endings } = await start();
+  const { deliver, clock, workAll, finalOutcomes } = await start();
 
   for (const id of ['eu 1001 7', 'us 1001 1', 'us 1001 2', 'eu 1002 1', 'us 1002 1']) {
     const [source = '', order, version] = id.split(' ');
@@ -53,7 +53,9 @@ it('applies the orders of two unrelated shops that use the same order numbers', 
   clock.advance(16 * 60_000);
   await workAll();
 
-  expect(endings().flatMap(({ kind }) => (kind === 'retry-later' ? [] : kind))).toEqual(Array(5).fill('processed'));
+  expect(finalOutcomes().flatMap(({ kind }) => (kind === 'retry-later' ? [] : kind))).toEqual(
+    Array(5).fill('processed'),
+  );
 });
 
 it('commits 97 writes with order and alsoOnce', async () => {

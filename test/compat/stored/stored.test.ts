@@ -91,7 +91,7 @@ describe.each(['0daabcc', '3031d77'])('data stored by %s', (release) => {
     await h.run(command);
     await h.workAll();
 
-    expect(h.endings()).toEqual([{ eventId, kind: 'processed' }]);
+    expect(h.finalOutcomes()).toEqual([{ eventId, kind: 'processed' }]);
   });
 
   it('explains that the emulator does not keep a large payload between runs', async () => {

@@ -3,7 +3,7 @@ import { Permanent } from '../../../lambda/core/handler/handler-errors.ts';
 import { isPossiblyApplied } from '../../../lambda/core/inbox/generation.ts';
 import { days } from '../../../lambda/core/time.ts';
 import { PRUNE_BATCH } from '../../../lambda/postgres/transaction/tables.ts';
-import { lostAnswer } from '../../support/protocol.ts';
+import { lostResponse } from '../../support/protocol.ts';
 import { type Body, type Cases, createGate, type Fixture, KEY, LEASE_MS } from '../support/fixture.ts';
 
 /**
@@ -95,7 +95,7 @@ export const RECOVERY_CASES = {
   },
 
   async 'uses no attempt when the DynamoDB commit fails'(f) {
-    f.stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? { before: lostAnswer() } : undefined));
+    f.stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? { before: lostResponse() } : undefined));
     await f.send(f.db.handler(f.credit));
     f.stage.intercept(undefined);
 

@@ -3,7 +3,7 @@ import type { MessageHandler } from '../../../lambda/authoring/once-consumer.ts'
 import { toIso } from '../../../lambda/core/time.ts';
 import { Permanent, RetryLater } from '../../../lambda/oncehook.ts';
 import { T0 } from '../../support/manual-clock.ts';
-import { lostAnswer, sdkError } from '../../support/protocol.ts';
+import { lostResponse, sdkError } from '../../support/protocol.ts';
 import { aConsumer, addAmount, ID } from './a-consumer.ts';
 
 const MINUTE = 60_000;
@@ -211,7 +211,7 @@ describe('while DynamoDB is unavailable', () => {
   it('a message first waits out its lease, then longer after every receive, for over an hour in total', async () => {
     const { put, round, queue, clock, stage, kinds, balance } = await aConsumer(addAmount);
     put();
-    stage.intercept(() => ({ before: lostAnswer() }));
+    stage.intercept(() => ({ before: lostResponse() }));
 
     for (let n = 0; n < 4; n += 1) {
       await round();
@@ -228,7 +228,7 @@ describe('while DynamoDB is unavailable', () => {
   it('a message whose claim response was lost is applied after the lease expires', async () => {
     const { put, round, queue, clock, stage, balance } = await aConsumer(addAmount);
     put();
-    stage.intercept(({ name }) => (name === 'PutItemCommand' ? { after: lostAnswer() } : undefined));
+    stage.intercept(({ name }) => (name === 'PutItemCommand' ? { after: lostResponse() } : undefined));
     await round();
     stage.intercept(undefined);
 

@@ -6,7 +6,7 @@ import { hours, plus, seconds } from '../../../lambda/core/time.ts';
 import { createReconcileFunction } from '../../../lambda/entry/reconcile-function.ts';
 import { github, stripe } from '../../../lambda/oncehook.ts';
 import { CONFIG } from '../../support/config.ts';
-import { API_KEY, type ProviderApiServer, type Remembered, startProviderApi } from '../../support/provider-api.ts';
+import { API_KEY, type ProviderApiServer, type ProviderEvent, startProviderApi } from '../../support/provider-api.ts';
 import { createReceiver, DEAD_LETTERS } from '../../support/receiver.ts';
 import { collectWrittenLines } from '../../support/written-lines.ts';
 
@@ -49,7 +49,7 @@ async function aComparedSource(
     sqs: { send: (async () => ({ Attributes: { ApproximateNumberOfMessages: depth() } })) as never },
     secrets: { send: (async () => ({ SecretString: JSON.stringify(keys) })) as never },
   });
-  const deliver = async ({ id, type }: Remembered): Promise<void> => {
+  const deliver = async ({ id, type }: ProviderEvent): Promise<void> => {
     await receiver.sendSigned('stripe', { body: JSON.stringify({ id, type, livemode: false }) });
     await receiver.workAll();
   };
@@ -59,7 +59,7 @@ async function aComparedSource(
     interruption,
     deliver,
     /** Adds an event from `hoursAgo` hours ago to the fake API's event list. */
-    remember: (id: string, hoursAgo: number, type = HANDLED): Remembered => {
+    remember: (id: string, hoursAgo: number, type = HANDLED): ProviderEvent => {
       const event = { id, type, at: plus(clock.now(), -hours(hoursAgo)), isAcknowledged: false };
       api.events.push(event);
       return event;

@@ -8,7 +8,7 @@ import { sweep } from '../../../lambda/outbox/sweep.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { aMessage, createOutbox, rowOf } from '../../support/outbox.ts';
-import { lostAnswer, sdkError } from '../../support/protocol.ts';
+import { lostResponse, sdkError } from '../../support/protocol.ts';
 
 const make = async (messages: readonly PendingMessage[], isFifo = false) => {
   const stage = await createMemoryStage();
@@ -116,7 +116,7 @@ describe('pending messages', () => {
 
   it('back off up to an hour, and are marked as stuck after twenty failures', async () => {
     const { stage, deps, controls } = await make([aMessage()]);
-    controls.answer = () => lostAnswer();
+    controls.answer = () => lostResponse();
     const waits: number[] = [];
 
     for (let n = 0; n < MAX_SEND_ATTEMPTS; n += 1) {
@@ -156,7 +156,7 @@ describe('pending messages', () => {
 
   it('are not postponed if their row was rewritten meanwhile', async () => {
     const { stage, deps, controls } = await make([aMessage({ createdAt: plus(T0, 999) })]);
-    controls.answer = () => lostAnswer();
+    controls.answer = () => lostResponse();
 
     await send(deps, [aMessage()]);
 
@@ -286,7 +286,7 @@ describe('a batch of the stream', () => {
     const messages = many(25);
     const { stage, deps } = await make(messages);
     stage.intercept(({ n, name }) =>
-      name === 'DeleteItemCommand' && n > 30 + 15 ? { before: lostAnswer() } : undefined,
+      name === 'DeleteItemCommand' && n > 30 + 15 ? { before: lostResponse() } : undefined,
     );
 
     expect(await dispatchBatch(deps, records(messages), invocation)).toEqual({

@@ -5,7 +5,7 @@ import { sweep } from '../../../lambda/outbox/sweep.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { aMessage, createOutbox, rowOf } from '../../support/outbox.ts';
-import { lostAnswer } from '../../support/protocol.ts';
+import { lostResponse } from '../../support/protocol.ts';
 
 const make = async (messages: readonly PendingMessage[], isFifo = false) => {
   const stage = await createMemoryStage();
@@ -105,7 +105,7 @@ describe('a sweep', () => {
 
   it('fails loudly when the outbox cannot be read', async () => {
     const { stage, deps } = await make([aMessage()]);
-    stage.intercept(() => ({ before: lostAnswer() }));
+    stage.intercept(() => ({ before: lostResponse() }));
 
     await expect(sweep(deps, whole(0))).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' });
   });

@@ -6,7 +6,7 @@ import type { Enqueue, EventContext } from '../../../lambda/process/event-contex
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { T0 } from '../../support/manual-clock.ts';
-import { createProtocol, credit, lostAnswer, type ProcessOptions, sdkError } from '../../support/protocol.ts';
+import { createProtocol, credit, lostResponse, type ProcessOptions, sdkError } from '../../support/protocol.ts';
 
 const MAX_ATTEMPTS = 3;
 const make = async () => createProtocol(await createMemoryStage(), { maxAttempts: MAX_ATTEMPTS });
@@ -217,7 +217,7 @@ describe('an attempt that crashes', () => {
       protocol.stage.intercept(({ input }) => {
         // After the first round the row exists, so the put fails its condition. Only the takeover loses its response.
         if (n > 0 && 'Item' in input) return undefined;
-        const fault = isFirst ? { after: lostAnswer() } : { before: lostAnswer() };
+        const fault = isFirst ? { after: lostResponse() } : { before: lostResponse() };
         isFirst = false;
         return fault;
       });

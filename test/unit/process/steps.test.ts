@@ -4,7 +4,7 @@ import type { Handler } from '../../../lambda/core/handler/handler.ts';
 import { TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
-import { createProtocol, freezeInHandler, lostAnswer } from '../../support/protocol.ts';
+import { createProtocol, freezeInHandler, lostResponse } from '../../support/protocol.ts';
 
 const make = async () => createProtocol(await createMemoryStage());
 
@@ -295,7 +295,7 @@ describe('a step', () => {
     stage.intercept(({ name }) => {
       if (name !== 'UpdateItemCommand' || lost) return undefined;
       lost = true;
-      return { after: lostAnswer() };
+      return { after: lostResponse() };
     });
 
     const outcome = await process(anEvent(), async (_event, work) => {

@@ -138,7 +138,7 @@ describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) 
 
       expect(response.statusCode).toBe(200);
       expect(handled.map(({ body }) => nameIn(body)).sort()).toEqual(named('handled').sort());
-      expect(receiver.endings().filter(({ kind }) => kind === 'ignored')).toHaveLength(named('ignored').length);
+      expect(receiver.finalOutcomes().filter(({ kind }) => kind === 'ignored')).toHaveLength(named('ignored').length);
       expect(Number.parseInt(receiver.parked()[0]?.parked?.lastError?.message ?? '0', 10)).toBe(
         named('unusable').length,
       );

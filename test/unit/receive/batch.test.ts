@@ -220,8 +220,8 @@ describe('a batch', () => {
       [200, 'queued'],
     ]);
     expect(queued).toEqual(['all', 'all']);
-    const applied = receiver.endings().filter(({ kind }) => kind === 'processed');
+    const applied = receiver.finalOutcomes().filter(({ kind }) => kind === 'processed');
     expect(applied.map(({ eventId }) => eventId).toSorted()).toEqual(ids.toSorted());
-    expect(receiver.endings().filter(({ kind }) => kind === 'duplicate')).toHaveLength(EVENTS);
+    expect(receiver.finalOutcomes().filter(({ kind }) => kind === 'duplicate')).toHaveLength(EVENTS);
   });
 });

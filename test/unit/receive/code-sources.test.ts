@@ -52,7 +52,7 @@ describe.each(codeSenders)('a source for %s', (name, sender) => {
 
     await receiver.workAll();
     expect(responses.map(({ statusCode }) => statusCode)).toEqual([200, 200, 200]);
-    expect(receiver.endings()).toEqual([
+    expect(receiver.finalOutcomes()).toEqual([
       { kind: 'processed', eventId: sender.eventId('e1', T0) },
       { kind: 'duplicate', eventId: sender.eventId('e1', T0) },
       { kind: 'processed', eventId: sender.eventId('e2', T0) },
@@ -183,7 +183,7 @@ describe('a provider that sends identical bodies for different events', () => {
     await receiver.send('source', send());
 
     await receiver.workAll();
-    expect(receiver.endings().map(({ kind }) => kind)).toEqual(['processed', 'processed']);
+    expect(receiver.finalOutcomes().map(({ kind }) => kind)).toEqual(['processed', 'processed']);
   });
 });
 
@@ -222,7 +222,7 @@ describe('a golden payload', () => {
     const eventIds = ['AUTHORISATION|TSTPSP0000000001|true', 'CAPTURE|TSTPSP0000000002|true'];
     expect(responses.map(({ body }) => body)).toEqual(['[accepted]', '[accepted]']);
     await receiver.workAll();
-    expect(receiver.endings()).toEqual(
+    expect(receiver.finalOutcomes()).toEqual(
       ['processed', 'duplicate'].flatMap((kind) => eventIds.map((eventId) => ({ eventId, kind }))),
     );
   });
@@ -244,7 +244,7 @@ describe('a golden payload', () => {
     const eventId = 'body_99fcb0da6bc0568b7eb9b3957d2267306c2b6838be4d7bd0616a8ca116b5854f';
     expect([first.body, second.body]).toEqual(['<Response/>', '<Response/>']);
     await receiver.workAll();
-    expect(receiver.endings()).toEqual([
+    expect(receiver.finalOutcomes()).toEqual([
       { eventId, kind: 'processed' },
       { eventId, kind: 'duplicate' },
     ]);

@@ -78,7 +78,7 @@ describe('a GitHub delivery', () => {
     receiver.clock.advance(3_600_000);
     await receiver.workAll();
 
-    expect(receiver.endings().map(({ kind }) => kind)).toEqual(['failed', 'processed', 'duplicate']);
+    expect(receiver.finalOutcomes().map(({ kind }) => kind)).toEqual(['failed', 'processed', 'duplicate']);
     expect(await receiver.stage.items('inbox')).toMatchObject([{ status: 'processed', attempts: 2, failures: 1 }]);
     expect(await receiver.stage.items('outbox')).toHaveLength(1);
   });

@@ -280,7 +280,9 @@ describe("a source with process: 'queued'", () => {
     await receiver.workAll();
 
     expect(await receiver.stage.items('outbox')).toHaveLength(101);
-    expect(receiver.endings().filter(({ kind }) => kind === 'ignored')).toEqual([{ eventId: 'x', kind: 'ignored' }]);
+    expect(receiver.finalOutcomes().filter(({ kind }) => kind === 'ignored')).toEqual([
+      { eventId: 'x', kind: 'ignored' },
+    ]);
   });
 
   it('responds 503 if SQS rejects one event of a batch, and applies each event once after the redelivery', async () => {

@@ -105,7 +105,7 @@ describe('a redrive', () => {
     expect([await receiver.work(), await receiver.work(), await receiver.work()]).toEqual(['done', 'done', 'done']);
     expect(seen).toHaveLength(1);
     expect(receiver.parked()).toHaveLength(1);
-    expect(receiver.endings().map(({ kind }) => kind)).toEqual(['parked', 'already-parked', 'already-parked']);
+    expect(receiver.finalOutcomes().map(({ kind }) => kind)).toEqual(['parked', 'already-parked', 'already-parked']);
 
     handler.failing = undefined;
     receiver.redrive();

@@ -3,7 +3,7 @@ import { MAX_RECEIVES } from '../../../lambda/contract.ts';
 import { paceReceives } from '../../../lambda/core/retry-period.ts';
 import { days, milliseconds, plus, toIso } from '../../../lambda/core/time.ts';
 import { defineSources, type Handler, hmac, hours, onceConsumer } from '../../../lambda/oncehook.ts';
-import { lostAnswer } from '../../support/protocol.ts';
+import { lostResponse } from '../../support/protocol.ts';
 import { MAX_ATTEMPTS } from '../../support/receiver.ts';
 import { aConsumer } from '../consume/a-consumer.ts';
 import { aHistory } from '../history/a-history.ts';
@@ -81,7 +81,7 @@ describe('an event with retryFor', () => {
   it('is not retried forever if no commit gets a response', async () => {
     const { handler, stage, passHours, reasons } = await failingOnce();
     handler.run = async (_event, work) => work.emit('paid', {});
-    stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? { before: lostAnswer() } : undefined));
+    stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? { before: lostResponse() } : undefined));
 
     await passHours(19);
     expect(reasons()).toEqual([]);

@@ -4,7 +4,7 @@ import { defineSources, github, paypal, stripe } from '../../../../lambda/onceho
 import { anEvent } from '../../../support/events.ts';
 import { T0 } from '../../../support/manual-clock.ts';
 import { credit } from '../../../support/protocol.ts';
-import { API_KEY, type ApiName, type Remembered, startProviderApi } from '../../../support/provider-api.ts';
+import { API_KEY, type ApiName, type ProviderEvent, startProviderApi } from '../../../support/provider-api.ts';
 import { anOperatorOfADeployment } from '../a-deployment.ts';
 import type { anOperator } from '../an-operator.ts';
 
@@ -32,7 +32,7 @@ export async function aProvider(name: ApiName) {
     ...scene,
     api,
     /** Adds events to the provider's list, each a minute before the previous one. They are unacknowledged by default. */
-    remember: (...events: readonly Partial<Remembered>[]) => {
+    remember: (...events: readonly Partial<ProviderEvent>[]) => {
       for (const event of events) {
         const n = api.events.length + 1;
         api.events.push({

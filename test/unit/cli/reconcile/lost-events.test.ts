@@ -4,7 +4,7 @@ import { defineSources } from '../../../../lambda/authoring/define-sources.ts';
 import { github, stripe } from '../../../../lambda/oncehook.ts';
 import { TABLES } from '../../../support/config.ts';
 import { credit } from '../../../support/protocol.ts';
-import type { Remembered } from '../../../support/provider-api.ts';
+import type { ProviderEvent } from '../../../support/provider-api.ts';
 import { createReceiver } from '../../../support/receiver.ts';
 import { type AProvider, aProvider, HANDLED } from './a-provider.ts';
 
@@ -23,7 +23,7 @@ it.each(['stripe', 'github'] as const)(
       github: { provider: github(), on: { [HANDLED.github]: credit(5) } },
     });
     const receiver = await createReceiver(sources, { [name]: ['a signing secret of some length'] });
-    const deliver = async ({ id, type }: Remembered): Promise<void> => {
+    const deliver = async ({ id, type }: ProviderEvent): Promise<void> => {
       const headers = name === 'github' ? { 'x-github-delivery': id, 'x-github-event': type } : {};
       await receiver.sendSigned(name, { body: JSON.stringify({ id, type, livemode: false }), headers });
       await receiver.workAll();

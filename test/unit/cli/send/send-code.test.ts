@@ -56,7 +56,7 @@ async function send(...args: readonly string[]) {
   return { code, printed: operator.printed, noted: operator.noted };
 }
 
-const applied = () => receiver.endings().filter(({ kind }) => kind === 'processed');
+const applied = () => receiver.finalOutcomes().filter(({ kind }) => kind === 'processed');
 
 describe('send, for a provider whose signature scheme is implemented in code,', () => {
   it.each([
