@@ -17,6 +17,8 @@ const ADVICE = {
     "An earlier attempt's writes were rolled back, and this attempt wrote nothing. A duplicate check outside PostgreSQL may have skipped the event. Set that marker in afterCommit(), delete it for this event, and replay the event.",
   'changed-semantics':
     "A query joined another part of the route's nested transaction, or a setting, lock or listener did not behave as it would on a pool. The application's log says which. Check the event's writes.",
+  'unobserved-handler':
+    "db.nodeRoute passed the request on with next(), so it could not see whether the later handler failed. Check the event's writes. In Express, wrap the handler that does the work, or its router. In NestJS, install nestInterceptor.",
   'mark-missing':
     "The URL used to respond with db.route's mark, but this response had none. A firewall or a sign-in page may have responded instead. Check whether the event was applied, and set exactlyOnce: true.",
   'query-dropped':

@@ -13,7 +13,7 @@ import { routeInterleaves } from '../../core/interleave.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
 import { PRUNE_BATCH } from '../transaction/tables.ts';
-import { warningsIn } from '../transaction/warnings.ts';
+import { type Warn, warningsIn } from '../transaction/warnings.ts';
 import type { RouteReport } from './report.ts';
 import { misconfigured, type RouteLog, respond } from './responses.ts';
 
@@ -44,7 +44,7 @@ export function applyOnce(
   deps: RouteDeps & { readonly observer: RouteReport },
   attempt: ForwardedAttempt,
   shouldPrune: boolean,
-  run: () => Promise<Response>,
+  run: (warn: Warn) => Promise<Response>,
 ): Promise<Response> {
   let hasRun = false;
   return transact(deps, plus(attempt.deadline, CLOCK_SKEW), async (transaction) => {
@@ -54,7 +54,7 @@ export function applyOnce(
     hasRun = true;
     const response = await transaction.runHandler(
       async () => {
-        const returned = await run();
+        const returned = await run(transaction.warn);
         if (!returned.ok) throw respond({ kind: 'rolled-back' }, returned);
         if (returned.status === 202) transaction.warn('early-response', EARLY_RESPONSE_WARNING);
         return respond({ kind: 'applied' }, returned);

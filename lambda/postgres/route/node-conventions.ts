@@ -11,9 +11,9 @@ export interface Invocation {
   readonly res: ServerResponse;
   /**
    * Calls the handler, and settles when its promise does. `fail` receives errors that the handler reports without
-   * throwing.
+   * throwing, and `onNext` is called when it passes the request on to later middleware.
    */
-  callWrapped(fail: (error: unknown) => boolean): Promise<void>;
+  callWrapped(fail: (error: unknown) => boolean, onNext: () => void): Promise<void>;
   /** Calls the handler as the framework would have. The wrapper returns the result to the framework. */
   callDirectly(): unknown;
 }
@@ -50,10 +50,11 @@ function callConnect(handler: Handler, args: readonly unknown[]): Calls {
     return { callWrapped: async () => void (await handler(...args)), callDirectly: () => handler(...args) };
   }
   return {
-    async callWrapped(fail) {
+    async callWrapped(fail, onNext) {
       // Error middleware is bypassed, because it could respond with a 2xx.
       const guardedNext = (signal?: unknown): unknown => {
         const isError = Boolean(signal) && signal !== 'route' && signal !== 'router';
+        if (!isError) onNext();
         return isError && fail(signal) ? undefined : next(signal);
       };
       await handler(req, res, guardedNext, ...rest);

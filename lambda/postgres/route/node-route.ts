@@ -6,6 +6,7 @@
  */
 import { deferred } from '../../core/deferred.ts';
 import { UserError } from '../../core/user-error.ts';
+import type { Warn } from '../transaction/warnings.ts';
 import type { RouteDeps } from './apply-once.ts';
 import { type HeldResponse, holdResponse, sendResponse } from './held-response.ts';
 import { onControllerStart } from './nest-interceptor.ts';
@@ -16,6 +17,9 @@ import { createProtocol } from './protocol.ts';
 
 const NO_RESPONSE =
   'Oncehook db.nodeRoute: The handler returned without ending its response, so the transaction stayed open until the deadline and was rolled back. Send a response on every path, also for event types that the handler ignores.';
+
+const UNOBSERVED_HANDLER =
+  'The response came from a handler that was reached through next(). Its errors are not seen, so error middleware that responds with a 2xx commits part of the event. In Express, wrap that handler or its router. In NestJS, install nestInterceptor.';
 
 /** Wraps a `(req, res, next?)` handler. It receives the framework's own `this`, request and response. */
 export function createNodeRoute<This, Args extends unknown[]>(
@@ -37,9 +41,9 @@ export function createNodeRoute<This, Args extends unknown[]>(
       header: (name) => req.headers[name]?.toString(),
       readBody: body.read,
       isBodyConsumed: body.isConsumed,
-      async run() {
+      async run(warn) {
         body.handOver();
-        run = startHandler(invocation);
+        run = startHandler(invocation, warn);
         return run.response;
       },
     });
@@ -62,11 +66,13 @@ interface HandlerRun extends Pick<HeldResponse, 'release'> {
   isAwaitingResponse(): boolean;
 }
 
-function startHandler({ res, callWrapped }: Invocation): HandlerRun {
+function startHandler({ res, callWrapped }: Invocation, warn: Warn): HandlerRun {
   const held = holdResponse(res);
   const result = deferred<Response>();
   let isDecided = false;
   let pendingCount = 0;
+  // True once the request has been passed on without a response, until a NestJS controller reports its progress.
+  let isUnobserved = false;
 
   /** Returns false if it is too late to roll back, in which case the framework must handle the error. */
   const fail = (error: unknown): boolean => {
@@ -81,14 +87,23 @@ function startHandler({ res, callWrapped }: Invocation): HandlerRun {
       .then(() => {
         pendingCount -= 1;
         if (pendingCount > 0) return;
-        result.resolve(held.take());
+        const response = held.take();
+        if (isUnobserved && response.ok && !isDecided) warn('unobserved-handler', UNOBSERVED_HANDLER);
+        result.resolve(response);
         isDecided = true;
       })
       .catch(fail);
   };
   track(held.ended);
-  onControllerStart(res, track);
-  track(callWrapped(fail));
+  onControllerStart(res, (controller) => {
+    isUnobserved = false;
+    track(controller);
+  });
+  track(
+    callWrapped(fail, () => {
+      isUnobserved = !held.hasEnded;
+    }),
+  );
 
   return {
     response: result.promise,

@@ -5,6 +5,7 @@
 
 import { verifyForwardHeader } from '../../core/forward/forward-header.ts';
 import { between, milliseconds, seconds } from '../../core/time.ts';
+import type { Warn } from '../transaction/warnings.ts';
 import { applyOnce, type RouteDeps } from './apply-once.ts';
 import type { RouteSettings } from './options.ts';
 import { respondToProbe } from './probe.ts';
@@ -20,7 +21,7 @@ export interface RouteCall {
   /** Whether middleware has read the body, so that its original bytes may be gone. */
   readonly isBodyConsumed: boolean;
   /** Runs the route, at most once. No part of its response may reach the client yet. */
-  run(): Promise<Response>;
+  run(warn: Warn): Promise<Response>;
 }
 
 /** Returns the response to send, or `direct` if the wrapper must call the route as if it were not wrapped. */

@@ -8,6 +8,7 @@ export const SQL_WARNINGS = [
   'early-response',
   'retry-wrote-nothing',
   'changed-semantics',
+  'unobserved-handler',
 ] as const satisfies readonly EventWarning[];
 
 /** A sign that the event's transaction may have changed what a handler or route does. */

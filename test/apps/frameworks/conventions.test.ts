@@ -27,6 +27,8 @@ const servers = useServers();
 const type = 'application/json';
 const CONSUMED = '500 misconfigured body-consumed';
 
+const warningsOf = ({ headers }: globalThis.Response) => headers.get('oncehook-warnings');
+
 describe('Express', () => {
   const echo = (req: Request, res: Response) => res.send(req.body);
 
@@ -82,6 +84,25 @@ describe('Express', () => {
     });
 
     expect([await deliver(url), await ids()]).toEqual(['409 rolled-back', []]);
+  });
+
+  it('warns that error middleware may have sent the response of a handler that follows next()', async () => {
+    const { wrap, create, logs } = await aNodeApplication(servers());
+    const passOn: RequestHandler = (_req, _res, next) => next();
+    const failing = () => create('a').then(() => Promise.reject(new Error('declined')));
+
+    const response = await post(await serveExpress((app) => app.post('/webhook', wrap(passOn), failing)));
+
+    expect([warningsOf(response), logs]).toEqual(['unobserved-handler', [expect.stringContaining('next()')]]);
+  });
+
+  it('does not warn if the handler calls next() after it has responded', async () => {
+    const { wrap } = await aNodeApplication(servers());
+    const handler: RequestHandler = (_req, res, next) => res.end() && next();
+
+    const response = await post(await serveExpress((app) => app.post('/webhook', wrap(handler), () => {})));
+
+    expect([summaryOf(response), warningsOf(response)]).toEqual(['200 applied', null]);
   });
 
   it("keeps earlier middleware's headers, and shows it only the status that was sent", async () => {
@@ -187,7 +208,7 @@ describe('Fastify', () => {
 });
 
 describe('NestJS', () => {
-  async function aRoute(finish: () => unknown) {
+  async function aRoute(finish: () => unknown, interceptors = [nestInterceptor]) {
     const app = await aNodeApplication(servers());
     @Controller()
     class WebhookController {
@@ -198,7 +219,7 @@ describe('NestJS', () => {
         return finish();
       }
     }
-    return { ...app, url: await serveNest(app.wrap, WebhookController) };
+    return { ...app, url: await serveNest(app.wrap, WebhookController, { interceptors }) };
   }
 
   it('commits the writes of a guard and of a controller that returns a value', async () => {
@@ -207,6 +228,7 @@ describe('NestJS', () => {
     const response = await post(url);
 
     expect([summaryOf(response), await response.json()]).toEqual(['201 applied', { received: true }]);
+    expect(warningsOf(response)).toBeNull();
     expect([await deliver(url), await ids()]).toEqual(['200 already-applied', ['guard', BODY]]);
   });
 
@@ -214,6 +236,12 @@ describe('NestJS', () => {
     const { url, ids } = await aRoute(() => Promise.reject(new BadRequestException()));
 
     expect([await deliver(url), await ids()]).toEqual(['500 rolled-back', []]);
+  });
+
+  it('warns without nestInterceptor, because an exception filter may have sent the response', async () => {
+    const { url } = await aRoute(() => Promise.reject(new BadRequestException()), []);
+
+    expect(warningsOf(await post(url))).toBe('unobserved-handler');
   });
 
   it("commits if an outer interceptor takes only the controller's first value", async () => {

@@ -59,7 +59,11 @@ export async function serveFastify(configure: (app: FastifyInstance) => unknown)
 }
 
 /** Serves a controller class, with the wrapper as middleware. */
-export async function serveNest(wrap: Wrap, controller: new () => object, bodyParser = true): Promise<string> {
+export async function serveNest(
+  wrap: Wrap,
+  controller: new () => object,
+  { bodyParser = true, interceptors = [nestInterceptor] } = {},
+): Promise<string> {
   @Module({ controllers: [controller] })
   class AppModule {}
   const app = await NestFactory.create(AppModule, { logger: false, rawBody: true, bodyParser });
@@ -70,7 +74,7 @@ export async function serveNest(wrap: Wrap, controller: new () => object, bodyPa
       '/webhook',
       wrap((_req: Request, _res: Response, next: NextFunction) => next()),
     );
-  app.useGlobalInterceptors(nestInterceptor);
+  app.useGlobalInterceptors(...interceptors);
   app.useGlobalFilters({
     catch: (_error: unknown, host: ArgumentsHost) => host.switchToHttp().getResponse().status(200).json({ ok: false }),
   });
@@ -122,7 +126,7 @@ const NEST: Framework = {
         return handler({ req, res, send: (status) => res.status(status).json({ status }) });
       }
     }
-    return serveNest(wrap, WebhookController, false);
+    return serveNest(wrap, WebhookController, { bodyParser: false });
   },
 };
 
