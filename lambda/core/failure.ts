@@ -23,7 +23,7 @@ const MAX_FRAMES = 10;
 /** Replaces bundle positions in a stack trace with source positions. */
 export type MapStack = (stack: string) => string;
 
-/** Registered, because `oncehook/postgres` bundles its own copy of this module. */
+/** A global symbol, because `oncehook/postgres` bundles its own copy of this module. */
 const ORIGINAL = Symbol.for('oncehook.originalError');
 
 /** Attaches an error for `onOutcome` as a non-enumerable property, so that it is never logged or stored. */

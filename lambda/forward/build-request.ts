@@ -17,7 +17,7 @@ type Content = Pick<PostRequest, 'headers' | 'body'>;
 
 /** The route to call, with the values of its secrets. */
 export interface Route extends Pick<ForwardSettings, 'signature'> {
-  /** As the user wrote it, because some schemes sign it. */
+  /** The URL exactly as the user wrote it, because some schemes sign it. */
   readonly url: string;
   readonly scheme: ForwardScheme;
   readonly provider: Pick<AnyPreset, 'otherSignatures' | 'retryHeaders'>;

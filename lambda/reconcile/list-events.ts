@@ -61,7 +61,7 @@ function reportOf(
   const existed = ({ createdAt }: Endpoint): boolean => createdAt === undefined || createdAt <= sentAt;
   if (!own.some(existed)) return 'before-endpoint';
   if (pendingEndpoints === 0) return 'acknowledged';
-  // The count covers the whole account, so it says something about ours only when every endpoint is pending.
+  // The count covers the whole account, so it proves a failed delivery only if every endpoint is pending.
   return (pendingEndpoints ?? 0) >= [...own, ...others].filter(existed).length ? 'unacknowledged' : 'unknown';
 }
 

@@ -92,7 +92,7 @@ export function signForwardHeader(
 /**
  * Verifies a request against any of `secrets`, ignoring empty ones.
  *
- * @param request `readBody` is called only for an authentic header, so a stranger's upload is never buffered.
+ * @param request `readBody` is called only for an authentic header, so an unauthenticated body is never buffered.
  */
 export async function verifyForwardHeader(
   request: { readonly header: ReadHeader; readonly readBody: () => Promise<Uint8Array> },
