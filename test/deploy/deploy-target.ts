@@ -29,7 +29,7 @@ const START_TIMEOUT_MS = 60_000;
 export function openTarget(): Promise<DeployTarget> {
   const { env } = process;
   const isGiven = env['AWS_ENDPOINT_URL'] !== undefined || env['AWS_IGNORE_CONFIGURED_ENDPOINT_URLS'] === 'true';
-  return isGiven ? Promise.resolve({ environment: env, isPassing: false, close: async () => {} }) : startEmulator();
+  return isGiven ? Promise.resolve({ environment: env, isEphemeral: false, close: async () => {} }) : startEmulator();
 }
 
 /**
