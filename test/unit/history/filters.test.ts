@@ -24,7 +24,12 @@ describe('a repeated filter', () => {
     command.options
       .filter(({ required, long }) => required && !SETTINGS.test(`${name} ${long}`))
       // An option with one choice has no second value.
-      .filter(({ argChoices }) => argChoices?.length !== 1)
+      .filter(
+        (option) =>
+          !command.options.some(
+            (each) => each.attributeName() === option.attributeName() && each.argChoices?.length === 1,
+          ),
+      )
       .map(({ long = '' }) => [name, long]),
   );
 
