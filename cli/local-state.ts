@@ -8,7 +8,7 @@ export interface LocalState {
   readonly apiUrl: string;
   /** The base of the webhook URLs, without a trailing slash. A source's URL is `<webhooksUrl>/<source>`. */
   readonly webhooksUrl: string;
-  /** The path of the module that exports the sources. Not every emulator version writes it. */
+  /** The path of the module that exports the sources. Absent if the emulator does not know it. */
   readonly entry?: string;
   /** The environment and bundling options with which the CLI imports the entry module. */
   readonly loadWith?: { readonly environment?: Readonly<Record<string, string>>; readonly bundling?: BundlingOptions };

@@ -127,7 +127,7 @@ export async function erase(
   const events = [...siblings, ...selected];
   terminal.note(`${countOf(events.length)} to erase.`);
   terminal.note('Erasure cannot reach:');
-  for (const place of unerasableLocations(options.tag !== undefined)) terminal.note(`- ${place}`);
+  for (const location of unerasableLocations(options.tag !== undefined)) terminal.note(`- ${location}`);
   if (events.length === 0) return EXIT.done;
   for (const event of events.slice(0, PREVIEWED)) terminal.note(summaryAsLine(summaryOf(event)));
   const unfinished = events.filter((event) => ['queued', 'failed', 'parked'].includes(statusOf(event))).length;

@@ -71,7 +71,7 @@ async function* resendEach(
   deps: ResendDeps,
   events: readonly Unapplied[],
   log: ResendLog,
-): AsyncIterable<readonly [event: Unapplied, ending: string]> {
+): AsyncIterable<readonly [event: Unapplied, result: string]> {
   const inbox = await deps.deployment.inbox();
   for (let n = 0; n < events.length; n += MAX_KEYS_AT_ONCE) {
     const batch = events.slice(n, n + MAX_KEYS_AT_ONCE);
