@@ -6,6 +6,7 @@ import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, memberAt } from './intercept.ts';
 import { watchPglite } from './outside-query.ts';
 import { requireClient, requirePostgresDialect } from './require-client.ts';
+import { offerSetup } from './setup-with-begin.ts';
 import { watchPool } from './watch-pool.ts';
 
 /** The part of a Drizzle transaction that Oncehook uses. */
@@ -47,11 +48,12 @@ export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<T
   return {
     async transaction(run, { setup }) {
       const { trackUnlessOwn } = joinScope(db.$client, isTracked, primary);
+      const remainingSetup = offerSetup(setup);
       await db.transaction(async (tx) => {
         const { session } = tx._;
         const query: SqlQuery = async (sql, values = []) =>
           decodeRows(await session.prepareQuery({ sql, params: [...values] }, undefined, undefined, false).execute());
-        for (const statement of setup) await query(statement);
+        for (const statement of remainingSetup()) await query(statement);
         if (session !== db._.session) trackSession(session, trackUnlessOwn);
         await run(tx, query);
       });

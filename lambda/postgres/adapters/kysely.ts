@@ -6,6 +6,7 @@ import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, memberAt } from './intercept.ts';
 import { requireClient, requirePostgresDialect } from './require-client.ts';
+import { offerSetup } from './setup-with-begin.ts';
 import { watchPool } from './watch-pool.ts';
 
 /** The part of a Kysely transaction that Oncehook uses. */
@@ -38,12 +39,13 @@ export function fromKysely<Tx extends KyselyTransaction>(db: KyselyDatabase<Tx>,
   return {
     async transaction(run, { setup }) {
       const { trackUnlessOwn } = joinScope(pool, 'getExecutor' in db, db);
+      const remainingSetup = offerSetup(setup);
       await db.transaction().execute(async (tx) => {
         // Plugins would rename the columns of Oncehook's results or parse their JSON.
         const plain = tx.withoutPlugins();
         const query: SqlQuery = async (sql, values = []) =>
           (await plain.executeQuery(encodeQuery(sql, values))).rows as readonly SqlRow[];
-        for (const statement of setup) await query(statement);
+        for (const statement of remainingSetup()) await query(statement);
         trackExecutor(executorOf(tx), trackUnlessOwn);
         await run(tx, query);
       });

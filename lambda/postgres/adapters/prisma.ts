@@ -7,6 +7,7 @@ import { intercept, isFirstWatch, memberAt } from './intercept.ts';
 import { sendOutside } from './outside-query.ts';
 import { hasOneConnection, hasRustEngine, requireSupportedPrisma, surfaceCommitErrors } from './prisma-engine.ts';
 import { requireClient } from './require-client.ts';
+import { offerSetup } from './setup-with-begin.ts';
 import { requireUrl, watchPool } from './watch-pool.ts';
 
 /** The part of a Prisma transaction client that Oncehook uses. */
@@ -36,11 +37,13 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
   return {
     async transaction(run, { setup, timeoutMs }) {
       const { trackUnlessOwn } = joinScope(engine, '$extends' in prisma, prisma);
+      // That engine may take its connection in the asynchronous context of another transaction.
+      const remainingSetup = verifiesCommit ? () => setup : offerSetup(setup);
       let transactionId: string | null | undefined;
       await withTracking(prisma, trackUnlessOwn).$transaction(
         async (tx) => {
           const query: SqlQuery = async (text, values = []) => await tx.$queryRawUnsafe(text, ...values);
-          for (const statement of setup) await query(statement);
+          for (const statement of remainingSetup()) await query(statement);
           if (verifiesCommit) transactionId = (await query('select txid_current()::text as id'))[0]?.['id'];
           await run(tx, query);
         },

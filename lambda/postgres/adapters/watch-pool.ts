@@ -4,6 +4,7 @@ import { LONGEST_CONNECT_MS } from '../transaction/availability.ts';
 import { currentOutside, handlerScope, ownScope, runAs, type Scope } from '../transaction/scope.ts';
 import { intercept, isFirstWatch, memberAt } from './intercept.ts';
 import { connectOutside, type PooledClient, sendOutside } from './outside-query.ts';
+import { extendBegin } from './setup-with-begin.ts';
 
 interface Emitter {
   prependListener(event: string, listener: (value: Emitter) => void): unknown;
@@ -96,10 +97,12 @@ function withConnectTimeout(pool: object, connect: () => unknown): unknown {
 async function acquire(scope: Scope, connecting: unknown): Promise<unknown> {
   const client: { release(destroy?: unknown): void } = Object(await connecting);
   const original = client.release;
+  const restoreQuery = extendBegin(client, scope);
   let isReleased = false;
   client.release = (destroy) => {
     if (isReleased) return;
     isReleased = true;
+    restoreQuery();
     client.release = original;
     original.call(client, destroy);
   };

@@ -56,6 +56,8 @@ export interface Scope {
   warn(message: string): void;
   /** Closes the transaction's connection, unless it is back in its pool. */
   disconnect: (() => void) | undefined;
+  /** Returns the settings to send with `BEGIN`, which the adapter then leaves out. */
+  takeSettings?: () => readonly string[];
 }
 
 /** Creates the scope of a transaction that has not begun. */

@@ -6,6 +6,7 @@ import { ambient } from '../../../lambda/postgres.ts';
 import { anApplication, caught } from '../ambient/application.ts';
 import { PG, type SharedClient } from '../ambient/clients.ts';
 import { describeMeaning, describePrismaMeaning } from '../ambient/meaning.ts';
+import { describeRoundTrips } from '../ambient/round-trips.ts';
 import { describeAmbient } from '../ambient/rules.ts';
 import { useServers } from '../support/conformance.ts';
 import { createGate } from '../support/fixture.ts';
@@ -29,6 +30,7 @@ const servers = useServers();
 describeAmbient(servers, PRISMA);
 describeMeaning(servers, PRISMA);
 describePrismaMeaning(servers, PRISMA);
+describeRoundTrips(servers, PRISMA);
 
 const anExtendedApplication = <Extended extends object>(extend: (prisma: PrismaClient) => Extended) =>
   anApplication(servers(), { ...PRISMA, open: (pool) => extend(PRISMA.open(pool)) } as SharedClient<Extended, unknown>);

@@ -1,0 +1,57 @@
+/**
+ * Sends a transaction's `SET LOCAL` statements in the same round trip as the library's `BEGIN`, as `fromPg` does. A
+ * library cannot send several statements at once, but the `pg` connection beneath it can.
+ */
+import { ownScope, type Scope } from '../transaction/scope.ts';
+import { memberAt } from './intercept.ts';
+
+/** The isolation level stays separate, because it must follow the one that a library sets after `BEGIN`. */
+const isSetting = (statement: string): boolean => statement.startsWith('set local ');
+
+/**
+ * Offers `setup` to the connection that the library is about to take.
+ *
+ * @returns a function for the statements that remain after `BEGIN`: all of them, unless a watched pool took the offer.
+ */
+export function offerSetup(setup: readonly string[]): () => readonly string[] {
+  const scope = ownScope();
+  let remaining = setup;
+  if (scope !== undefined) {
+    scope.takeSettings = () => {
+      remaining = setup.filter((statement) => !isSetting(statement));
+      return setup.filter(isSetting);
+    };
+  }
+  return () => remaining;
+}
+
+/**
+ * Appends the offered settings to the connection's next query, if that is a plain `BEGIN`.
+ *
+ * @returns a function that undoes this, for a connection that is released without a query.
+ */
+export function extendBegin(client: object, scope: Scope): () => void {
+  const { takeSettings } = scope;
+  const query = memberAt(client, 'query');
+  if (takeSettings === undefined || typeof query !== 'function') return () => {};
+  const isOwn = Object.hasOwn(client, 'query');
+  const restore = (): void => {
+    if (memberAt(client, 'query') !== extended) return;
+    if (isOwn) Reflect.set(client, 'query', query);
+    else Reflect.deleteProperty(client, 'query');
+  };
+  const extended = (config: unknown, ...rest: unknown[]): unknown => {
+    restore();
+    const begin = String(memberAt(config, 'text') ?? config);
+    if (begin.toLowerCase() !== 'begin') return query.call(client, config, ...rest);
+    const text = [begin, ...takeSettings()].join('; ');
+    const sent = query.call(client, typeof config === 'string' ? text : { ...Object(config), text }, ...rest);
+    return Promise.resolve(sent).catch((error) => {
+      // The library assumes that no transaction has begun, and would return an aborted one to the pool.
+      scope.disconnect?.();
+      throw error;
+    });
+  };
+  Reflect.set(client, 'query', extended);
+  return restore;
+}
