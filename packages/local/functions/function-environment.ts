@@ -23,9 +23,9 @@ export function buildFunctionEnvironment(
   const endpoints = Object.entries(around.endpoints).map(([service, url]) => [ENDPOINT_VARIABLES[service] ?? '', url]);
   const certificates = process.env['NODE_EXTRA_CA_CERTS'] ?? '';
   return {
-    ...spec.environment,
-    // Lets `forward` trust a development certificate. An instance runs in another folder.
+    // Lets `forward` trust a development certificate, unless the stack sets its own. An instance runs in another folder.
     ...(certificates !== '' && { NODE_EXTRA_CA_CERTS: resolve(certificates) }),
+    ...spec.environment,
     ...Object.fromEntries(endpoints.filter(([variable]) => variable !== '')),
     ...(spec.logLevel === undefined ? {} : { AWS_LAMBDA_LOG_LEVEL: spec.logLevel }),
     AWS_REGION: around.region,
