@@ -84,8 +84,9 @@ describe('doctor --deep diagnoses', () => {
 
   it('each removed permission that has a probe', async () => {
     const access = await openSelfTestAccess(place);
+    // The worker cannot list history's bucket, so S3 would report a missing object there as access denied.
     const withoutProbe =
-      / logs:| sqs:ReceiveMessage|\/stream\/|\/index\/|StreamFailures| s3:(Put|Delete)Object|documents\.json/i;
+      / logs:| sqs:ReceiveMessage|\/stream\/|\/index\/|StreamFailures| s3:(Put|Delete)Object|historybucket|documents\.json/i;
     const grants = aws.gateway.iam.grants.filter((grant) => !withoutProbe.test(nameOf(grant)));
     const unnoticed: string[] = [];
     for (const grant of grants) {

@@ -48,7 +48,10 @@ beforeAll(async () => {
   await post('shop', good);
   await post('shop', sign('msg_2', 'broken'));
   await post('shop', sign('msg_3', 'unknown'));
-  await post('shop', { ...good, headers: { ...good.headers, 'webhook-signature': 'v1,canaryFORGED' } });
+  await post('shop', {
+    ...good,
+    headers: { ...good.headers, 'webhook-signature': `v1,${'canaryFORGED'.padEnd(43, 'A')}=` },
+  });
   await post('shop', { ...good, headers: {} });
   await post('asking', standardDelivery(aws.secrets['asking']?.[0] ?? '', 'msg_4', 'broken', {}));
   await post('canary-PATH', good);

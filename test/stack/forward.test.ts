@@ -49,7 +49,7 @@ it.each([
     'ForwardFailed',
     'not-ambient',
     'fc00::/7',
-    'CONNECT_TIMEOUT',
+    '"CONNECT_TIMEOUT"',
     'hkdfSync',
   ];
 
