@@ -118,7 +118,7 @@ describe.each(RELEASES)('with exactlyOnce and the db.route of %s', (_name, relea
     expect([redrive.code, d.parked(), await d.credits()]).toEqual([0, [], [{ times: 1, accounts: 300 }]]);
   }, 120_000);
 
-  it('a route without db.route receives no event, and they are applied once after it is deployed', async () => {
+  it('events are not sent to a route without db.route, and are applied once after db.route is deployed', async () => {
     const app = await anApplication(release);
     const d = await aDeployment(app.plain);
     await d.deliverTwice(10);
@@ -149,7 +149,7 @@ describe.each(RELEASES)('with exactlyOnce and the db.route of %s', (_name, relea
   });
 });
 
-it('without exactlyOnce, the same outages lose the 30 credits that the page acknowledged', async () => {
+it('without exactlyOnce, the same outages lose the 30 credits that an unrelated page acknowledged with a 2xx', async () => {
   const d = await throughOutages(currentPostgres, false);
 
   expect([d.parked(), await d.credits()]).toEqual([[], [{ times: 1, accounts: 270 }]]);

@@ -71,7 +71,7 @@ describe('two stacks, or a recreated inbox', () => {
   it.each([
     ['newer', 0, 60_000],
     ['older', 60_000, 0],
-  ])('apply an event once when the %s inbox row is forwarded second', async (_age, firstAt, secondAt) => {
+  ])('apply an event once if both forward it, and the second has the %s inbox row', async (_age, firstAt, secondAt) => {
     const { aStack, runs } = await aRoute();
     const [first, second] = [await aStack(firstAt), await aStack(secondAt)];
 

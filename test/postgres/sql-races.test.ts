@@ -56,7 +56,7 @@ const savePlan = async (client: Client) => void (await client.query('update acco
 const CHECKED = { schedules: expect.any(Number), isSample: false };
 
 describe('in testSchedules, a handler that reads a balance and writes it back', () => {
-  it('is rejected, with the statement at which it was held', async () => {
+  it('is rejected, with an error that names the statement before which it was paused', async () => {
     const { db, run } = await anApp();
 
     await expect(run({ handle: db.handler((_event, { tx }) => credit(tx)) }, { balance: 20 })).rejects.toThrow(

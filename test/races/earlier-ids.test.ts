@@ -47,7 +47,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     ['failed', 'a former collision', current({ onOtherBody: 'distinct' }, CHANGED), 'processed', 'new'],
     ['failed', 'an unexplained body', current({}, CHANGED), 'parked', ''],
     ['failed', 'an entry of an unsplit batch', current({ shared: 'delivery' }), 'parked', ''],
-  ])('decides between a %s row and %s', async (status, _case, event, kind, ids) => {
+  ])('resolves a %s row under an earlier ID when the new event is %s', async (status, _case, event, kind, ids) => {
     const { process, send, applied } = await make();
     await process(OLD, status === 'failed' ? fail : credit());
 
@@ -67,7 +67,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     ]);
   });
 
-  it('ignores markers and rows of the current rule, and claims over a marker once', async () => {
+  it('does not match markers or rows written under the current ID rule, and lets one claim replace a marker', async () => {
     const { send, applied, stage } = await make();
 
     await Promise.all([send(current()), send(current({}, { eventId: 'other' }))]);
@@ -120,7 +120,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     expect(parked).toMatchObject([{ reason: 'ambiguous-id' }, { reason: 'ambiguous-id' }]);
   });
 
-  it('does not force a certain duplicate', async () => {
+  it('does not apply a confirmed duplicate, even when forced', async () => {
     const { send } = await make();
     await send(OLD);
 

@@ -165,21 +165,24 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     expect(paid).toEqual([100]);
   });
 
-  it.each(['before', 'inside'])('parks when a value read %s a step without a response has changed', async (where) => {
-    const { process, put } = await make({ balance: 100 });
-    const payOut: Handler<never> = async (_event, work) => {
-      if (where === 'before') await balanceOf(work);
-      await work.step('pay', async () => {
-        await balanceOf(work);
-        if (work.attempt === 1) throw new Error('timed out');
-      });
-      setBalance(work, 0);
-    };
-    await process(anEvent(), payOut);
+  it.each(['before', 'inside'])(
+    'parks the event if a value that it read %s a step changes after that step timed out',
+    async (where) => {
+      const { process, put } = await make({ balance: 100 });
+      const payOut: Handler<never> = async (_event, work) => {
+        if (where === 'before') await balanceOf(work);
+        await work.step('pay', async () => {
+          await balanceOf(work);
+          if (work.attempt === 1) throw new Error('timed out');
+        });
+        setBalance(work, 0);
+      };
+      await process(anEvent(), payOut);
 
-    await put({ balance: 150 });
-    expect(await process(anEvent(), payOut)).toMatchObject({ kind: 'parked', reason: 'stale-read' });
-  });
+      await put({ balance: 150 });
+      expect(await process(anEvent(), payOut)).toMatchObject({ kind: 'parked', reason: 'stale-read' });
+    },
+  );
 
   const refused = () => Promise.reject(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }));
   const timedOut = () => Promise.reject(new Error('timed out'));
@@ -190,20 +193,23 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     ['one of two concurrent steps finished', [[refused, async () => {}]], 'parked'],
     ['a step timed out, and never connected on its retry', [[timedOut], [refused]], 'parked'],
     ['a step never connected, and timed out on its retry', [[refused], [timedOut]], 'parked'],
-  ])('parks after a changed read only if a step may have acted: %s', async (_title, attempts, kind) => {
-    const { process, put } = await make({ balance: 100 });
-    const payOut: Handler<never> = async (_event, work) => {
-      await balanceOf(work);
-      await Promise.all((attempts[work.attempt - 1] ?? []).map((call, n) => work.step(`pay-${n}`, call)));
-    };
-    for (const _ of attempts) await process(anEvent(), payOut);
+  ])(
+    'parks the event when a value that it read has changed, but only if a step may have taken effect: %s',
+    async (_title, attempts, kind) => {
+      const { process, put } = await make({ balance: 100 });
+      const payOut: Handler<never> = async (_event, work) => {
+        await balanceOf(work);
+        await Promise.all((attempts[work.attempt - 1] ?? []).map((call, n) => work.step(`pay-${n}`, call)));
+      };
+      for (const _ of attempts) await process(anEvent(), payOut);
 
-    await put({ balance: 150 });
+      await put({ balance: 150 });
 
-    expect(await process(anEvent(), payOut)).toMatchObject({ kind });
-  });
+      expect(await process(anEvent(), payOut)).toMatchObject({ kind });
+    },
+  );
 
-  it('is a duplicate when its twin changed the value read before a step', async () => {
+  it('treats an event as a duplicate if its twin changed the value that it read before a step', async () => {
     const { process } = await make({ balance: 100 });
     const payOut: Handler<never> = async (event, work) => {
       await balanceOf(work);
@@ -223,7 +229,7 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     ['get name step', 'parked', 0],
     ['name get-in-step', 'parked', 0],
     ['name step get', 'processed', 1],
-  ])('keeps reads out of the steps that twins share: %s is %s', async (calls, kind, expected) => {
+  ])('parks an event that reads before or inside a step that twins share: %s is %s', async (calls, kind, expected) => {
     const { process } = await make({ balance: 100 });
     let payouts = 0;
 

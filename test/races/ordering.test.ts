@@ -66,7 +66,7 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     expect((await process(eventOf('b1'), scoped('a', named(store)))).kind).toBe('processed');
   });
 
-  it('keeps the sequence of a source that joins a scope', async () => {
+  it('still supersedes older events after a source is added to a scope', async () => {
     const { process } = await make();
     await process(eventOf('a2'), ordered(store));
 
@@ -161,19 +161,22 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     ['a2-other', 'drop', 'superseded', 0],
     ['a2-other', 'apply', 'processed', 1],
     ['a3', 'drop', 'processed', 1],
-  ] as const)('after a2, %s with tie %s is %s and starts %d steps', async (id, tie, kind, expected) => {
-    const { process } = await make();
-    await process(eventOf('a2'), ordered(named(store)));
-    let calls = 0;
-    const call: Handler<never> = async (event, work) => {
-      work.alsoOnce(event.id);
-      await work.step('call', async () => ++calls).catch(() => {});
-    };
+  ] as const)(
+    'after event a2 is applied, event %s with tie %s is %s and starts %d steps',
+    async (id, tie, kind, expected) => {
+      const { process } = await make();
+      await process(eventOf('a2'), ordered(named(store)));
+      let calls = 0;
+      const call: Handler<never> = async (event, work) => {
+        work.alsoOnce(event.id);
+        await work.step('call', async () => ++calls).catch(() => {});
+      };
 
-    const outcome = await process(eventOf(id), ordered(call, tie));
+      const outcome = await process(eventOf(id), ordered(call, tie));
 
-    expect([outcome.kind, calls]).toEqual([kind, expected]);
-  });
+      expect([outcome.kind, calls]).toEqual([kind, expected]);
+    },
+  );
 
   it.each([new Permanent('closed'), new Error('closed'), new RetryLater(5, 'closed')])(
     'treats the twin of an applied change as a duplicate when it throws $name',

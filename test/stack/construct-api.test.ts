@@ -108,7 +108,7 @@ describe('the construct', () => {
     });
   });
 
-  it('keeps the logical ID of a route, and changes it with the path once initialPath is set', () => {
+  it("keeps a route's released logical ID, and changes it only if path differs from initialPath", () => {
     const moved = theirStack();
     receiver(moved, 'Default', { declarations, path: '/hooks', initialPath: '/in' });
     const routesOf = (of: Template) => Object.keys(resourcesOfType(of, 'AWS::ApiGatewayV2::Route'));

@@ -54,7 +54,7 @@ describe('a message that no consumer could handle', () => {
   it.each([
     [5, 'an external consumer', false],
     [1000, 'onceConsumer', true],
-  ])('is moved by SQS after %i receives with %s', (maxReceiveCount, _reader, consumer) => {
+  ])('is moved to the DLQ by SQS after %i receives with %s', (maxReceiveCount, _reader, consumer) => {
     expect(queue(aStack({ consumer }).template, 'OutboxQueuesQueue').Properties.RedrivePolicy).toEqual({
       deadLetterTargetArn: { 'Fn::GetAtt': [expect.stringMatching(/^OutboxQueuesDeadLetters/), 'Arn'] },
       maxReceiveCount,

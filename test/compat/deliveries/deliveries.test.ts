@@ -186,7 +186,7 @@ it.each([...earlierRules.values()])(
 );
 
 it.each(recordings.filter(({ name, hasEarlierIds }) => hasEarlierIds && name === 'adyen report'))(
-  'with legacyIds: false does not look for the row of $release',
+  'does not look up the row that $release wrote if legacyIds is false',
   async (subject) => {
     const { redeliver, counts, receiver } = await upgrade(subject, subject.applied, false);
 

@@ -122,7 +122,7 @@ it('an event whose responses were lost is parked as possibly-applied if it is re
   expect(await ids()).toEqual(['run 1']);
 });
 
-it('an event is applied although the database has a higher epoch than the inbox', async () => {
+it('an event is applied although its lock has a higher epoch in PostgreSQL than in DynamoDB', async () => {
   const { receiver, send, ids, pool } = await anEventFor({});
   await receiver.drain();
   const raised = await pool.query('update oncehook.oncehook_sequences set sequence = sequence * 2');

@@ -64,7 +64,7 @@ describe("a route's warning header", () => {
     expect(app.logs).toEqual([expect.stringContaining('early-response')]);
   });
 
-  it('does not stop its record from being pruned', async () => {
+  it("does not prevent the event's record from being pruned", async () => {
     const app = await anApplication(servers(), PG);
     await app.deliver(() => {}, { status: 202 });
     await app.pool.query("update oncehook.oncehook_events set expires_at = now() - interval '1 day'");
@@ -74,7 +74,7 @@ describe("a route's warning header", () => {
     expect(await app.records()).toEqual(['shop#next']);
   });
 
-  it('reports a query that was admitted into a nested transaction', async () => {
+  it('reports a query on the shared client that had to run inside a nested transaction', async () => {
     const app = await anApplication(servers(), PG);
 
     await app.deliver(() => PG.transaction(app.client, async () => PG.create(app.client, 'a')));

@@ -141,7 +141,7 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
       expect(await app.ids()).toEqual(ids);
     });
 
-    it('warns once for a route that responds before it works', async () => {
+    it('warns once for a route that runs its queries after it has responded', async () => {
       const app = await anApplication(servers(), library);
       const gate = createGate();
       const late: Promise<unknown>[] = [];

@@ -26,7 +26,7 @@ it.each([Locked, LockedAndCalled])('locks by the serialize method of a rule clas
   expect(keyOf(new Rule(), { customer: 'cus_1' })).toBe('cus_1');
 });
 
-it("reports the method's error unless the class uses it as a helper", () => {
+it('rethrows an error from the serialize method, unless the class also calls that method as a helper', () => {
   expect(() => keyOf(new Locked(), {})).toThrow(TypeError);
   expect(keyOf(new LockedAndCalled(), {})).toBeUndefined();
 });

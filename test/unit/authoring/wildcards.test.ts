@@ -24,7 +24,7 @@ describe('wildcard keys', () => {
     expect(route(stripe(), keys.toReversed(), type)).toBe(key);
   });
 
-  it('yield to a less specific exact key', () => {
+  it('have lower precedence than an exact key, even a less specific one', () => {
     expect(route(github(), ['issues.*', 'issues'], 'issues.opened', 'issues')).toBe('issues');
   });
 
@@ -40,7 +40,7 @@ describe('wildcard keys', () => {
     expect(route(stripe(), ['v2.core.account[*'], 'v2.core.account_link.returned')).toBe('ignored');
   });
 
-  it('never match an event whose other form has an exact rule', () => {
+  it('never match a Stripe event whose thin or snapshot counterpart has an exact rule', () => {
     expect(route(stripe(), ['*', 'v1.*', 'invoice.paid'], 'v1.invoice.paid')).toBe('parked');
     expect(route(stripe(), ['invoice.*', 'v1.invoice.paid'], 'invoice.paid')).toBe('parked');
   });
@@ -52,7 +52,7 @@ describe('wildcard keys', () => {
     expect(route(provider, ['*', 'ping'], 'ping')).toBe('ping');
   });
 
-  it('park an event when they match only its other form', () => {
+  it('park a Stripe event if they match only its thin or snapshot counterpart', () => {
     expect(route(stripe(), ['invoice.*'], 'v1.invoice.paid')).toBe('parked');
   });
 

@@ -16,7 +16,7 @@ const throwing =
   };
 
 describe('a message that fails', () => {
-  it('five times is dead-lettered by the consumer with its reason, and its row is parked', async () => {
+  it('is dead-lettered with its reason after five attempts, and its row is parked', async () => {
     const { put, round, clock, queue, rows } = await aConsumer(throwing(new Error('boom')));
     put({ group: 'acct-1' });
 
@@ -43,7 +43,7 @@ describe('a message that fails', () => {
     expect(await rows()).toMatchObject([{ status: 'parked', attempts: 5, failures: 5 }]);
   });
 
-  it('still gets five attempts if one receive made none, and a redrive applies it', async () => {
+  it('still gets five attempts if one receive had no time for an attempt, and a redrive applies it', async () => {
     let isBroken = true;
     const { put, round, clock, queue, rows, balance } = await aConsumer(async (message, work) => {
       if (isBroken) throw new Error('boom');
@@ -93,7 +93,7 @@ describe('a message that fails', () => {
     expect(await rows()).toMatchObject([{ status: 'processed', attempts: 1 }]);
   });
 
-  it('permanently is sent to the DLQ, then marked as parked, then deleted', async () => {
+  it('with Permanent is sent to the DLQ, then marked as parked, then deleted', async () => {
     const order: string[] = [];
     const { put, round, queue, stage } = await aConsumer(throwing(new Permanent('no such account')));
     put();
@@ -113,7 +113,7 @@ describe('a message that fails', () => {
   it.each([
     ['it is sent to the DLQ', 'SendMessageCommand'],
     ['its row is marked as parked', 'UpdateItemCommand'],
-  ])('permanently is not lost if the process crashes before %s', async (_before, dying) => {
+  ])('with Permanent is not lost if the process crashes before %s', async (_before, dying) => {
     let isBroken = true;
     const { put, queue, stage, clock, round, rows, balance, consume } = await aConsumer(async (message, work) => {
       if (isBroken) throw new Permanent('no such account');
@@ -151,7 +151,7 @@ describe('a message that fails', () => {
     expect(await balance()).toBe(5);
   });
 
-  it('permanently is kept while the DLQ is unavailable, and parked later', async () => {
+  it('with Permanent is kept while the DLQ is unavailable, and parked later', async () => {
     const { put, round, queue, rows, clock } = await aConsumer(throwing(new Permanent('no')));
     put();
     queue.before = (command) => (command === 'SendMessageCommand' ? sdkError('ServiceUnavailable') : undefined);
@@ -167,7 +167,7 @@ describe('a message that fails', () => {
     expect(await rows()).toMatchObject([{ status: 'parked' }]);
   });
 
-  it('permanently again after a redrive gets a new deduplication ID, so a FIFO DLQ does not drop it', async () => {
+  it('with Permanent again after a redrive gets a new deduplication ID, so a FIFO DLQ does not drop it', async () => {
     const { put, round, queue } = await aConsumer(throwing(new Permanent('no')), { isFifo: true });
     put({ group: 'one' });
     await round();

@@ -34,7 +34,7 @@ it('does not skip a target that responded with an error', async () => {
   expect(await send('dead')).toBe('done');
 });
 
-it("does not skip a message's last receive", async () => {
+it('does not skip a target that timed out if the message is on its last receive', async () => {
   const { send } = await afterOne(TIMEOUT);
 
   expect([await send('dead', 56), await send('dead', 57)]).toEqual(['keep', 'done']);

@@ -217,7 +217,10 @@ describe('the wait after a failed attempt', () => {
   it.each([
     [6, 43_200_000],
     [7, 3_600_000],
-  ])('follows a long Retry-After six times, and is then at most an hour: attempt %d', async (attempt, wait) => {
-    expect(await waitOf(attempt, 0, '43200')).toBe(wait);
-  });
+  ])(
+    'follows a long Retry-After for the first six attempts, and is at most an hour afterwards: attempt %d',
+    async (attempt, wait) => {
+      expect(await waitOf(attempt, 0, '43200')).toBe(wait);
+    },
+  );
 });

@@ -41,7 +41,7 @@ it.each([
   [200, { 'content-type': 'text/html' }],
   [200, { 'content-security-policy': 'x'.repeat(64 * 1024) }],
   [200, { 'oncehook-route': 'v1 applied', 'cf-mitigated': 'challenge' }],
-])("the route's own %i finishes the event at once (case %#)", async (status, headers) => {
+])('a %i from the route itself, not from a firewall, finishes the event at once (case %#)', async (status, headers) => {
   const { receiver, send } = await aForwarder(failing(status, headers));
 
   await send();
@@ -109,7 +109,7 @@ it.each([
 it.each([
   [{ 'oncehook-route': 'v1 applied' }, ['early-response', 'from-a-later-release']],
   [{}, undefined],
-])("keeps the words of db.route's warnings header in a response with %j", async (mark, warnings) => {
+])("records the warnings in db.route's header only if the response has the route mark: %j", async (mark, warnings) => {
   const headers = { ...mark, 'oncehook-warnings': 'early-response, jo@example.com,from-a-later-release' };
   const { receiver, send } = await aForwarder(failing(200, headers));
 

@@ -38,16 +38,19 @@ it.each<[string, PostResult, string, string, string]>([
   ['a firewall', answered(403, { 'cf-mitigated': 'challenge' }), 'fail', 'warn', 'Cloudflare'],
   ['a wrong path', answered(404), 'fail', 'warn', "URL's path"],
   ['no response', { kind: 'no-answer', reason: 'ENOTFOUND' }, 'fail', 'warn', 'host name'],
-])('doctor --deep judges %s with and without exactlyOnce', async (_what, response, strict, lenient, advice) => {
-  const results = [await check(response, true), await check(response, false)];
+])(
+  'doctor --deep gives the expected verdict for %s, with and without exactlyOnce',
+  async (_what, response, strict, lenient, advice) => {
+    const results = [await check(response, true), await check(response, false)];
 
-  const detail = expect.stringContaining(advice);
-  expect(results).toEqual([
-    { verdict: strict, detail },
-    { verdict: lenient, detail },
-  ]);
-  expect(JSON.stringify(results)).not.toMatch(/\/hook|t0|whsec_/);
-});
+    const detail = expect.stringContaining(advice);
+    expect(results).toEqual([
+      { verdict: strict, detail },
+      { verdict: lenient, detail },
+    ]);
+    expect(JSON.stringify(results)).not.toMatch(/\/hook|t0|whsec_/);
+  },
+);
 
 it('doctor --deep reports an unusable secret instead of throwing', async () => {
   expect(await check(answered(200), true, '')).toEqual({

@@ -49,17 +49,20 @@ describe('the probe', () => {
   it.each([
     [59, 1],
     [60, 2],
-  ])("is sent, if the route's last mark is %i seconds old, %i time(s) in total", async (age, probes) => {
-    const { receiver, requests, send } = await aForwarder(wrapped, { options });
+  ])(
+    "is repeated only if the route's last mark is a minute old: at %i seconds, %i probe(s) in total",
+    async (age, probes) => {
+      const { receiver, requests, send } = await aForwarder(wrapped, { options });
 
-    for (const id of ['a', 'b', 'c']) {
-      await send(id);
-      await receiver.advance(0);
-      await receiver.advance(seconds(id === 'a' ? 59 : age));
-    }
+      for (const id of ['a', 'b', 'c']) {
+        await send(id);
+        await receiver.advance(0);
+        await receiver.advance(seconds(id === 'a' ? 59 : age));
+      }
 
-    expect([requests.filter(isProbe).length, requests.length]).toEqual([probes, probes + 3]);
-  });
+      expect([requests.filter(isProbe).length, requests.length]).toEqual([probes, probes + 3]);
+    },
+  );
 
   it('is not sent without exactlyOnce', async () => {
     const { receiver, requests, send } = await aForwarder(wrapped);
@@ -289,11 +292,14 @@ describe('an event that was never sent', () => {
 it.each([
   [999, true],
   [1000, false],
-])("a redrive that began at 1000 by SQS's clock deletes a duplicate parked at %i: %s", (sentAt, isDeleted) => {
-  const deadLetter = (message: object): DeadLetter => Object({ message });
-  const startedOnFastClock = epochMs(1000 + seconds(900));
+])(
+  'a redrive that started at SQS time 1000 deletes a duplicate dead letter only if it is older: sent at %i, %s',
+  (sentAt, isDeleted) => {
+    const deadLetter = (message: object): DeadLetter => Object({ message });
+    const startedOnFastClock = epochMs(1000 + seconds(900));
 
-  expect(wasParkedBefore(deadLetter({ sentAt }), deadLetter({ firstReceivedAt: 1000 }), startedOnFastClock)).toBe(
-    isDeleted,
-  );
-});
+    expect(wasParkedBefore(deadLetter({ sentAt }), deadLetter({ firstReceivedAt: 1000 }), startedOnFastClock)).toBe(
+      isDeleted,
+    );
+  },
+);

@@ -101,12 +101,15 @@ it.each([
   ['the first claim, despite a clear while the record existed', [{ day: 20, wasFinished: false }], 0],
   ['a clear after the period', [{ day: 31, wasFinished: false }], 31],
   ['a replay', [{ day: 10, wasFinished: true }], 10],
-])("the application's record is assumed to exist for 30 days less an hour from %s", (_case, entries, startDay) => {
-  const claim = {
-    generation: 0,
-    clears: entries.map(({ day, wasFinished }) => ({ at: epochMs(days(day)), wasFinished })),
-  };
-  const end = days(startDay + 30) - hours(1);
+])(
+  "the application's record of an event is assumed to exist for 30 days minus an hour, counted from %s",
+  (_case, entries, startDay) => {
+    const claim = {
+      generation: 0,
+      clears: entries.map(({ day, wasFinished }) => ({ at: epochMs(days(day)), wasFinished })),
+    };
+    const end = days(startDay + 30) - hours(1);
 
-  expect([mayBePruned(claim, epochMs(end - 1)), mayBePruned(claim, epochMs(end))]).toEqual([false, true]);
-});
+    expect([mayBePruned(claim, epochMs(end - 1)), mayBePruned(claim, epochMs(end))]).toEqual([false, true]);
+  },
+);

@@ -88,16 +88,19 @@ it.each(['lost', 'slow 503'] as const)('holds a newer event until the lease ends
 it.each([
   [undefined, ['2', '1']],
   ['billing', ['2']],
-])('with the scope %s, two sources send %j while the first request may still be running', async (scope, expected) => {
-  const h = await anOrderedRoute(scope === undefined ? {} : { scope });
-  h.failing.set('2', 'lost');
+])(
+  'with the scope %s, forwards the events %j from two sources while the first request may still be running',
+  async (scope, expected) => {
+    const h = await anOrderedRoute(scope === undefined ? {} : { scope });
+    h.failing.set('2', 'lost');
 
-  await h.send('2', 'a');
-  await h.send('1', 'b');
+    await h.send('2', 'a');
+    await h.send('1', 'b');
 
-  expect(h.saved).toEqual(expected);
-  expect(h.outcomes.at(-1)?.kind).toBe(scope === undefined ? 'processed' : 'retry-later');
-});
+    expect(h.saved).toEqual(expected);
+    expect(h.outcomes.at(-1)?.kind).toBe(scope === undefined ? 'processed' : 'retry-later');
+  },
+);
 
 it("starts a new scope from its sources' sequences", async () => {
   const h = await anOrderedRoute({ scope: 'billing' });
@@ -161,7 +164,7 @@ describe('a parked event that superseded an older one', () => {
     expect((await h.stage.items('inbox')).filter((row) => 'heldSequence' in row)).toEqual([]);
   });
 
-  it('is discarded with a warning, after which a reset lets the older event be replayed', async () => {
+  it('is discarded with a warning, and the older event can be replayed after sequence reset', async () => {
     const h = await aParkedHolder();
 
     expect((await h.run('dlq discard --all --reason test --yes')).notes).toContain(WARNING);

@@ -104,7 +104,7 @@ describe("headers about the provider's own retries", () => {
     expect(seen).toEqual(['2']);
   });
 
-  it("do not lose the work of a route that skips Slack's retries and fails the original", async () => {
+  it("are removed, so a route that ignores Slack's retries still applies an event whose first attempt failed", async () => {
     let applied = 0;
     const { receiver, requests } = await aForwarder(
       (response, count) => {
@@ -168,7 +168,7 @@ describe('a control message', () => {
     ['UnsubscribeConfirmation', awsSns()],
     ['ITEM.WEBHOOK_UPDATE_ACKNOWLEDGED', plaid()],
     ['com.twilio.eventstreams.test-event', twilio()],
-  ])('%s matches a forwarding wildcard, and no wildcard handler', (type, provider) => {
+  ])('%s matches a wildcard that forwards, but not a wildcard with a handler', (type, provider) => {
     expect(isForwarded(provider, type, { '*': route })).toBe(true);
     expect(isForwarded(provider, type, { '*': handler })).toBeUndefined();
   });

@@ -24,7 +24,7 @@ describe('a forwarded request', () => {
     expect(await attemptOf(requests[0])).toMatchObject({ key: 'shop#evt_1', lock: undefined });
   });
 
-  it("has the provider's headers and the configured ones, which a proxy may remove", async () => {
+  it("has the provider's headers and the configured ones, and still verifies if a proxy removes Authorization", async () => {
     const options = { headers: { Authorization: { secret: 'gate' }, 'X-Stage': 'live' } };
     const { receiver, requests } = await aForwarder(undefined, {
       provider: github(),
@@ -82,7 +82,7 @@ describe('a forwarded request', () => {
     ]);
   });
 
-  it('carries one entry of a batch as Standard Webhooks, valid after the test clock skipped ahead', async () => {
+  it('carries one entry of a batch with a Standard Webhooks signature, which is valid even after the test clock advances', async () => {
     const options = { signature: 'standard-webhooks' } as const;
     const { receiver, requests } = await aForwarder(failing(429, { 'retry-after': '3600' }), {
       provider: sendgrid(),

@@ -86,20 +86,23 @@ describe('events backfill', () => {
     expect(await h.json('dlq list')).toMatchObject([{ eventId: 'e1', reason: 'no-handler' }]);
   });
 
-  it.each([false, true])('skips an applied event whose retry was ignored (first record lost: %s)', async (isLost) => {
-    const h = await aHistory();
-    h.deploy('new');
-    h.setOutage(isLost);
-    await h.deliver('e1', 'new');
-    h.setOutage(false);
-    h.deploy();
-    await h.passDays(13);
-    await h.deliver('e1', 'new');
-    await h.passDays(2);
-    h.deploy('new');
+  it.each([false, true])(
+    'skips an applied event whose redelivery was ignored while it had no handler (first history write lost: %s)',
+    async (isLost) => {
+      const h = await aHistory();
+      h.deploy('new');
+      h.setOutage(isLost);
+      await h.deliver('e1', 'new');
+      h.setOutage(false);
+      h.deploy();
+      await h.passDays(13);
+      await h.deliver('e1', 'new');
+      await h.passDays(2);
+      h.deploy('new');
 
-    expect(await h.run('events backfill --yes')).toMatchObject({ code: 0, printed: [] });
-  });
+      expect(await h.run('events backfill --yes')).toMatchObject({ code: 0, printed: [] });
+    },
+  );
 });
 
 describe('events replay', () => {

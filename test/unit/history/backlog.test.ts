@@ -126,7 +126,7 @@ describe('the failed filter', () => {
     });
   });
 
-  it("keeps the console's normal refresh rate, unlike a filter that stops at the read limit", async () => {
+  it("does not slow the console's refresh, unlike a filter that reaches the read limit", async () => {
     const h = await aHistory();
     addBacklog(h, 2000, false);
     const monitoring = { readSeries: async () => [], firingAlarms: async () => [] };

@@ -96,7 +96,7 @@ describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry 
   });
 
   it.each([0, -60_000])(
-    'does not force the entries that its own run parks, with a clock skew of %i ms',
+    'does not force entries that are parked during the same redrive, with a clock skew of %i ms',
     async (skew) => {
       const h = await parkedFor(60);
       await h.run('dlq redrive --all --process-expired --yes');

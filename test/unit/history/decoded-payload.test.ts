@@ -81,7 +81,7 @@ describe.each([
     expect((await h.run(`events show ${source} e1 --body`)).body).toBe(stringifyJson(body));
   });
 
-  it('is redriven from a delayed history write after SQS has deleted its message', async () => {
+  it('can be redriven from history after SQS has deleted its dead letter, even if the history write was delayed', async () => {
     const { h, seen, state } = await setUp();
     state.isBroken = true;
     h.setOutage(true);
@@ -138,7 +138,7 @@ describe('an asynchronous verifier', () => {
     expect(JSON.stringify(h.rejections)).not.toContain('t0k3n');
   });
 
-  it('that throws for a wrong secret logs the error code, and gets the corrected secret before the cache expires', async () => {
+  it('that throws for a wrong secret has its error code logged, and receives the corrected secret before the cache expires', async () => {
     const badKey = Object.assign(new Error('bad key'), { code: 'ERR_BAD_KEY' });
     const { sources } = await setUp((input) => (input.secrets[0] === 'right' ? unseal(input) : Promise.reject(badKey)));
     const receiver = await createReceiver(sources, { sealed: ['wrong'] });

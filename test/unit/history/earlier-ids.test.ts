@@ -46,7 +46,7 @@ it.each([
   expect(h.queued()).toHaveLength(queued);
 });
 
-it('backfill of an ambiguous event ends before its earlier row expires', async () => {
+it('an ambiguous event can be backfilled only until an hour before the row under its earlier ID expires', async () => {
   const h = await withEarlierRow('paid', 'other');
   const rowExpiresAt = h.clock.now() + days(14);
   await h.passDays(13);
@@ -102,7 +102,7 @@ describe('an event whose row under an earlier ID has expired', () => {
     expect(await h.json(SHOW)).toMatchObject([{ status: 'failed', attempts: 1 }]);
   });
 
-  it('keeps its new row when the earlier claim is recorded again', () => {
+  it('stays linked to its new row if the history write for the earlier claim arrives again', () => {
     const event = anEvent();
     const claim = { envelope: toEnvelope(event), state: 'accepted', tags: [], claimedHash: event.bodyHash } as const;
     const earlier = { ...claim, at: epochMs(1), rowKey: 'shop#null' };

@@ -46,7 +46,7 @@ describe('a repeated filter', () => {
     expect(() => command.parseOptions([original?.long ?? '', first, flag, second])).toThrow('takes one value');
   });
 
-  it('erases nothing, while an equal value or an overridden setting is accepted', async () => {
+  it('makes events erase fail without erasing anything, unless both values are equal', async () => {
     const h = await aHistory();
     await h.deliver('e1');
 
@@ -198,7 +198,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
     },
   );
 
-  it('does not let a topic select the only parked event that has it', async () => {
+  it('cannot be the topic in dlq discard, even if only one parked event has that topic', async () => {
     const h = await setUp();
     await h.sendSigned('shopify', {
       body: '{"admin_graphql_api_id":"g"}',
@@ -241,7 +241,7 @@ it.each(['cus_7', 'cus_unknown'])('events erase --tag %s lists the data that it 
   expect((await h.run(`${ERASE} --tag ${tag}`)).notes).toMatch(/without this tag.*inbox.*PostgreSQL.*logs/s);
 });
 
-it('finds part of an ID behind 6,000 newer events in a command, while the console says that it stopped', async () => {
+it('a command finds an event by part of its ID behind 6,000 newer events, whereas the console reports too many to search', async () => {
   const h = await aHistory({ sources: defineSources({ shopify: { provider: shopify(), on: { a: async () => {} } } }) });
   await h.sendSigned('shopify', { body: '{}', headers: { 'x-shopify-event-id': 's0', 'x-shopify-topic': 'a' } });
   const index = Array.from({ length: 6001 }, (_, n) => ({ key: `shopify#s${n}|a`, position: positionAt(n) })).reverse();

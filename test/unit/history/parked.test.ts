@@ -79,7 +79,7 @@ describe('a discarded event', () => {
   });
 });
 
-it('a redrive lets a parked record expire, without sending it, if its event has been applied', async () => {
+it('a redrive does not send a parked event that has since been applied, and gives its history record an expiry', async () => {
   const h = await aHistory();
   await h.deliver('e1', 'broken');
   await h.passDays(15);

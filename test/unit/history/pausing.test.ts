@@ -89,14 +89,17 @@ describe('pause', () => {
   it.each([
     ['applied if it succeeds', undefined, 'processed'],
     ['parked if it fails', new Error('still down'), 'parked'],
-  ])('that outlasts retryFor leaves the event one attempt, and it is %s', async (_, error, status) => {
-    const stack = await anOutage();
-    await stack.fail(['e1'], 'app', 'timed');
-    stack.clock.advance(hours(30));
-    stack.route.error = error;
+  ])(
+    'that lasts longer than retryFor leaves the event one more attempt, in which it is %s',
+    async (_, error, status) => {
+      const stack = await anOutage();
+      await stack.fail(['e1'], 'app', 'timed');
+      stack.clock.advance(hours(30));
+      stack.route.error = error;
 
-    await stack.drain();
+      await stack.drain();
 
-    expect([stack.route.calls.length, (await stack.row('e1')).status]).toEqual([2, status]);
-  });
+      expect([stack.route.calls.length, (await stack.row('e1')).status]).toEqual([2, status]);
+    },
+  );
 });

@@ -130,7 +130,7 @@ describe('a history outage', () => {
     );
   });
 
-  it('holds the commit until the write is queued, for at most 700 ms', async () => {
+  it('delays the commit by at most 700 ms, until the history write is queued', async () => {
     const h = await aHistory({ timeouts: true });
     h.stage.intercept((call) => (isHistoryCall(call) ? { wait: new Promise(() => {}) } : undefined));
     vi.useFakeTimers();

@@ -112,7 +112,7 @@ describe("a route's response", () => {
     expect((await h.show('--responses')).responseBodies).toEqual({});
   });
 
-  it('is erased from a record that the CLI of an earlier release has already erased', async () => {
+  it("is erased even if an earlier release's CLI has already marked the record as erased", async () => {
     const h = await aForwardingHistory(failing);
     const record = await h.services.history?.read('shop#e1');
     if (record !== undefined)
@@ -123,7 +123,7 @@ describe("a route's response", () => {
     expect(asText(await h.items())).not.toContain('canary');
   });
 
-  it('does not outlive its retention in an expired item that a new delivery reuses', async () => {
+  it('is removed if the event is delivered again after its history record has expired', async () => {
     const h = await aForwardingHistory((response) => response.end('canary'));
     h.clock.advance(days(31));
 
@@ -145,7 +145,7 @@ describe('the list of responses', () => {
     responses.reduce<readonly RecordedResponse[]>(addResponse, []);
   const failures = Array.from({ length: 12 }, (_, n) => at(n + 2));
 
-  it('keeps a 2xx while it drops later failures', () => {
+  it('keeps a 2xx response when it evicts old entries, and evicts later failures instead', () => {
     const list = listOf([at(1, 200), ...failures]);
 
     expect(list.map(({ attempt }) => attempt)).toEqual([1, 5, 6, 7, 8, 9, 10, 11, 12, 13]);

@@ -53,7 +53,7 @@ describe('events list', () => {
     expect(await h.run('events list')).toMatchObject({ code: 1, notes: expect.stringContaining('history: true') });
   });
 
-  it('needs no payload permission, and names the policy where one does', async () => {
+  it('works without the payload permission, whereas events export fails and names the policy', async () => {
     const h = await aHistory();
     await h.deliver('e1');
     h.stage.intercept((call) =>

@@ -57,7 +57,7 @@ it.each([1900, 3000, 8000, 15_000, 29_000])('commits when every connection takes
   expect(await timed(run())).toEqual(['committed', ms]);
 });
 
-it("does not count time spent behind the instance's own transaction", async () => {
+it('does not count the wait for a connection that another transaction of the same instance holds', async () => {
   const released = sleep(20_000);
   const connects = [Promise.resolve(), released];
   const run = instanceWith(() => connects.shift() ?? Promise.reject(new Error('reconnected')));

@@ -40,7 +40,7 @@ describe('a failed attempt', () => {
     expect((await failWith(error)).stored).toMatchObject({ message: 'cut \ufffd', causes: { length: 5 } });
   });
 
-  it('is the only outcome that maps a stack', async () => {
+  it('is the only outcome for which a stack trace is source-mapped', async () => {
     const { process } = createProtocol(await createMemoryStage(), { mapStack: () => expect.unreachable() });
 
     expect((await process(anEvent(), credit())).kind).toBe('processed');

@@ -179,7 +179,7 @@ describe('RetryLater', () => {
   it.each([
     [0, 'queued'],
     [1000, 'parked'],
-  ])('to a time %d ms past the 24-hour limit leaves the event %s', async (beyond, kind) => {
+  ])('that ends %d ms after the 24-hour limit leaves the event %s', async (beyond, kind) => {
     const protocol = await make();
     const { queue } = aQueue(protocol);
     const postponedSince = plus(T0, -(hours(24) - 60_000) - beyond);
@@ -233,7 +233,7 @@ describe('an attempt that crashes', () => {
     ]);
   });
 
-  it('is not given as the reason if every attempt threw and the last one could not be parked', async () => {
+  it('is not reported as the park reason if every attempt threw an error and the first parking failed', async () => {
     const protocol = await make();
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) {
       await protocol.process(anEvent(), throwing(new Error('boom')), { park: refuse });
@@ -295,7 +295,7 @@ describe('an attempt that crashes', () => {
     ['crashes', 0],
     ['max-attempts', 1],
   ])(
-    'and ends parked as %j allows only one more attempt for a message that was queued at that moment',
+    'and is parked as %j gets only one more attempt from a message that was queued at the time of parking',
     async (reason, throws) => {
       const protocol = await make();
       for (let n = 0; n < MAX_ATTEMPTS - throws; n += 1) await crash(protocol);

@@ -102,7 +102,7 @@ describe('a delivery whose handler fails', () => {
     ]);
   });
 
-  it('permanently is parked and acknowledged at once, so 15 in a row do not make the provider disable the endpoint', async () => {
+  it('with Permanent is parked and acknowledged at once, so 15 in a row do not make the provider disable the endpoint', async () => {
     const receiver = await make();
     const responses = [];
 
@@ -114,7 +114,7 @@ describe('a delivery whose handler fails', () => {
     expect(receiver.parked()).toHaveLength(15);
   });
 
-  it('permanently gets a 500 if the dead-letter queue is unavailable', async () => {
+  it('with Permanent gets a 500 if the dead-letter queue is unavailable', async () => {
     const receiver = await make();
     breakQueue(receiver, DEAD_LETTERS);
 

@@ -104,7 +104,7 @@ describe('a Twilio source', () => {
     expect(types).toEqual(['callback', 'onMessageAdded', 'received']);
   });
 
-  it('takes no Event Streams ID from a form with moved field boundaries', async () => {
+  it('does not treat a form as an Event Streams event if its field boundaries were moved to forge an id and a type', async () => {
     const moved = { Body: 'hi', id: '1', type: 'com.twilio.a' };
 
     expect(await typesAfter([{ Body: 'hiid1typecom.twilio.a' }], [moved])).toEqual(['received']);

@@ -39,7 +39,7 @@ describe.each(['queued', 'inline'] as const)('an equal entry in another batch, %
     [['$.id', 'entry-hash'], [1]],
     ['batch-position', [2]],
     [['$.id', 'batch-position'], [2]],
-  ])('with id %j results in this applied count and parking reason: %j', async (id, expected) => {
+  ])('with id %j gives the expected applied count and park reason: %j', async (id, expected) => {
     const { deliver, counts } = await start(id);
 
     await deliver(1, 1, 2);

@@ -23,7 +23,7 @@ describe('a redrive', () => {
   });
 
   it.each(['console', 'command line'] as const)(
-    'from the %s applies an event that is still being parked, however late its row is marked',
+    'from the %s applies an event whose dead letter was sent but whose row is not yet marked as parked',
     async (by) => {
       const receiver = await make(() => new Permanent('a bug'));
       await send(receiver);

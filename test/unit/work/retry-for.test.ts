@@ -90,7 +90,7 @@ describe('an event with retryFor', () => {
   });
 
   it.each([MAX_RECEIVES.events, MAX_RECEIVES.consumer])(
-    'lasts three days on %i receives, even if jitter picks no delay',
+    'is retried for three days within %i receives, even if jitter always picks a zero delay',
     (limit) => {
       const delays = Array.from({ length: limit - 1 }, (_, n) => paceReceives(milliseconds(0), n + 1, limit, days(3)));
 

@@ -145,9 +145,12 @@ describe('a stream batch', () => {
   it.each([
     [160_000, ['run 1', 'passed 1']],
     [160_001, ['discarded 1 RecordAgeExceeded after 0', 'passed 1']],
-  ])('with a maximum age of 100 s and a one-minute margin, at %d ms: %j', async (nowMs, expected) => {
-    expect((await deliver(1, [DONE], { maxAgeMs: 100_000 }, { now: () => nowMs })).happened).toEqual(expected);
-  });
+  ])(
+    'is delivered only until its maximum age of 100 s plus a one-minute margin: at %d ms, %j',
+    async (nowMs, expected) => {
+      expect((await deliver(1, [DONE], { maxAgeMs: 100_000 }, { now: () => nowMs })).happened).toEqual(expected);
+    },
+  );
 
   it('is not checkpointed if the mapping stops during the invocation', async () => {
     let ended = false;

@@ -77,7 +77,7 @@ describe('testReceiver', () => {
     expect((await receiver.send('stripe', paid())).error?.location).toContain('test-receiver.test.ts');
   });
 
-  it('delivers for a provider that signs with a private key', async () => {
+  it('sends an event for a provider that signs with a private key, which a test cannot have', async () => {
     await using receiver = await receiverWith(credit);
 
     const response = await receiver.send('paypal', { id: 'WH-1', event_type: 'PAYMENT.SALE.COMPLETED' });

@@ -106,7 +106,7 @@ describe.each(['inline', 'queued'] as const)('testSchedules with %s events', (pr
     });
   });
 
-  it('unwinds a handler that crashes in a step, and starts no further step', async () => {
+  it('runs the finally block of a handler that crashes in a step, but starts no further step', async () => {
     let [open, compensations] = [0, 0];
     const handle = async (_event: unknown, work: Work) => {
       open += 1;

@@ -37,7 +37,7 @@ it.each([
   [4, 'warn', 'can use 10'],
   [3, 'ok', 'at most 10 deliveries a second'],
 ])(
-  'doctor counts %i consumers with the other backlogs against a quota of 10, and reports %s',
+  'doctor adds a consumer concurrency of %i to that of the other queues, compares the sum with a quota of 10, and reports %s',
   async (consumers, verdict, text) => {
     const h = await aHistory();
     const limited = (MaximumConcurrency: number) => [{ ...ENABLED, ScalingConfig: { MaximumConcurrency } }];

@@ -203,7 +203,7 @@ describe("reconcile's coverage", () => {
     expect((await scene.reconcile()).code).toBe(code);
   });
 
-  it("never claims a period beyond the provider's retention", async () => {
+  it("limits the reported period to the provider's retention", async () => {
     await start('github');
 
     const { printed } = await scene.reconcile(['--last', '3d', '--json']);

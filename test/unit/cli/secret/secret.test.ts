@@ -127,7 +127,7 @@ describe('a new secret', () => {
     expect(noted[0]).toMatch(/^oncehook: github already has 2 secrets\. Remove the previous one/);
   });
 
-  it("is rejected for a key of forward's secret, with advice on where to store it", async () => {
+  it('is rejected if its name is the key of a secret that forward uses, and the error says where to store that', async () => {
     const on = { '*': forward('https://app.example.com/hook', { secret: 'app' }) };
     const operator = anOperator({
       readLocalState: () => STATE,
@@ -281,7 +281,7 @@ describe('the stored value', () => {
     expect(value).toEqual({ ...JSON.parse(BOTH), stripe: ['whsec_0123456789'] });
   });
 
-  it('can have an entry that is not a list replaced by set, but not by add', async () => {
+  it('lets set, but not add, replace an entry that is not a list', async () => {
     const odd = '{"github":"not a list"}';
 
     const set = await secret(['set', 'github'], aSecretStore(odd), { stdin: GITHUB_NEW });

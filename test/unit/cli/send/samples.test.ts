@@ -53,7 +53,7 @@ describe('a body that carries its own timestamp or signature', () => {
     });
   });
 
-  it('gets a note that they are replaced if it comes from a file, unlike other bodies', async () => {
+  it('causes a note that the timestamp and signature are replaced if it comes from a file', async () => {
     const notesOf = async (provider: ProviderPreset, type: string) => {
       const source = requireSignable(sourceOf(provider, type));
       const file = Buffer.from(
