@@ -4,7 +4,7 @@ import type { Deployment } from '../aws/deployment.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 
-/** What the event functions shared by the CLI and the console need. */
+/** The dependencies of the event functions that the CLI and the console share. */
 export interface EventServices {
   readonly deployment: Deployment;
   readonly inbox: OperatorInbox;

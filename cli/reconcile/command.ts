@@ -141,7 +141,9 @@ function* adviceOf({ counts, backfillable }: Reconciled, includeUnconfirmed: boo
 }
 
 /**
- * Reads the API key from the environment, or else from standard input or a prompt. @throws UserError if it is empty.
+ * Reads the API key from the environment, or else from standard input or a prompt.
+ *
+ * @throws UserError if it is empty.
  */
 async function readApiKey(
   { title }: ProviderApi,

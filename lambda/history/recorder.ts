@@ -45,7 +45,11 @@ export interface Recorder {
   wrap(processEvent: ProcessEvent): ProcessEvent;
   /** Records the events of a delivery that were queued, ignored or dropped. */
   recordOutcomes(source: Source, outcomes: readonly RecordedOutcome[]): Promise<void>;
-  /** Records a message that ended without a claim: parked for `parkReason`, or else split into its events. */
+  /**
+   * Records a queue message that the worker finished without claiming an event.
+   *
+   * @param parkReason Why it was parked, or `undefined` for a batch that was split into its events.
+   */
   onUnclaimed(envelope: Envelope, parkReason: ParkReason | undefined): Promise<void>;
 }
 

@@ -83,8 +83,8 @@ export async function decideOrder(
       claim.wasCleared === true && conflicts.every((each) => compareSequences(each.last.sequence, each.sequence) === 0);
     if (isReplayedTie && isEarly === true && alsoOnce === undefined) return { kind: 'undecided' };
     if (!isReplayedTie && order.scope === undefined && !conflicts.some(({ key }) => key === shared?.key)) {
-      // Clearing the event must also reset the default sequence that this source set. Otherwise every later event would
-      // wait for a twin.
+      // `sequence reset` resets the sequences listed here. They must include the default sequence that this source set,
+      // or every event after a reset would wait for a twin.
       const inDefault = shared === undefined ? await conflictsWith([ALSO_SOURCE]) : sharedConflicts;
       conflicts.push(...inDefault.filter((each) => each.last.sequence === conflicts[0]?.last.sequence));
     }
@@ -93,8 +93,8 @@ export async function decideOrder(
       : { kind: 'stale', conflicts };
   }
   if (!isContested) return { kind: 'in-order', order };
-  // Clearing an event resets the default sequence with the event's key as its holder, because its `alsoOnce` name is
-  // not known then.
+  // `sequence reset` stores the event's key as the default sequence's holder if the event was superseded before its
+  // `alsoOnce` name was known.
   if (isSamePosition(last, { sequence: order.sequence, holder: event.key }))
     return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };
   const hasWaited = claim.orderWaitUntil !== undefined && claim.orderWaitUntil <= deps.clock.now();

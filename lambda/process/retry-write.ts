@@ -7,7 +7,7 @@ import { milliseconds } from '../core/time.ts';
 export const RETRY_BASE = milliseconds(40);
 const RETRY_CAP = milliseconds(640);
 
-/** Five tries take about a second on average. A store that still fails after that is treated as unavailable. */
+/** The waits between five tries total at most 600 ms. A store that still fails after that is treated as unavailable. */
 const MAX_TRIES = 5;
 
 /** Reserved at the end of the invocation for the response. */

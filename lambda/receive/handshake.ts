@@ -62,9 +62,10 @@ export interface HandshakeDeps {
 }
 
 /**
- * Responds to a verified handshake. @returns `undefined` if the delivery is not a handshake.
+ * Responds to a verified handshake.
  *
  * @param secretIndex The index of the secret that verified the delivery.
+ * @returns `undefined` if the delivery is not a handshake.
  */
 export async function respondToSigned(
   deps: HandshakeDeps,

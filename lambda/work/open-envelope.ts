@@ -26,8 +26,9 @@ export type Opened =
 export interface OpenEnvelope {
   (source: Source, envelope: Envelope): Promise<Opened>;
   /**
-   * Re-identifies an envelope that an earlier release queued, and returns any other unchanged. @throws OncehookError
-   * `QUEUE_UNAVAILABLE`
+   * Re-identifies an envelope that an earlier release queued, and returns any other unchanged.
+   *
+   * @throws OncehookError `QUEUE_UNAVAILABLE`
    */
   upgrade(source: Source, envelope: Envelope): Promise<Envelope>;
 }

@@ -25,8 +25,7 @@ const EVENTS_QUEUE_RETENTION_SECONDS = 7 * 86_400;
  * from when it entered the DLQ. A message that SQS moved there can already be 6.25 days old (`MAX_RECEIVES.events`),
  * and the alarm still fires before it expires.
  *
- * @see
- * https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
  */
 const EVENTS_DLQ_AGE_SECONDS = 7 * 86_400;
 

@@ -10,8 +10,7 @@ import { uniqueName } from './unique-name.ts';
  * The maximum SQS retention. When SQS moves a message to a standard DLQ, retention still counts from when it was first
  * sent, so every message is kept for at least this long from then.
  *
- * @see
- * https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
  */
 const RETENTION = Duration.days(14);
 

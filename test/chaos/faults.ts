@@ -60,7 +60,10 @@ export function createChaosFaults(
   const held = new Map<string, string>();
   /** Invocations that recorded a step. If one of them queues a message, it holds the claim and is not a duplicate. */
   const withStep = new Set<string>();
-  /** Events planned to crash before their response that were queued instead, as during an inbox outage. */
+  /**
+   * Events that missed their planned "before the response" crash because they were queued, as happens during an inbox
+   * outage. Another event crashes in place of each one.
+   */
   const missed = new Set<string>();
   let zombies = 0;
   let refusals = 0;

@@ -184,8 +184,9 @@ export const buildRelease = (
 });
 
 /**
- * Finishes an event without applying it, because it is out of order or its twin was applied. @param appliedAs The
- * twin's inbox key.
+ * Finishes an event without applying it, because it is out of order or its twin was applied.
+ *
+ * @param appliedAs The twin's inbox key.
  */
 export const buildSupersede = (
   table: string,

@@ -55,8 +55,7 @@ export function createLog(namespace: string): Log {
  * Builds the embedded metric fields of a log line. Each metric is reported as a total, and most also by source. IDs are
  * never used as dimensions.
  *
- * @see
- * https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html
+ * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html
  */
 function embed(namespace: string, { source, values }: Measured = { source: undefined, values: [] }): object {
   if (values.length === 0) return {};

@@ -25,8 +25,8 @@ export type AttributeValue =
 export type Item = Record<string, AttributeValue>;
 
 /**
- * The deepest nesting of lists and maps. @see
- * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ * The deepest nesting of lists and maps.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
  */
 export const MAX_DEPTH = 31;
 

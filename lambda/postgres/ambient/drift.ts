@@ -38,8 +38,8 @@ export function watchDrift(): (level: Level, sql: string, isAlone: boolean) => s
     const inForce = new Map(settings.filter(({ owner }) => !isUndone(owner)).map(({ name, owner }) => [name, owner]));
     const isExpected = (owner: Level | undefined): boolean => {
       if (owner === undefined) return false;
-      // A setting normally outlives a savepoint, so compare only the outermost nested levels, which replace real
-      // transactions.
+      // On a pool, the outermost nested level would be a real transaction, and deeper levels its savepoints. A setting
+      // lasts for that whole transaction, so it is expected in any query under the same outermost level.
       return owner.parent === undefined || (!isAlone && outermost(owner) === outermost(level));
     };
     return [...inForce.values()].every(isExpected) ? undefined : DRIFT.setting;

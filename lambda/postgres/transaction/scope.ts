@@ -92,7 +92,7 @@ export function createScope(): Scope {
 
 /** One call of `outsideTransaction`. */
 export interface Outside {
-  /** Its connections or queries, any of which may be waiting for a lock while it is running. */
+  /** The call's connections and queries. One that keeps running may be blocked by a lock that the event holds. */
   readonly waits: Set<{ isRunning(): boolean }>;
   /** Rejects the call, without waiting for its function. */
   fail(error: Error): void;

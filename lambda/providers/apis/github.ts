@@ -34,8 +34,7 @@ const ALWAYS_SENT = new Set([
  * @see https://docs.github.com/en/rest/repos/webhooks
  * @see https://docs.github.com/en/rest/orgs/webhooks
  * @see https://docs.github.com/en/rest/apps/webhooks
- * @see
- * https://docs.github.com/en/apps/creating-github-apps/authenticating-with-a-github-app/generating-a-json-web-token-jwt-for-a-github-app
+ * @see https://docs.github.com/en/apps/creating-github-apps/authenticating-with-a-github-app/generating-a-json-web-token-jwt-for-a-github-app
  * @see https://github.com/octokit/request.js/issues/797
  * @see https://docs.github.com/en/webhooks/testing-and-troubleshooting-webhooks/redelivering-webhooks
  */

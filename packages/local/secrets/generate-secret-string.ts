@@ -14,8 +14,7 @@ const DEFAULT_LENGTH = 32;
 /**
  * Generates a secret value from a template's `GenerateSecretString` settings, as Secrets Manager does.
  *
- * @see
- * https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-properties-secretsmanager-secret-generatesecretstring.html
+ * @see https://docs.aws.amazon.com/AWSCloudFormation/latest/TemplateReference/aws-properties-secretsmanager-secret-generatesecretstring.html
  */
 export function generateSecretString(wanted: Readonly<Record<string, unknown>>): string {
   const excluded = new Set(String(wanted['ExcludeCharacters'] ?? ''));

@@ -1,4 +1,4 @@
-/** What the recorder and the test share. It uses only the parts of the emulator that every release has. */
+/** The scenario that the recorder and the test share. It uses only the emulator features that every release has. */
 import { DynamoDBClient, GetItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { unmarshall } from '@aws-sdk/util-dynamodb';
 import { writeJson } from '../../../packages/local/gateway/json-response.ts';

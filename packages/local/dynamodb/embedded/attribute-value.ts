@@ -8,8 +8,8 @@ const VALUE_TYPES = ['S', 'N', 'B', 'BOOL', 'NULL', 'M', 'L', 'SS', 'NS', 'BS'] 
 export type ValueType = (typeof VALUE_TYPES)[number];
 
 /**
- * The maximum nesting depth, counting the attribute itself. @see
- * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ * The maximum nesting depth, counting the attribute itself.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
  */
 export const MAX_NESTING = 32;
 

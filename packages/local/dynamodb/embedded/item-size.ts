@@ -9,8 +9,8 @@ import { parseDecimal } from './decimal.ts';
 export const MAX_ITEM_BYTES = 409_600;
 
 /**
- * The fixed overhead of a list or map, in bytes. @see
- * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/CapacityUnitCalculations.html
+ * The fixed overhead of a list or map, in bytes.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/CapacityUnitCalculations.html
  */
 const DOCUMENT_BYTES = 3;
 /** The overhead of each element of a list or map, in bytes, from the page linked above. */

@@ -15,8 +15,8 @@ export interface KeySchema {
 }
 
 /**
- * The maximum size of a partition key. @see
- * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
+ * The maximum size of a partition key.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
  */
 export const MAX_PARTITION_KEY_BYTES = 2048;
 /** The maximum size of a sort key, from the page linked above. */

@@ -8,8 +8,8 @@ import { itemSize } from './item-size.ts';
 import type { View } from './view.ts';
 
 /**
- * The maximum number of bytes that one Query or Scan reads. @see
- * https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Query.Pagination.html
+ * The maximum number of bytes that one Query or Scan reads.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Query.Pagination.html
  */
 export const MAX_PAGE_BYTES = 1024 * 1024;
 

@@ -15,8 +15,8 @@ import { attributesOfKey, type KeySchema } from './key-schema.ts';
 export const RETENTION_MS = 24 * 60 * 60 * 1000;
 
 /**
- * The default number of records in a `GetRecords` response. @see
- * https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_streams_GetRecords.html
+ * The default number of records in a `GetRecords` response.
+ * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_streams_GetRecords.html
  */
 const MAX_RECORDS = 1000;
 
