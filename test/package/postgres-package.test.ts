@@ -82,7 +82,7 @@ describe('oncehook-postgres installed alongside oncehook', () => {
   it.each([
     ['oncehook-postgres', 'oncehook/postgres'],
     ['oncehook/postgres', 'oncehook-postgres'],
-  ])('joins services that import %s to a route that imports %s', async (...names) => {
+  ])('runs a service that imports %s in the transaction of a route that imports %s', async (...names) => {
     const load = createRequire(join(app, 'package.json'));
     const [services, routes]: [typeof Postgres, typeof Postgres] = [load(names[0]), load(names[1])];
     const pglite = new PGlite();

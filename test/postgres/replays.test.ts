@@ -83,7 +83,7 @@ describe('two stacks, or a recreated inbox', () => {
     expect(await second.shown()).toMatchObject({ status: 'processed', result: { alreadyApplied: true } });
   });
 
-  it('do not apply it again when an unfinished row is cleared, but do for a replay', async () => {
+  it('do not apply an event again after inbox clear of an unfinished row, but do after events replay', async () => {
     const { aStack, runs, loseNextResponse } = await aRoute();
     await (await aStack()).send();
     const second = await aStack(60_000);
@@ -190,10 +190,13 @@ it.each([
   [days(14), days(14) - 1, '200 already-applied'],
   [days(14), days(14), '200 applied'],
   ['forever', days(10_000), '200 already-applied'],
-] as const)('with a window of %s, a generation higher by %s gets %s', async (dedupWindow, gap, expected) => {
-  const app = await anApplication(servers(), PG);
-  const send = (generation: number) => app.deliver(() => {}, { generation, replay: false, dedupWindow });
-  await send(7);
+] as const)(
+  'with a dedup window of %s, a request whose generation is higher by %s gets %s',
+  async (dedupWindow, gap, expected) => {
+    const app = await anApplication(servers(), PG);
+    const send = (generation: number) => app.deliver(() => {}, { generation, replay: false, dedupWindow });
+    await send(7);
 
-  expect(await send(7 + gap)).toBe(expected);
-});
+    expect(await send(7 + gap)).toBe(expected);
+  },
+);

@@ -113,18 +113,21 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
     ['five times', {}, 100, 5],
     ['for a third of the provider’s deadline', { deadline: seconds(3) }, 100, 4],
     ['while there is time to start the handler', { remainingMs: 5000 }, 1000, 3],
-  ])('retries an unanswered claim %s, then reports the store as down', async (_howLong, options, eachTakes, tries) => {
-    const { stage, process, clock } = await make();
-    stage.intercept(() => {
-      clock.advance(eachTakes);
-      return { before: lostResponse() };
-    });
+  ])(
+    'retries a claim that gets no response %s, then reports the store as down',
+    async (_howLong, options, eachTakes, tries) => {
+      const { stage, process, clock } = await make();
+      stage.intercept(() => {
+        clock.advance(eachTakes);
+        return { before: lostResponse() };
+      });
 
-    const outcome = await process(anEvent(), credit(), options);
+      const outcome = await process(anEvent(), credit(), options);
 
-    expect(outcome).toEqual({ kind: 'store-down', reason: 'STORE_UNAVAILABLE' });
-    expect(stage.calls).toHaveLength(tries);
-  });
+      expect(outcome).toEqual({ kind: 'store-down', reason: 'STORE_UNAVAILABLE' });
+      expect(stage.calls).toHaveLength(tries);
+    },
+  );
 
   it('releases the claim without counting an attempt when a slow response leaves no time to run', async () => {
     const { stage, process, clock } = await make();

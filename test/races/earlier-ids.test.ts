@@ -55,7 +55,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     expect(await applied()).toBe(ids);
   });
 
-  it('replaces an expired row with a marker', async () => {
+  it('replaces an expired row under the earlier ID with a marker, which deduplicates a delivery to the earlier release', async () => {
     const { send, clock } = await make();
     await send(OLD);
     clock.advance(days(14));
@@ -78,7 +78,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     expect(await stage.items('accounts')).toMatchObject([{ entries: 4 }]);
   });
 
-  it('does not replace a marker that a competitor has already replaced', async () => {
+  it('does not replace a marker that another worker has already replaced', async () => {
     const { send, store, clock } = await make();
     await send(current());
     const marker = (await store.read(OLD.key)) ?? expect.unreachable();
@@ -93,17 +93,20 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
   it.each([
     ['commits', credit(), 'duplicate'],
     ['fails', fail, 'processed'],
-  ])('applies the event once when the earlier release %s during the handler', async (_case, earlier, kind) => {
-    const { process, send, applied, store } = await make();
+  ])(
+    'applies the event once when an attempt by the earlier release %s while the handler runs',
+    async (_case, earlier, kind) => {
+      const { process, send, applied, store } = await make();
 
-    const first = await process(current(), async (event, work) => {
-      await process(OLD, earlier);
-      return credit()(event, work);
-    });
+      const first = await process(current(), async (event, work) => {
+        await process(OLD, earlier);
+        return credit()(event, work);
+      });
 
-    expect([first.kind, await send(current()), await applied()]).toEqual(['retry-later', kind, 'old']);
-    expect(await store.read('bazaar#new')).toMatchObject({ status: 'superseded', appliedAs: OLD.key, failures: 0 });
-  });
+      expect([first.kind, await send(current()), await applied()]).toEqual(['retry-later', kind, 'old']);
+      expect(await store.read('bazaar#new')).toMatchObject({ status: 'superseded', appliedAs: OLD.key, failures: 0 });
+    },
+  );
 
   it.each([0, 15])('applies an ambiguous event after %d days only when forced', async (age) => {
     const { send, clock, parked } = await make();
@@ -141,7 +144,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     [0, 2],
     [98, 2],
     [99, 1],
-  ])('commits %d messages together with %d inbox rows', async (messages, rows) => {
+  ])('writes the marker row only if the transaction has room: %d messages, %d inbox rows', async (messages, rows) => {
     const { process, stage } = await make();
 
     const outcome = await process(current(), async (_event, work) => {

@@ -51,13 +51,16 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     ['the older event', store, named(store)],
     ['the newer event', named(store), store],
     ['both events', named(store), named(store)],
-  ])('orders the sources of one scope when alsoOnce names %s', async (_case, newer, older) => {
-    const { process, stage } = await make();
-    await process(eventOf('a2'), scoped('billing', newer));
+  ])(
+    'supersedes an older event from another source in the same scope, when alsoOnce is called by %s',
+    async (_case, newer, older) => {
+      const { process, stage } = await make();
+      await process(eventOf('a2'), scoped('billing', newer));
 
-    expect((await process(eventOf('b1'), scoped('billing', older))).kind).toBe('superseded');
-    expect(await stage.items('accounts')).toMatchObject([{ version: 2 }]);
-  });
+      expect((await process(eventOf('b1'), scoped('billing', older))).kind).toBe('superseded');
+      expect(await stage.items('accounts')).toMatchObject([{ version: 2 }]);
+    },
+  );
 
   it('keeps different scopes independent, even one named like a source', async () => {
     const { process } = await make();
@@ -73,7 +76,7 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     expect((await process(eventOf('a1'), scoped('billing', store))).kind).toBe('superseded');
   });
 
-  it('drops a tie from another source of the scope that has the same event ID', async () => {
+  it('supersedes an event with an equal sequence from another source in the scope, even if its event ID is the same', async () => {
     const { process } = await make();
     await process(eventOf('a2'), scoped('billing', store));
 
@@ -83,16 +86,19 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
   it.each([
     [97, 'processed'],
     [98, 'parked'],
-  ])('counts the scope as a transaction item: %d messages are %s', async (messages, kind) => {
-    const { process } = await make();
-    const emit: Handler<never> = async (_event, work) => {
-      for (let n = 0; n < messages; n += 1) work.emit('changed', n);
-    };
+  ])(
+    "uses one transaction item for the scope's sequence, so an event with %d messages is %s",
+    async (messages, kind) => {
+      const { process } = await make();
+      const emit: Handler<never> = async (_event, work) => {
+        for (let n = 0; n < messages; n += 1) work.emit('changed', n);
+      };
 
-    expect((await process(eventOf('a1'), scoped('billing', emit))).kind).toBe(kind);
-  });
+      expect((await process(eventOf('a1'), scoped('billing', emit))).kind).toBe(kind);
+    },
+  );
 
-  it('orders twins whose transactions have no room for the default scope', async () => {
+  it("still orders twins when the transaction has no free item for the default scope's sequence", async () => {
     const { process } = await make();
     const full = named(async (_event, work) => {
       for (let n = 0; n < 97; n += 1) work.emit('changed', n);
@@ -104,7 +110,7 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     expect(outcomes).toEqual(['processed', 'duplicate', 'superseded']);
   });
 
-  it('applies a lower number after a reset', async () => {
+  it('applies an event with a lower sequence after an operator resets the sequence', async () => {
     const { process, stage } = await make();
     const sequences = createOperatorSequences({ client: stage.client, table: TABLES.sequences, isLocal: true });
     const [from, to] = [

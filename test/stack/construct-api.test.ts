@@ -100,7 +100,7 @@ describe('the construct', () => {
     expect(template.toJSON()['Metadata'].OncehookSources.map(decodeSource)).toMatchObject([{ name: 'shop' }]);
   });
 
-  it('lets a SQL consumer wait for its database, with an alarm', () => {
+  it("gives a SQL consumer's messages 1,000 receives, and adds a DatabaseUnavailable alarm", () => {
     expect(queue(template, 'OutboxQueuesQueue').Properties.RedrivePolicy.maxReceiveCount).toBe(1000);
     template.hasResourceProperties('AWS::CloudWatch::Alarm', {
       MetricName: 'DatabaseUnavailable',

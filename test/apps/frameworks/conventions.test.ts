@@ -56,7 +56,7 @@ describe('Express', () => {
     expect(summaryOf(response)).toBe('401 rejected altered');
   });
 
-  it('wraps a router, so that its parser and its signature check run inside', async () => {
+  it('can wrap a whole router, so that its body parser runs inside db.nodeRoute', async () => {
     const { wrap } = await aNodeApplication(servers());
     const router = express.Router().post('/', express.json(), echo);
 
@@ -105,7 +105,7 @@ describe('Express', () => {
     expect([summaryOf(response), warningsOf(response)]).toEqual(['200 applied', null]);
   });
 
-  it("keeps earlier middleware's headers, and shows it only the status that was sent", async () => {
+  it('keeps the headers of earlier middleware, which sees only the final status', async () => {
     const { wrap, violateAtCommit } = await aNodeApplication(servers());
     const logged = Promise.withResolvers<number>();
     const url = await serveExpress((app) => {
@@ -315,7 +315,7 @@ describe('node:http', () => {
     expect([await done.promise, logs]).toEqual([500, [expect.stringContaining('connection closed')]]);
   });
 
-  it("runs req.on('end') in the transaction although the end of the stream arrives from outside it", async () => {
+  it("runs a req.on('end') listener in the transaction, even if the event is emitted from another async context", async () => {
     const { wrap, create, ids } = await aNodeApplication(servers());
     const gate = createGate();
     const wrapped = wrap((req: IncomingMessage, res: ServerResponse) => {

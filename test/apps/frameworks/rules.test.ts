@@ -51,7 +51,7 @@ describe.each(FRAMEWORKS)('db.nodeRoute in $name', ({ serve }) => {
     ["the framework's method", ({ send }) => send(200)],
     ['an empty 204', ({ res }) => res.writeHead(204).end()],
     ['flushed headers', ({ res }) => [res.flushHeaders(), res.write('a'), res.end('b')]],
-  ])('sends nothing of %s if COMMIT is rejected', async (_what, respond) => {
+  ])('discards a response written with %s if COMMIT is rejected', async (_what, respond) => {
     const { url, ids } = await aRoute(async (exchange, { create, violateAtCommit }) => {
       await create('a');
       await violateAtCommit();
@@ -139,7 +139,7 @@ describe.each(FRAMEWORKS)('db.nodeRoute in $name', ({ serve }) => {
   it.each([
     ['a guarded', true],
     ['an unguarded', false],
-  ])('keeps a 500 that is followed by %s 200', async (_what, isGuarded) => {
+  ])('keeps a 500 if the handler then makes %s attempt to send a 200', async (_what, isGuarded) => {
     const seen: boolean[] = [];
     const { url, ids } = await aRoute(async ({ res, send }, { create }) => {
       await create('a');

@@ -55,7 +55,7 @@ describe.each(['0daabcc', '3031d77'])('data stored by %s', (release) => {
     expect(await stage.items('inbox')).toContainEqual(expect.objectContaining({ result: { version: 1 } }));
   });
 
-  it('keeps its SQL sequences and names', async () => {
+  it('keeps its sequences and alsoOnce names in PostgreSQL', async () => {
     const { send } = await openSql();
 
     expect(await send('a', 'older', 'a\\b\0', { version: 4 })).toBe('superseded');
@@ -84,7 +84,7 @@ describe.each(['0daabcc', '3031d77'])('data stored by %s', (release) => {
     ['events backfill --type new --yes', 'ignored'],
     ['events replay shop large --reason test --yes', 'large'],
     ['dlq redrive --all', 'parked'],
-  ])('applies one history record with %s', async (command, eventId) => {
+  ])('applies an event from its history record with %s', async (command, eventId) => {
     const h = await openHistory();
     h.deploy('new', 'broken');
 
@@ -110,7 +110,7 @@ describe.each(['0daabcc', '3031d77'])('data stored by %s', (release) => {
     expect((await h.run('events show shop unwritten --body')).body).toContain('"id":"unwritten"');
   });
 
-  it('delivers its exported events', async () => {
+  it('includes exported events that testReceiver can still send', async () => {
     const bodies: unknown[] = [];
     const on: Record<string, Handler> = { paid: async ({ body }) => void bodies.push(body) };
     const sources = defineSources({

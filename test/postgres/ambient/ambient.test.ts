@@ -80,7 +80,7 @@ describe('an ambient pg pool', () => {
     expect(await app.ids()).toEqual(['; commit']);
   });
 
-  it('moves a checked-out client to a real connection after the commit', async () => {
+  it('lets a client that was checked out during the event run queries after the commit', async () => {
     const app = await anApplication(servers(), PG);
     const connected = Promise.withResolvers<PoolClient>();
     await app.deliver(() => app.client.connect().then(connected.resolve));
@@ -92,7 +92,7 @@ describe('an ambient pg pool', () => {
     expect(await app.ids()).toEqual(['a']);
   });
 
-  it('runs a query object that an ordinary request has used', async () => {
+  it('accepts a query config object that was already used outside an event', async () => {
     const app = await anApplication(servers(), PG);
     // pg 8.16 leaves the pool's callback on the object.
     const insert = { name: 'insert', text: 'insert into accounts values ($1) returning id', callback() {} };
@@ -120,7 +120,7 @@ describe('an ambient pg pool', () => {
   });
 
   it.each<SharedClient>([DRIZZLE, KYSELY])(
-    'works under the $name adapter, and warns when used directly',
+    'can be used by the $name adapter, and warns about a query that bypasses that adapter',
     async (orm) => {
       const app = await anApplication(servers(), {
         ...orm,
@@ -195,7 +195,7 @@ describe('an ambient Drizzle database', () => {
     expect(await ids()).toEqual(['kept']);
   });
 
-  it('works as the primary of withReplicas, and cannot wrap its result', async () => {
+  it('works as the primary of withReplicas, but ambient rejects the result of withReplicas', async () => {
     const app = await anApplication(servers(), DRIZZLE);
     const db = withReplicas(app.client, [app.unwrapped]);
 

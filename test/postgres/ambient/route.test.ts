@@ -204,7 +204,7 @@ describe('the transaction', () => {
     expect(await route.ids()).toEqual(['run 1', 'run 2']);
   });
 
-  it('refuses a request whose lock has passed to another event, and reports the epoch', async () => {
+  it('rejects a request with an outdated lock epoch, and reports the current epoch', async () => {
     const route = await aRoute();
     const send = (key: string, epoch: number) =>
       route.send(aForwardedRequest({ key, lock: { key: 'lock:cus_1', epoch } }));

@@ -160,7 +160,7 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
       expect(app.logs).toEqual([expect.stringContaining('not retried')]);
     });
 
-    it('holds a later query until COMMIT, and rejects it if COMMIT fails', async () => {
+    it('delays a query that starts after the route has returned until COMMIT ends, and rejects it if COMMIT fails', async () => {
       const app = await anApplication(servers(), library);
       await app.pool.query('create table slots (n int unique deferrable initially deferred)');
       const blocker = await app.pool.connect();
@@ -202,7 +202,7 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
       ['do $$ begin raise lock_not_available; end $$', '503 busy'],
       ['select pg_terminate_backend(pg_backend_pid())', '503 database-unavailable'],
       ['select 1; /* done */ COMMIT', '500 misconfigured transaction-control'],
-    ])('commits nothing when the route hides the failure of: %s', async (statement, expected) => {
+    ])('commits nothing even if the route catches the error from: %s', async (statement, expected) => {
       const app = await anApplication(servers(), library);
 
       const summary = await app.deliver(() => create(app.client, 'a').then(() => caught(raw(app.client, statement))));

@@ -138,7 +138,7 @@ describe('an ambient Prisma client', () => {
     expect([await app.ids(), app.logs]).toEqual([['audit'], [expect.stringContaining('ambient()')]]);
   });
 
-  it('shows extensions, such as one for read replicas, which queries are in a nested transaction', async () => {
+  it('lets extensions, such as one for read replicas, see which queries run in a nested transaction', async () => {
     const kinds: unknown[] = [];
     const app = await anExtendedApplication((base) =>
       base.$extends({

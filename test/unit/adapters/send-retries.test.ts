@@ -45,7 +45,7 @@ describe('a send to SQS', () => {
     ['InternalError', SERVER_ERROR],
     ['ECONNRESET', Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' })],
     ['RequestThrottled', sdkError('RequestThrottled', { $fault: 'client' })],
-  ])('outlasts five seconds of %s and logs the cause', async (reason, error) => {
+  ])('is retried through five seconds of %s, and logs the cause', async (reason, error) => {
     const [single, batch] = [setUp(), setUp()];
     single.failFor(5000, error);
     batch.failFor(5000, error);

@@ -62,7 +62,7 @@ describe('the plan of a fault-injection run', () => {
 });
 
 describe('the disruptions of a round', () => {
-  it('are determined by the seed, and include one of DynamoDB', () => {
+  it('are determined by the seed, and include one DynamoDB disruption', () => {
     const disruptions = planDisruptions(createChance('seed'));
 
     expect(planDisruptions(createChance('seed'))).toEqual(disruptions);

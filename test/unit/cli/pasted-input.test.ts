@@ -51,7 +51,7 @@ describe.each(['set', 'add'])('secret %s', (verb) => {
     ['github', 'abcdefgh\u200Bijklmnopqrstuvwxyz', 'invisible'],
     ['github', 'a\0b\0c\0', 'UTF-16'],
     ['reconcile:stripe', SECRET, 'API key'],
-  ])('keeps the working secret of %s when given %j', async (source, stdin, cause) => {
+  ])('leaves the stored secret of %s unchanged when given the invalid input %j', async (source, stdin, cause) => {
     const { code, output } = await run(['secret', verb, source], stdin);
 
     expect([code, scene.secrets.writes, scene.apiKeys.writes]).toEqual([1, 0, 0]);

@@ -27,7 +27,7 @@ it.each<[string, Partial<EventRule>]>([
   ['order', { order: { resource: broadcaster, sequence: () => 1 } }],
   ['serialize', { serialize: broadcaster }],
   ['schema', { schema: { '~standard': { version: 1, vendor: 'test', validate: requireEvent } } }],
-])("forwards a revocation that the wildcard's %s cannot read", async (_option, rule) => {
+])("forwards a revocation even though the wildcard rule's %s would fail on its body", async (_option, rule) => {
   expect(await forwardedWith(rule, aRevocation(1))).toEqual([aRevocation(1)]);
 });
 

@@ -70,7 +70,7 @@ it.each([
   ['allowPrivateNetwork', ['10.0.0.1', '172.31.255.255', '192.168.0.1', '100.64.0.1', 'fd12::1']],
   ['isLocal', ['127.0.0.1', '::1']],
   ['nothing', ['169.254.0.1', 'fd00:ec2::1', 'fe80::1%eth0', '0.0.0.0', '::ffff:7f00:1', 'text']],
-])('%s allows %j', (needed, addresses) => {
+])('the address check requires %s to allow %j', (needed, addresses) => {
   const none = { isEncrypted: false, allowPrivateNetwork: false, isLocal: false };
   for (const address of addresses) {
     const allowing = Object.keys(none).filter((name) => isAllowedAddress(address, { ...none, [name]: true }));

@@ -230,7 +230,7 @@ describe("an event that gets a 2xx without db.route's mark", () => {
     expect([h.sent(), h.parked()]).toEqual([3, []]);
   });
 
-  it('is processed without exactlyOnce, with a warning if the URL has sent marks', async () => {
+  it('is marked as processed if exactlyOnce is off, with a warning if earlier responses from the URL had the mark', async () => {
     const { receiver, send } = await aForwarder((...call) => (call[1] === 2 ? wrapped : page)(...call));
 
     for (const id of ['a', 'b', 'c']) await send(id);

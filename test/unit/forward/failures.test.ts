@@ -80,7 +80,7 @@ describe('a failed request', () => {
     expect([early.length, receiver.parked.length]).toEqual([0, 1]);
   });
 
-  it('is an exception to the around hook, which can neither hide it nor undo a success', async () => {
+  it('appears as an exception in the around hook, which can neither suppress it nor fail a successful request', async () => {
     const seen: unknown[] = [];
     const around: Hooks['around'] = (_event, next) =>
       next().then(

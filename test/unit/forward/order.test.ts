@@ -102,7 +102,7 @@ it.each([
   },
 );
 
-it("starts a new scope from its sources' sequences", async () => {
+it('starts a new scope from the sequences that its sources have already stored', async () => {
   const h = await anOrderedRoute({ scope: 'billing' });
   await h.stage.put('sequences', { resource: 'a#sub_1', lastSequence: 5, eventId: '5' });
 

@@ -184,7 +184,7 @@ describe('a control message', () => {
     expect(isForwarded(provider, type, { [type]: route })).toBe(true);
   });
 
-  it('skips a wildcard handler with a longer prefix', () => {
+  it('goes to a forwarding wildcard even if a more specific wildcard has a handler', () => {
     expect(isForwarded(plaid(), 'ITEM.WEBHOOK_UPDATE_ACKNOWLEDGED', { '*': route, 'ITEM.*': handler })).toBe(true);
   });
 

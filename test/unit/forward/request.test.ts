@@ -48,14 +48,17 @@ describe('a forwarded request', () => {
   it.each([
     [svix(), { 'svix-id': 'msg_1' }],
     [gitlab({ proof: 'secret-token' }), { 'x-gitlab-token': SECRET }],
-  ])("keeps a signed ID, and sends the application's token (%#)", async (provider, headers) => {
-    const { receiver, requests } = await aForwarder(undefined, { provider });
+  ])(
+    "keeps the ID that the provider signed, and replaces a provider's token with the application's secret (%#)",
+    async (provider, headers) => {
+      const { receiver, requests } = await aForwarder(undefined, { provider });
 
-    await receiver.send('shop', { type: 'paid' }, { id: 'msg_1' });
-    await receiver.drain();
+      await receiver.send('shop', { type: 'paid' }, { id: 'msg_1' });
+      await receiver.drain();
 
-    expect(requests).toMatchObject([{ headers }]);
-  });
+      expect(requests).toMatchObject([{ headers }]);
+    },
+  );
 
   it("verifies whether Polar's secret is read as base64 or as text", async () => {
     const { receiver, requests, send } = await aForwarder(undefined, { provider: polar() });
@@ -68,7 +71,7 @@ describe('a forwarded request', () => {
       expect(new Webhook(key).verify(body, headers)).toHaveProperty('id', 'evt_1');
   });
 
-  it.each(['wire', 'inflated'] as const)('stays compressed and signs the %s bytes', async (signs) => {
+  it.each(['wire', 'inflated'] as const)('stays compressed, with a signature over the %s bytes', async (signs) => {
     const provider = hmac({ header: 'x-signature', id: '$.id', signs, redelivers: true });
     const { receiver, requests } = await aForwarder(undefined, { provider });
     const bytes = { inflated: '{"id":"1"}', wire: gzipSync('{"id":"1"}') };

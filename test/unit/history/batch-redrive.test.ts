@@ -43,7 +43,7 @@ describe('a batch with a discarded entry', () => {
   });
 });
 
-it('a redriven batch omits only the entry that was discarded under a shared earlier ID', async () => {
+it('a redriven batch omits only the discarded entry, even if another entry has the same earlier ID', async () => {
   const h = await aHistory();
   await h.deliverBatch([{ id: 'null', type: 'paid', n: 0 }, { id: 'null', type: 'paid', n: 1 }, INVALID]);
   for (const batch of h.queued()) {

@@ -73,7 +73,7 @@ describe('a pasted filter', () => {
     expect((await h.run(ERASE, '--tag', pasted('cus_7'))).printed).toHaveLength(1);
   });
 
-  it.each(['"cus_7"', 'Doe, Jo'])('selects only the tag %s if that exists', async (customer) => {
+  it.each(['"cus_7"', 'Doe, Jo'])('is taken literally if the tag %s exists', async (customer) => {
     const h = await aHistory();
     await h.deliver('e1');
     await h.deliver('e2', 'paid', { customer });
@@ -81,7 +81,7 @@ describe('a pasted filter', () => {
     expect((await h.run(ERASE, '--tag', customer)).printed).toEqual([expect.stringContaining('e2')]);
   });
 
-  it.each(['"new"', 'new, urgent'])('selects only the type %s if that exists', async (type) => {
+  it.each(['"new"', 'new, urgent'])('is taken literally if the type %s exists', async (type) => {
     const h = await aHistory();
     await h.deliver('plain', 'new', {}, 'keeping');
     await h.deliver('exact', type, {}, 'keeping');

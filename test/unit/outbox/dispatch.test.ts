@@ -237,7 +237,7 @@ describe('messages of a group, for a FIFO queue', () => {
   it.each([
     ['of no group', undefined, true],
     ['on a queue that keeps no order', group, false],
-  ])('%s share a batch and do not wait for a failed message', async (_, of, isFifo) => {
+  ])('%s share a batch, and do not wait for a failed message', async (_, of, isFifo) => {
     const messages = many(11, { group: of });
     const { deps, batches, controls, taken } = await make(messages, isFifo);
     refuseFirst(controls, 'InternalError');

@@ -28,7 +28,7 @@ describe('a Meta source', () => {
     expect(receiver.parked()).toHaveLength(1);
   });
 
-  it('applies a regrouped change once per account, and names the account', async () => {
+  it("applies an account's change once even if it is redelivered in a different batch, and passes the account to the handler", async () => {
     const { deliver, handled } = await receiverOf(meta());
     const entry = (id: string) => ({ id, time: 7, changes: [{ field: 'message_template_status_update', value: {} }] });
 
@@ -94,7 +94,7 @@ describe('a Twilio source', () => {
     expect(await typesAfter([{ ...failed, ErrorCode: '30003' }], [{ ...failed, ErrorCode: '30005' }])).toHaveLength(2);
   });
 
-  it('reserves the type received for incoming messages', async () => {
+  it('gives the type "received" only to incoming messages', async () => {
     const types = await typesAfter(
       [{ RecordingSid: 'RE1' }],
       [{ EventType: 'onMessageAdded', Body: 'hi' }],
@@ -162,15 +162,18 @@ it.each([
   ['missed', microsoftGraph(), { value: [{ lifecycleEvent: 'missed', changeType: 'updated' }] }, {}],
   ['ping', github(), { zen: 'z' }, { 'x-github-event': 'ping' }],
   ['ping', intercom(), { topic: 'ping' }, {}],
-])('the control message %s reaches only a handler that names it', async (type, provider, body, headers) => {
-  const business = await receiverOf(provider, ['*', 'channel.*', 'channel.subscribe', 'updated']);
-  const named = await receiverOf(provider, [type]);
+])(
+  'the control message %s reaches only a handler that is registered for its exact type',
+  async (type, provider, body, headers) => {
+    const business = await receiverOf(provider, ['*', 'channel.*', 'channel.subscribe', 'updated']);
+    const named = await receiverOf(provider, [type]);
 
-  const response = await business.deliver(body, headers);
-  await named.deliver(body, headers);
+    const response = await business.deliver(body, headers);
+    await named.deliver(body, headers);
 
-  expect([response.statusCode, business.types(), named.types()]).toEqual([200, [], [type]]);
-});
+    expect([response.statusCode, business.types(), named.types()]).toEqual([200, [], [type]]);
+  },
+);
 
 it('applies a GitHub event that arrives during a brief SQS fault', async () => {
   const { deliver, types, receiver } = await receiverOf(github());

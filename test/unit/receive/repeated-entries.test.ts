@@ -58,7 +58,7 @@ describe.each(['queued', 'inline'] as const)('an equal entry in another batch, %
     expect(counts()).toEqual([3, 'ambiguous-id', 'ambiguous-id']);
   });
 
-  it('is parked too while the first entry is parked', async () => {
+  it('is also parked while the entry in the first batch is parked', async () => {
     const { deliver, parked, state } = await start('body-hash');
     state.isBroken = true;
 
@@ -70,7 +70,7 @@ describe.each(['queued', 'inline'] as const)('an equal entry in another batch, %
   it.each([
     ['batch-position', 2],
     ['entry-hash', 1],
-  ] as const)('does not repeat an applied batch after a change to %s', async (id, applied) => {
+  ] as const)('does not apply a batch again after the id option changes to %s', async (id, applied) => {
     const { deliver, counts, deploy } = await start('body-hash');
     await deliver(1);
 

@@ -28,7 +28,7 @@ async function failingOnce() {
 }
 
 describe('an event with retryFor', () => {
-  it('shows until when it is retried, and no longer once it is parked', async () => {
+  it('shows its retry deadline until it is parked', async () => {
     const { run, json, in20Hours, passHours } = await failingOnce();
     const until = in20Hours();
     await passHours(6);

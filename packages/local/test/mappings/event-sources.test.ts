@@ -140,7 +140,7 @@ describe('the event sources of a stack', () => {
     await expect(sources.pause({ functionKey: 'work', from: 'stream' })).rejects.toThrow('no stream is mapped to work');
   });
 
-  it('inject and count the faults that a source selects, until the source is ended', async () => {
+  it('inject and count the faults that a predicate selects, until end() is called', async () => {
     const { sources, injector } = aSet();
     await sources.replace([aMapping('A'), aQueueMapping('Q', 'work')], []);
     const use = sources.faults.use(

@@ -158,7 +158,7 @@ describe('testReceiver', () => {
     expect(receiver.parked).toMatchObject([{ reason: 'expired' }]);
   });
 
-  it("serves a handler's own client from each receiver's tables, then restores the environment", async () => {
+  it("points a handler's own DynamoDB client at the current receiver's tables, and restores the environment afterwards", async () => {
     const before = { ...process.env };
     const client = new DynamoDBClient();
     const handler: Handler = async (_event, work) => {

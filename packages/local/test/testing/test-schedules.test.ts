@@ -62,7 +62,7 @@ describe.each(['inline', 'queued'] as const)('testSchedules with %s events', (pr
     await expect(run({ ...serialized, handle })).rejects.toThrow('event-1 crashes just before its commit');
   });
 
-  it('rejects order unless every handler writes the whole state', async () => {
+  it('rejects a rule with order unless every handler writes the whole state', async () => {
     const more = { events: changes('pro', 'pro'), check: (receiver: TestReceiver) => planOf(receiver) === 'pro' };
     const partial: EventRule<Body> = {
       order,

@@ -49,7 +49,7 @@ describe('inbox show', () => {
     expect(shown).toMatch(/caused by +TypeError: fetch failed\n +caused by +Error: reset/);
   });
 
-  it('omits internal stack frames, and shares the location with dlq show', async () => {
+  it('omits internal stack frames, and shows the same error location as dlq show', async () => {
     const frames = [
       'charge (lambda/charge.ts:7:3)',
       'x (node_modules/oncehook/dist/runtime/work.mjs:1:2)',

@@ -90,7 +90,7 @@ describe('an event that may already have been applied', () => {
     },
   );
 
-  it('is not resent when the pending delivery may be that of another endpoint', async () => {
+  it("is not resent if Stripe's pending delivery may be to another endpoint", async () => {
     await start('stripe');
     listEndpoints({}, { url: 'https://crm.example.test' });
     scene.remember({ body: { pending_webhooks: 1 } }, { body: { pending_webhooks: 2 } });

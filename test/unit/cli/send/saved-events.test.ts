@@ -49,7 +49,7 @@ it("--id replaces the ID in a fixture's headers", async () => {
   expect((await send(push, 'github', 'push', '--id', 'other')).inbox).toMatchObject([{ eventId: 'other' }]);
 });
 
-it('only a fixture may omit the type', async () => {
+it('send requires an event type unless the file is an exported event', async () => {
   expect(await send(stripeEvent(), 'stripe')).toMatchObject({ code: 1, notes: expect.stringContaining('event type') });
 });
 
