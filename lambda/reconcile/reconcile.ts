@@ -150,7 +150,10 @@ function markQueued(events: readonly Unapplied[], depth: number): readonly Unapp
   return events.map((event) => (mayWait(event) ? { ...event, outcome } : event));
 }
 
-/** Events with one ID are one change, so doubt about any of them applies to all. */
+/**
+ * Changes `missing` to `unconfirmed` for events that may have been applied. Events that share an ID are the same change,
+ * so a reason to doubt one of them applies to all of them.
+ */
 function markUnconfirmed(events: readonly Unapplied[], evidence: Evidence): readonly Unapplied[] {
   const doubts = new Map<string, string>();
   for (const event of events) {

@@ -48,8 +48,8 @@ export function warnAboutSources(scope: Construct, sources: readonly SourceDescr
 }
 
 /**
- * Warns if several ordered sources share the default scope. Only handlers that call `alsoOnce` use that scope, so
- * unless two sources are known to, this adds an info message, which does not fail `--strict`.
+ * Warns if several ordered sources share the default scope. Only handlers that call `alsoOnce` use that scope. If fewer
+ * than two sources are known to call it, this adds an info message instead, which does not fail `--strict`.
  */
 function warnAboutDefaultScope(scope: Construct, sources: readonly SourceDescription[]): void {
   const unscoped = sources.filter(({ hasUnscopedOrder }) => hasUnscopedOrder);
