@@ -1,9 +1,8 @@
-import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Notice } from './follow-changes.ts';
 import type { LocalAwsOptions } from './local-aws-options.ts';
-import { DEFAULT_SECRETS_FILE, readSecretValues } from './secrets/read-secret-values.ts';
+import { DEFAULT_SECRETS_FILE, readDefaultSecretValues, readSecretValues } from './secrets/read-secret-values.ts';
 import { attributeType, type TableKeys } from './template/table-specs.ts';
 
 /** The parsed flags of `oncehook start`. */
@@ -68,7 +67,7 @@ While it runs, send an event from another terminal:
 /**
  * Converts flags to emulator options, and reports deprecated ones through `onNotice`.
  *
- * @throws UserError if the secrets file is unreadable.
+ * @throws UserError if the file of `--secrets` is unreadable.
  */
 export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void): LocalAwsOptions {
   const warn = (text: string): void => onNotice({ kind: 'warning', text });
@@ -77,7 +76,7 @@ export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void)
     warn('--dynamodb-endpoint and ONCEHOOK_DYNAMODB_ENDPOINT are deprecated. Use --dynamodb or ONCEHOOK_DYNAMODB.');
   }
   const dynamodbEndpoint = flags.dynamodb ?? flags.dynamodbEndpoint;
-  const secretsFile = flags.secrets ?? (existsSync(DEFAULT_SECRETS_FILE) ? DEFAULT_SECRETS_FILE : undefined);
+  const secrets = flags.secrets === undefined ? readDefaultSecretValues(warn) : readSecretValues(flags.secrets);
   return {
     port: flags.port,
     watch: true,
@@ -87,7 +86,7 @@ export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void)
     ...(flags.receiver !== undefined && { receiver: flags.receiver }),
     ...(flags.sources !== undefined && { sourcesFile: resolve(flags.sources) }),
     ...(flags.table !== undefined && { tables: flags.table }),
-    ...(secretsFile !== undefined && { secrets: readSecretValues(secretsFile) }),
+    ...(secrets !== undefined && { secrets }),
     ...(flags.context !== undefined && { context: flags.context }),
     ...(flags.data !== undefined && { dataDirectory: resolve(flags.data) }),
     ...(dynamodbEndpoint !== undefined && { dynamodbEndpoint }),

@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { decodeTextFile, describeJsonError } from '../../../lambda/core/encoding/text-file.ts';
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import { isRecord } from '../../../lambda/providers/engine/body-path.ts';
@@ -28,6 +28,23 @@ export function readSecretValues(file: string): Readonly<Record<string, string>>
   return Object.fromEntries(
     Object.entries(content).map(([key, value]) => [key, typeof value === 'string' ? value : JSON.stringify(value)]),
   );
+}
+
+/**
+ * Reads the default file, without the empty placeholders that `init` writes. An unreadable file is only a warning,
+ * because the user did not ask for it.
+ */
+export function readDefaultSecretValues(
+  warn: (text: string) => void,
+  file: string = DEFAULT_SECRETS_FILE,
+): Readonly<Record<string, string>> | undefined {
+  if (!existsSync(file)) return undefined;
+  try {
+    return Object.fromEntries(Object.entries(readSecretValues(file)).filter(([, value]) => value !== ''));
+  } catch (error) {
+    warn(`${oneLine(error)}. Starting without its secrets.`);
+    return undefined;
+  }
 }
 
 /** The file may be a pipe, which has no size to check beforehand. */

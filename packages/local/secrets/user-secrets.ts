@@ -32,8 +32,7 @@ export function seedUserSecrets(store: SecretStore, { made, asked, roles, values
       store.create(id, arn);
     }
     const value = values[key];
-    // Secrets Manager has no empty secrets, and `init` writes empty placeholders.
-    if (value !== undefined && value !== '') store.put(id, value);
+    if (value !== undefined) store.put(id, value);
   }
   return Object.entries(asked).flatMap(([key, id]) => (store.find(id)?.versions.length === 0 ? [key] : []));
 }

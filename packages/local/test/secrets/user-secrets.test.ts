@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { generateSecretString } from '../../secrets/generate-secret-string.ts';
-import { readSecretValues } from '../../secrets/read-secret-values.ts';
+import { readDefaultSecretValues, readSecretValues } from '../../secrets/read-secret-values.ts';
 import { createSecretStore } from '../../secrets/secret-store.ts';
 import { seedUserSecrets } from '../../secrets/user-secrets.ts';
 
@@ -62,6 +62,20 @@ describe('the secrets that handlers use', () => {
 
     expect(store.find(`${ARN}mail`)?.arn).toMatch(/:secret:mail-.{6}$/);
     expect(store.find(`${ARN}whole-AbCdEf`)?.arn).toBe(`${ARN}whole-AbCdEf`);
+  });
+
+  it('skip empty placeholders in the default file, and only warn if it is malformed', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'oncehook-test-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, 'secrets.json');
+    const warnings: string[] = [];
+    const read = () => readDefaultSecretValues((text) => warnings.push(text), file);
+
+    expect([read(), warnings]).toEqual([undefined, []]);
+    writeFileSync(file, '{"mail": "k1", "app": ""}');
+    expect([read(), readSecretValues(file)]).toEqual([{ mail: 'k1' }, { mail: 'k1', app: '' }]);
+    writeFileSync(file, '{"mail": hush}');
+    expect([read(), warnings]).toEqual([undefined, [expect.stringMatching(/^(?!.*hush).* cannot be read/)]]);
   });
 
   it('are read from a file whose contents never appear in errors', () => {
