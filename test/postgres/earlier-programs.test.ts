@@ -49,6 +49,13 @@ const ROUTES: Readonly<Record<string, (pool: Pool) => unknown>> = {
         await tx.query('select pg_sleep(5)');
       }),
     ),
+  "catches an extension's error for invalid input": (pool) =>
+    caught(pool.query("do $$ begin raise 'parse error - invalid geometry' using errcode = 'XX000'; end $$")),
+  'catches an unreachable foreign server': (pool) => caught(pool.query("do $$ begin raise sqlstate '08001'; end $$")),
+  'catches a missing parameter': (pool) => caught(pool.query('select $1::int, $2::int', [1])),
+  'catches a failed VACUUM': (pool) => caught(pool.query('vacuum analyze accounts')),
+  'catches a failed concurrent index build': (pool) =>
+    caught(pool.query('create index concurrently if not exists by_balance on accounts (balance)')),
   "catches pg's query_timeout": (pool) =>
     caught(pool.query(Object({ text: 'select pg_sleep(0.3)', query_timeout: 50 }))),
   'catches a value that cannot be serialized': (pool) => caught(pool.query('select $1::jsonb', [{ n: 1n }])),

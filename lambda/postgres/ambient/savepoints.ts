@@ -85,10 +85,13 @@ const NEXT_QUERY = 'savepoint oncehook_next';
 const MAX_UNRELEASED = 16;
 
 /**
- * SQLSTATEs of statements that fail only inside a transaction: VACUUM and the like, a procedure's COMMIT, using a new
+ * SQLSTATEs of statements that fail only inside a transaction: CREATE DATABASE and the like, a procedure's COMMIT, using a new
  * enum value, and ALTER after a write.
  */
 const CAUSED_BY_TRANSACTION = ['25001', '2D000', '55P04', '55006'];
+
+/** Matches the error of such a statement if it writes no data, so that committing without it loses nothing. */
+const MAINTENANCE = /\b(VACUUM|REINDEX|CLUSTER|INDEX CONCURRENTLY)\b/;
 
 const createLevel = (parent?: Level): Level => ({
   parent,
@@ -209,9 +212,11 @@ export function createSavepoints(
     } catch (error) {
       // The enclosing transaction causes these errors, so code that catches one must not commit without its write.
       if (isConflict(error) || isLockTimeout(error)) fail(error);
-      const setsIsolation = sqlStateOf(error) === '25001' && /ISOLATION/.test(`${error} ${memberAt(error, 'cause')}`);
-      if (setsIsolation) throw fail(isolationMismatch('another'));
-      if (CAUSED_BY_TRANSACTION.includes(sqlStateOf(error))) fail(error);
+      const state = sqlStateOf(error);
+      // The message names the statement, and PostgreSQL does not translate that name.
+      const refusal = state === '25001' ? `${error} ${memberAt(error, 'cause')}` : '';
+      if (/ISOLATION/.test(refusal)) throw fail(isolationMismatch('another'));
+      if (CAUSED_BY_TRANSACTION.includes(state) && !MAINTENANCE.test(refusal)) fail(error);
       throw error;
     }
   }

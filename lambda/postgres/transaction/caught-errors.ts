@@ -12,6 +12,12 @@ const DATA = /^(22|23|P0)/;
 /** Connection, resource, operator, system and internal errors. */
 const SERVER_FAULT = /^(08|53|57|58|XX)/;
 
+/**
+ * Codes in those classes that correct programs catch, and that a retry is likely to repeat: an unreachable foreign
+ * server, malformed parameters, and the default code of extensions, which PostGIS uses for an invalid geometry.
+ */
+const NOT_A_FAULT = ['08001', '08P01', 'XX000'];
+
 const QUERY_CANCELED = '57014';
 
 /**
@@ -36,7 +42,7 @@ export function judgeCaught(error: unknown, hasOwnTimeout: boolean): CaughtVerdi
   // An aborted-transaction error only repeats an earlier error, which has already been classified.
   if (DATA.test(state) || isAborted(error)) return 'commit';
   if (state === QUERY_CANCELED && hasOwnTimeout) return 'warn';
-  if (state !== '') return SERVER_FAULT.test(state) ? 'roll-back' : 'warn';
+  if (state !== '') return SERVER_FAULT.test(state) && !NOT_A_FAULT.includes(state) ? 'roll-back' : 'warn';
 
   const { name, code, cause, clientVersion } = Object(error);
   if (clientVersion !== undefined) {

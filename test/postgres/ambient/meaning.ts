@@ -30,7 +30,9 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
         [raising('42501'), '200 applied', ['caught-error']],
         ['select pg_cancel_backend(pg_backend_pid())::text, pg_sleep(1)::text', '500 rolled-back', []],
         ...['08006', '53100', '58030', 'XX001'].map((state) => [raising(state), '500 rolled-back', []] as const),
-        ['vacuum accounts', '500 rolled-back', []],
+        [raising('XX000'), '200 applied', ['caught-error']],
+        ['vacuum accounts', '200 applied', ['caught-error']],
+        ['create database tenant', '500 rolled-back', []],
       ] as const;
 
       for (const [statement, summary, warnings] of cases) {
