@@ -75,7 +75,7 @@ export interface Postgres<Tx> extends OptionalRoute {
    * For tests: creates Oncehook's tables in `database` and uses it, without server-side timeouts, until the returned
    * function is called. `testReceiver` calls this for its `postgres` option.
    */
-  override(database: Database<unknown>): Promise<() => void>;
+  override(database: Database<unknown>, options?: { readonly checkConnect?: boolean | undefined }): Promise<() => void>;
 }
 
 /** What {@link postgres} returns. It is separate, so that an object that implements {@link Postgres} needs no new members. */

@@ -116,7 +116,7 @@ describe('with a test database', () => {
       const db = postgres(() => connect(pool));
       const handle = db.handler(async () => void (await pool.query(INSERT)));
 
-      const outcome = await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()) } });
+      const outcome = await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()), checkConnect: true } });
 
       expect([outcome?.outcome, outcome?.warnings]).toEqual(['processed', warnings]);
     },
@@ -127,7 +127,7 @@ describe('with a test database', () => {
     const db = postgres(() => fromPg(aPool()));
     const handle = db.handler(async () => void (await pool.query(INSERT)));
 
-    expect(await lastOutcome(handle, { postgres: { db, database: fromPg(pool) } })).toMatchObject({
+    expect(await lastOutcome(handle, { postgres: { db, database: fromPg(pool), checkConnect: true } })).toMatchObject({
       warnings: ['outside-query'],
     });
   });
@@ -138,7 +138,23 @@ describe('with a test database', () => {
     const db = postgres(() => adapter);
     const handle = db.handler(async () => void (await pool.query(INSERT)));
 
-    expect(await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()) } })).not.toHaveProperty('warnings');
+    expect(
+      await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()), checkConnect: true } }),
+    ).not.toHaveProperty('warnings');
+  });
+
+  it('reports a second ambient pool without calling the function of postgres()', async () => {
+    const [pool, other] = [ambient(aPool()), ambient(aPool())];
+    let calls = 0;
+    const db = postgres(() => {
+      calls += 1;
+      return fromPg(pool);
+    });
+    const handle = db.handler(async () => void (await pool.query(INSERT).then(() => other.query(INSERT))));
+
+    const outcome = await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()) } });
+
+    expect([outcome?.warnings, calls]).toEqual([['outside-query'], 0]);
   });
 
   it('reports the unwrapped pool', async () => {
@@ -147,7 +163,9 @@ describe('with a test database', () => {
     const db = postgres(() => fromPg(shared));
     const handle = db.handler(async () => void (await pool.query(INSERT)));
 
-    expect(await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()) } })).toMatchObject({
+    expect(
+      await lastOutcome(handle, { postgres: { db, database: fromPg(aPool()), checkConnect: true } }),
+    ).toMatchObject({
       warnings: ['outside-query'],
     });
   });

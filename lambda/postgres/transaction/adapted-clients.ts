@@ -36,3 +36,14 @@ export async function findAdapted(connect: () => unknown): Promise<ClientSet> {
   // If it created no adapter, it returned an existing one.
   return created.size > 0 ? created : adapted().all;
 }
+
+/** Assumes that the first client that a handler uses is the adapted one. Any second client then cannot be. */
+export function firstClientOnly(): ClientSet {
+  let first: object | undefined;
+  return {
+    has(client) {
+      first ??= client;
+      return first === client;
+    },
+  };
+}

@@ -1,5 +1,5 @@
 import { UserError } from '../../core/user-error.ts';
-import { type ClientSet, findAdapted } from './adapted-clients.ts';
+import { type ClientSet, findAdapted, firstClientOnly } from './adapted-clients.ts';
 import { type Availability, createAvailability } from './availability.ts';
 import type { Database } from './database.ts';
 import { buildSchemaStatements, quoteSchema } from './schema.ts';
@@ -22,10 +22,10 @@ export interface Connection {
   discard(failed: Promise<Database<unknown>>): void;
   /** The statements that follow `BEGIN`. */
   setup(timeoutMs: number): readonly string[];
-  override(database: Database<unknown>): Promise<() => void>;
+  override(database: Database<unknown>, options?: { readonly checkConnect?: boolean | undefined }): Promise<() => void>;
   /**
-   * With a test database, creates the real adapter without using it. That shows which ambient client would join the
-   * transaction in production, so that a test reports the others. Never rejects.
+   * With a test database, returns the ambient clients that would join the transaction in production, so that a test
+   * reports the others. Never rejects.
    */
   findProductionClients(): Promise<ClientSet> | undefined;
 }
@@ -47,6 +47,7 @@ export function createConnection(
 ): Connection {
   let opened: Promise<Database<unknown>> | undefined;
   let testDatabase: Promise<Database<unknown>> | undefined;
+  let checksConnect = false;
   let productionClients: Promise<ClientSet> | undefined;
   const availability = createAvailability();
   const level = isolation === undefined ? [] : [`set transaction isolation level ${isolation}`];
@@ -55,8 +56,11 @@ export function createConnection(
     restoresRole: false,
     ignoreWarnings,
     findProductionClients() {
-      if (testDatabase !== undefined) productionClients ??= findAdapted(connect);
-      return testDatabase && productionClients;
+      if (testDatabase === undefined) return undefined;
+      // Calling `connect` is opt-in, because it may fetch a secret or migrate the real database.
+      if (!checksConnect) return Promise.resolve(firstClientOnly());
+      productionClients ??= findAdapted(connect);
+      return productionClients;
     },
     availability: () => (testDatabase === undefined ? availability : undefined),
     open() {
@@ -78,7 +82,7 @@ export function createConnection(
         `set local idle_in_transaction_session_timeout = ${timeoutMs}`,
       ];
     },
-    async override(database) {
+    async override(database, { checkConnect = false } = {}) {
       await requireAdapter(database).transaction(
         async (_tx, query) => {
           for (const statement of buildSchemaStatements(schema)) await query(statement);
@@ -87,6 +91,7 @@ export function createConnection(
       );
       const installed = Promise.resolve(database);
       testDatabase = installed;
+      checksConnect = checkConnect;
       return () => {
         if (testDatabase === installed) testDatabase = undefined;
       };

@@ -50,9 +50,14 @@ export interface TestTable extends TestKeys {
 /** A replacement for the connection of SQL handlers. */
 export interface TestDatabase {
   /** The result of `postgres(...)`. */
-  readonly db: { override(database: never): Promise<() => void> };
+  readonly db: { override(database: never, options?: never): Promise<() => void> };
   /** The adapter to use instead, such as `fromDrizzle(drizzle(new PGlite()))`. */
   readonly database: object;
+  /**
+   * Calls the function that was passed to `postgres()` once, to check that it adapts the ambient client that handlers
+   * use. Leave it off if that function connects or runs migrations. @default false
+   */
+  readonly checkConnect?: boolean;
 }
 
 /** A DynamoDB item or key as plain JavaScript values. */

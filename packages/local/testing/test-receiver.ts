@@ -93,7 +93,9 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
 
   try {
     environment.activate();
-    for (const { db, database } of [options.postgres ?? []].flat()) restores.push(await db.override(database as never));
+    for (const { db, database, checkConnect } of [options.postgres ?? []].flat()) {
+      restores.push(await db.override(database as never, { checkConnect } as never));
+    }
   } catch (error) {
     await close();
     throw error;

@@ -7,7 +7,11 @@ const key = v.union(
 );
 const keys = { partitionKey: key, sortKey: v.optional(key) };
 const positiveInteger = v.pipe(v.number(), v.integer(), v.minValue(1));
-const database = v.object({ db: v.object({ override: v.function() }), database: v.object({}) });
+const database = v.object({
+  db: v.object({ override: v.function() }),
+  database: v.object({}),
+  checkConnect: v.optional(v.boolean()),
+});
 
 const options = <Entries extends v.ObjectEntries>(entries: Entries) =>
   v.strictObject(entries, ({ expected, received }) => {
