@@ -14,6 +14,8 @@ export const UNCHECKED = {
     'Races between SQL statements were not checked, because the adapter does not show them to Oncehook. Use pg, or Drizzle, Kysely or Prisma on it.',
   stalled:
     'A race between SQL statements was not checked, because the other event spent over a second waiting for something that is not a PostgreSQL lock, such as a connection or a mutex.',
+  stalledAfterStep:
+    'A race after a step was not checked, because the other event spent over a second waiting, perhaps for a mutex or a rate limiter.',
   route:
     "Races inside a forwarded route were not checked. They are checked only for a db.route or db.nodeRoute in the test's process.",
 } as const;
@@ -44,12 +46,13 @@ const MAX_IDLE_POLLS = 100;
 export type HoldResult = 'finished' | 'blocked' | 'stalled';
 
 /**
- * Waits until `other` has finished, or cannot go on without the held transaction.
+ * Waits until `other` has finished, or cannot go on without the held attempt.
  *
+ * @param transaction Absent if the attempt is held outside a SQL transaction.
  * @param progress Changes whenever an attempt reaches a checkpoint or a statement.
  */
 export async function holdDuring(
-  { query }: HeldTransaction,
+  transaction: HeldTransaction | undefined,
   other: Promise<unknown>,
   progress: () => number,
 ): Promise<HoldResult> {
@@ -60,7 +63,8 @@ export async function holdDuring(
   for (let idlePolls = 0, seen = progress(); idlePolls < MAX_IDLE_POLLS; seen = progress()) {
     if (await Promise.race([finished, sleep(POLL_MS, false)])) return 'finished';
     // The poll fails in a transaction that the handler has aborted, and is about to roll back to a savepoint.
-    const blocked = await query(BLOCKED_BY_THIS_SESSION).catch(() => undefined);
+    const blocked =
+      transaction === undefined ? [] : await transaction.query(BLOCKED_BY_THIS_SESSION).catch(() => undefined);
     if (blocked === undefined || blocked.length > 0) return 'blocked';
     idlePolls = progress() === seen ? idlePolls + 1 : 0;
   }

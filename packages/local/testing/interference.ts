@@ -59,9 +59,9 @@ export function createInterference(due: Fault | undefined, stage: Stage): Schedu
     return next.catch(() => {});
   }
 
-  async function hold(key: string, transaction: HeldTransaction): Promise<void> {
+  async function hold(key: string, transaction?: HeldTransaction): Promise<void> {
     const result = await holdDuring(transaction, startNext(), () => progress);
-    if (result === 'stalled') unchecked.add(UNCHECKED.stalled);
+    if (result === 'stalled') unchecked.add(transaction === undefined ? UNCHECKED.stalledAfterStep : UNCHECKED.stalled);
     if (result !== 'finished') stage.report(`${nameOf(key)} continues, because the next event is waiting for it`);
   }
 
@@ -96,8 +96,9 @@ export function createInterference(due: Fault | undefined, stage: Stage): Schedu
       if ((point === 'settle' || point === 'after-commit') && key === due?.key) await next?.catch(() => {});
       if (point === 'settle') return 'continue';
       if (point === 'before-mark' && !withTransaction.has(key) && stage.hasNext()) unchecked.add(UNCHECKED.route);
-      const canHold = point === 'before-transaction' || point === 'after-step';
-      if (canHold && reach({ action: 'hold', key, point, which })) await startNext();
+      if (point === 'before-transaction' && reach({ action: 'hold', key, point, which })) await startNext();
+      // The handler is still running, so it may hold something that the next event needs.
+      if (point === 'after-step' && reach({ action: 'hold', key, point, which })) await hold(key);
       return point !== 'before-transaction' && reach({ action: 'crash', key, point, which }) ? 'crash' : 'continue';
     },
   };

@@ -39,7 +39,12 @@ export const testSchedules: TestSchedules = async (options) => {
   ];
   // A sample prefers the original order, whose failures are the easiest to read.
   const preferred = shuffle(all.filter(({ order }) => order === orders[0])).slice(0, maxSchedules / 2);
-  const chosen = new Set([...new Set([...preferred, ...shuffle(all)])].slice(0, maxSchedules - orders.length));
+  const room = maxSchedules - orders.length;
+  // Faults inside a handler can far outnumber the others, and must not crowd them out of a sample that has room for them.
+  const basic = all.filter((schedule) => !isInsideHandler(schedule));
+  const chosen = new Set(
+    [...new Set([...(basic.length <= room ? basic : []), ...preferred, ...shuffle(all)])].slice(0, room),
+  );
   const result = { schedules: orders.length + chosen.size, isSample: !isComplete || chosen.size < all.length };
   if (result.isSample) {
     const total = `${isComplete ? '' : 'more than '}${orders.length + all.length}`;
@@ -59,6 +64,9 @@ export const testSchedules: TestSchedules = async (options) => {
 };
 
 const isHeld = ({ fault }: Schedule): boolean => fault?.action === 'hold';
+
+const isInsideHandler = ({ fault }: Schedule): boolean =>
+  fault?.point === 'after-step' || (fault?.action === 'hold' && fault.point !== 'before-transaction');
 
 const STEP_ADVICE =
   '\n\nA crash at that point runs the step again. Pass its idempotency key to the API, or use alreadyDone. If repeating the call is harmless, let check accept that.';
