@@ -55,7 +55,10 @@ export async function checkWaiting(
       findings.push(warn(name, describe(state, now)));
     else findings.push(ok(name, describeWait(state, now)));
   }
-  return [...(findings.length > 0 ? findings : [ok(check, describeEmpty(backlog))]), ...checkDatabase(sample)];
+  return [
+    ...(findings.length > 0 ? findings : [ok(check, describeEmpty(backlog))]),
+    ...(await checkDatabase(sample, recentStart)),
+  ];
 }
 
 const hasFailed = ({ lastError }: InboxRecord): boolean =>
@@ -92,13 +95,20 @@ const describeEmpty = ({ queuedMessages }: Backlog): string =>
     ? 'none'
     : `none has failed; the events queue holds about ${plural(queuedMessages, 'message')}`;
 
-/** Names the database separately, because its error can be hidden behind a later one. */
-function checkDatabase(sample: readonly KnownEvent[]): readonly Finding[] {
+/**
+ * Names the database separately, because its error can be hidden behind a later one. One recent error is enough to fail,
+ * since no poison event causes it.
+ */
+async function checkDatabase(
+  sample: readonly KnownEvent[],
+  recentStart: () => Promise<EpochMs>,
+): Promise<readonly Finding[]> {
   const errors = sample
     .flatMap(({ inbox }) => (inbox?.lastError?.name === DATABASE_UNAVAILABLE ? [inbox.lastError] : []))
     .toSorted((a, b) => b.at.localeCompare(a.at));
   const [latest] = errors;
   if (latest === undefined) return [];
   const waiting = `at least ${plural(errors.length, 'event')} waiting`;
-  return [warn('database', `${waiting}, last tried at ${latest.at}: ${latest.message}`)];
+  const verdict = Date.parse(latest.at) >= (await recentStart()) ? fail : warn;
+  return [verdict('database', `${waiting}, last tried at ${latest.at}: ${latest.message}`)];
 }

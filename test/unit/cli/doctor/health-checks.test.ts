@@ -7,7 +7,7 @@ import { anOperatorOfADeployment, ENABLED } from '../a-deployment.ts';
 const findingOf = async (h: Awaited<ReturnType<typeof aHistory>>, name: string) =>
   (await h.json('doctor --no-probes')).find(({ check }) => check === name);
 
-it('doctor reports the database error of waiting events', async () => {
+it('doctor fails for one recent database error, and warns once it is old', async () => {
   const h = await aHistory();
   for (const id of ['e1', 'e2']) await h.deliver(id, 'failing');
   expect(await findingOf(h, 'database')).toBeUndefined();
@@ -16,9 +16,11 @@ it('doctor reports the database error of waiting events', async () => {
   await h.stage.put('inbox', { ...row, lastError });
 
   expect(await findingOf(h, 'database')).toMatchObject({
-    verdict: 'warn',
+    verdict: 'fail',
     detail: expect.stringMatching(/^at least 1 event waiting.*requires TLS/),
   });
+  h.clock.advance(16 * 60_000);
+  expect(await findingOf(h, 'database')).toMatchObject({ verdict: 'warn' });
 });
 
 it('warns when the history cleanup has not run', async () => {
