@@ -145,7 +145,7 @@ const MARKS: Readonly<Record<string, string>> = {
   'not-ambient': 'needs a database client that is wrapped with ambient().',
   'missing-table': "cannot find Oncehook's tables. Apply the output of `oncehook postgres schema`.",
   'schema-version': "found another version of Oncehook's tables. Apply the output of `oncehook postgres schema`.",
-  'permission-denied': "may not use Oncehook's tables. Grant the application's database role access to them.",
+  'permission-denied': "is denied access to Oncehook's tables. Grant the application's database role access to them.",
   'no-transactions': 'needs a database driver that supports transactions.',
   'no-pool': "needs Kysely's pool to handle connection errors. Use fromKysely(db, pool).",
   isolation: 'cannot give a nested transaction a stricter isolation level. Set the `isolation` option of postgres().',

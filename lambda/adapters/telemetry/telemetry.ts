@@ -56,7 +56,7 @@ export function createTelemetry(
         [LOG_FIELDS.durationMs]: duration,
         [LOG_FIELDS.count]: count === 1 ? undefined : count,
         [LOG_FIELDS.attempt]: 'attempt' in outcome ? outcome.attempt : undefined,
-        [LOG_FIELDS.reason]: 'because' in outcome ? outcome.because : 'reason' in outcome ? outcome.reason : undefined,
+        [LOG_FIELDS.reason]: reasonOf(outcome),
         [LOG_FIELDS.warnings]: 'warnings' in outcome ? outcome.warnings?.join(' ') : undefined,
         ...errorFields(outcome),
       };
@@ -105,6 +105,12 @@ const WRONG_SECRET_REASONS = ['signature_mismatch', 'unexpected_topic', 'key_not
 
 const isWrongSignature = (rejection: Rejection): boolean =>
   rejection.kind === 'unauthenticated' && WRONG_SECRET_REASONS.includes(rejection.reason);
+
+function reasonOf(outcome: EventOutcome): string | undefined {
+  if (outcome.kind === 'duplicate') return outcome.isLeftover === true ? 'finished-by-operator' : undefined;
+  if ('because' in outcome) return outcome.because;
+  return 'reason' in outcome ? outcome.reason : undefined;
+}
 
 /** The metrics that an outcome increments, in addition to the count of received events. */
 function metricsOf(outcome: EventOutcome): readonly MetricName[] {

@@ -14,6 +14,8 @@ export const paintTerminal: Paint = (style, text) => styleText(style, text);
 /** The fields that Lambda adds to a `console.log` line in the JSON log format. */
 const CONSOLE_FIELDS = ['timestamp', 'level', 'requestId', 'message'];
 
+const IN_PROGRESS = 'another attempt has this event, so the handler did not run';
+
 /**
  * Formats a log line for the terminal: outcomes as a summary, other lines in full, and metrics not at all
  * (`undefined`). Control characters are escaped, because senders control much of the text.
@@ -24,9 +26,12 @@ export function formatLogEntry(entry: LogEntry, paint: Paint): string | undefine
   if (fields === undefined) return `${functionKey}  ${entry.from === 'platform' ? paint('red', text) : text}`;
   const outcome = readOutcomeLine(entry);
   if (outcome !== undefined)
-    return [formatOutcome(functionKey, outcome, paint), ...secretDetails(fields), ...errorDetails(fields)].join(
-      '\n    ',
-    );
+    return [
+      formatOutcome(functionKey, outcome, paint),
+      ...(outcome.outcome === 'in-progress' ? [IN_PROGRESS] : []),
+      ...secretDetails(fields),
+      ...errorDetails(fields),
+    ].join('\n    ');
   if (fields['message'] === undefined && fields['_aws'] !== undefined) return undefined;
 
   const level = String(fields['level'] ?? 'INFO');
@@ -64,6 +69,7 @@ function styleOf(outcome: string): Style {
     case 'processed':
       return 'green';
     case 'duplicate':
+    case 'in-progress':
       return 'cyan';
     case 'superseded':
     case 'ignored':

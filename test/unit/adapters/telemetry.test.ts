@@ -39,6 +39,13 @@ describe('the log line of an event', () => {
     expect(written.join('')).not.toMatch(/(?!\n)[\p{Cc}\u2028\u2029]/u);
   });
 
+  it.each<[EventOutcome, string | undefined]>([
+    [{ kind: 'duplicate', bodyMismatch: false }, undefined],
+    [{ kind: 'duplicate', bodyMismatch: false, isLeftover: true }, 'finished-by-operator'],
+  ])('gives a duplicate a reason only if it is not a dedup hit: %j', (outcome, reason) => {
+    expect(logLine(outcome).reason).toBe(reason);
+  });
+
   it('counts every event of a batch that it represents', () => {
     const line = logLine({ kind: 'queued', because: 'by-choice', attempt: 0 }, { count: 500 });
 

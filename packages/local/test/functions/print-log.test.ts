@@ -18,6 +18,12 @@ describe('formatLogEntry', () => {
     expect(line).toBe('receive  duplicate    stripe  invoice.paid  evt_1  4 ms');
   });
 
+  it('explains that an in-progress event is not a failure', () => {
+    const line = printed('{"message":"event outcome","outcome":"in-progress","source":"s"}');
+
+    expect(line).toBe('receive  in-progress  s\n    another attempt has this event, so the handler did not run');
+  });
+
   it('shows when a delivery was signed with a previous secret', () => {
     const line = (secretIndex: number) =>
       printed(JSON.stringify({ message: 'event outcome', outcome: 'processed', secretIndex }));
