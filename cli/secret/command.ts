@@ -91,7 +91,7 @@ async function forwardingSecretError(name: string, context: Context): Promise<Us
   );
   if (!keys.includes(name)) return undefined;
   return new UserError(
-    `${name} is a key of the construct's secrets prop, not a source. For the emulator, put {"${name}": "…"} in .oncehook/secrets.json and restart it. On AWS, edit that secret in Secrets Manager.`,
+    `${name} is a key of the construct's secrets prop, not a source. For the emulator, put {"${name}": "…"} in .oncehook/secrets.json. On AWS, edit that secret in Secrets Manager.`,
   );
 }
 

@@ -11,7 +11,8 @@ import type { ObjectStore } from './s3/object-store.ts';
 import { DEFAULT_SECRETS_FILE } from './secrets/read-secret-values.ts';
 import type { SecretStore } from './secrets/secret-store.ts';
 import { readSigningSecrets, type SigningSecrets, seedSigningSecrets } from './secrets/signing-secrets.ts';
-import { seedUserSecrets } from './secrets/user-secrets.ts';
+import { seedUserSecrets, type UserSecrets } from './secrets/user-secrets.ts';
+import type { SecretValues } from './secrets/watch-secret-values.ts';
 import type { SqsServer } from './sqs/sqs-server.ts';
 import { readStackNames, type StackNames } from './stack-names.ts';
 import type { BuiltStack } from './synth/stack-source.ts';
@@ -39,7 +40,7 @@ export interface DeploymentDeps {
   /** The key schemas of imported tables, by their keys in the receiver. */
   readonly importedTables: Readonly<Record<string, TableKeys>>;
   /** The values of imported secrets, by their keys in the receiver. */
-  readonly secretValues: Readonly<Record<string, string>>;
+  readonly secretValues: SecretValues;
   /** The first debugger port, with `--inspect`. */
   readonly inspectPort: number | undefined;
   readonly onWarning: (text: string) => void;
@@ -54,6 +55,8 @@ export interface Deployment {
    * @throws UserError if the template uses an unsupported feature. The previous deployment keeps running.
    */
   deploy(stack: BuiltStack): Promise<void>;
+  /** Stores new values for the secrets that handlers use. The next invocation of each function reads them. */
+  setSecretValues(values: SecretValues): void;
   /** Returns the stack with user-facing URLs. @throws Error before the first deploy. */
   stack(): DeployedStack;
   sources(): readonly SourceDescription[];
@@ -90,6 +93,7 @@ export function createDeployment({
   onWarning,
 }: DeploymentDeps): Deployment {
   let deployed: DeployedStack | undefined;
+  let userSecrets: UserSecrets = { made: [], asked: {}, roles: [], values: secretValues };
   let described: Pick<Receiver, 'sources' | 'path' | 'entry' | 'loadWith'> = {
     sources: [],
     path: '',
@@ -130,11 +134,10 @@ export function createDeployment({
       await makeTables(isEmbedded ? spec.tables.map((table) => withoutUnknownIndexes(table, onWarning)) : spec.tables);
       await sqs.createQueues(spec.queues);
       await s3.createBuckets(spec.buckets);
-      const made = spec.secrets;
-      const missing = seedUserSecrets(secrets, { made, asked: names.secrets, roles: spec.roles, values: secretValues });
-      for (const key of missing) {
+      userSecrets = { ...userSecrets, made: spec.secrets, asked: names.secrets, roles: spec.roles };
+      for (const key of seedUserSecrets(secrets, userSecrets)) {
         onWarning(
-          `secret ${key} has no local value. If your code needs it, put {"${key}": "…"} in ${DEFAULT_SECRETS_FILE}, or the file of --secrets, and restart.`,
+          `secret ${key} has no local value. If your code needs it, put {"${key}": "…"} in ${DEFAULT_SECRETS_FILE}, or the file of --secrets.`,
         );
       }
       seedSigningSecrets(secrets, names.signingSecretId, receiver.sources);
@@ -144,6 +147,11 @@ export function createDeployment({
       await eventSources.replace(spec.mappings, spec.schedules);
       deployed = readDeployedStack(template, operatorLocation, Date.now(), deployed);
       described = receiver;
+    },
+    setSecretValues(values) {
+      userSecrets = { ...userSecrets, values };
+      seedUserSecrets(secrets, userSecrets);
+      fleet.replaceInstances();
     },
     stack() {
       if (deployed === undefined) throw new Error('no stack is deployed yet');

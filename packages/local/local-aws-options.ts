@@ -19,6 +19,8 @@ export interface LocalAwsOptions {
   readonly tables?: Readonly<Record<string, TableKeys>>;
   /** Secret values, by the keys that handlers use for them. */
   readonly secrets?: Readonly<Record<string, string>>;
+  /** With {@link watch}, the file from which {@link secrets} are reloaded. It need not exist yet. */
+  readonly secretsFile?: string;
   /** The directory in which tables and secrets are persisted between runs. @default in memory */
   readonly dataDirectory?: string;
   /** The URL of an external DynamoDB, such as a running DynamoDB Local. @default the embedded DynamoDB */

@@ -17,6 +17,7 @@ import { startOperatorServices } from './operator-services.ts';
 import { startPlatform } from './platform.ts';
 import { type Principal, type PrincipalOptions, startPrincipal } from './principal.ts';
 import { startGuardian } from './processes/guardian.ts';
+import { watchSecretValues } from './secrets/watch-secret-values.ts';
 import { startServices } from './services.ts';
 import { describeLostMessages } from './sqs/lost-messages.ts';
 import { removeStateFile, requireNoOtherEmulator, STATE_FILE, stateOf, writeStateFile } from './state-file.ts';
@@ -237,6 +238,18 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
   await deploy(built);
   services.secrets.onChange(saveState);
   if (options.watch === true) cleanup.add(await followChanges(stack, { redeploy: fleet.redeploy, deploy, onNotice }));
+  if (options.watch === true && options.secretsFile !== undefined) {
+    const stopWatching = watchSecretValues({
+      file: options.secretsFile,
+      initial: options.secrets ?? {},
+      onChange(values) {
+        deployment.setSecretValues(values);
+        onNotice({ kind: 'reloaded', text: 'secrets reloaded' });
+      },
+      onFailure: (problem) => onNotice({ kind: 'failure', text: `${problem}\nThe previous values are still in use.` }),
+    });
+    cleanup.add(stopWatching);
+  }
   return aws;
 }
 

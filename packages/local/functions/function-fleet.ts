@@ -20,6 +20,8 @@ export interface FunctionFleet {
   deploy(specs: readonly FunctionSpec[]): Promise<void>;
   /** Redeploys a function from its bundle folder, and returns whether the bundle had changed. */
   redeploy(functionKey: string): Promise<boolean>;
+  /** Replaces every instance, which empties its caches. A busy instance first finishes its invocation. */
+  replaceInstances(): void;
   close(): Promise<void>;
 }
 
@@ -81,6 +83,9 @@ export function createFunctionFleet(codeDirectory: string, settings: PoolSetting
         changed = true;
       }
       return changed;
+    },
+    replaceInstances() {
+      for (const { spec, pool, copy } of deployed.values()) pool.replace({ ...spec, codeDirectory: copy });
     },
     async close() {
       await Promise.all(pools().map((pool) => pool.close()));
