@@ -87,6 +87,7 @@ export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void)
     ...(flags.sources !== undefined && { sourcesFile: resolve(flags.sources) }),
     ...(flags.table !== undefined && { tables: flags.table }),
     ...(secrets !== undefined && { secrets }),
+    secretsFile: flags.secrets ?? DEFAULT_SECRETS_FILE,
     ...(flags.context !== undefined && { context: flags.context }),
     ...(flags.data !== undefined && { dataDirectory: resolve(flags.data) }),
     ...(dynamodbEndpoint !== undefined && { dynamodbEndpoint }),

@@ -20,13 +20,13 @@ export interface SecretsWatch {
 
 /** Reports changes to the values in the secrets file. Returns a function that stops watching. */
 export function watchSecretValues({ file, initial, onChange, onFailure }: SecretsWatch): () => void {
-  let current = initial;
+  let current = withoutPlaceholders(initial);
   let reported: string | undefined;
 
   function check(): void {
     // A pipe can be read only once.
     if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
-    const values = readSecretValues(file);
+    const values = withoutPlaceholders(readSecretValues(file));
     if (reported === undefined && isDeepStrictEqual(values, current)) return;
     reported = undefined;
     current = values;
@@ -44,3 +44,7 @@ export function watchSecretValues({ file, initial, onChange, onFailure }: Secret
   }, POLL_MS);
   return () => clearInterval(timer);
 }
+
+/** `init` writes empty values, which are never stored and so are not a change. */
+const withoutPlaceholders = (values: SecretValues): SecretValues =>
+  Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));

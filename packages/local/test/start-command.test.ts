@@ -22,6 +22,10 @@ it('ONCEHOOK_DYNAMODB_ENDPOINT works with a warning, and --dynamodb overrides it
   expect(parse('--dynamodb', 'new').dynamodbEndpoint).toBe('new');
 });
 
+it('watches the default secrets file, even if it does not exist yet', () => {
+  expect(parse()).toMatchObject({ watch: true, secretsFile: '.oncehook/secrets.json' });
+});
+
 it("--inspect is off by default and uses Node's port unless given one", () => {
   const ports = [parse(), parse('--inspect'), parse('--inspect=0')].map(({ inspectPort }) => inspectPort);
 
