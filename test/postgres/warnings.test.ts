@@ -122,7 +122,7 @@ describe('with a test database', () => {
     },
   );
 
-  it('reports an ambient pool that only the test passes to an adapter', async () => {
+  it("warns about an ambient pool that the test database uses but the application's postgres() does not", async () => {
     const pool = ambient(aPool());
     const db = postgres(() => fromPg(aPool()));
     const handle = db.handler(async () => void (await pool.query(INSERT)));

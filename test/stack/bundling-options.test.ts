@@ -199,7 +199,7 @@ describe('application code', () => {
     'node_modules/next/headers.js': 'exports.headers = () => {};',
   };
 
-  it('gets a warning that points to forward for each API that needs its framework', () => {
+  it('gets a warning that recommends forward for each imported API that works only inside its web framework', () => {
     const modules = {
       'a.ts': "import { waitUntil as later } from '@vercel/functions'; export default () => later();",
       'b.ts': "import {\n NextResponse,\n after } from 'next/server'; export default () => after(NextResponse);",

@@ -20,7 +20,7 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
   const ADVISORY_LOCKS = "pg_locks where locktype = 'advisory'";
 
   describe(`a route on ambient ${library.name}`, () => {
-    it('commits, warns or rolls back according to the error that it caught', async () => {
+    it('commits, warns or rolls back, depending on which SQL error the route catches', async () => {
       const app = await anApplication(servers(), library);
       const cases = [
         ['select 1 / 0', '200 applied', []],

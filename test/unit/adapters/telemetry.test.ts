@@ -82,7 +82,7 @@ describe('the log line of an event', () => {
     expect(countsOf('events-queue').toSorted()).toEqual(expected.toSorted());
   });
 
-  it("has the attempt's timings in total only, and its counts per source too", () => {
+  it("reports the attempt's timings only as totals, and its counts both as totals and per source", () => {
     const telemetry = createTelemetry('Oncehook/test');
     const measures = { fromLapsed: true, handler: milliseconds(7), commit: milliseconds(9), conflicts: 2 };
     telemetry.attemptMeasured(measures);

@@ -182,7 +182,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
   );
 
   it.each(['events show shopify', 'inbox clear --reason test --yes shopify'])(
-    'cannot be the topic, even if only one event has that topic: %s',
+    'does not match the topic part of the ID, even if only one event has that topic: %s',
     async (command) => {
       const h = await setUp();
       await h.sendSigned('shopify', {
@@ -198,7 +198,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
     },
   );
 
-  it('cannot be the topic in dlq discard, even if only one parked event has that topic', async () => {
+  it('does not match the topic part in dlq discard, even if only one parked event has that topic', async () => {
     const h = await setUp();
     await h.sendSigned('shopify', {
       body: '{"admin_graphql_api_id":"g"}',

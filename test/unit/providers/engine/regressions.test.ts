@@ -19,7 +19,7 @@ const verify = (
   nowSeconds = NOW_SECONDS,
 ) => verifySignature(scheme, { headers, body: Buffer.from(body) }, secrets, epochMs(nowSeconds * 1000));
 
-describe('a short, empty or huge signature (SIG-10)', () => {
+describe('a short, empty or huge signature', () => {
   it.each([
     ['missing', {}, 'missing_header'],
     ['empty', { 'x-hub-signature-256': '' }, 'missing_header'],
@@ -32,7 +32,7 @@ describe('a short, empty or huge signature (SIG-10)', () => {
   });
 });
 
-describe('the encoding of a signature (SIG-13)', () => {
+describe('the encoding of a signature', () => {
   const body = '{"id":"evt_13"}';
   const digest = 'b872d4606e176eefb25f15a496507ebccc0df089b7428688e9fe6aab792f3284';
   const base64 = 'uHLUYG4Xbu+yXxWkllB+vMwN8Im3QoaI6f5qq3kvMoQ=';
@@ -68,7 +68,7 @@ describe('the encoding of a signature (SIG-13)', () => {
   });
 });
 
-it("does not mistake the commas in Stripe's signature header for a repeated header (SIG-14)", () => {
+it("does not mistake the commas in Stripe's signature header for a repeated header", () => {
   const { scheme } = stripe();
   const body = '{"id":"evt_14"}';
   const timestamp = epochMs(NOW_SECONDS * 1000);
@@ -82,7 +82,7 @@ it("does not mistake the commas in Stripe's signature header for a repeated head
   expect(verify(scheme, { 'stripe-signature': value }, body, [SECRET], NOW_SECONDS + 10).kind).toBe('verified');
 });
 
-it('accepts the new and the old secret during a rotation, but not a third or a removed one (SEC-01)', () => {
+it('accepts the new and the old secret during a rotation, but not a third or a removed one', () => {
   const { scheme } = github();
   const send = (signer: string, configured: readonly string[]) => {
     const body = `{"signer":"${signer}"}`;
@@ -104,7 +104,7 @@ it('accepts the new and the old secret during a rotation, but not a third or a r
   expect(send('old secret', ['new secret'])).toEqual({ kind: 'rejected', reason: 'signature_mismatch' });
 });
 
-it('rejects a correctly signed but old delivery as timestamp_too_old (SEC-04)', () => {
+it('rejects a correctly signed but old delivery as timestamp_too_old', () => {
   const { scheme } = stripe();
   const body = '{"id":"evt_sec_4"}';
   const send = (signedSeconds: number) => {

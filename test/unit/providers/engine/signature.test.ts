@@ -199,7 +199,7 @@ describe('a signed ID', () => {
     expect(verify(scheme, headers)).toEqual(rejected('bad_id'));
   });
 
-  it('cannot absorb the timestamp by moving the separator', () => {
+  it('is rejected if the separator is moved so that the ID includes the timestamp', () => {
     const numeric = Buffer.from('1760000000.5');
     const headers = sign(scheme, 'msg_1', numeric);
     const moved = { ...headers, 'webhook-id': 'msg_1.1760000000', 'webhook-timestamp': '1760000000' };
