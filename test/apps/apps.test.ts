@@ -130,7 +130,7 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, 
   }
 
   if (hasAllRuns) {
-    it('doubles credits under faults without db.route', async () => {
+    it('applies some credits twice under injected faults if its route is not wrapped in db.route', async () => {
       await runWithFaults({ exactlyOnce: false });
 
       expect(await doubledAmounts()).not.toEqual([]);
@@ -203,7 +203,7 @@ describe.each(APPLICATIONS)('the $name application', ({ name, args, hasAllRuns, 
       });
     }
 
-    it('logs activity only for the attempt that committed, also from after()', async () => {
+    it('writes one activity row, even from after(), when two attempts roll back before one commits', async () => {
       const { app, receiver, send } = await start();
       const statuses = [500, 500];
       app.onApiCall = () => statuses.shift() ?? 200;

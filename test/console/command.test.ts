@@ -41,7 +41,7 @@ async function openStack(route: string, { flags = [], without }: { flags?: strin
   return { operator, stop, page: await openPage(browser, `${url}#/${route}`) };
 }
 
-it('is read-only on a stack, shows the inbox without history, and receives no queue message', async () => {
+it('the console on a deployed stack without history lists inbox events, and uses only read permissions', async () => {
   const { page, operator, stop } = await openStack('events');
 
   await expectText(page.getByRole('main')).toMatch(/history: true .* parked evt_parked .* processed evt_paid/);

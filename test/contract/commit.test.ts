@@ -114,21 +114,24 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
     it.each([
       ['the transaction', [creditWrite]],
       ['the plain update', []],
-    ])('reads the row when the condition failure of %s does not return it', async (_case, writes) => {
-      const { stage, store } = await make();
-      await store.putClaim(wanted('token-1'));
-      const send = store.prepareCommit(request('token-1', { writes }));
-      await send();
-      stage.intercept(({ name }) => {
-        if (name === 'GetItemCommand') return undefined;
-        const reasons = { CancellationReasons: [{ Code: 'ConditionalCheckFailed' }, { Code: 'None' }] };
-        const refusal =
-          name === 'UpdateItemCommand' ? 'ConditionalCheckFailedException' : 'TransactionCanceledException';
-        return { before: sdkError(refusal, reasons) };
-      });
+    ])(
+      'reads the row to recognize its own commit if %s fails its condition without returning the row',
+      async (_case, writes) => {
+        const { stage, store } = await make();
+        await store.putClaim(wanted('token-1'));
+        const send = store.prepareCommit(request('token-1', { writes }));
+        await send();
+        stage.intercept(({ name }) => {
+          if (name === 'GetItemCommand') return undefined;
+          const reasons = { CancellationReasons: [{ Code: 'ConditionalCheckFailed' }, { Code: 'None' }] };
+          const refusal =
+            name === 'UpdateItemCommand' ? 'ConditionalCheckFailedException' : 'TransactionCanceledException';
+          return { before: sdkError(refusal, reasons) };
+        });
 
-      expect(await send()).toEqual({ kind: 'committed' });
-    });
+        expect(await send()).toEqual({ kind: 'committed' });
+      },
+    );
 
     it('sends an identical request on every retry', async () => {
       const { stage, store } = await make();
@@ -321,7 +324,7 @@ describe.each(dynamoStages)('InboxStore commits on %s', (_name, makeStage) => {
       expect((await commitInOrder(store, 'e2', '7', tie)).kind).toBe(expected);
     });
 
-    it('does not supersede a replayed event with its own sequence', async () => {
+    it('commits a replayed event whose sequence equals the one that it stored itself', async () => {
       const { stage, store } = await make();
       await commitInOrder(store, 'e1', '7');
       const [row] = await stage.items('inbox');

@@ -67,7 +67,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       expect((await stage.items('inbox'))[0]).not.toHaveProperty('expiresAt');
     });
 
-    it('returns committing when a transaction holds the row', async () => {
+    it('returns the result "committing" when a transaction is writing the row', async () => {
       const { stage, store } = await make();
       stage.intercept(() => ({ before: sdkError('TransactionConflictException') }));
 
@@ -134,7 +134,7 @@ describe.each(dynamoStages)('InboxStore contract: %s', (_name, makeStage) => {
       });
     });
 
-    it('reports a row that is gone', async () => {
+    it('returns the result "gone" when the row no longer exists', async () => {
       const { store } = await make();
       const seen = await rowOf(await (await make()).store.putClaim(wanted('elsewhere')));
 

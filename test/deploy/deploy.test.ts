@@ -72,7 +72,7 @@ describe('the app of this repository', () => {
     await app.becomes('outbox:', 'stripe#evt_consumed#1', 'processed');
   });
 
-  it('gets no doctor finding except one missing secret', async () => {
+  it('passes doctor, except for one secret that is deliberately unset', async () => {
     // The secret of bazaar is deliberately unset, so that the doctor has something to find.
     expect(await app.findings()).toEqual([expect.stringContaining('secret of bazaar')]);
   });
@@ -87,7 +87,7 @@ describe('the app of this repository', () => {
     expect(report).toContain('would notify nobody');
   });
 
-  it('fails the self-test with the cause of each fault', async () => {
+  it('fails the self-test after it is deliberately damaged, with the cause of each failure', async () => {
     await app.damage();
 
     expect((await app.findings('--deep')).filter((line) => line.startsWith('fail'))).toEqual([

@@ -111,7 +111,7 @@ it('pause waits for the running attempt, holds acknowledged events, and resume a
   expect(operator.denied).toEqual([]);
 });
 
-it('events retry needs only the operator policy, and events park also the payload policy', async () => {
+it('`events retry` needs only the operator policy, and `events park` also needs the payload policy', async () => {
   status = 503;
   applied.length = 0;
   for (const id of ['good', 'poison']) await deliver(id);

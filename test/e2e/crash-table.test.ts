@@ -109,7 +109,7 @@ const EXPECTED_OUTCOMES: readonly ExpectedOutcome[] = [
 
 describe('killing the receive function', () => {
   it.each(EXPECTED_OUTCOMES)(
-    'at "$row" responds with 500, and the redelivery\'s outcome is one of $outcomes',
+    'at the crash point "$row" causes a 500, and the redelivery\'s outcome is one of $outcomes',
     ({ row, outcomes, attempts, failures, calls }) => {
       const event = events.find(({ crash }) => crash === row);
       const key = inboxKey('bazaar', event?.id ?? '');

@@ -313,7 +313,7 @@ describe('the operator commands', () => {
     await prepare(2);
   });
 
-  it("succeed with the operator policy and use all of it except the console's permission", async () => {
+  it('succeed with the operator policy, and need every permission in it except one that only the console uses', async () => {
     for (const [n, { args, stdin, code = 0 }] of commands(1).entries()) {
       const who = await aws.asPrincipal({ policy: operatorPolicy() });
 

@@ -172,7 +172,7 @@ describe('a recorded payload with its original signature', () => {
     },
   );
 
-  it('is applied once under two event IDs when the source defines its own ID', async () => {
+  it("is applied once when two provider events get the same ID from the source's own ID option", async () => {
     const [file, twin] = [
       'stripe-customer-subscription-updated.json',
       'stripe-customer-subscription-updated-second-event.json',

@@ -82,7 +82,7 @@ it('passes with the two documented policies, runs no user code and leaves nothin
 describe('doctor --deep diagnoses', () => {
   const nameOf = ({ functionKey, action, resource }: Access): string => `${functionKey} ${action} ${resource}`;
 
-  it('each removed permission that has a probe', async () => {
+  it('each missing permission that the self-test can check', async () => {
     const access = await openSelfTestAccess(place);
     // The worker cannot list history's bucket, so S3 would report a missing object there as access denied.
     const withoutProbe =
@@ -138,7 +138,7 @@ describe('doctor --deep diagnoses', () => {
     expect(fail[0]).toMatch(/Access denied: lambda:InvokeFunction .* SelfTestPolicyArn/);
   });
 
-  it('a stack of an earlier release, and sends it nothing', async () => {
+  it('a stack deployed by an earlier release, without invoking its functions', async () => {
     const earlier = await startStacksServer({
       accessKeyId: aws.credentials.accessKeyId,
       stack: () => ({ name: aws.stackName, createdAtMs: 0 }) as never,
@@ -158,7 +158,7 @@ describe('doctor --deep diagnoses', () => {
   });
 });
 
-it('grants no permission to delete a real record', async () => {
+it("the operator and self-test policies do not allow deleting a real event's inbox row", async () => {
   const access = await openSelfTestAccess(placeOf(aws, await withPolicies('OperatorPolicyArn', 'SelfTestPolicyArn')));
 
   await expect(access?.deleteItem('inbox', 'doctor#evt_1')).rejects.toThrow('Access denied');
@@ -180,7 +180,7 @@ it.each([
   expect(await traces()).toEqual([]);
 });
 
-it('passes a real message that resembles a synthetic one to the consumer', async () => {
+it('the consumer still receives a real message that resembles a self-test message', async () => {
   await new SQSClient(clientConfig(place, 'sqs')).send(
     new SendMessageCommand({
       QueueUrl: aws.queues['outbox'],

@@ -98,14 +98,17 @@ const statusesOf = async (customer: string) => {
 it.each([
   ['its snapshot event is first', 'north', [sendSnapshot, sendThin]],
   ['its thin event is first', 'south', [sendThin, sendSnapshot]],
-])('credits a payment once when Stripe sends it in both forms and %s', async (_case, customer, [first, second]) => {
-  expect(await first?.(customer)).toEqual({ status: 200, outcome: 'processed' });
-  expect(await second?.(customer)).toEqual({ status: 200, outcome: 'duplicate' });
+])(
+  'credits a payment once when Stripe sends both a snapshot and a thin event for it, and %s',
+  async (_case, customer, [first, second]) => {
+    expect(await first?.(customer)).toEqual({ status: 200, outcome: 'processed' });
+    expect(await second?.(customer)).toEqual({ status: 200, outcome: 'duplicate' });
 
-  expect(await accountOf(customer)).toMatchObject({ balance: 4900, entries: 1 });
-});
+    expect(await accountOf(customer)).toMatchObject({ balance: 4900, entries: 1 });
+  },
+);
 
-it('credits each of three payments once when both forms and their duplicates arrive concurrently', async () => {
+it('credits each of three payments once when their snapshot events, thin events and duplicates arrive concurrently', async () => {
   const customers = Array.from({ length: 3 }, (_, n) => `east${n}`);
 
   const responses = await Promise.all(

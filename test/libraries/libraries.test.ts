@@ -70,7 +70,7 @@ describe('in the local emulator', () => {
     ['zod', { type: 'ZOD' }],
     ['pino', { msg: 'charged', card: '[Redacted]' }],
     ['sharp', { format: 'webp', width: 10, height: 5 }],
-  ])('a handler that uses %s is applied once', async (library, result) => {
+  ])("a handler that uses %s runs once and returns the library's result", async (library, result) => {
     expect(await applyOnce(library)).toMatchObject(result);
   });
 
@@ -79,7 +79,7 @@ describe('in the local emulator', () => {
     ['octokit', { status: 200 }, /^\/repos\/o\/r\/issues .*Refund/],
     ['sentry', { flushed: true }, /^\/api\/1\/envelope.*"value":"card declined"/s],
     ['opentelemetry', { recording: true }, /^\/v1\/traces .*"name":"charge"/],
-  ])('a handler that uses %s makes one request', async (library, result, request) => {
+  ])('a handler that uses %s sends its HTTP request exactly once', async (library, result, request) => {
     expect(await applyOnce(library)).toMatchObject(result);
     expect(requests.filter((each) => request.test(each))).toHaveLength(1);
   });

@@ -62,7 +62,7 @@ describe('the model checker', () => {
   );
 
   it.each(['plain', 'wrapped'])(
-    'finds that newer state is overwritten at a %s route if the sequence advances after the request and a response is lost',
+    'finds that an older event overwrites a newer one at a %s route if the sequence is stored only after the request and a response is lost',
     async (route) => {
       const scenario = lateVersion(`${route}, advancing late`);
 

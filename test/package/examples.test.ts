@@ -180,7 +180,7 @@ describe('npm start without an account', () => {
     expect(await run('npx oncehook events list', project)).toContain('processed');
   });
 
-  it('asks for a database in stripe-postgres', async () => {
+  it('fails in the stripe-postgres project with an error that asks for DATABASE_URL', async () => {
     await expect(run('npm start -- --port 0', 'stripe-postgres')).rejects.toThrow('DATABASE_URL');
   });
 });

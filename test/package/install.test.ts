@@ -111,7 +111,7 @@ describe('an app that installs the packages', () => {
     expect(readJson('cdk.out/Shop.template.json')).toEqual(stack);
   });
 
-  it('has two receivers, which `--stack` tells apart', () => {
+  it("must name one of its two receivers in the CLI's `--stack` option", () => {
     const { Outputs } = readJson('cdk.out/Shop.template.json');
     const outputs = Object.fromEntries(Object.keys(Outputs).map((id) => [id, `/${id}`]));
 

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { commandsOf, root, textOf } from '../unit/docs/pages.ts';
 import { projectEnvironment, shell } from './shell.ts';
 
-it('the upgrade guide replaces 0.1.0, and leaves a project that needs no clone', async () => {
+it("the upgrade guide's commands upgrade a 0.1.0 project so that it no longer needs a clone of the repository", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-upgrade-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { version } = JSON.parse(textOf('package.json'));

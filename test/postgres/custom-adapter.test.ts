@@ -34,24 +34,27 @@ it.each([
   'applies a handler that switches to a role without access to the records',
 ] as const)("a user's adapter %s", (title) => runWith(CUSTOM, CASES[title]));
 
-it.each<Library>([CUSTOM, PG, DRIZZLE, KYSELY])('notices that COMMIT rolled back with $name', (library) => {
-  const open: Library['open'] = (_entry, config) => ({
-    transaction: (run, options) =>
-      library.open(entry, config).transaction(async (tx, query) => {
-        await run(tx, query);
-        await query('table missing').catch(() => {});
-      }, options),
-  });
-  return runWith({ ...library, open }, async (f) => {
-    expect(await f.send(f.db.handler(f.credit))).toMatchObject({
-      kind: 'failed',
-      error: { name: 'TransactionAborted' },
+it.each<Library>([CUSTOM, PG, DRIZZLE, KYSELY])(
+  'an attempt fails if PostgreSQL turns its COMMIT into a rollback, with $name',
+  (library) => {
+    const open: Library['open'] = (_entry, config) => ({
+      transaction: (run, options) =>
+        library.open(entry, config).transaction(async (tx, query) => {
+          await run(tx, query);
+          await query('table missing').catch(() => {});
+        }, options),
     });
-    expect(await f.payloads()).toEqual([]);
-  });
-});
+    return runWith({ ...library, open }, async (f) => {
+      expect(await f.send(f.db.handler(f.credit))).toMatchObject({
+        kind: 'failed',
+        error: { name: 'TransactionAborted' },
+      });
+      expect(await f.payloads()).toEqual([]);
+    });
+  },
+);
 
-it('explains a driver without transactions, and applies the event once it is replaced', () =>
+it('an event is postponed if the driver has no transactions, and is applied after the driver is replaced', () =>
   runWith(DRIZZLE, async (f) => {
     const overHttp = entry.postgres(() => entry.fromDrizzle(drizzleOverHttp(async () => ({ rows: [] }))));
 

@@ -24,13 +24,16 @@ async function aPool(): Promise<Pool> {
   return pool;
 }
 
-it.each(Object.entries(SQL_PROGRAMS))('applies %s, as 0daabcc did', async (_title, program) => {
-  const handle = program(current, await aPool());
+it.each(Object.entries(SQL_PROGRAMS))(
+  'still applies an event with a program written for release 0daabcc: %s',
+  async (_title, program) => {
+    const handle = program(current, await aPool());
 
-  const outcome = await createProtocol(await createMemoryStage()).process(anEvent(), handle);
+    const outcome = await createProtocol(await createMemoryStage()).process(anEvent(), handle);
 
-  expect([outcome, await accounts()]).toEqual([{ kind: 'processed', attempt: 1 }, [{ id: 'a', balance: 0 }]]);
-});
+    expect([outcome, await accounts()]).toEqual([{ kind: 'processed', attempt: 1 }, [{ id: 'a', balance: 0 }]]);
+  },
+);
 
 /** Route bodies that run between the inserts of the accounts `a` and `b`. */
 const ROUTES: Readonly<Record<string, (pool: Pool) => unknown>> = {
@@ -98,7 +101,7 @@ it.each(Object.entries(ROUTES))('commits the same rows as 3031d77 for a route th
 it.each([
   ['client of 3031d77 joins a current route', previousPostgres, current],
   ['current client joins a route of 3031d77', current, previousPostgres],
-])('a %s in the same process', async (_title, { ambient }, { fromPg, postgres }) => {
+])('two releases share a transaction in one process: a %s', async (_title, { ambient }, { fromPg, postgres }) => {
   const pool = ambient(await aPool());
   const deliver = (status: number) => {
     const write = () =>

@@ -149,7 +149,7 @@ describe.each(RELEASES)('with exactlyOnce and the db.route of %s', (_name, relea
   });
 });
 
-it('without exactlyOnce, the same outages lose the 30 credits that an unrelated page acknowledged with a 2xx', async () => {
+it('without exactlyOnce, 30 credits are lost when an unrelated page responds with a 2xx during an outage', async () => {
   const d = await throughOutages(currentPostgres, false);
 
   expect([d.parked(), await d.credits()]).toEqual([[], [{ times: 1, accounts: 270 }]]);

@@ -29,24 +29,26 @@ it("the guide's sample test passes with its sample handler", () => {
 it.each([
   ['canceled', 'as printed', {}],
   ['pro', 'without serialize', { serialize: undefined }],
-])('syncPlan ends with %s after a slow and a failed fetch, %s', (plan, _title, change) =>
-  withFixture({ servers: servers(), port: servers().port, entry, library: PG }, async (f) => {
-    await sql("insert into accounts values ('a')");
-    const slow = createGate();
-    const fetches = [() => slow.pass().then(() => 'pro'), () => Promise.reject(new Error('API error'))];
-    const code = stripTypeScriptTypes(sampleWith('syncPlan')).replace('export const syncPlan =', 'return');
-    const rule = compileFunction(code, ['db', 'fetchPlan'])(f.db, async () => fetches.shift()?.() ?? 'canceled');
-    const send = (id: string) => f.send({ ...rule, ...change }, { id, event: { body: { id: 'a' } } });
+])(
+  "the guide's syncPlan sample stores the plan %s after a slow fetch and a failed fetch, when run %s",
+  (plan, _title, change) =>
+    withFixture({ servers: servers(), port: servers().port, entry, library: PG }, async (f) => {
+      await sql("insert into accounts values ('a')");
+      const slow = createGate();
+      const fetches = [() => slow.pass().then(() => 'pro'), () => Promise.reject(new Error('API error'))];
+      const code = stripTypeScriptTypes(sampleWith('syncPlan')).replace('export const syncPlan =', 'return');
+      const rule = compileFunction(code, ['db', 'fetchPlan'])(f.db, async () => fetches.shift()?.() ?? 'canceled');
+      const send = (id: string) => f.send({ ...rule, ...change }, { id, event: { body: { id: 'a' } } });
 
-    const first = send('evt_1');
-    await slow.reached;
-    for (let n = 0; n < 2; n += 1) await send('evt_2');
-    slow.open();
-    await first;
-    for (let n = 0; n < 2; n += 1) await send('evt_2');
+      const first = send('evt_1');
+      await slow.reached;
+      for (let n = 0; n < 2; n += 1) await send('evt_2');
+      slow.open();
+      await first;
+      for (let n = 0; n < 2; n += 1) await send('evt_2');
 
-    expect(await sql('select plan from accounts')).toEqual([{ plan }]);
-  }),
+      expect(await sql('select plan from accounts')).toEqual([{ plan }]);
+    }),
 );
 
 /** A receiver whose handler and consumer each credit an account and store the event's ID as personal data. */

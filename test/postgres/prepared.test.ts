@@ -17,7 +17,7 @@ class Invoice {
 it.each([
   ['copies plain data', () => ({ lines: [10, 20], at: new Date(0), byId: new Map([[1, new Set([2])]]) }), 1],
   ['prepares a class instance again', () => new Invoice(), 3],
-])('a rerun of apply gets the original result of prepare: %s', (_title, load, preparations) =>
+])('a rerun of apply does not see its own earlier changes to the result of prepare: %s', (_title, load, preparations) =>
   withFixture({ servers: servers(), port: servers().port, entry, library: PG }, async (f) => {
     let [prepared, runs] = [0, 0];
     const handle = f.db.handler({

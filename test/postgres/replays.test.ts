@@ -67,23 +67,26 @@ async function aRoute(
   };
 }
 
-describe('two stacks, or a recreated inbox', () => {
+describe('two stacks that forward to the same route', () => {
   it.each([
     ['newer', 0, 60_000],
     ['older', 60_000, 0],
-  ])('apply an event once if both forward it, and the second has the %s inbox row', async (_age, firstAt, secondAt) => {
-    const { aStack, runs } = await aRoute();
-    const [first, second] = [await aStack(firstAt), await aStack(secondAt)];
+  ])(
+    'apply an event once when both forward it and the second stack has the %s inbox row',
+    async (_age, firstAt, secondAt) => {
+      const { aStack, runs } = await aRoute();
+      const [first, second] = [await aStack(firstAt), await aStack(secondAt)];
 
-    await first.send();
-    await second.send();
+      await first.send();
+      await second.send();
 
-    expect(await runs()).toBe(1);
-    expect((await first.shown()).result).toEqual({ status: 200, guarantee: 'exactly-once' });
-    expect(await second.shown()).toMatchObject({ status: 'processed', result: { alreadyApplied: true } });
-  });
+      expect(await runs()).toBe(1);
+      expect((await first.shown()).result).toEqual({ status: 200, guarantee: 'exactly-once' });
+      expect(await second.shown()).toMatchObject({ status: 'processed', result: { alreadyApplied: true } });
+    },
+  );
 
-  it('do not apply an event again after inbox clear of an unfinished row, but do after events replay', async () => {
+  it('do not apply an event again after `inbox clear` on an unfinished row, but do after `events replay`', async () => {
     const { aStack, runs, loseNextResponse } = await aRoute();
     await (await aStack()).send();
     const second = await aStack(60_000);
@@ -98,7 +101,7 @@ describe('two stacks, or a recreated inbox', () => {
     expect(await runs()).toBe(2);
   });
 
-  it("report a replay that cannot replace the other stack's newer record", async () => {
+  it('report an error when one replays an event for which the other has written a newer record', async () => {
     const { aStack, runs } = await aRoute();
     const older = await aStack();
     await (await aStack(60_000)).send();
@@ -115,7 +118,7 @@ describe.each([
   ['this release', currentPostgres],
   ['the previous release', previousPostgres],
 ])('behind the db.route of %s', (_release, release) => {
-  it('a replay is applied once, although its response is lost and its row is cleared again', async () => {
+  it('a replay is applied once, even if its response is lost and its inbox row is then cleared', async () => {
     const { aStack, runs, loseNextResponse } = await aRoute(release);
     const stack = await aStack();
     await stack.send();
@@ -165,7 +168,7 @@ it('a replay from history is applied although the inbox has lost the row', async
   expect(await runs()).toBe(2);
 });
 
-it("the previous release's forward replaces a record with any higher generation, and fails with a lower one", async () => {
+it("a request from the previous release's forward is applied if its generation is higher than the record's, and fails if it is lower", async () => {
   const { url, runs } = await aRoute();
   const kinds = [];
 
@@ -174,7 +177,7 @@ it("the previous release's forward replaces a record with any higher generation,
   expect([kinds, await runs()]).toEqual([['applied', 'applied', 'failed'], 2]);
 });
 
-it('each testReceiver runs the route, because tests reuse event IDs', async () => {
+it('a new testReceiver runs the route again for an event ID that an earlier test used', async () => {
   const { sources, runs } = await aRoute();
 
   for (const now of [new Date(), new Date(Date.now() + 1000)]) {
@@ -191,7 +194,7 @@ it.each([
   [days(14), days(14), '200 applied'],
   ['forever', days(10_000), '200 already-applied'],
 ] as const)(
-  'with a dedup window of %s, a request whose generation is higher by %s gets %s',
+  'with the dedup window %s, the same event received %s ms later gets %s',
   async (dedupWindow, gap, expected) => {
     const app = await anApplication(servers(), PG);
     const send = (generation: number) => app.deliver(() => {}, { generation, replay: false, dedupWindow });

@@ -79,7 +79,7 @@ describe('in testSchedules, a handler that reads a balance and writes it back', 
     expect(console.warn).not.toHaveBeenCalled();
   });
 
-  it('is rejected as a consumer', async () => {
+  it('is also rejected when it runs as a consumer', async () => {
     const { db, run } = await anApp();
     const consumer = db.consumer((_message, { tx }) => credit(tx));
 

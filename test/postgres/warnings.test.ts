@@ -60,7 +60,7 @@ describe('a forwarded event', () => {
     return forward(`http://127.0.0.1:${Object(server.address()).port}/webhook`, { secret: 'app' });
   }
 
-  it('gets retry-wrote-nothing when an attempt before the last one rolled back writes', async () => {
+  it("gets the retry-wrote-nothing warning when it commits no writes after an earlier attempt's writes were rolled back", async () => {
     const pool = ambient(aPool());
 
     expect(await lastOutcome(await serve(pool, withMarker(pool)))).toMatchObject({
@@ -69,7 +69,7 @@ describe('a forwarded event', () => {
     });
   });
 
-  it('gets retry-wrote-nothing when the connection was lost before COMMIT', async () => {
+  it('gets the retry-wrote-nothing warning when it commits no writes after an earlier attempt lost its connection', async () => {
     const pool = ambient(aPool());
     const lose = [
       () => pool.query(INSERT).then(() => caught(pool.query('select pg_terminate_backend(pg_backend_pid())'))),
@@ -132,7 +132,7 @@ describe('with a test database', () => {
     });
   });
 
-  it('accepts an ambient pool whose adapter was created at import', async () => {
+  it('gives no warning for an ambient pool whose adapter was created at import', async () => {
     const pool = ambient(aPool());
     const adapter = fromPg(pool);
     const db = postgres(() => adapter);
@@ -143,7 +143,7 @@ describe('with a test database', () => {
     ).not.toHaveProperty('warnings');
   });
 
-  it('reports a second ambient pool without calling the function of postgres()', async () => {
+  it('warns about a query on a second ambient pool, without calling the function passed to postgres()', async () => {
     const [pool, other] = [ambient(aPool()), ambient(aPool())];
     let calls = 0;
     const db = postgres(() => {
@@ -157,7 +157,7 @@ describe('with a test database', () => {
     expect([outcome?.warnings, calls]).toEqual([['outside-query'], 0]);
   });
 
-  it('reports the unwrapped pool', async () => {
+  it('warns about a query on the original pool instead of the ambient one', async () => {
     const pool = aPool();
     const shared = ambient(pool);
     const db = postgres(() => fromPg(shared));
@@ -170,7 +170,7 @@ describe('with a test database', () => {
     });
   });
 
-  it('fails outsideTransaction at once on PGlite, even behind an adapter that hides it', async () => {
+  it('fails outsideTransaction immediately on PGlite, even if a custom adapter wraps PGlite', async () => {
     await using pglite = new PGlite();
     const db = postgres(() => fromPg(aPool()));
     const database: entry.Database<unknown> = {

@@ -178,7 +178,7 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
     [1999, 'too-little-time'],
     [2000, 'processed'],
     [0, 'too-little-time'],
-  ])('with %d ms left returns %s', async (remainingMs, expected) => {
+  ])('with %d ms left in the invocation, returns the outcome %s', async (remainingMs, expected) => {
     const { stage, process } = await make();
 
     expect((await process(anEvent(), credit(), { remainingMs })).kind).toBe(expected);
@@ -235,7 +235,7 @@ describe.each(dynamoStages)('claiming on %s', (_name, makeStage) => {
       expect((await process(old(window - hours(1) - 1), credit())).kind).toBe('processed');
     });
 
-    it('expires an event that has no inbox row and is as old as the window minus one hour', async () => {
+    it('returns "expired" for an event that has no inbox row and is as old as the window minus one hour', async () => {
       const { stage, process } = await make();
 
       expect(await process(old(window - hours(1)), credit())).toEqual({ kind: 'expired' });

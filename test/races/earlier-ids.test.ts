@@ -47,15 +47,18 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     ['failed', 'a former collision', current({ onOtherBody: 'distinct' }, CHANGED), 'processed', 'new'],
     ['failed', 'an unexplained body', current({}, CHANGED), 'parked', ''],
     ['failed', 'an entry of an unsplit batch', current({ shared: 'delivery' }), 'parked', ''],
-  ])('resolves a %s row under an earlier ID when the new event is %s', async (status, _case, event, kind, ids) => {
-    const { process, send, applied } = await make();
-    await process(OLD, status === 'failed' ? fail : credit());
+  ])(
+    'handles an event that has a %s row under its earlier ID, when the new delivery is %s',
+    async (status, _case, event, kind, ids) => {
+      const { process, send, applied } = await make();
+      await process(OLD, status === 'failed' ? fail : credit());
 
-    expect([await send(event), await send(event)]).toEqual([kind, kind === 'parked' ? kind : 'duplicate']);
-    expect(await applied()).toBe(ids);
-  });
+      expect([await send(event), await send(event)]).toEqual([kind, kind === 'parked' ? kind : 'duplicate']);
+      expect(await applied()).toBe(ids);
+    },
+  );
 
-  it('replaces an expired row under the earlier ID with a marker, which deduplicates a delivery to the earlier release', async () => {
+  it('replaces an expired row under the earlier ID with a marker row, so that the earlier release also sees a duplicate', async () => {
     const { send, clock } = await make();
     await send(OLD);
     clock.advance(days(14));
@@ -67,7 +70,7 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     ]);
   });
 
-  it('does not match markers or rows written under the current ID rule, and lets one claim replace a marker', async () => {
+  it('applies each of several distinct events once when they share an earlier ID, despite its marker row', async () => {
     const { send, applied, stage } = await make();
 
     await Promise.all([send(current()), send(current({}, { eventId: 'other' }))]);
@@ -108,20 +111,23 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     },
   );
 
-  it.each([0, 15])('applies an ambiguous event after %d days only when forced', async (age) => {
-    const { send, clock, parked } = await make();
-    const event = current({}, CHANGED);
-    await send(OLD);
-    await send(event);
-    clock.advance(days(age));
+  it.each([0, 15])(
+    'applies an event parked as ambiguous-id only when forced, %d days after it was parked',
+    async (age) => {
+      const { send, clock, parked } = await make();
+      const event = current({}, CHANGED);
+      await send(OLD);
+      await send(event);
+      clock.advance(days(age));
 
-    expect([await send(event), await send(event, true), await send(event)]).toEqual([
-      'parked',
-      'processed',
-      'duplicate',
-    ]);
-    expect(parked).toMatchObject([{ reason: 'ambiguous-id' }, { reason: 'ambiguous-id' }]);
-  });
+      expect([await send(event), await send(event, true), await send(event)]).toEqual([
+        'parked',
+        'processed',
+        'duplicate',
+      ]);
+      expect(parked).toMatchObject([{ reason: 'ambiguous-id' }, { reason: 'ambiguous-id' }]);
+    },
+  );
 
   it('does not apply a confirmed duplicate, even when forced', async () => {
     const { send } = await make();
@@ -144,13 +150,16 @@ describe.each(dynamoStages)('earlier event IDs on %s', (_name, makeStage) => {
     [0, 2],
     [98, 2],
     [99, 1],
-  ])('writes the marker row only if the transaction has room: %d messages, %d inbox rows', async (messages, rows) => {
-    const { process, stage } = await make();
+  ])(
+    'writes a marker row under the earlier ID only if the transaction has room (%d messages give %d inbox rows)',
+    async (messages, rows) => {
+      const { process, stage } = await make();
 
-    const outcome = await process(current(), async (_event, work) => {
-      for (let n = 0; n < messages; n += 1) work.emit('topic', n);
-    });
+      const outcome = await process(current(), async (_event, work) => {
+        for (let n = 0; n < messages; n += 1) work.emit('topic', n);
+      });
 
-    expect([outcome.kind, (await stage.items('inbox')).length]).toEqual(['processed', rows]);
-  });
+      expect([outcome.kind, (await stage.items('inbox')).length]).toEqual(['processed', rows]);
+    },
+  );
 });

@@ -23,7 +23,7 @@ const setBalance = (work: Work, balance: number, condition?: string): void =>
     },
   });
 
-describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
+describe.each(dynamoStages)('reading items in a handler on %s', (_name, makeStage) => {
   async function make(account?: object) {
     const protocol = createProtocol(await makeStage());
     const put = (item: object) => protocol.stage.put('accounts', { ...ACCOUNT.Key, ...item });
@@ -61,20 +61,23 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     ['an attribute was added', {}, { balance: 5 }, 6],
     ['an attribute was removed', { balance: 5 }, {}, 1],
     ['the item was created', undefined, { balance: 5 }, 6],
-  ])('reruns without a failed attempt when %s', async (_case, before, after, balance) => {
-    const { race, put, stage } = await make(before);
+  ])(
+    'reruns the handler, without counting a failed attempt, when the item that it read has changed: %s',
+    async (_case, before, after, balance) => {
+      const { race, put, stage } = await make(before);
 
-    await race(
-      async (_event, work) => setBalance(work, (await balanceOf(work)) + 1),
-      () => put(after),
-    );
+      await race(
+        async (_event, work) => setBalance(work, (await balanceOf(work)) + 1),
+        () => put(after),
+      );
 
-    expect(await stage.items('accounts')).toMatchObject([{ balance }]);
-    expect(await stage.items('inbox')).toMatchObject([{ status: 'processed', attempts: 1, failures: 0 }]);
-    expect(new Set(stage.calls.flatMap(({ input }) => Reflect.get(input, 'ClientRequestToken') ?? [])).size).toBe(2);
-  });
+      expect(await stage.items('accounts')).toMatchObject([{ balance }]);
+      expect(await stage.items('inbox')).toMatchObject([{ status: 'processed', attempts: 1, failures: 0 }]);
+      expect(new Set(stage.calls.flatMap(({ input }) => Reflect.get(input, 'ClientRequestToken') ?? [])).size).toBe(2);
+    },
+  );
 
-  it('reruns with the original body and step results when an item that it only read is deleted', async () => {
+  it('reruns the handler with the original body and step results when an item that it read but did not write is deleted', async () => {
     const { race, process, stage } = await make({});
     let calls = 0;
     const handler: Handler<{ data: { amount: number } }> = async ({ body }, work) => {
@@ -94,7 +97,7 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     'attribute_exists(balance) OR attribute_exists(x)',
     ' (attribute_exists(balance))',
     '(balance < :read0) OR (x = y)',
-  ])('combines a guard with the condition %s', async (condition) => {
+  ])("still detects a changed value when the handler's write has its own condition, %s", async (condition) => {
     const { race, put, stage } = await make({ balance: 5 });
 
     await race(
@@ -108,18 +111,21 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
   it.each([
     ['fail', 1],
     ['rerun', 11],
-  ] as const)('with onConditionFailed %s, fails after %d runs', async (onConditionFailed, expected) => {
-    const { process } = await make({ balance: 1 });
-    let runs = 0;
-    const handle: Handler<never> = async (_event, work) => {
-      runs += 1;
-      setBalance(work, await balanceOf(work), 'attribute_exists(approvedAt)');
-    };
+  ] as const)(
+    "with onConditionFailed %s, fails after %d runs if the handler's own condition is never met",
+    async (onConditionFailed, expected) => {
+      const { process } = await make({ balance: 1 });
+      let runs = 0;
+      const handle: Handler<never> = async (_event, work) => {
+        runs += 1;
+        setBalance(work, await balanceOf(work), 'attribute_exists(approvedAt)');
+      };
 
-    const outcome = await process(anEvent(), { handle, onConditionFailed });
+      const outcome = await process(anEvent(), { handle, onConditionFailed });
 
-    expect([outcome, runs]).toMatchObject([{ kind: 'failed', error: { name: 'ConditionFailed' } }, expected]);
-  });
+      expect([outcome, runs]).toMatchObject([{ kind: 'failed', error: { name: 'ConditionFailed' } }, expected]);
+    },
+  );
 
   it('queues the event without counting an attempt when time runs short', async () => {
     const { process, put, stage } = await make();
@@ -148,22 +154,25 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     expect([outcome.kind, runs()]).toEqual(['retry-later', 1]);
   });
 
-  it.each([150, 0])('parks when a value read before a step changes to %d, on every attempt', async (changed) => {
-    const { race, put, process } = await make({ balance: 100 });
-    const paid: number[] = [];
-    const payOut: Handler<never> = async (_event, work) => {
-      const balance = await balanceOf(work);
-      if (balance > 0) await work.step(`pay-${balance}`, async () => paid.push(balance));
-      setBalance(work, 0);
-    };
-    const parked = { kind: 'parked', reason: 'stale-read' };
+  it.each([150, 0])(
+    'parks the event on every delivery while a value that it read before a step has changed to %d',
+    async (changed) => {
+      const { race, put, process } = await make({ balance: 100 });
+      const paid: number[] = [];
+      const payOut: Handler<never> = async (_event, work) => {
+        const balance = await balanceOf(work);
+        if (balance > 0) await work.step(`pay-${balance}`, async () => paid.push(balance));
+        setBalance(work, 0);
+      };
+      const parked = { kind: 'parked', reason: 'stale-read' };
 
-    expect(await race(payOut, () => put({ balance: changed }))).toMatchObject(parked);
-    expect(await process(anEvent(), payOut)).toMatchObject(parked);
-    await put({ balance: 100 });
-    expect(await process(anEvent(), payOut)).toEqual(PROCESSED);
-    expect(paid).toEqual([100]);
-  });
+      expect(await race(payOut, () => put({ balance: changed }))).toMatchObject(parked);
+      expect(await process(anEvent(), payOut)).toMatchObject(parked);
+      await put({ balance: 100 });
+      expect(await process(anEvent(), payOut)).toEqual(PROCESSED);
+      expect(paid).toEqual([100]);
+    },
+  );
 
   it.each(['before', 'inside'])(
     'parks the event if a value that it read %s a step changes after that step timed out',
@@ -229,21 +238,24 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
     ['get name step', 'parked', 0],
     ['name get-in-step', 'parked', 0],
     ['name step get', 'processed', 1],
-  ])('parks an event that reads before or inside a step that twins share: %s is %s', async (calls, kind, expected) => {
-    const { process } = await make({ balance: 100 });
-    let payouts = 0;
+  ])(
+    'parks an event that reads before or inside a step that twins share (the call order "%s" is %s)',
+    async (calls, kind, expected) => {
+      const { process } = await make({ balance: 100 });
+      let payouts = 0;
 
-    const outcome = await process(anEvent(), async (_event, work) => {
-      for (const call of calls.split(' ')) {
-        if (call === 'name') work.alsoOnce('payout');
-        if (call === 'get') await balanceOf(work);
-        if (call === 'step') await work.step('pay', async () => ++payouts);
-        if (call === 'get-in-step') await work.step('pay', () => balanceOf(work).then(() => ++payouts));
-      }
-    });
+      const outcome = await process(anEvent(), async (_event, work) => {
+        for (const call of calls.split(' ')) {
+          if (call === 'name') work.alsoOnce('payout');
+          if (call === 'get') await balanceOf(work);
+          if (call === 'step') await work.step('pay', async () => ++payouts);
+          if (call === 'get-in-step') await work.step('pay', () => balanceOf(work).then(() => ++payouts));
+        }
+      });
 
-    expect([outcome.kind, payouts]).toEqual([kind, expected]);
-  });
+      expect([outcome.kind, payouts]).toEqual([kind, expected]);
+    },
+  );
 
   const names = (count: number): string[] => Array.from({ length: count }, (_, n) => `n${n}`);
   const getMany = (work: Work, count: number) =>
@@ -251,7 +263,7 @@ describe.each(dynamoStages)('reads on %s', (_name, makeStage) => {
   const putAccount = (work: Work, accountId: string) =>
     work.write({ Put: { TableName: TABLES.accounts, Item: { accountId } } });
 
-  it('accepts 99 items, 50 attributes, and a Put of an item that did not exist', async () => {
+  it('accepts reads of 99 items and 50 attributes, with a Put of an item that did not exist', async () => {
     const { process } = await make({});
 
     const outcome = await process(anEvent(), async (_event, work) => {

@@ -98,7 +98,7 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     },
   );
 
-  it("still orders twins when the transaction has no free item for the default scope's sequence", async () => {
+  it("still supersedes an older twin when the handler's messages leave no room in the transaction for the shared sequence", async () => {
     const { process } = await make();
     const full = named(async (_event, work) => {
       for (let n = 0; n < 97; n += 1) work.emit('changed', n);
@@ -140,7 +140,7 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     expect(outcomes).toEqual(['processed', 'superseded', 'processed']);
   });
 
-  it('honors an unversioned per-source sequence row', async () => {
+  it('orders events by a per-source sequence row that has no version attribute', async () => {
     const { process, stage } = await make();
     await stage.put('sequences', { resource: 'a#sub_1', lastSequence: 2, eventId: 'a2' });
 
@@ -168,7 +168,7 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
     ['a2-other', 'apply', 'processed', 1],
     ['a3', 'drop', 'processed', 1],
   ] as const)(
-    'after event a2 is applied, event %s with tie %s is %s and starts %d steps',
+    'after sequence 2 is applied, event %s with tie %s has the outcome %s and starts %d steps',
     async (id, tie, kind, expected) => {
       const { process } = await make();
       await process(eventOf('a2'), ordered(named(store)));
@@ -185,7 +185,7 @@ describe.each(dynamoStages)('ordering on %s', (_name, makeStage) => {
   );
 
   it.each([new Permanent('closed'), new Error('closed'), new RetryLater(5, 'closed')])(
-    'treats the twin of an applied change as a duplicate when it throws $name',
+    'treats the twin of an applied event as a duplicate even if its handler throws $name',
     async (error) => {
       const { process, parked } = await make();
       await process(eventOf('a1'), named(store));

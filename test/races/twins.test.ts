@@ -72,7 +72,7 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
     expect(await stage.items('accounts')).toEqual(ONCE);
   });
 
-  it('is applied by the second when the first one failed, and the retry of the first is a duplicate', async () => {
+  it('is applied by the second event if the first failed, and the retry of the first is then a duplicate', async () => {
     const { stage, process } = await make();
     const failing = creditOnce('invoice 7', () => Promise.reject(new Error('boom')));
     expect((await process(snapshot, failing)).kind).toBe('failed');
@@ -134,7 +134,7 @@ describe.each(dynamoStages)('a change that arrives as two events, on %s', (_name
     expect(outcome.kind).toBe(expected);
   });
 
-  it('is not applied by a parked twin after its name expires, unless olderThanWindow is process', async () => {
+  it('is not applied again by a parked twin after the alsoOnce name expires, unless olderThanWindow is "process"', async () => {
     const protocol = await make();
     const { stage, process, clock, parked } = protocol;
     const mailed: string[] = [];

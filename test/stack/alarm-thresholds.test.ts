@@ -48,7 +48,7 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
 };
 
 describe('the alarms', () => {
-  it('all have a test case in PERIODS', () => {
+  it('each have a threshold test in this file', () => {
     expect(alarms.map(({ name }) => name).toSorted()).toEqual(Object.keys(PERIODS).toSorted());
   });
 

@@ -127,7 +127,7 @@ it("a local function uses this machine's layers and nodeModules", () => {
   expect(outputOf(folder)).toBe('19 esm serif serif');
 });
 
-it('the CLI compiles an entry without knowing the options', async () => {
+it('the CLI compiles an entry that needs layers and loaders without being given the bundling options', async () => {
   const folder = folderWith({
     ...READS_OWN_FILE,
     'mail.html': '<p>',
@@ -256,17 +256,17 @@ describe('application code', () => {
   });
 });
 
-describe('the load check', () => {
+describe('the check that loads the bundle at synthesis', () => {
   const readCa = "import { readFileSync } from 'node:fs'; if (process.env.CA_FILE) readFileSync(process.env.CA_FILE);";
   const environment = { CA_FILE: '/var/runtime/absent/ca-cert.pem', TIER: 'pro' };
 
-  it('omits a variable that names a file in Lambda, and keeps the others', () => {
+  it('retries without an environment variable that names a file that exists only in Lambda, and keeps the others', () => {
     const { warnings } = build(`${readCa} process.env.TIER.length;`, {}, { environment });
 
     expect(warnings).toEqual({ 'load-check': expect.stringMatching(/without CA_FILE\..*ENOENT/s) });
   });
 
-  it('omits all variables if one enables code that works only in Lambda', () => {
+  it('retries without any environment variables if one enables code that works only in Lambda', () => {
     const code = "if (process.env.TIER) require('fs').readFileSync('/var/runtime/absent.pem');";
 
     expect(build(code, {}, { environment }).warnings['load-check']).toContain('without CA_FILE, TIER.');
@@ -287,15 +287,18 @@ describe('the load check', () => {
       "import 'outer';",
       { ...aPackage('outer', "import 'inner';", { type: 'module' }), ...aPackage('inner', 'export {};') },
     ],
-  ])('disables %s-module as Lambda does, unless NODE_OPTIONS enables it', (feature, code, files) => {
-    const flag = `--experimental-${feature}-module`;
-    const options = { target: 'host', bundling: { nodeModules: ['outer'] } } as const;
+  ])(
+    "disables Node's --experimental-%s-module as Lambda does, unless NODE_OPTIONS enables it",
+    (feature, code, files) => {
+      const flag = `--experimental-${feature}-module`;
+      const options = { target: 'host', bundling: { nodeModules: ['outer'] } } as const;
 
-    expect(() => bundle(code, files, options)).toThrow(new RegExp(`NODE_OPTIONS.*${flag}`));
-    expect(
-      build(code, files, { ...options, environment: { NODE_OPTIONS: `--require /opt/agent.js ${flag}` } }).warnings,
-    ).toEqual({});
-  });
+      expect(() => bundle(code, files, options)).toThrow(new RegExp(`NODE_OPTIONS.*${flag}`));
+      expect(
+        build(code, files, { ...options, environment: { NODE_OPTIONS: `--require /opt/agent.js ${flag}` } }).warnings,
+      ).toEqual({});
+    },
+  );
 });
 
 it.each<[object, string]>([
@@ -340,7 +343,7 @@ it("a native package needs a binary for the functions' architecture", () => {
   expect(() => checkBinaries(unbuilt, 'x64')).toThrow('hash has no prebuilt binary for linux-x64');
 });
 
-it('the bundler gets the literal variables, the asset layers and the architecture', () => {
+it('the bundler gets the environment variables and layers that are known at synthesis, and the architecture', () => {
   const stack = theirStack();
   const layers = [
     new LayerVersion(stack, 'Own', { code: Code.fromAsset(folderWith(LAYER)) }),

@@ -49,7 +49,7 @@ const grants = Object.entries(resourcesOfType(template, 'AWS::IAM::Role'))
   .flatMap(([, { Properties }]) => grantsOf(Properties.Policies[0].PolicyDocument.Statement));
 
 describe('the construct', () => {
-  it('exposes the URLs and dead-letter queues of its outputs', () => {
+  it('exposes the same webhook URLs and dead-letter queues as its stack outputs', () => {
     template.hasOutput('WebhookUrlShop', { Value: stack.resolve(hooks.webhookUrl('shop')) });
     template.hasOutput('EventsDlqUrl', { Value: stack.resolve(hooks.eventsDeadLetterQueue.queueUrl) });
     template.hasOutput('OutboxDlqUrl', { Value: stack.resolve(hooks.outboxDeadLetterQueue.queueUrl) });
@@ -100,7 +100,7 @@ describe('the construct', () => {
     expect(template.toJSON()['Metadata'].OncehookSources.map(decodeSource)).toMatchObject([{ name: 'shop' }]);
   });
 
-  it("gives a SQL consumer's messages 1,000 receives, and adds a DatabaseUnavailable alarm", () => {
+  it('allows 1,000 receives per message for a SQL consumer, and adds a DatabaseUnavailable alarm', () => {
     expect(queue(template, 'OutboxQueuesQueue').Properties.RedrivePolicy.maxReceiveCount).toBe(1000);
     template.hasResourceProperties('AWS::CloudWatch::Alarm', {
       MetricName: 'DatabaseUnavailable',
@@ -108,7 +108,7 @@ describe('the construct', () => {
     });
   });
 
-  it("keeps a route's released logical ID, and changes it only if path differs from initialPath", () => {
+  it("keeps a route's logical ID from earlier releases unless path differs from initialPath", () => {
     const moved = theirStack();
     receiver(moved, 'Default', { declarations, path: '/hooks', initialPath: '/in' });
     const routesOf = (of: Template) => Object.keys(resourcesOfType(of, 'AWS::ApiGatewayV2::Route'));

@@ -8,7 +8,7 @@ import { textOf } from '../unit/docs/pages.ts';
 import { receiver, theirStack } from './user-app.ts';
 
 it.each(['docs/guides/construct.md', 'lib/receiver.ts'])(
-  'the call in %s admits the functions to a database in another stack',
+  'the connections sample in %s lets the functions reach a database in another stack',
   (file) => {
     const [, call = ''] = /`(\w+\.connections\.[^`]+)`/.exec(textOf(file)) ?? [];
     const stack = theirStack();

@@ -18,7 +18,7 @@ const DAY_MS = 86_400_000;
 describe('a stack with deliverTo', () => {
   const [all, kept] = [Object.keys(resourcesOf(template)), Object.keys(resourcesOf(without))];
 
-  it("only adds the deliver function's resources and alarms", () => {
+  it("differs from a stack without it only by the deliver function's resources and alarms", () => {
     const added = all.filter((id) => !kept.includes(id));
 
     expect(kept.filter((id) => !all.includes(id))).toEqual([]);

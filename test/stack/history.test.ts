@@ -12,7 +12,7 @@ describe('event history', () => {
     expect(JSON.stringify(resourcesOf(aStack().template))).not.toMatch(/History|HISTORY/);
   });
 
-  it('has the table that the tests use, with a TTL', () => {
+  it('has a table with a TTL, and with the same keys and indexes as the table in the tests', () => {
     expect(named('HistoryTable')?.Properties).toMatchObject({
       KeySchema: HISTORY_TABLE.KeySchema,
       GlobalSecondaryIndexes: HISTORY_TABLE.GlobalSecondaryIndexes,
@@ -25,7 +25,7 @@ describe('event history', () => {
     expect(named('HistoryBucket')?.Properties).not.toHaveProperty('LifecycleConfiguration');
   });
 
-  it('has an alarm for a cleanup that is a day behind, and runs the cleanup in each of its periods', () => {
+  it('has an alarm that fires when the cleanup is a day behind, and runs the cleanup once per alarm period', () => {
     template.hasResourceProperties('AWS::CloudWatch::Alarm', {
       MetricName: 'HistoryOverdueMs',
       Threshold: 86_400_000,

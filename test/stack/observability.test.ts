@@ -362,7 +362,7 @@ describe('the runbook', () => {
     ...resourcesOfType(full, 'AWS::CloudWatch::Alarm'),
   });
 
-  it.each(all)("has a section with the alarm's name and severity", ({ Properties }) => {
+  it.each(all)('has a section for each alarm, with its name, severity, diagnosis and fix', ({ Properties }) => {
     const [, name, severity, anchor] =
       /^(\w+)\. Severity: (\w+)\. .*docs\/operations\/runbook\.md#(\w+)$/.exec(Properties.AlarmDescription) ?? [];
     const section = runbook.split(/^## /m).find((text) => text.startsWith(`${name}\n`));

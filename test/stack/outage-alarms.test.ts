@@ -106,7 +106,7 @@ describe.each([
   ['handler', 'Failed', aHandler],
   ['forwarded route', 'Failed', aForwardedRoute],
   ['consumer', 'ConsumerFailed', aMessageHandler],
-])('a %s', (_kind, alarmName, create) => {
+])('monitoring of a %s', (_kind, alarmName, create) => {
   it(`fires ${alarmName} in the first period of a six-hour outage, and then applies each event once`, async () => {
     let elapsed = 0;
     let applied = 0;
@@ -183,21 +183,24 @@ it.each([
   ['a busy lock', 'Failed', aBusyLock],
   ['a busy item', 'Failed', aBusyItem(aHandler)],
   ['a busy item', 'ConsumerFailed', aBusyItem(aMessageHandler)],
-])('%s fires no alarm for nine minutes, and fires %s within 25', async (_cause, alarmName, create) => {
-  const app = await create();
+])(
+  '%s fires no alarm for nine minutes, and fires the %s alarm within 25 minutes',
+  async (_cause, alarmName, create) => {
+    const app = await create();
 
-  await app.send('e1');
-  await runFor(9, app);
-  expect(firing()).toEqual([]);
-  await runFor(16, app);
+    await app.send('e1');
+    await runFor(9, app);
+    expect(firing()).toEqual([]);
+    await runFor(16, app);
 
-  expect([firing(), app.parked()]).toEqual([[alarmName], []]);
-});
+    expect([firing(), app.parked()]).toEqual([[alarmName], []]);
+  },
+);
 
 it.each([
   ['handler', aHandler],
   ['consumer', aMessageHandler],
-])('fires no alarm while a %s throws RetryLater', async (_kind, create) => {
+])('no alarm fires while a %s throws RetryLater', async (_kind, create) => {
   let runs = 0;
   const app = await create(async () => {
     runs += 1;
@@ -211,7 +214,7 @@ it.each([
   expect(firing()).toEqual([]);
 });
 
-it('does not repeat a forwarded call because its commit is throttled for five seconds', async () => {
+it('a forwarded request is not sent again when its commit is throttled for five seconds', async () => {
   let calls = 0;
   const app = await aForwardedRoute(async () => {
     calls += 1;

@@ -4,7 +4,7 @@ import { isHistoryCall } from '../unit/history/a-history.ts';
 import { aStack } from './a-stack.ts';
 import { resourcesOf } from './template.ts';
 
-it("denies a response's body to the operator policy, and names the payload policy", async () => {
+it("the operator policy cannot read a route's response body, and the error names the payload policy", async () => {
   const resources = JSON.stringify(resourcesOf(aStack({ context: { history: true } }).template));
   const allowed: string[] = JSON.parse(/"dynamodb:Attributes":(\[.*?\])/.exec(resources)?.[1] ?? '');
   const h = await aForwardingHistory((response) => response.writeHead(500).end('canary'));

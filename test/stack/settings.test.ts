@@ -229,7 +229,7 @@ describe('the dedup window', () => {
     );
   });
 
-  it('is reported with distinct durations if it is only an hour too short', () => {
+  it('is rejected with a message that shows the difference, even if it is only an hour too short', () => {
     const patient = describedSources({ shop: aPreset({ retryHorizon: hours(3 * 24 + 1) }) });
 
     expect(() => readSettings({ dedupWindowDays: 3 }, patient)).toThrow(

@@ -79,7 +79,7 @@ it.each([
   ['entry-hash', []],
   ['batch-position', []],
   ['$.id', []],
-] as const)('warns about a batch with id %s only if its meaning is ambiguous', (id, warnings) => {
+] as const)('warns about a batch source with the id option %s only if that value is ambiguous', (id, warnings) => {
   const provider = hmac({ header: 'x-signature', id, batch: '$', redelivers: true });
 
   expect(warningsOf(defineSources({ usage: { provider, on: { '*': async () => {} } } }))).toEqual(warnings);
@@ -88,7 +88,7 @@ it.each([
 it.each([
   [{}, [expect.stringMatching(/^Sources "eu", "us" have order without scope/)]],
   [{ scope: 'us' }, []],
-])('warns only if two sources have unscoped order: %j', (options, warnings) => {
+])("warns only if two sources both have order without a scope (the second one's options: %j)", (options, warnings) => {
   const source = (more: object) => ({
     provider: aPreset(),
     on: {

@@ -120,7 +120,7 @@ describe('an upgrade', () => {
     );
 
   it.each(STAGES)(
-    'of %s never replaces a table, a queue, the bucket or the secret: logical ids, key schemas and names are pinned',
+    'of the %s stage keeps the logical IDs, key schemas and names of the tables, queues, bucket and secret, so none is replaced',
     (stage) => {
       const golden = JSON.parse(
         readFileSync(resolve(import.meta.dirname, '../golden/stack/stateful-resources.json'), 'utf8'),

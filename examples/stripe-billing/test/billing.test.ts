@@ -46,7 +46,7 @@ test('an invoice without a customer is parked', async () => {
   expect(hooks.parked).toMatchObject([{ error: { message: expect.stringContaining('customer') } }]);
 });
 
-test('a subscription ends with its latest status', () =>
+test('a subscription keeps its latest status, whatever order its events arrive in', () =>
   testSchedules({
     strictSteps: true,
     receiver,
@@ -54,7 +54,7 @@ test('a subscription ends with its latest status', () =>
     check: ({ items }) => expect(items('billing')).toMatchObject([{ status: 'active' }]),
   }));
 
-test('a write-off stops the renewal once', () =>
+test('an uncollectible invoice stops the subscription from renewing, with one update at Stripe', () =>
   testSchedules({
     strictSteps: true,
     receiver,

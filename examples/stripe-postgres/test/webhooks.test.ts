@@ -44,7 +44,7 @@ test('a payment is counted and notified once', async () => {
   });
 });
 
-test('a subscription ends with its latest status', async () => {
+test('a subscription keeps its latest status, whatever order its events arrive in', async () => {
   await testSchedules({
     receiver,
     events: [change('past_due'), change('active')],

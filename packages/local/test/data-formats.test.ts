@@ -86,7 +86,7 @@ describe.each([
   ['local-aws.json', (file: string) => openDataFolder(join(file, '..'))],
   ['dynamodb.jsonl', (file: string) => openPersistentStore(file)],
   ['stream-positions.json', (file: string) => openPositions(file)('Mapping').set('shard', 'ended')],
-])('%s', (name, use) => {
+])('the data file %s', (name, use) => {
   it.each([
     ['a newer version', (text: string) => text.replace(/("v"[:,] ?)1/, '$12'), 'has format version 2'],
     ['other JSON', () => '{}\n', 'cannot be read'],

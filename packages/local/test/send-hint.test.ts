@@ -17,7 +17,7 @@ describe("the emulator's banner", () => {
     expect(hintFor(sources)).toContain('npx oncehook send billing invoice.paid --times 2');
   });
 
-  it('says that the duplicate appears in the log if the source is queued', () => {
+  it('says that both test deliveries are queued if the source uses queued processing', () => {
     expect(hintFor(defineSources({ billing: { provider: stripe(), process: 'queued', on } }))).toContain(
       'Both are queued',
     );

@@ -22,7 +22,7 @@ it('ONCEHOOK_DYNAMODB_ENDPOINT works with a warning, and --dynamodb overrides it
   expect(parse('--dynamodb', 'new').dynamodbEndpoint).toBe('new');
 });
 
-it('watches the default secrets file, even if it does not exist yet', () => {
+it('the start command watches the default secrets file, even if it does not exist yet', () => {
   expect(parse()).toMatchObject({ watch: true, secretsFile: '.oncehook/secrets.json' });
 });
 

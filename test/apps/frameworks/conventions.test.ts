@@ -47,7 +47,7 @@ describe('Express', () => {
     expect(await deliver(await serveExpress((app) => app.post('/webhook', parser, wrap(echo))))).toBe(summary);
   });
 
-  it('reports an altered body as altered after express.raw()', async () => {
+  it('rejects a changed body with the reason "altered" when express.raw() has read it first', async () => {
     const { wrap } = await aNodeApplication(servers());
     const url = await serveExpress((app) => app.post('/webhook', express.raw({ type }), wrap(echo)));
 
@@ -86,7 +86,7 @@ describe('Express', () => {
     expect([await deliver(url), await ids()]).toEqual(['409 rolled-back', []]);
   });
 
-  it('warns that error middleware may have sent the response of a handler that follows next()', async () => {
+  it('warns if the wrapped handler passes the request on with next(), because it cannot see later errors', async () => {
     const { wrap, create, logs } = await aNodeApplication(servers());
     const passOn: RequestHandler = (_req, _res, next) => next();
     const failing = () => create('a').then(() => Promise.reject(new Error('declined')));
@@ -105,7 +105,7 @@ describe('Express', () => {
     expect([summaryOf(response), warningsOf(response)]).toEqual(['200 applied', null]);
   });
 
-  it('keeps the headers of earlier middleware, which sees only the final status', async () => {
+  it('keeps headers set by earlier middleware when COMMIT fails, and shows that middleware the final 500', async () => {
     const { wrap, violateAtCommit } = await aNodeApplication(servers());
     const logged = Promise.withResolvers<number>();
     const url = await serveExpress((app) => {
@@ -257,7 +257,7 @@ describe('NestJS', () => {
   });
 });
 
-it('reports a body that the Pages Router has parsed', async () => {
+it('db.nodeRoute rejects a request whose body the Next.js Pages Router has already parsed', async () => {
   const { wrap } = await aNodeApplication(servers());
   const handler = wrap((_req: unknown, res: PagesResponse) => res.end());
 
@@ -359,7 +359,7 @@ describe('node:http', () => {
     expect((await post(await listen((req, res) => void wrapped(req, res)))).headers.get('x-tag')).toBe('a, b');
   });
 
-  it('names db.route when it is called with a Fetch API request', async () => {
+  it('throws an error that recommends db.route when the handler is called with a Fetch API request', async () => {
     const { wrap } = await aNodeApplication(servers());
 
     await expect(wrap((_request: unknown) => {})(new Request('http://127.0.0.1'))).rejects.toThrow(/use db\.route/);

@@ -164,7 +164,7 @@ async function start(sample: (typeof SAMPLES)[number], variables = {}) {
 
 const stored = async () => [await sql('select amount from payments'), await sql('select balance from accounts')];
 
-it('runs every sample of the guides', () => {
+it('every file that the guides show as a code sample is covered by these tests', () => {
   const servedFiles = SAMPLES.flatMap(({ args }) => (args === NEXT ? [] : `src/${args[1]}.ts`));
   const others = [
     'src/database.ts',
@@ -210,7 +210,7 @@ describe.each(SAMPLES)('the $name sample', (sample) => {
   });
 });
 
-it('keeps serving the other paths of a catch-all route', async () => {
+it('the catch-all sample still serves requests to paths other than the webhook', async () => {
   const { app } = await start(served('catch-all'));
 
   expect((await fetch(`${app.url}/api/auth/sign-up`, { method: 'POST' })).status).toBe(200);

@@ -139,7 +139,7 @@ describe.each(FRAMEWORKS)('db.nodeRoute in $name', ({ serve }) => {
   it.each([
     ['a guarded', true],
     ['an unguarded', false],
-  ])('keeps a 500 if the handler then makes %s attempt to send a 200', async (_what, isGuarded) => {
+  ])('keeps the 500 that a handler sent first, after %s attempt to send a 200', async (_what, isGuarded) => {
     const seen: boolean[] = [];
     const { url, ids } = await aRoute(async ({ res, send }, { create }) => {
       await create('a');
@@ -181,7 +181,7 @@ describe.each(FRAMEWORKS)('db.nodeRoute in $name', ({ serve }) => {
     [false, '401 rejected missing', []],
     [true, '202 unmarked', ['a']],
   ])(
-    'handles a direct request to a callback-style handler with allowDirect: %s',
+    'runs a callback-style handler for an unsigned request only if allowDirect is true (allowDirect: %s)',
     async (allowDirect, summary, rows) => {
       const { url, ids } = await aRoute(({ send }, { create }) => void create('a').then(() => send(202)), {
         allowDirect,

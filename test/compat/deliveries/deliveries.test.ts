@@ -130,7 +130,7 @@ describe.each(recordings)('$name from $release', (subject) => {
   }
 });
 
-it('has a case for every preset, and a recording of every case whose preset was released', () => {
+it('every preset has a compatibility case, and every case of a released preset has a recording', () => {
   const released = new Set(recordings.map(({ preset }) => preset));
   const due = Object.entries(CASES).flatMap(([name, { preset }]) => (released.has(preset) ? [name] : []));
 
@@ -144,7 +144,7 @@ it.each([
   ['attemptNumber', { attemptNumber: 3 }, applied(0)],
   ['more than attemptNumber', { attemptNumber: 3, toObjectId: 8 }, ambiguous(1)],
 ])(
-  'deduplicates or parks a HubSpot association from f4b8760 whose retry changed %s',
+  'does not reapply a HubSpot association event stored by f4b8760 when its retry differs in %s',
   async (_what, changes, expected) => {
     const subject = recordings.find(({ name, release }) => name === 'hubspot association' && release === 'f4b8760');
     assert(subject !== undefined);
@@ -167,7 +167,7 @@ const earlierRules = new Map(
 );
 
 it.each([...earlierRules.values()])(
-  'the compatibility checks fail without ID rule $version of $preset',
+  'the compatibility checks fail if the earlier ID rule $version of $preset is removed',
   async ({ preset, version }) => {
     async function checkAll(): Promise<void> {
       for (const subject of recordings.filter((one) => one.preset === preset)) {
@@ -198,7 +198,7 @@ it.each(recordings.filter(({ name, hasEarlierIds }) => hasEarlierIds && name ===
 );
 
 it.each(recordings.filter(({ name }) => name === UNSPLIT || name === 'twitch revocation'))(
-  'parks the queued $name of $release if only its former type has a handler',
+  'parks a $name event queued by $release if the only handler is for the type that the event used to have',
   async (subject) => {
     const on = { [CASES[subject.name]?.type ?? '']: async () => {} };
     const receiver = await createReceiver(

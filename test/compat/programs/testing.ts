@@ -48,7 +48,7 @@ test('testSchedules finishes when steps go through a rate limiter', { timeout: 3
   await testSchedules({ receiver, events, check: () => assert.equal(mailed.size, 2) });
 });
 
-test('a maxSchedules that covered every duplicate still does when the handler has steps', async () => {
+test('testSchedules still runs every schedule of duplicates within the same maxSchedules when the handler has steps', async () => {
   const sources = sourcesOf(async (_event, work) => {
     for (const name of 'abcdef') await work.step(name, async () => {});
   });

@@ -55,7 +55,7 @@ describe.each(['0daabcc', '3031d77'])('data stored by %s', (release) => {
     expect(await stage.items('inbox')).toContainEqual(expect.objectContaining({ result: { version: 1 } }));
   });
 
-  it('keeps its sequences and alsoOnce names in PostgreSQL', async () => {
+  it('still supersedes older events and detects twins from its PostgreSQL rows', async () => {
     const { send } = await openSql();
 
     expect(await send('a', 'older', 'a\\b\0', { version: 4 })).toBe('superseded');
@@ -102,7 +102,7 @@ describe.each(['0daabcc', '3031d77'])('data stored by %s', (release) => {
     expect((await h.run('events show shop large --body')).notes).toContain('does not keep S3 objects between runs');
   });
 
-  it('performs a queued history write', async () => {
+  it('includes a queued history write, which the current worker completes', async () => {
     const h = await openHistory();
 
     await h.workAll(HISTORY_QUEUE);

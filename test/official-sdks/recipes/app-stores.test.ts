@@ -70,7 +70,7 @@ function testRecipe({ load, secret, valid, event, invalid, ignored = {} }: Recip
     for (const each of seen) assert.partialDeepStrictEqual(each, { ...event, occurredAt: new Date(T0).toISOString() });
   });
 
-  it('responds 503 until the key server is back', async () => {
+  it("responds with 503 while the provider's key server is down, and with 200 after it recovers", async () => {
     const { statusOf } = await setUp();
 
     isDown = true;

@@ -17,7 +17,7 @@ const servers = useServers();
 for (const library of [PG, DRIZZLE, KYSELY]) describeAmbient(servers, library);
 
 it.each([undefined, 'postgres://user:password@host', {}, new Client()])(
-  'ambient rejects unsupported client %#',
+  'ambient() throws for a value that is not a supported client (case %#)',
   (value) => {
     expect(() => ambient(value as object)).toThrow(/^ambient\(\) takes a pg Pool/);
   },
@@ -212,7 +212,7 @@ describe('an ambient Drizzle database', () => {
     expect(() => ambient(db)).toThrow('drizzle-orm/node-postgres');
   });
 
-  it('writes to the test database that replaces its own', async () => {
+  it('writes to the test database instead of its own when a test overrides the connection', async () => {
     const app = await anApplication(servers(), DRIZZLE);
     await using pglite = new PGlite();
     await pglite.exec('create table accounts (id text, balance int)');

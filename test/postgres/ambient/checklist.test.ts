@@ -157,7 +157,7 @@ const PATTERNS: Readonly<Record<string, readonly [unknown, unknown, Scenario]>> 
   'A response before the work is done': ['10 none', '10 pro', withPlan],
 };
 
-it('has a scenario for each section, and each section has two samples', () => {
+it('each section of the checklist has two code samples and a test scenario', () => {
   expect(SECTIONS.map(({ title, samples }) => [title, samples.length])).toEqual(
     Object.keys(PATTERNS).map((title) => [title, 2]),
   );

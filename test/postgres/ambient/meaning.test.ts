@@ -64,7 +64,7 @@ describe("a route's warning header", () => {
     expect(app.logs).toEqual([expect.stringContaining('early-response')]);
   });
 
-  it("does not prevent the event's record from being pruned", async () => {
+  it("is stored with the event's record without preventing that record from being pruned", async () => {
     const app = await anApplication(servers(), PG);
     await app.deliver(() => {}, { status: 202 });
     await app.pool.query("update oncehook.oncehook_events set expires_at = now() - interval '1 day'");

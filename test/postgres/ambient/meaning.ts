@@ -159,7 +159,7 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       expect(app.warnings()).toEqual(['outside-query']);
     });
 
-    it('warns about a nested transaction only where it differs from a real one', async () => {
+    it('warns about a nested transaction only if it behaves differently from a real transaction', async () => {
       const app = await anApplication(servers(), library);
       const { client } = app;
       const asTenant = (then: (tx: object) => PromiseLike<unknown>) =>

@@ -90,7 +90,7 @@ export function describeNesting(servers: () => Servers, library: SharedClient): 
       );
     });
 
-    it('runs a query on the shared client inside a nested transaction', async () => {
+    it('runs a query that uses the ambient client instead of tx inside a nested transaction, even with one connection', async () => {
       const app = await anApplication(servers(), library, { max: 1 });
 
       await app.deliver(() =>

@@ -196,7 +196,7 @@ describe('the transaction', () => {
     expect(await route.ids()).toEqual(['run 1']);
   });
 
-  it('applies a replay, but not a delayed request of the earlier generation', async () => {
+  it('runs the route again for a replay, but not for a delayed request from before the replay', async () => {
     const route = await aRoute();
 
     for (const generation of [0, 1, 1, 0]) await route.send(aForwardedRequest({ generation }));
@@ -227,7 +227,7 @@ describe('the transaction', () => {
     expect([await route.send(), await route.ids()]).toEqual(['500 rolled-back', []]);
   });
 
-  it('runs at most four transactions across the routes of a process, and lets a fifth wait while it has time', async () => {
+  it('is limited to four at a time per process, and a fifth request waits unless its deadline is near', async () => {
     const route = await aRoute({ maxConcurrency: 5 });
     const gates = Array.from({ length: 4 }, createGate);
     const held = gates.map((gate, n) => route.deliver(gate.pass, { key: `held#${n}`, status: 500 }));

@@ -46,7 +46,7 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
       expect(app.logs).toEqual([]);
     });
 
-    it('resolves the transaction at call time for a member captured at import', async () => {
+    it('uses the current transaction for a client member that was saved in a variable at import', async () => {
       const app = await anApplication(servers(), library);
       const insert = library.capture(app.client);
 

@@ -10,7 +10,7 @@ import { PrismaClient } from './generated/client.ts';
 
 const servers = useServers();
 
-it("names Accelerate and the alternative when it rejects the transaction's timeout", async () => {
+it("recommends a direct connection when Prisma Accelerate rejects the transaction's timeout", async () => {
   const accelerate = createServer((_request, response) => {
     const body = { code: 'P6005', message: 'An invalid parameter was provided. The timeout is limited to 15000ms.' };
     response.writeHead(400, { 'content-type': 'application/json' }).end(JSON.stringify(body));

@@ -196,7 +196,7 @@ describe('an ambient Prisma client', () => {
     expect([await deliver(() => PRISMA.create(prisma, 'b')), await ids()]).toEqual(['200 applied', ['b']]);
   });
 
-  it('keeps $on, $connect and $disconnect', async () => {
+  it("still supports Prisma's $on, $connect and $disconnect methods", async () => {
     const { pool } = await anApplication(servers(), PRISMA);
     const prisma = ambient(new PrismaClient({ adapter: new PrismaPg(pool), log: [{ emit: 'event', level: 'query' }] }));
     const queries: string[] = [];

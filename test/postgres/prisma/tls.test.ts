@@ -19,7 +19,7 @@ const PRISMA: Pick<Library, 'name' | 'open'> = {
   open: ({ fromPrisma }, config) => fromPrisma(new PrismaClient({ adapter: new PrismaPg(config) })),
 };
 
-describe.each([PG, DRIZZLE, KYSELY, PRISMA])('$name', (library) => {
+describe.each([PG, DRIZZLE, KYSELY, PRISMA])('a connection or setup error with $name', (library) => {
   it.each<[string, PoolConfig]>([
     ['The server requires TLS', { ssl: false }],
     ['NODE_EXTRA_CA_CERTS=/var/runtime/ca-cert.pem', { ssl: true }],

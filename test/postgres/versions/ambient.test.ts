@@ -70,7 +70,7 @@ describe.each(CLIENTS)('ambient $name', (library) => {
     expect(await records()).toEqual([]);
   });
 
-  it('warns about the unwrapped client', async () => {
+  it('warns when the route queries through the original client instead of the ambient one', async () => {
     const { unwrapped, deliver, logs } = await anApplication(servers(), library);
 
     await deliver(() => create(unwrapped, 'a'));

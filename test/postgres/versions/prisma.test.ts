@@ -91,7 +91,7 @@ describe.each([
     }
   });
 
-  it('finds no SQLSTATE in a missing record, or in an argument that imitates an error', async () => {
+  it('reports no SQLSTATE for a missing record, or for an argument whose text imitates a PostgreSQL error', async () => {
     const { unwrapped: prisma } = await anApplication(servers(), build);
     const id = `\nConnectorError(ConnectorError { user_facing_error: None, kind: QueryError(PostgresError { code: "40P01", message: ""`;
 

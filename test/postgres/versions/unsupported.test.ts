@@ -34,7 +34,7 @@ describe('an unsupported client', () => {
     [/mysql2: .* Use forward without db\.route/, () => others('mysql2/promise').createPool({ host: '127.0.0.1' })],
     [/a single pg Client\. Use a pg Pool/, () => new Client(URL)],
     [/takes a pg Pool.*received Sequelize/, () => new (class Sequelize {})()],
-  ])('is refused by ambient and fromPg with %s', (expected, create) => {
+  ])('is refused by ambient and fromPg with the message %s', (expected, create) => {
     for (const wrap of [(client: never) => ambient(client), fromPg<never>]) {
       const logged = loggedFor(() => wrap(create() as never));
 
@@ -52,12 +52,12 @@ describe('an unsupported client', () => {
     [/Prisma 5\.10\. Upgrade to Prisma 5\.11/, () => fromPrisma(aPrismaClient({ _clientVersion: '5.10.2' }))],
     [/Prisma 9\.0\.0\. Use a version/, () => ambient(aPrismaClient({ _clientVersion: '9.0.0', _executeRequest: 0 }))],
     [/TypeError .* lists the client's version/, () => Object({}).transaction()],
-  ])('is refused with %s', (expected, run) => {
+  ])('is refused with the message %s', (expected, run) => {
     expect(loggedFor(run)).toMatch(expected);
   });
 });
 
-it("leaves a Neon pool's queries on HTTP", async () => {
+it('an ambient Neon pool still sends its queries over HTTP outside a transaction', async () => {
   const { neonConfig } = neon;
   const fetchFunction = async () => Response.json({ fields: [{ name: 'via', dataTypeID: 25 }], rows: [['http']] });
   const webSocketConstructor = () => expect.unreachable('a WebSocket was opened');
@@ -75,6 +75,6 @@ it.each([
   ['getaddrinfo ENOTFOUND db.abcdefgh.supabase.co', 'ENOTFOUND', /IPv6.*pooler/],
   ['connect ENETUNREACH 10.0.0.1:5432', 'ENETUNREACH', /^Cannot reach/],
   ['self-signed certificate in certificate chain', 'SELF_SIGNED_CERT_IN_CHAIN', /ssl\.ca .* remove sslmode/],
-])('explains "%s"', (message, code, advice) => {
+])('adds advice to the connection error "%s"', (message, code, advice) => {
   expect(toUnavailable(Object.assign(new Error(message), { code })).message).toMatch(advice);
 });

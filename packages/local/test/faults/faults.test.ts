@@ -85,7 +85,7 @@ describe('a call with an injected fault', () => {
     expect(opened.arrived).toEqual([]);
   });
 
-  it('is dropped with a warning if a conflict is injected into a read', async () => {
+  it('loses its connection, with a warning, if the fault is a transaction conflict and the call is a read', async () => {
     const { injected } = inject({ kind: 'conflict' });
 
     await expect(opened.clientOf(caller).send(GET)).rejects.toMatchObject({ code: 'ECONNRESET' });
@@ -102,7 +102,7 @@ describe('a call with an injected fault', () => {
     expect(opened.arrived).toEqual([]);
   });
 
-  it('gets no response until a delayed cut ends, and is not applied', async () => {
+  it('is not applied on a delayed cut fault, and gets no response until the connection is reset', async () => {
     const { promise: silence, resolve: end } = Promise.withResolvers<void>();
     inject({ kind: 'cut', wait: silence });
     let isAnswered = false;

@@ -86,7 +86,7 @@ describe('a partial fault on SendMessageBatch', () => {
     expect(await bodies()).toEqual([]);
   });
 
-  it('enqueues the entries that it omits from the response', async () => {
+  it('enqueues an entry that the fault reports as neither successful nor failed', async () => {
     inject({ kind: 'partial', failed: [0], unanswered: [2] });
 
     const { Successful, Failed } = await sendAll('a', 'b', 'c');

@@ -144,7 +144,7 @@ describe('a function’s memory limit', () => {
       expect(pool.pool.instances()).toHaveLength(1);
     });
 
-    it('is checked against private memory, which is undefined for a process that does not exist', () => {
+    it('is compared with a reading of the process’s private memory, which is undefined for an unknown process ID', () => {
       const before = readPrivateMemoryMb(process.pid) ?? Number.NaN;
       const more = Buffer.alloc(64 * 1024 * 1024, 1);
       const after = readPrivateMemoryMb(process.pid) ?? Number.NaN;

@@ -32,7 +32,7 @@ describe('a function’s log', () => {
   });
 
   it.each(['logs:CreateLogStream', 'logs:PutLogEvents'])(
-    'keeps only platform messages when its role has only %s, with one denial per instance',
+    'drops the function’s own lines if its role has only %s, and reports one denial per instance',
     async (action) => {
       const { logs, write, denials } = await feedWith(allow(action, `${GROUP}:*`));
 

@@ -24,7 +24,7 @@ it.each([
   ['UpdateItem', { UpdateExpression: 'SET #s = if_not_exists(#s, :v)' }, true],
   ['UpdateItem', { UpdateExpression: 'SET #s = :v', ConditionExpression: 'size(payload) > :v' }, false],
   ['UpdateItem', { UpdateExpression: 'SET #s = :v', ReturnValues: 'ALL_OLD' }, false],
-])('attribute conditions allow %s %j: %s', (operation, input, isAllowed) => {
+])('a policy that restricts DynamoDB attributes allows %s with %j: %s', (operation, input, isAllowed) => {
   const action = `dynamodb:${operation}`;
   const context = dynamoDbContext(operation, {
     Key: { id: {} },

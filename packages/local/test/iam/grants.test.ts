@@ -29,7 +29,7 @@ describe('the grants of a role', () => {
     expect(grantsOf({ ...role, policies })).toEqual([receive('sqs:SendMessage', 'q')]);
   });
 
-  it('lose only the selected grant, in every statement, when it is removed', () => {
+  it('lose only the selected action and resource pair when withoutGrant removes it from every Allow statement', () => {
     const role = aRole(
       allow(['dynamodb:GetItem', 'dynamodb:PutItem'], [INBOX, OUTBOX]),
       allow('dynamodb:PutItem', INBOX),

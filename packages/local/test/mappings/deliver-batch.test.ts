@@ -146,7 +146,7 @@ describe('a stream batch', () => {
     [160_000, ['run 1', 'passed 1']],
     [160_001, ['discarded 1 RecordAgeExceeded after 0', 'passed 1']],
   ])(
-    'is delivered only until its maximum age of 100 s plus a one-minute margin: at %d ms, %j',
+    'with a maximum age of 100 s is discarded after a further one-minute margin (at %d ms: %j)',
     async (nowMs, expected) => {
       expect((await deliver(1, [DONE], { maxAgeMs: 100_000 }, { now: () => nowMs })).happened).toEqual(expected);
     },

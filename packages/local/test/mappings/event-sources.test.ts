@@ -165,7 +165,7 @@ describe('the event sources of a stack', () => {
     await expect(sources.pause('sweep')).rejects.toThrow('no stream or queue is mapped to sweep');
   });
 
-  it('report that they have ended only after every mapping has', async () => {
+  it('resolve ended() only after every mapping has stopped', async () => {
     const { sources, happened, letGo } = aSet();
     await sources.replace([aMapping('A'), aMapping('B')], [SCHEDULE]);
     let ended = false;

@@ -389,7 +389,7 @@ describe('a queue’s function', () => {
     ['that throws', 'throw', 10_000],
     ['that exits', 'exit', 10_000],
     ['that times out', 'hang', 300],
-  ])('%s has its message redelivered', async (_, what, timeoutMs) => {
+  ])('%s gets the same message again', async (_, what, timeoutMs) => {
     const running = startPool({ codeDirectory: FIXTURE_BUNDLE, timeoutMs });
     pool = running;
     const results: string[] = [];

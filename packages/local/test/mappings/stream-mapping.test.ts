@@ -226,7 +226,7 @@ describe('a stream mapping', () => {
   });
 
   it.each(['TRIM_HORIZON', 'LATEST'] as const)(
-    'delivers an empty shard’s first record despite an invalidated iterator, starting at %s',
+    'delivers the first record of an empty shard whose iterator has become invalid, when starting at %s',
     async (startAt) => {
       const records: WireRecord[] = [];
       const source = aSource({ s: { records } });

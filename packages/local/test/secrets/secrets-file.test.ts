@@ -9,7 +9,7 @@ import { A_RECEIVER, aTemplate } from '../fixtures/a-template.ts';
 
 const WAIT = { timeout: 10_000 };
 
-it('applies each valid change of the secrets file while the emulator runs', async () => {
+it('the running emulator reloads the secrets file after each valid edit', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const secretsFile = join(folder, 'secrets.json');

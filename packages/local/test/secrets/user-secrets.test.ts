@@ -32,7 +32,7 @@ const seed = (
 const currentOf = (store: ReturnType<typeof createSecretStore>, id: string) => store.find(id)?.versions[0]?.value;
 
 describe('the secrets that handlers use', () => {
-  it('keep a changed value instead of being regenerated', () => {
+  it('keep a value that was changed at run time when the secrets are seeded again', () => {
     const store = createSecretStore();
 
     seed(store, {});
@@ -42,7 +42,7 @@ describe('the secrets that handlers use', () => {
     expect(currentOf(store, 'Shop-Key')).toBe('changed');
   });
 
-  it('take their local value if imported, and are reported as missing without one', () => {
+  it('get their value from the local secrets if the stack imports them, and are reported as missing if there is none', () => {
     const store = createSecretStore();
     const asked = { mail: `${ARN}mail`, whole: `${ARN}whole-AbCdEf` };
 

@@ -98,11 +98,11 @@ describe('the shutdown warning about discarded messages', () => {
   });
 });
 
-describe('message characters', () => {
+describe('the SQS server’s check of message characters', () => {
   beforeAll(() => server.createQueues([aQueue('unicode')]));
 
   it.each(['🎁', '\u{10000}\u{10FFFF}', '\t\n\r\uD7FF\uE000\uFFFD'])(
-    'accepts %j, alone and in a batch',
+    'accepts %j in a single message and in a batch',
     async (text) => {
       const client = clientWith(CREDENTIALS.accessKeyId);
       const QueueUrl = server.urlOf('unicode');

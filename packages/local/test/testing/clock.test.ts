@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { hours } from '../../../../lambda/core/time.ts';
 import { createTestClock } from '../../testing/clock.ts';
 
-it('the test clock skips sleeps in order of their end times once every invocation is asleep', async () => {
+it('the test clock jumps to the end of the earliest sleep once every invocation is sleeping', async () => {
   const clock = createTestClock(0, () => false);
   const request = Promise.withResolvers<void>();
   const wokenAt: number[] = [];

@@ -89,7 +89,7 @@ describe('testReceiver', () => {
     ['a syntax error', update('SETT balance = :n'), /Invalid UpdateExpression/],
     ['an undefined value', update('SET balance = :missing'), /:missing/],
     ['a reserved word', update('SET status = :n'), /reserved keyword/],
-  ])('commits nothing after %s', async (_name, write, message) => {
+  ])('commits nothing if a handler’s write contains %s', async (_name, write, message) => {
     await using receiver = await receiverWith(async (_event, work) => work.write(write));
 
     const response = await receiver.send('stripe', paid());
@@ -98,7 +98,7 @@ describe('testReceiver', () => {
     expect(receiver.items('accounts')).toEqual([]);
   });
 
-  it('names a table that the test did not declare', async () => {
+  it('throws an error that names the table if a handler writes to one that the test did not declare', async () => {
     await using receiver = await receiverWith(async (_event, work) => work.write(update('ADD balance :n', 'acounts')));
 
     await expect(receiver.send('stripe', paid())).rejects.toThrow('unknown table "acounts"');

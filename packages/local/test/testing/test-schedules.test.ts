@@ -48,14 +48,14 @@ describe.each(['inline', 'queued'] as const)('testSchedules with %s events', (pr
       ...more,
     });
 
-  it('rejects fetching without serialize, and accepts it with serialize', async () => {
+  it('rejects a handler that fetches the current state and saves it, unless its rule has serialize', async () => {
     await expect(run(fetchAndSave)).rejects.toThrow(
       /event-1 is held before its transaction opens.*event-2 \(updated\): processed.*event-1 \(created\): processed.*'pro' to be 'canceled'/s,
     );
     expect(await run(serialized)).toEqual({ schedules: 14, isSample: false });
   });
 
-  it('rejects fetching inside a step', async () => {
+  it('rejects a handler that fetches the current state inside a step, even with serialize', async () => {
     const handle = async (_event: unknown, work: Work) =>
       save(work, await work.step('fetch', async () => provider.plan));
 

@@ -88,7 +88,7 @@ describe('a persistent store', () => {
     expect(readFileSync(file, 'utf8').trimEnd().split('\n').slice(1)).toHaveLength(2);
   });
 
-  it('continues sequence numbers after reopening, even if the last change was an old deletion', () => {
+  it("continues the stream's sequence numbers after reopening, even if the last change was a deletion two days ago", () => {
     const store = open();
     const arn = createTable(store);
     put(store, 1);

@@ -113,7 +113,7 @@ describe('a parsed DynamoDB request', () => {
       'Inbox {"id":{"S":"a"}}',
     ],
     ['ListTables', {}, ' '],
-  ])('uses the first item as the subject of %s with %j', (action, input, subject) => {
+  ])('is identified by its first table and item, for %s with %j', (action, input, subject) => {
     expect(read(action, input)?.subject).toBe(subject);
   });
 

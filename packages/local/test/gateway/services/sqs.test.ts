@@ -45,7 +45,7 @@ describe('the IAM permission that an SQS request requires', () => {
   });
 });
 
-describe('the subject of an SQS request', () => {
+describe('the subject that identifies an SQS request', () => {
   it.each([
     ['SendMessage', { MessageBody: 'b' }, 'outbox.fifo b'],
     ['SendMessageBatch', { Entries: [{ Id: '0', MessageBody: 'b' }, { Id: '1' }] }, 'outbox.fifo b'],
@@ -69,7 +69,7 @@ describe('an SQS error response', () => {
     });
   });
 
-  it('is RequestThrottled for throttling, and does not exist for conflicts', () => {
+  it('is RequestThrottled for a throttled request, and undefined for a conflict, which SQS does not have', () => {
     const call = read('SendMessage', { QueueUrl });
     if (call === undefined) throw new Error('not read');
 
