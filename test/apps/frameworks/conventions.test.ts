@@ -157,7 +157,7 @@ describe('Fastify', () => {
       'with an asynchronous onSend hook',
       (app: FastifyInstance) => app.addHook('onSend', () => new Promise<void>((resolve) => setImmediate(resolve))),
     ],
-  ])('%s', (_hooks, configure) => {
+  ])('an application %s', (_hooks, configure) => {
     it.each<[string, (reply: FastifyReply) => unknown, string]>([
       ['awaits reply.send()', async (reply) => void (await reply.send('ok')), 'ok'],
       ['returns the reply', (reply) => reply.send('ok'), 'ok'],

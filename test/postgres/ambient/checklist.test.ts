@@ -168,7 +168,7 @@ it.each(
     [title, 'fails without the fix', 0] as const,
     [title, 'works with the fix', 1] as const,
   ]),
-)('%s %s', async (title, _ending, index) => {
+)('the sample in the checklist section "%s" %s', async (title, _ending, index) => {
   const sample = SECTIONS.find((section) => section.title === title)?.samples[index]?.[1] ?? '';
   const pattern = PATTERNS[title];
 
