@@ -101,8 +101,8 @@ export function describeNesting(servers: () => Servers, library: SharedClient): 
     });
 
     it.each([
-      ['admits an independent query that a nested transaction waits for', () => {}, '200 applied', ['a']],
-      ['fails the event instead of losing an admitted query', fail, '500 rolled-back', []],
+      ['runs an outside query in the nested transaction that waits for it', () => {}, '200 applied', ['a']],
+      ['fails the event if a nested rollback would undo an outside query', fail, '500 rolled-back', []],
     ])('%s', async (_title, then, expected, ids) => {
       const app = await anApplication(servers(), library);
 

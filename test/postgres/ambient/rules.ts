@@ -115,9 +115,9 @@ export function describeAmbient(servers: () => Servers, library: SharedClient): 
     });
 
     it.each([
-      ['runs later queries outside the transaction if it committed', 200, ['a', 'b'], undefined],
+      ['runs queries that start after the commit outside the transaction', 200, ['a', 'b'], undefined],
       [
-        'rejects later queries if the transaction rolled back',
+        'rejects queries that start after the transaction has rolled back',
         500,
         [],
         expect.objectContaining({ name: 'TransactionRolledBack' }),
