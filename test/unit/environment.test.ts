@@ -59,7 +59,7 @@ it.each([
   ['ONCEHOOK_JOIN_MS', '-1', '0'],
   ['ONCEHOOK_MAX_ATTEMPTS', '0', '1'],
   ['ONCEHOOK_RETRY_AFTER_SECONDS', '1e3', '0'],
-])('%s cannot be %j, but can be %j', (variable, refused, taken) => {
+])('the environment variable %s cannot be %j, but can be %j', (variable, refused, taken) => {
   const variables = writeEnvironment('receive', VALUES);
 
   expect(() => readEnvironment('receive', { ...variables, [variable]: refused })).toThrow(`${variable} must be `);

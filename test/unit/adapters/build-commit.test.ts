@@ -36,9 +36,12 @@ describe('a commit in a function that has only the inbox table', () => {
   it.each([
     ['outbox message', { messages: [{ id: 's#e#1', topic: 't', payload: '{}', group: undefined }] }],
     ['order', { order: { resource: 'r', sequence: '1', tie: 'drop' } }],
-  ] satisfies [string, Partial<CommitRequest>][])('throws before it is sent if it has an %s', (what, changes) => {
-    expect(() => buildCommit({ inbox: 'inbox' }, request(changes))).toThrow(
-      `this function has no table for an ${what}`,
-    );
-  });
+  ] satisfies [string, Partial<CommitRequest>][])(
+    'throws before the request is sent if the commit includes an %s',
+    (what, changes) => {
+      expect(() => buildCommit({ inbox: 'inbox' }, request(changes))).toThrow(
+        `this function has no table for an ${what}`,
+      );
+    },
+  );
 });

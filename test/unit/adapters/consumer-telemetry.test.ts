@@ -34,7 +34,7 @@ describe('the log line of a consumed message', () => {
   it.each([
     ['Consumed', { kind: 'processed', attempt: 1 }],
     ['ConsumerDuplicates', { kind: 'duplicate', bodyMismatch: false }],
-  ] satisfies [string, EventOutcome][])('counts %s per source and in total', (metric, outcome) => {
+  ] satisfies [string, EventOutcome][])('counts the metric %s per source and in total', (metric, outcome) => {
     expect(logLine(outcome)).toMatchObject({
       [metric]: 1,
       source: 'stripe',

@@ -22,7 +22,7 @@ describe('the log line of an outbound webhook attempt', () => {
     return JSON.parse(written[0] ?? '');
   };
 
-  it('describes the attempt, and counts Delivered per source and in total', () => {
+  it('describes the attempt, and counts the Delivered metric per source and in total', () => {
     const line = logLine();
 
     expect(line).toMatchObject({

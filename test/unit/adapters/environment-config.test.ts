@@ -21,7 +21,7 @@ describe('an SDK client setting', () => {
   it.each([
     ['a value', 3],
     ['a function', async () => 3],
-  ])('falls back to a default that is %s', async (_case, otherwise) => {
+  ])('falls back to its default, given as %s, if the environment variable is unset', async (_case, otherwise) => {
     vi.stubEnv('AWS_MAX_ATTEMPTS', undefined);
 
     expect(await attempts(otherwise)).toBe(3);

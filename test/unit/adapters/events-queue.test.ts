@@ -47,7 +47,7 @@ function anEventOf(messageBytes: number) {
   return toEnvelope({ ...event, headers: { pad: 'x'.repeat(short) } });
 }
 
-describe('a body', () => {
+describe('the body of a queued event', () => {
   it.each([
     [0, 'inline'],
     [1, 'stored'],
@@ -125,7 +125,7 @@ describe('a body', () => {
   });
 });
 
-describe('a message of the events queue', () => {
+describe('a message in the events queue', () => {
   it("has its source as message group, so one source's backlog does not delay the others", async () => {
     const { events, queues } = make();
 
@@ -136,7 +136,7 @@ describe('a message of the events queue', () => {
   });
 });
 
-describe('the delay of a message', () => {
+describe('the delay of a queued message', () => {
   it.each([
     [0, 0],
     [1, 1000],

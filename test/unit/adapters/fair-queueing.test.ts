@@ -54,7 +54,7 @@ it.each([
 it.each([
   ['dlq', undefined],
   ['dlq.fifo', 'billing'],
-])("reads a message's group ID only from a FIFO queue: %s gives %s", async (url, groupId) => {
+])("returns a message's group ID only for a FIFO queue (queue: %s, group ID: %s)", async (url, groupId) => {
   const client = { send: async () => ({ Messages: [{ Attributes: { MessageGroupId: 'billing' } }] }) };
 
   const received = await createOperatorQueue({ client: client as never, url, isLocal: true }).receive(seconds(1));

@@ -99,19 +99,22 @@ describe('an outbound POST', () => {
     [1024, 1024],
     [1025, 1024],
     [0, 0],
-  ])('with wantsDetails returns the headers, the duration and, of a %i-byte body, %i bytes', async (bytes, kept) => {
-    const body = Buffer.alloc(bytes, 'abc');
-    const { port } = await aServer((_request, response) => {
-      response.writeHead(500, { 'X-Request-Id': 'req_1', 'set-cookie': ['a=1', 'b=2'] }).write(body.subarray(0, 10));
-      response.end(body.subarray(10));
-    });
+  ])(
+    'with wantsDetails returns the headers, the duration and the start of the body (body: %i bytes, returned: %i bytes)',
+    async (bytes, kept) => {
+      const body = Buffer.alloc(bytes, 'abc');
+      const { port } = await aServer((_request, response) => {
+        response.writeHead(500, { 'X-Request-Id': 'req_1', 'set-cookie': ['a=1', 'b=2'] }).write(body.subarray(0, 10));
+        response.end(body.subarray(10));
+      });
 
-    expect(await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { wantsDetails: true }))).toMatchObject({
-      headers: { 'x-request-id': 'req_1', 'set-cookie': 'a=1,b=2' },
-      bodyStart: body.subarray(0, kept),
-      duration: expect.any(Number),
-    });
-  });
+      expect(await toThisMachine(aRequest(`https://127.0.0.1:${port}/`, { wantsDetails: true }))).toMatchObject({
+        headers: { 'x-request-id': 'req_1', 'set-cookie': 'a=1,b=2' },
+        bodyStart: body.subarray(0, kept),
+        duration: expect.any(Number),
+      });
+    },
+  );
 
   it.each([
     [64, { status: 200 }],

@@ -20,7 +20,7 @@ afterAll(() => closeServer(server));
 const post = (path: string, timeoutMs = 10_000) =>
   createPost(milliseconds(timeoutMs))({ url: `${url}${path}`, headers: {}, body: Buffer.from('{}') });
 
-describe('a POST', () => {
+describe('an HTTP POST request', () => {
   it('does not follow redirects', async () => {
     const result = await post('/moved');
 
@@ -62,7 +62,7 @@ describe('a POST', () => {
   });
 });
 
-describe('a GET', () => {
+describe('an HTTP GET request', () => {
   it('sends its headers, and does not follow redirects', async () => {
     const get = (path: string) =>
       createGet(milliseconds(10_000))({ url: `${url}${path}`, headers: { authorization: 'Bearer 1' } });

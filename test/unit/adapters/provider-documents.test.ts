@@ -132,12 +132,15 @@ describe("the cache of providers' keys and certificates", () => {
     ['2001:db8:0:7::1', '2001:db8:0:7:ffff::2', 'unavailable'],
     ['2001:db8::1', '2001:db8:0:0:1:2:3:4', 'unavailable'],
     ['2001:db8:0:7::1', '2001:db8:0:8::1', 'found'],
-  ])('applies one rate limit per IPv6 /64 network: %s, then %s', async (flooding, other, kind) => {
-    const { read } = make();
-    for (let n = 0; n < UNKNOWN_OF_SENDER.most; n += 1) await read(`forged-${n}`, { sender: flooding });
+  ])(
+    'shares one rate limit only within an IPv6 /64 network (flood from %s, next request from %s)',
+    async (flooding, other, kind) => {
+      const { read } = make();
+      for (let n = 0; n < UNKNOWN_OF_SENDER.most; n += 1) await read(`forged-${n}`, { sender: flooding });
 
-    expect((await read('another', { sender: other })).kind).toBe(kind);
-  });
+      expect((await read('another', { sender: other })).kind).toBe(kind);
+    },
+  );
 
   it('refreshes a known document during a flood of unknown ones', async () => {
     const { read, asked, clock } = make((name) => (name === 'genuine' ? found('key') : ABSENT));

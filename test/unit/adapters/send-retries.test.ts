@@ -76,13 +76,16 @@ describe('a send to SQS', () => {
   it.each([
     [10_000, 8000],
     [900_000, 10_000],
-  ])('with %i ms left gives up just before %i ms', async (remainingMs, limit) => {
-    const { clock, failFor, sendOne } = setUp(remainingMs);
-    failFor(Infinity, SERVER_ERROR);
+  ])(
+    'that keeps failing, with %i ms left in the invocation, stops retrying just before %i ms',
+    async (remainingMs, limit) => {
+      const { clock, failFor, sendOne } = setUp(remainingMs);
+      failFor(Infinity, SERVER_ERROR);
 
-    await expect(sendOne()).rejects.toMatchObject({ code: 'QUEUE_UNAVAILABLE' });
-    expect(Math.ceil((clock.now() - T0) / 1000) * 1000).toBe(limit);
-  });
+      await expect(sendOne()).rejects.toMatchObject({ code: 'QUEUE_UNAVAILABLE' });
+      expect(Math.ceil((clock.now() - T0) / 1000) * 1000).toBe(limit);
+    },
+  );
 
   it('is not repeated when permission is denied', async () => {
     const { clock, failFor, sendOne, logged } = setUp();
@@ -92,7 +95,7 @@ describe('a send to SQS', () => {
     expect([clock.waits, logged]).toEqual([[], ['AccessDenied']]);
   });
 
-  it('outlasts a brief fault of the bucket that holds its body', async () => {
+  it('retries the S3 upload of the message body during a brief outage', async () => {
     const { clock, retries, run } = setUp();
     const bodies = retries.bodies({
       get: async () => undefined,

@@ -42,11 +42,14 @@ describe('the log line of an event', () => {
   it.each<[EventOutcome, string | undefined]>([
     [{ kind: 'duplicate', bodyMismatch: false }, undefined],
     [{ kind: 'duplicate', bodyMismatch: false, isLeftover: true }, 'finished-by-operator'],
-  ])('gives a duplicate a reason only if it is not a dedup hit: %j', (outcome, reason) => {
-    expect(logLine(outcome).reason).toBe(reason);
-  });
+  ])(
+    "has a reason for a duplicate only if an operator's command had already finished the event: %j",
+    (outcome, reason) => {
+      expect(logLine(outcome).reason).toBe(reason);
+    },
+  );
 
-  it('counts every event of a batch that it represents', () => {
+  it('counts all 500 events if one line represents an entire batch', () => {
     const line = logLine({ kind: 'queued', because: 'by-choice', attempt: 0 }, { count: 500 });
 
     expect(line).toMatchObject({ outcome: 'queued', count: 500, Received: 500, Queued: 500 });
@@ -112,7 +115,7 @@ describe('the log line of an event', () => {
     expect(JSON.parse(written[0] ?? '')).toMatchObject({ HandlerMs: [7, 8] });
   });
 
-  it('omits the source name from the URL if no such source exists', () => {
+  it('omits the source name that the request URL gave if no such source exists', () => {
     const request = { source: 'a-strangers-text' } as InboundRequest;
     createTelemetry('Oncehook/test').deliveryRejected(request, { kind: 'unknown-source' }, false);
 

@@ -31,10 +31,13 @@ const NETWORKS: readonly (readonly [
 ];
 
 describe('isPublicAddress', () => {
-  it.each(NETWORKS)('accepts %s, rejects %s to %s, and accepts %s', (before, first, last, after) => {
-    expect([first, last].map(isPublicAddress)).toEqual([false, false]);
-    expect([before, after].filter((address) => address !== undefined).every(isPublicAddress)).toBe(true);
-  });
+  it.each(NETWORKS)(
+    'accepts %s just below a non-public range, rejects the range %s to %s, and accepts %s just above it',
+    (before, first, last, after) => {
+      expect([first, last].map(isPublicAddress)).toEqual([false, false]);
+      expect([before, after].filter((address) => address !== undefined).every(isPublicAddress)).toBe(true);
+    },
+  );
 
   it.each([
     ['the metadata service', '169.254.169.254'],

@@ -27,7 +27,7 @@ describe('an outbound webhook target', () => {
     [1, 0],
     [40, 0],
     [41, 1],
-  ])('needs a name of 1 to 40 characters: %d', (length, problems) => {
+  ])('needs a name of 1 to 40 characters (length tested: %d)', (length, problems) => {
     expect(problemsWith({ url: 'https://example.com' }, 'a'.repeat(length))).toHaveLength(problems);
   });
 

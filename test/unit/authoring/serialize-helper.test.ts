@@ -22,11 +22,14 @@ class LockedAndCalled extends Locked {
   }
 }
 
-it.each([Locked, LockedAndCalled])('locks by the serialize method of a rule class', (Rule) => {
-  expect(keyOf(new Rule(), { customer: 'cus_1' })).toBe('cus_1');
-});
+it.each([Locked, LockedAndCalled])(
+  'a rule that is a class instance gets its lock key from its serialize method',
+  (Rule) => {
+    expect(keyOf(new Rule(), { customer: 'cus_1' })).toBe('cus_1');
+  },
+);
 
-it('rethrows an error from the serialize method, unless the class also calls that method as a helper', () => {
+it("an error from a rule class's serialize method is rethrown, unless the class also calls that method as a helper", () => {
   expect(() => keyOf(new Locked(), {})).toThrow(TypeError);
   expect(keyOf(new LockedAndCalled(), {})).toBeUndefined();
 });

@@ -68,7 +68,7 @@ describe('a preset with SDK types', () => {
   });
 });
 
-it('computed keys can be spread beside literal ones', () => {
+it("a source's on option accepts computed event types spread beside literal ones", () => {
   const check: Handler<{ number: number }> = async () => {};
   const install: Handler<{ installation: object }> = async () => {};
   const computed = Object.fromEntries(['opened', 'edited'].map((action) => [`pull_request.${action}`, check]));

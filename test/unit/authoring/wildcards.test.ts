@@ -19,7 +19,7 @@ describe('wildcard keys', () => {
     ['customer.subscription.updated', 'customer.subscription.*'],
     ['customer.created', 'customer.*'],
     ['customer_cash_balance_transaction.created', '*'],
-  ])('route %s to %s in any order of keys', (type, key) => {
+  ])('route the event type %s to the key %s, whatever the order of the keys', (type, key) => {
     expect(route(stripe(), keys, type)).toBe(key);
     expect(route(stripe(), keys.toReversed(), type)).toBe(key);
   });
@@ -52,11 +52,14 @@ describe('wildcard keys', () => {
     expect(route(provider, ['*', 'ping'], 'ping')).toBe('ping');
   });
 
-  it('park a Stripe event if they match only its thin or snapshot counterpart', () => {
+  it('cause a Stripe event to be parked if they match only its thin or snapshot counterpart', () => {
     expect(route(stripe(), ['invoice.*'], 'v1.invoice.paid')).toBe('parked');
   });
 
-  it.each(['*.paid', 'invoice*', 'customer.*.updated', 'invoice.**', '.*', 'invoice.* '])('reject %j', (key) => {
-    expect(() => route(stripe(), [key], 'invoice.paid')).toThrow(`event type "${key}": invalid wildcard. Use`);
-  });
+  it.each(['*.paid', 'invoice*', 'customer.*.updated', 'invoice.**', '.*', 'invoice.* '])(
+    'are rejected if they are malformed, such as %j',
+    (key) => {
+      expect(() => route(stripe(), [key], 'invoice.paid')).toThrow(`event type "${key}": invalid wildcard. Use`);
+    },
+  );
 });

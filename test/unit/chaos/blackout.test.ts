@@ -12,7 +12,7 @@ const send = (functionKey: string, reason?: string) =>
 const read = (functionKey: string) => aCall({ functionKey, service: 'dynamodb', action: 'GetItem', input: {} });
 
 describe('a simulated DynamoDB outage', () => {
-  it('starts when the worker parks an event, notifies at once, and occurs only as often as planned', () => {
+  it('starts when the worker parks an event, calls its listener at once, and occurs only as often as planned', () => {
     let now = 0;
     let notified = 0;
     const { source, begun } = createBlackouts(

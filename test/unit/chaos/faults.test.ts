@@ -28,7 +28,7 @@ const MessageBody = JSON.stringify({ v: 1, source: 'bazaar', eventId: 'slip_1' }
 const batch = call('SendMessageBatch', { Entries: [{ Id: '0', MessageBody }] });
 
 describe('the fault injector', () => {
-  it('kills a failed attempt before it queues its event, but not a duplicate that is being queued', () => {
+  it('crashes a failed attempt before it queues its event, but does not crash a duplicate that is being queued', () => {
     const { source, crashes } = faultsOf({ crash: 'after a failure, before queueing', failures: 1 });
 
     expect(source(call('SendMessage', { MessageBody }, 'a duplicate'))).toBeUndefined();
@@ -53,7 +53,7 @@ describe('the fault injector', () => {
     expect(refusals()).toBe(2);
   });
 
-  it("delays every send of a zombie's first commit, and no other commit", () => {
+  it('delays every request for the first commit of a stalled (zombie) worker, and no later commit', () => {
     const { source, zombies } = faultsOf({ zombie: true });
     const commit = (ClientRequestToken: string) =>
       source(call('TransactWriteItems', { ClientRequestToken, TransactItems: [{ Update: { Key } }] }));
@@ -71,8 +71,8 @@ describe('the fault injector', () => {
   });
 });
 
-describe('a deck', () => {
-  it('deals every card once before repeating any, in an order that the seed determines', () => {
+describe('createDeck', () => {
+  it('returns every item once before repeating any, in an order that the seed determines', () => {
     const cards = ['a', 'b', 'c', 'd', 'e'];
     const deal = (seed: string) => {
       const next = createDeck(createChance(seed), 'deck', cards);

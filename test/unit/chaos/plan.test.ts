@@ -54,14 +54,14 @@ describe('the plan of a fault-injection run', () => {
     expect(failing).toHaveLength(18);
   });
 
-  it('has event IDs that do not overlap with those of a plan with another marker', () => {
+  it('shares no event ID with a plan that has a different ID marker', () => {
     const marked = planRun(createChance('seed'), fullSize(LEAST_EVENTS), 'mark_').events.map(({ id }) => id);
 
     expect(marked.some((id) => events.some((event) => event.id === id))).toBe(false);
   });
 });
 
-describe('the disruptions of a round', () => {
+describe('the disruptions in one round of a fault-injection run', () => {
   it('are determined by the seed, and include one DynamoDB disruption', () => {
     const disruptions = planDisruptions(createChance('seed'));
 

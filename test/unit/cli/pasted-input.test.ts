@@ -121,13 +121,13 @@ it.each([
   [['secret', 'show', 'stripe', '--stak', 'x'], "unknown option '--stak'"],
   [['inbox', 'list', '--region', 'eu west 1'], '--region'],
   [['inbox', 'list', '--stack', ''], '--stack'],
-])('%j fails and names the cause', async (args, cause) => {
+])('the command %j fails, and names the pasted whitespace or quotes as the cause', async (args, cause) => {
   await scene.protocol.process(anEvent({ eventId: 'evt_1' }), credit());
 
   expect(await run(args)).toEqual({ code: 1, output: expect.stringContaining(cause) });
 });
 
-it('accepts either name of a flag, and validates both', async () => {
+it('inbox list accepts --max and --state as aliases, and rejects a misspelt --state value', async () => {
   for (const eventId of ['evt_1', 'evt_2']) await scene.protocol.process(anEvent({ eventId }), credit());
   const list = (...flags: readonly string[]) => run(['inbox', 'list', '--all', '--yes', ...flags]);
 

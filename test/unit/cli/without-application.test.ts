@@ -59,7 +59,7 @@ describe.each([
   });
 });
 
-it('doctor signs its probes from snapshots, and warns when it has none', async () => {
+it('doctor signs its probes using the deployed source snapshots, and warns if the stack has none', async () => {
   const without = await run('doctor');
   deploy(sources);
 
@@ -67,14 +67,14 @@ it('doctor signs its probes from snapshots, and warns when it has none', async (
   expect((await run('doctor')).printed).toContain('ok    probe of bazaar, signed: 200 ignored');
 });
 
-it('secret set checks the shape recorded in the snapshot', async () => {
+it('secret set rejects a secret of the wrong format using the deployed source snapshot, without loading the application', async () => {
   deploy(sources);
   const operator = scene.operate({ loadSources, stdin: 'sk_test_abcdefghijklmnopqrstuvwxyz' });
 
   expect([await operator.run('secret', 'set', 'stripe'), loads]).toEqual([1, 0]);
 });
 
-it('reconcile loads the application only for an id function', async () => {
+it('reconcile loads the application only if the source has an id function', async () => {
   scene.remember({}, {}, { type: 'charge.refunded' });
   deploy(sources);
   const plain = await scene.reconcile([], { loadSources });
@@ -85,7 +85,7 @@ it('reconcile loads the application only for an id function', async () => {
   expect([loads, custom.code, custom.noted.at(-1)]).toEqual([1, 1, expect.stringContaining('in your code')]);
 });
 
-it('a snapshot is ASCII, omits URL credentials and is ignored in an unknown version', () => {
+it('a source snapshot is ASCII, omits URL credentials, and is ignored if its version is unknown', () => {
   const publicUrl = 'https://user:hunter2@example.test/sms';
   const defined = defineSources({ sms: { provider: twilio(), publicUrl, on: { reçu: on['invoice.paid'] } } });
   const [snapshot = ''] = [...defined.values()].map(encodeSource);
@@ -103,7 +103,7 @@ describe('deprecated flags', () => {
     [['x', '--region', 'eu-north-1'], { kind: 'region', region: 'eu-north-1' }],
     [['arn:aws:secretsmanager:eu-west-1:1:secret:x'], { kind: 'region', region: 'eu-west-1' }],
     [['x', '--local'], { kind: 'local', state }],
-  ])('--secret-id %j opens that secret without a stack', async (args, account) => {
+  ])('--secret-id %j opens that secret directly, without looking up a stack', async (args, account) => {
     const opened: unknown[] = [];
     const operator = anOperator({
       loadSources,

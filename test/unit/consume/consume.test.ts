@@ -155,10 +155,10 @@ describe('a consumed message', () => {
   });
 });
 
-describe('a batch', () => {
+describe('a batch of outbox messages', () => {
   const five = [1, 2, 3, 4, 5].map((n) => ({ id: `s#e${n}#1`, payload: `{"amount":${10 ** n}}` }));
 
-  it('of five keeps only the third message if that one fails', async () => {
+  it('of which only the third of five fails leaves only that message in the queue', async () => {
     const { put, round, queue, balance, clock } = await aConsumer(failingFor(1000));
     for (const message of five) put(message);
 
@@ -203,7 +203,7 @@ describe('a batch', () => {
     expect(await balance()).toBe(111_117);
   });
 
-  it('keeps a message without claiming it if too little time is left', async () => {
+  it('leaves a message in the queue, without claiming it, if the invocation is about to time out', async () => {
     const { put, round, rows, queue, kinds } = await aConsumer(addAmount);
     put();
 
@@ -219,7 +219,7 @@ describe('a message that may be older than the deduplication window', () => {
   it.each([
     [14 * DAY - HOUR - 1, 'processed'],
     [14 * DAY - HOUR, 'expired'],
-  ])('is, %d ms after its commit, %s', async (age, outcome) => {
+  ])('and arrives %d ms after its commit has the outcome %s', async (age, outcome) => {
     const { put, clock, round, kinds, queue, balance } = await aConsumer(addAmount);
     put();
     clock.advance(age);

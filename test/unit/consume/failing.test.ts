@@ -208,7 +208,7 @@ describe('a message whose handler throws RetryLater', () => {
 });
 
 describe('while DynamoDB is unavailable', () => {
-  it('a message first waits out its lease, then longer after every receive, for over an hour in total', async () => {
+  it('a message is retried after its lease, then with growing delays that add up to more than an hour', async () => {
     const { put, round, queue, clock, stage, kinds, balance } = await aConsumer(addAmount);
     put();
     stage.intercept(() => ({ before: lostResponse() }));

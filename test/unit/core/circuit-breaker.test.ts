@@ -7,7 +7,7 @@ test.each([
   [1000, { cause: 'TIMEOUT', remaining: 5000 }],
   [5999, { cause: 'TIMEOUT', remaining: 1 }],
   [6000, undefined],
-])('a five-second breaker that tripped at 1,000 ms reports, at %i ms, %j', (now, expected) => {
+])('a five-second circuit breaker that tripped at 1,000 ms, when checked at %i ms, returns %j', (now, expected) => {
   const breaker = createCircuitBreaker<string>(seconds(5));
 
   breaker.trip(epochMs(1000), 'TIMEOUT');

@@ -65,7 +65,7 @@ describe('a claim on an existing inbox row', () => {
     ['at the moment of', 'one more attempt', 0, { attempts: 3, failures: 2 }],
     ['ten seconds after', 'one more attempt', 10_000, { attempts: 3, failures: 2 }],
     ['more than ten seconds after', 'a fresh set of attempts', 10_001, { attempts: 1, failures: 0 }],
-  ])('by a message that was queued %s the parking gets %s', (_when, _has, later, counts) => {
+  ])("by a message that was queued %s the event's parking gets %s", (_when, _has, later, counts) => {
     const parked = row({ status: 'parked', failures: 3, failedAt: T0 });
 
     const decision = decideClaim(parked, 'mine', T0, { sentAt: plus(T0, later), isRedrive: false });
@@ -89,7 +89,7 @@ describe('a claim on an existing inbox row', () => {
     it.each([
       ['the same', 0],
       ['a later', 1],
-    ])('continues the attempt count if the row records %s redrive', (_case, later) => {
+    ])('continues the attempt count if the row already records %s redrive', (_case, later) => {
       expect(decideClaim(row({ status: 'failed', redrivenAt: plus(T0, later) }), 'mine', T0, redrive)).toEqual({
         kind: 'take-over',
         attempts: 4,

@@ -39,11 +39,11 @@ describe('the inbox row after a failed commit', () => {
     ['failed', 'mine', 'claim-lost'],
     ['parked', 'mine', 'claim-lost'],
     ['cleared', 'mine', 'claim-lost'],
-  ] as const)('with status %s and the token %s means %s', (status, token, expected) => {
+  ] as const)('with the status %s and the claim token "%s" gets the verdict %s', (status, token, expected) => {
     expect(readInboxRow(row(status, token), 'mine').kind).toBe(expected);
   });
 
-  it('means a lost claim if it no longer exists', () => {
+  it('gets the verdict that the claim was lost if the row no longer exists', () => {
     expect(readInboxRow(undefined, 'mine').kind).toBe('claim-lost');
   });
 });
@@ -95,7 +95,7 @@ describe('a cancelled commit', () => {
     },
   );
 
-  it('is treated as a transient conflict if its work.alsoOnce name has become free', () => {
+  it('is treated as a transient conflict if the row that blocked its work.alsoOnce name no longer exists', () => {
     const positions = positionsOf({ order: undefined, alsoOnce: 'a' });
 
     expect(
@@ -103,7 +103,7 @@ describe('a cancelled commit', () => {
     ).toEqual({ kind: 'busy', reason: 'conflict' });
   });
 
-  it('is never read as committed unless the row says so', () => {
+  it('is never treated as committed unless the inbox row confirms the commit', () => {
     const code = fc.constantFrom('None', CHECK, 'TransactionConflict', 'ThrottlingError', 'ValidationError', 'New');
     fc.assert(
       fc.property(fc.array(code, { maxLength: 6 }), fc.boolean(), (codes, hasOrder) => {

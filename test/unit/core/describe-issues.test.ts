@@ -21,25 +21,28 @@ it.each<[string, StandardSchema<unknown>, string]>([
   ['valibot', v.object({ a: v.object({}) }), 'object'],
   ['valibot', v.object({ a: v.pipe(v.string(), v.email()) }), 'email'],
   ['valibot', v.object({ a: v.picklist(['string', 'y']) }), 'one of the allowed values'],
-])('gives the type that %s expected, without the value (%#)', async (_vendor, schema, expected) => {
-  const { issues = [] } = await schema['~standard'].validate({ a: PRIVATE });
+])(
+  'describeIssues gives the type that %s expected, without the received value (case %#)',
+  async (_vendor, schema, expected) => {
+    const { issues = [] } = await schema['~standard'].validate({ a: PRIVATE });
 
-  expect(describeIssues(issues)).toBe(`${PREFIX}, expected ${expected}`);
-});
+    expect(describeIssues(issues)).toBe(`${PREFIX}, expected ${expected}`);
+  },
+);
 
-it('says that a missing key needs a value', async () => {
+it('describeIssues says that a missing key needs a value', async () => {
   const { issues = [] } = await v.object({ a: v.number() })['~standard'].validate({});
 
   expect(describeIssues(issues)).toBe(`${PREFIX}, expected a value`);
 });
 
-it('reads the type from a validator that gives only a message', () => {
+it('describeIssues reads the expected type from the message if the validator gives nothing else', () => {
   const message = `a must be a \`number\` type, but the final value was: ${PRIVATE}`;
 
   expect(describeIssues([{ path: ['a'], message }])).toBe(`${PREFIX}, expected number`);
 });
 
-it('copies nothing from a custom issue', () => {
+it('describeIssues does not quote the message or expected value of a custom issue, which may contain payload data', () => {
   const issue = { path: ['a'], message: 'must be 4242', expected: 'jo@example.com' };
 
   expect(describeIssues([issue])).toBe(PREFIX);

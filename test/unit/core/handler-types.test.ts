@@ -7,7 +7,7 @@ import { attempt } from '../../../lambda/testing.ts';
 
 const wrap = <T>(work: Work, run: () => Promise<T>): Promise<T> => work.step('wrapped', run);
 
-it('types a step result as it is stored, and accepts interfaces as messages and results', async () => {
+it("a step's result has the type of its stored form, and interface types are accepted as messages and results", async () => {
   const handler: Handler<{ address: Stripe.Address; subscription: Stripe.Subscription }> = async ({ body }, work) => {
     const row = await work.step('row', async (key) => ({ key, at: new Date(0), save: () => {} }));
     expectTypeOf(row).toEqualTypeOf<{ key: string; at: string }>();

@@ -12,7 +12,7 @@ describe('the inbox event ID', () => {
     ['sha256_x', false],
     ['Body_x', true],
     ['evt_body_x', true],
-  ])("for the provider's ID %.20j… is unchanged rather than hashed: %s", (id, kept) => {
+  ])("is the provider's ID %.20j… or its hash, depending on the ID's length and prefix (unchanged: %s)", (id, kept) => {
     expect(inboxEventId(id) === id).toBe(kept);
     if (!kept) expect(inboxEventId(id)).toMatch(/^sha256_[0-9a-f]{64}$/);
   });

@@ -82,7 +82,7 @@ describe('the sequence of an event', () => {
   });
 });
 
-describe('the resource of an order', () => {
+describe("the resource name in a rule's order option", () => {
   it.each(['r', 'r'.repeat(1024), 'é'.repeat(512), '🚢'])('can be %.10s', (resource) => {
     expect(read(resource, 1).resource).toBe(resource);
   });

@@ -80,7 +80,7 @@ describe('a message for a target', () => {
   });
 });
 
-describe('the signature', () => {
+describe('the signature of an outbound webhook', () => {
   /** Signs at the current time, because the verifier reads the wall clock. */
   async function signed(secrets: readonly string[], attributes = {}, body = '{"amount":5}') {
     const { deliver, posts, controls, clock, asked } = aDeliverer();
@@ -92,7 +92,7 @@ describe('the signature', () => {
   const verify = (secret: string, { body, headers }: Awaited<ReturnType<typeof signed>>) =>
     new Webhook(secret).verify(body, headers);
 
-  it("passes the official library's verification with the target's secret", async () => {
+  it("is accepted by the Standard Webhooks library with the target's secret", async () => {
     const request = await signed([SECRET]);
 
     expect(verify(SECRET, request)).toEqual({ amount: 5 });
@@ -129,7 +129,7 @@ describe('the signature', () => {
     ['shop#e 1#1', sha256Hex('shop#e 1#1'), sha256Hex('shop#e 1#1')],
     ['shop#é#1', sha256Hex('shop#é#1'), sha256Hex('shop#é#1')],
     ['shop#e\r\nx: y#1', sha256Hex('shop#e\r\nx: y#1'), sha256Hex('shop#e\r\nx: y#1')],
-  ])('uses header-safe IDs for the message %j', async (id, key, webhookId) => {
+  ])('uses IDs that are valid in HTTP headers for the message ID %j', async (id, key, webhookId) => {
     const request = await signed([SECRET], { id });
 
     expect(request.headers['idempotency-key']).toBe(key);
@@ -174,7 +174,7 @@ describe('a message that cannot be signed', () => {
   });
 });
 
-describe('the wait after a failed attempt', () => {
+describe('the delay after a failed outbound webhook attempt', () => {
   async function waitOf(attempt: number, random: number, retryAfter?: string): Promise<number | undefined> {
     const { deliver, controls, hidden } = aDeliverer();
     controls.answer = answered(503, retryAfter);
@@ -189,7 +189,7 @@ describe('the wait after a failed attempt', () => {
     [9, 2560],
     [10, 3600],
     [57, 3600],
-  ])('has a limit that doubles up to an hour: after attempt %d it is %d s', async (attempt, limit) => {
+  ])('has an upper limit that doubles up to an hour (after attempt %d: %d s)', async (attempt, limit) => {
     expect(await waitOf(attempt, 0)).toBe(0);
     expect(await waitOf(attempt, 0.5)).toBe(limit * 500);
   });

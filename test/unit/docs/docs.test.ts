@@ -15,7 +15,7 @@ const unknownScripts = (text: string): readonly string[] =>
     name in scripts ? [] : name,
   );
 
-it('notices a script that does not exist', () => {
+it('the documentation check detects an npm script that does not exist', () => {
   expect(unknownScripts('`npm run test:slow`, `npm run nonsense`, `npm run test:none`')).toEqual([
     'nonsense',
     'test:none',

@@ -15,7 +15,7 @@ describe('before its first delivery, a receiver', () => {
     expect(receiver.secretReads()).toBe(1);
   });
 
-  it('ignores errors from both, and the delivery still succeeds', async () => {
+  it('ignores errors from Secrets Manager and DynamoDB, and the delivery still succeeds', async () => {
     const receiver = await make();
     const { secretText } = receiver;
     receiver.secretText = outage;

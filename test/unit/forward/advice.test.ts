@@ -9,7 +9,7 @@ async function firstError(...setup: Parameters<typeof aForwarder>): Promise<stri
   return (await receiver.advance(0))[0]?.error?.message;
 }
 
-describe.each([false, true])('with exactlyOnce: %s, a firewall', (exactlyOnce) => {
+describe.each([false, true])('with exactlyOnce: %s, a firewall in front of the route', (exactlyOnce) => {
   it.each([
     ['AWS WAF', 202, { 'x-amzn-waf-action': 'challenge' }],
     ['AWS WAF', 405, { 'x-amzn-waf-action': 'captcha' }],
@@ -17,23 +17,26 @@ describe.each([false, true])('with exactlyOnce: %s, a firewall', (exactlyOnce) =
     ['Cloudflare', 200, { 'cf-mitigated': 'challenge' }],
     ["Vercel's firewall", 429, { 'x-vercel-mitigated': 'challenge' }],
     ["Vercel's firewall", 403, { 'x-vercel-mitigated': 'deny' }],
-  ])('such as %s fails the attempt with its %i, and is named in the error', async (name, status, headers) => {
-    const { receiver, send } = await aForwarder(
-      (response, count) => {
-        const mark = exactlyOnce && count % 2 === 1 ? 'v1 ready' : 'v1 applied';
-        if (count === (exactlyOnce ? 2 : 1)) response.writeHead(status, headers).end();
-        else response.writeHead(200, { 'oncehook-route': mark }).end();
-      },
-      { options: { exactlyOnce } },
-    );
+  ])(
+    'such as %s fails the attempt when it responds with %i, and is named in the error',
+    async (name, status, headers) => {
+      const { receiver, send } = await aForwarder(
+        (response, count) => {
+          const mark = exactlyOnce && count % 2 === 1 ? 'v1 ready' : 'v1 applied';
+          if (count === (exactlyOnce ? 2 : 1)) response.writeHead(status, headers).end();
+          else response.writeHead(200, { 'oncehook-route': mark }).end();
+        },
+        { options: { exactlyOnce } },
+      );
 
-    await send();
+      await send();
 
-    expect(await receiver.drain()).toMatchObject([
-      { outcome: 'failed', error: { message: expect.stringMatching(`${name} stopped the request.*hosts\\.md\\.$`) } },
-      { outcome: 'processed' },
-    ]);
-  });
+      expect(await receiver.drain()).toMatchObject([
+        { outcome: 'failed', error: { message: expect.stringMatching(`${name} stopped the request.*hosts\\.md\\.$`) } },
+        { outcome: 'processed' },
+      ]);
+    },
+  );
 });
 
 it.each([
@@ -58,7 +61,7 @@ it.each([
   [415, {}, /content type/],
   [429, {}, /rate limit/],
   [502, {}, /gateway/],
-])('the error for %i %j names its likely causes', async (status, headers, advice) => {
+])('the error for a response with status %i and %j names its likely causes', async (status, headers, advice) => {
   expect(await firstError(failing(status, headers))).toMatch(advice);
 });
 
@@ -68,11 +71,11 @@ describe.each([
   ['has leading or trailing whitespace', `${SECRET} `],
   ['has invisible characters', `\u200b${SECRET}`],
   ['looks like a variable assignment', `STRIPE_WEBHOOK_SECRET=${SECRET}`],
-])('a secret that %s', (mistake, app) => {
+])('a forwarding secret that %s', (mistake, app) => {
   it.each([
     [400, {}],
     [401, { 'oncehook-route': 'v1 rejected wrong-secret' }],
-  ])('is named, but not quoted, in the error for a %i', async (status, headers) => {
+  ])('is named, but not quoted, in the error if the route responds with %i', async (status, headers) => {
     const message = await firstError(failing(status, headers), { secrets: { app } });
 
     expect(message).toContain(`The secret "app" ${mistake}`);
@@ -100,20 +103,26 @@ it.each([
   ['.', true],
   ['?name=a%2Cb', false],
   ['', false],
-])('a 404 for a URL that ends in %j mentions a pasted character: %s', async (end, isMentioned) => {
-  const message = await firstError(failing(404), { url: (url) => `${url}${end}` });
+])(
+  'the error for a 404 says if the URL ends in a character pasted by mistake (ending: %j, mentioned: %s)',
+  async (end, isMentioned) => {
+    const message = await firstError(failing(404), { url: (url) => `${url}${end}` });
 
-  expect(message?.includes('The URL has a space, quote, invisible character')).toBe(isMentioned);
-});
+    expect(message?.includes('The URL has a space, quote, invisible character')).toBe(isMentioned);
+  },
+);
 
 it.each([
   [{ 'oncehook-route': 'v1 applied' }, ['early-response', 'from-a-later-release']],
   [{}, undefined],
-])("records the warnings in db.route's header only if the response has the route mark: %j", async (mark, warnings) => {
-  const headers = { ...mark, 'oncehook-warnings': 'early-response, jo@example.com,from-a-later-release' };
-  const { receiver, send } = await aForwarder(failing(200, headers));
+])(
+  'records the warnings of the oncehook-warnings header only if the response also has oncehook-route: %j',
+  async (mark, warnings) => {
+    const headers = { ...mark, 'oncehook-warnings': 'early-response, jo@example.com,from-a-later-release' };
+    const { receiver, send } = await aForwarder(failing(200, headers));
 
-  await send();
+    await send();
 
-  expect((await receiver.drain())[0]?.warnings).toEqual(warnings);
-});
+    expect((await receiver.drain())[0]?.warnings).toEqual(warnings);
+  },
+);

@@ -27,11 +27,14 @@ it.each<[string, Partial<EventRule>]>([
   ['order', { order: { resource: broadcaster, sequence: () => 1 } }],
   ['serialize', { serialize: broadcaster }],
   ['schema', { schema: { '~standard': { version: 1, vendor: 'test', validate: requireEvent } } }],
-])("forwards a revocation even though the wildcard rule's %s would fail on its body", async (_option, rule) => {
-  expect(await forwardedWith(rule, aRevocation(1))).toEqual([aRevocation(1)]);
-});
+])(
+  "forwards a subscription revocation even though the wildcard rule's %s option would fail on its body",
+  async (_option, rule) => {
+    expect(await forwardedWith(rule, aRevocation(1))).toEqual([aRevocation(1)]);
+  },
+);
 
-it('lets a revocation neither supersede an event nor be superseded by one', async () => {
+it('a subscription revocation neither supersedes an event nor is superseded by one', async () => {
   const order: EventRule['order'] = {
     resource: ({ body }) => Object(body).subscription.id,
     sequence: ({ body }) => Object(body).subscription.version,

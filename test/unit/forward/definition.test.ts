@@ -55,7 +55,7 @@ it.each<[string, object]>([
     `controls the header ${name.toLowerCase()}`,
     { provider: slack(), on: { a: forward(ROUTE, { secret: 'app', headers: { [name]: 'a' } }) } },
   ]),
-])('a source is rejected: %s', (message, source) => {
+])('defineSources rejects an invalid forwarding source with an error that contains "%s"', (message, source) => {
   expect(() => defineSources({ shop: { provider: stripe(), on: { a: handle }, ...source } })).toThrow(message);
 });
 
@@ -70,7 +70,7 @@ it.each([
   ['allowPrivateNetwork', ['10.0.0.1', '172.31.255.255', '192.168.0.1', '100.64.0.1', 'fd12::1']],
   ['isLocal', ['127.0.0.1', '::1']],
   ['nothing', ['169.254.0.1', 'fd00:ec2::1', 'fe80::1%eth0', '0.0.0.0', '::ffff:7f00:1', 'text']],
-])('the address check requires %s to allow %j', (needed, addresses) => {
+])('the address check needs this setting (%s) to allow the addresses %j', (needed, addresses) => {
   const none = { isEncrypted: false, allowPrivateNetwork: false, isLocal: false };
   for (const address of addresses) {
     const allowing = Object.keys(none).filter((name) => isAllowedAddress(address, { ...none, [name]: true }));

@@ -31,7 +31,7 @@ const afterProbe =
 const wrapped = afterProbe((response) => mark(response, 'applied'));
 const page: Respond = (response) => response.end('<h1>Sign in</h1>');
 
-describe('the probe', () => {
+describe('the exactlyOnce probe request', () => {
   it("carries the rule's headers, but no event and no provider signature", async () => {
     const headers = { authorization: { secret: 'gateway' } };
     const f = await aForwarder(wrapped, { options: { ...options, headers }, secrets: { gateway: 'Bearer t' } });
@@ -50,7 +50,7 @@ describe('the probe', () => {
     [59, 1],
     [60, 2],
   ])(
-    "is repeated only if the route's last mark is a minute old: at %i seconds, %i probe(s) in total",
+    'is repeated only a minute after the last oncehook-route response header (after %i seconds: %i probe(s) in total)',
     async (age, probes) => {
       const { receiver, requests, send } = await aForwarder(wrapped, { options });
 
@@ -83,23 +83,26 @@ describe('the probe', () => {
     [401, { 'oncehook-route': 'v1 rejected wrong-secret' }, 'the secret "app"'],
     [500, { 'oncehook-route': 'v1 misconfigured missing-table' }, 'oncehook postgres schema'],
     [200, { 'oncehook-route': 'v2 ready' }, "without db.route's mark"],
-  ])('holds events back without using an attempt after it gets %i %j', async (status, headers, advice) => {
-    let respond: Respond = (response) => response.writeHead(status, headers).end();
-    const { receiver, requests, send } = await aForwarder((...call) => respond(...call), { options });
+  ])(
+    'delays events, without counting an attempt, if its response has status %i and the headers %j',
+    async (status, headers, advice) => {
+      let respond: Respond = (response) => response.writeHead(status, headers).end();
+      const { receiver, requests, send } = await aForwarder((...call) => respond(...call), { options });
 
-    for (const id of ['a', 'b']) await send(id);
-    const waiting = await receiver.advance(seconds(9));
-    const sent = requests.map(isProbe);
-    respond = wrapped;
-    const processed = (await receiver.drain()).filter(({ outcome }) => outcome === 'processed');
+      for (const id of ['a', 'b']) await send(id);
+      const waiting = await receiver.advance(seconds(9));
+      const sent = requests.map(isProbe);
+      respond = wrapped;
+      const processed = (await receiver.drain()).filter(({ outcome }) => outcome === 'processed');
 
-    const wait = { outcome: 'retry-later', error: { message: expect.stringContaining(advice) } };
-    expect(waiting.slice(0, 2)).toMatchObject([wait, wait]);
-    expect(sent).toEqual([true]);
-    expect(processed).toHaveLength(2);
-  });
+      const wait = { outcome: 'retry-later', error: { message: expect.stringContaining(advice) } };
+      expect(waiting.slice(0, 2)).toMatchObject([wait, wait]);
+      expect(sent).toEqual([true]);
+      expect(processed).toHaveLength(2);
+    },
+  );
 
-  it('is repeated after any unmarked response, so that a catch-all page makes only one event unconfirmed', async () => {
+  it('is repeated after any response without oncehook-route, so a catch-all page leaves only one event unconfirmed', async () => {
     const f = await aForwarder((...call) => (call[1] <= 2 ? wrapped : page)(...call), { options });
 
     for (const id of ['a', 'b', 'c', 'd']) await f.send(id);
@@ -110,7 +113,7 @@ describe('the probe', () => {
   });
 });
 
-describe('an event that waits for a day', () => {
+describe('an exactlyOnce event that waits a day for its route', () => {
   it.each<[string, string, Respond]>([
     ['was never sent', 'not-sent', page],
     ['got an error', 'possibly-applied', afterProbe((response) => response.writeHead(502).end())],
@@ -152,7 +155,7 @@ async function afterFirstAttempt(first: Respond) {
   return { ...h, app, resend, operate, sent: () => route.requests.filter((request) => !isProbe(request)).length };
 }
 
-describe("an event that gets a 2xx without db.route's mark", () => {
+describe("an event whose 2xx response lacks db.route's oncehook-route header", () => {
   it('is sent again only by --process-unconfirmed', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.app.respond = wrapped;
@@ -196,7 +199,7 @@ describe("an event that gets a 2xx without db.route's mark", () => {
     expect([h.sent(), h.parked().map(({ parked }) => parked?.reason)]).toEqual([2, ['unconfirmed', 'unconfirmed']]);
   });
 
-  it('is sent once even if it has several dead letters, and the redrive keeps the new dead letter that results', async () => {
+  it('is resent once even if it has several dead letters, and stays in the DLQ if it is parked again during the redrive', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     await h.resend();
     const before = h.parked().length;
@@ -230,7 +233,7 @@ describe("an event that gets a 2xx without db.route's mark", () => {
     expect([h.sent(), h.parked()]).toEqual([3, []]);
   });
 
-  it('is marked as processed if exactlyOnce is off, with a warning if earlier responses from the URL had the mark', async () => {
+  it('is marked as processed if exactlyOnce is off, with a warning if earlier responses from the URL had the header', async () => {
     const { receiver, send } = await aForwarder((...call) => (call[1] === 2 ? wrapped : page)(...call));
 
     for (const id of ['a', 'b', 'c']) await send(id);
@@ -244,7 +247,7 @@ describe("an event that gets a 2xx without db.route's mark", () => {
   });
 });
 
-describe('an event that was never sent', () => {
+describe('an event that was never sent to its route', () => {
   it('is applied by a handler that replaces forward', async () => {
     const h = await afterFirstAttempt(page);
 
@@ -293,7 +296,7 @@ it.each([
   [999, true],
   [1000, false],
 ])(
-  'a redrive that started at SQS time 1000 deletes a duplicate dead letter only if it is older: sent at %i, %s',
+  'a redrive that started at time 1000 deletes only older duplicate dead letters (sent at %i, deleted: %s)',
   (sentAt, isDeleted) => {
     const deadLetter = (message: object): DeadLetter => Object({ message });
     const startedOnFastClock = epochMs(1000 + seconds(900));

@@ -9,7 +9,7 @@ const marked = (mark: string) => ({ 'oncehook-route': `v1 ${mark}` });
 
 afterEach(() => void vi.unstubAllEnvs());
 
-describe('a failed request', () => {
+describe('a failed request to a forwarding route', () => {
   it.each([
     [308, { location: '/other' }, 'Redirects are not followed'],
     [404, {}, "Check the URL's path"],
@@ -20,17 +20,23 @@ describe('a failed request', () => {
     [500, marked('misconfigured no-transactions'), 'supports transactions'],
     [500, marked('misconfigured constructor'), 'reported "constructor"'],
     [200, marked('rolled-back'), 'rolled back'],
-  ])('with %i %j names its cause, and is applied once that is fixed', async (status, headers, advice) => {
-    const { receiver, requests, send, url } = await aForwarder(failing(status, headers));
+  ])(
+    'with status %i and the headers %j has its cause named in the error, and the event is applied once that is fixed',
+    async (status, headers, advice) => {
+      const { receiver, requests, send, url } = await aForwarder(failing(status, headers));
 
-    await send();
-    const outcomes = await receiver.drain();
+      await send();
+      const outcomes = await receiver.drain();
 
-    expect(outcomes).toMatchObject([{ outcome: 'failed', error: { name: 'ForwardFailed' } }, { outcome: 'processed' }]);
-    expect(outcomes[0]?.error?.message).toMatch(new RegExp(`responded with ${status}\\..*${advice}`));
-    expect(JSON.stringify(outcomes)).not.toMatch(new RegExp(`jo@example|${new URL(url).pathname}`));
-    expect(requests).toHaveLength(2);
-  });
+      expect(outcomes).toMatchObject([
+        { outcome: 'failed', error: { name: 'ForwardFailed' } },
+        { outcome: 'processed' },
+      ]);
+      expect(outcomes[0]?.error?.message).toMatch(new RegExp(`responded with ${status}\\..*${advice}`));
+      expect(JSON.stringify(outcomes)).not.toMatch(new RegExp(`jo@example|${new URL(url).pathname}`));
+      expect(requests).toHaveLength(2);
+    },
+  );
 
   it.each([
     ['busy', 'ForwardFailed'],
@@ -46,7 +52,7 @@ describe('a failed request', () => {
     ]);
   });
 
-  it('parks at once if the route committed part of its writes', async () => {
+  it('parks the event at once if the route committed part of its writes', async () => {
     const { receiver, send } = await aForwarder(failing(500, marked('misconfigured incomplete-record')));
 
     await send();
@@ -69,7 +75,7 @@ describe('a failed request', () => {
   it.each([
     [{}, 20],
     [{ retryFor: hours(2) }, 2],
-  ])('with %j is parked after %i hours', async (rule, period) => {
+  ])('under a rule with the options %j parks the event after %i hours', async (rule, period) => {
     const { receiver, send } = await aForwarder(failing(500, {}, Number.POSITIVE_INFINITY), { rule });
 
     await send();
@@ -96,7 +102,7 @@ describe('a failed request', () => {
   });
 });
 
-describe('no request is sent', () => {
+describe('forward sends no request', () => {
   it('with an undecodable secret', async () => {
     const { receiver, requests, send } = await aForwarder(undefined, {
       provider: svix(),
@@ -110,7 +116,7 @@ describe('no request is sent', () => {
     expect(requests).toEqual([]);
   });
 
-  it('to loopback from a deployed function', async () => {
+  it('to a loopback address from a deployed function', async () => {
     // The secret is read at once, and the address is checked later.
     const url = (routeUrl: string) => {
       queueMicrotask(() => vi.stubEnv('AWS_LAMBDA_FUNCTION_NAME', 'work'));
@@ -128,7 +134,7 @@ describe('no request is sent', () => {
   it.each([
     ['TIMEOUT', 'http:'],
     ['trusted certificate', 'https:'],
-  ])('for a short time after a request got no response: %s', async (cause, protocol) => {
+  ])('for a short time after an earlier request got no response (cause: %s)', async (cause, protocol) => {
     const url = (routeUrl: string) => routeUrl.replace('http:', protocol);
     const { receiver, send, server } = await aForwarder(() => {}, {
       url,
@@ -159,10 +165,10 @@ it('a route that is unreachable for six hours gets each event once afterward', a
   expect(requests.map(({ body }) => JSON.parse(body.toString()).id).sort()).toEqual(['a', 'b', 'c']);
 });
 
-describe('with serialize', () => {
+describe('forward with the serialize option', () => {
   const rule = { serialize: () => 'cus_1' };
 
-  it('the retry uses a higher lock epoch than the one that db.route reports', async () => {
+  it('retries with a higher lock epoch if db.route rejects the request for having a lower one', async () => {
     const stored = Date.now() + hours(1000);
     const { receiver, requests, send } = await aForwarder(failing(409, marked(`lower-epoch ${stored}`)), { rule });
 
@@ -178,15 +184,18 @@ describe('with serialize', () => {
     ["a gateway's timeout", true, failing(504)],
     ["the route's own 504", false, failing(504, marked('rolled-back'))],
     ['an error', false, failing(500)],
-  ])('after %s, the key stays locked: %s', async (_case, isHeld, respond) => {
-    const { receiver, requests, send } = await aForwarder(respond, { rule });
+  ])(
+    'after %s holds the lock only if the route may still be running (lock held: %s)',
+    async (_case, isHeld, respond) => {
+      const { receiver, requests, send } = await aForwarder(respond, { rule });
 
-    await send('a');
-    await send('b');
-    await receiver.advance(0);
+      await send('a');
+      await send('b');
+      await receiver.advance(0);
 
-    expect(requests).toHaveLength(isHeld ? 1 : 2);
-  });
+      expect(requests).toHaveLength(isHeld ? 1 : 2);
+    },
+  );
 });
 
 it.each([
@@ -196,8 +205,11 @@ it.each([
   [503, 30_000, {}, true],
   [503, 30_000, marked('busy'), false],
   [500, 30_000, {}, false],
-])('after a %i that took %i ms with %j, the route may still be running: %s', (status, ms, headers, expected) => {
-  const response = { kind: 'answered', status, retryAfter: undefined, headers, duration: milliseconds(ms) } as const;
+])(
+  'a %i response that took %i ms, with the headers %j, shows whether the route may still be running (result: %s)',
+  (status, ms, headers, expected) => {
+    const response = { kind: 'answered', status, retryAfter: undefined, headers, duration: milliseconds(ms) } as const;
 
-  expect(mayStillRun(response)).toBe(expected);
-});
+    expect(mayStillRun(response)).toBe(expected);
+  },
+);

@@ -23,8 +23,8 @@ function verify({ headers = {}, readBody = async () => request.body, secrets = [
   return verifyForwardHeader({ header: (name) => all[name], readBody }, secrets, now);
 }
 
-describe('the forwarding header', () => {
-  it('matches the version 1 vector', () => {
+describe('the oncehook-forward header', () => {
+  it('matches the test vector for version 1', () => {
     expect(signForwardHeader(attempt, request, SECRET)).toBe(VERSION_1);
   });
 
@@ -44,7 +44,7 @@ describe('the forwarding header', () => {
     ['altered', { headers: { 'x-event': 'refunded' } }],
     ['altered', { headers: { 'x-event': undefined } }],
     ['altered', { readBody: async () => Buffer.from('{"a":2}') }],
-  ])('is rejected as %s (%#)', async (reason, change) => {
+  ])('is rejected with the reason %s (case %#)', async (reason, change) => {
     expect(await verify(change)).toEqual({ kind: 'rejected', reason });
   });
 
@@ -58,7 +58,7 @@ describe('the forwarding header', () => {
   });
 });
 
-describe('the route mark', () => {
+describe('the codec of the oncehook-route response header', () => {
   it.each<[string, RouteMark]>([
     ['v1 applied', { kind: 'applied' }],
     ['v1 already-applied', { kind: 'already-applied' }],

@@ -102,7 +102,7 @@ it.each([
   ['a clear after the period', [{ day: 31, wasFinished: false }], 31],
   ['a replay', [{ day: 10, wasFinished: true }], 10],
 ])(
-  "the application's record of an event is assumed to exist for 30 days minus an hour, counted from %s",
+  'the application is assumed to remember an applied event for 30 days minus an hour, counted from %s',
   (_case, entries, startDay) => {
     const claim = {
       generation: 0,

@@ -50,7 +50,7 @@ it('supersedes an older event without sending it', async () => {
 it.each([
   ['drop', ['1x']],
   ['apply', ['1x', '1y']],
-] as const)('with tie: %s, equal sequences send %j', async (tie, expected) => {
+] as const)('with tie: %s, two events with equal sequences result in forwarding %j', async (tie, expected) => {
   const h = await anOrderedRoute({ tie });
 
   for (const id of ['1x', '1y']) await h.send(id);
@@ -89,7 +89,7 @@ it.each([
   [undefined, ['2', '1']],
   ['billing', ['2']],
 ])(
-  'with the scope %s, forwards the events %j from two sources while the first request may still be running',
+  'with the scope %s, forwards %j if another source sends an older event while the request for the newer one may still be running',
   async (scope, expected) => {
     const h = await anOrderedRoute(scope === undefined ? {} : { scope });
     h.failing.set('2', 'lost');
@@ -112,17 +112,20 @@ it('starts a new scope from the sequences that its sources have already stored',
   expect(h.saved).toEqual(['6']);
 });
 
-it.each([{}, { scope: 'billing' }])('adds three DynamoDB requests with %j', async (options) => {
-  const h = await anOrderedRoute(options);
-  const requestsOf = async (id: string, type: string): Promise<number> => {
-    const before = h.stage.calls.length;
-    await h.send(id, 'a', type);
-    return h.stage.calls.slice(before).filter((call) => !isHistoryCall(call)).length;
-  };
-  await h.send('1');
+it.each([{}, { scope: 'billing' }])(
+  'the order option adds three DynamoDB requests per forwarded event (options: %j)',
+  async (options) => {
+    const h = await anOrderedRoute(options);
+    const requestsOf = async (id: string, type: string): Promise<number> => {
+      const before = h.stage.calls.length;
+      await h.send(id, 'a', type);
+      return h.stage.calls.slice(before).filter((call) => !isHistoryCall(call)).length;
+    };
+    await h.send('1');
 
-  expect((await requestsOf('2', 'paid')) - (await requestsOf('3', 'other'))).toBe(3);
-});
+    expect((await requestsOf('2', 'paid')) - (await requestsOf('3', 'other'))).toBe(3);
+  },
+);
 
 it.each([
   [

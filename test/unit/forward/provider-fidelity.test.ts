@@ -124,7 +124,7 @@ describe("headers about the provider's own retries", () => {
   });
 });
 
-describe("the provider's older signatures", () => {
+describe("the provider's legacy signature headers on a forwarded request", () => {
   it("include GitHub's SHA-1 header, which db.route accepts", async () => {
     const request = await forwarded(github(), {});
 
@@ -139,7 +139,7 @@ describe("the provider's older signatures", () => {
     expect(headers['x-square-signature']).toBe(createHmac('sha1', SECRET).update(url).update(body).digest('base64'));
   });
 
-  it('are not sent with the Standard Webhooks signature', async () => {
+  it('are omitted if forward uses the Standard Webhooks signature', async () => {
     expect((await forwarded(github(), {}, 'standard-webhooks')).headers).not.toHaveProperty('x-hub-signature');
   });
 });
@@ -168,7 +168,7 @@ describe('a control message', () => {
     ['UnsubscribeConfirmation', awsSns()],
     ['ITEM.WEBHOOK_UPDATE_ACKNOWLEDGED', plaid()],
     ['com.twilio.eventstreams.test-event', twilio()],
-  ])('%s matches a wildcard that forwards, but not a wildcard with a handler', (type, provider) => {
+  ])('of type %s matches a wildcard rule that forwards, but not a wildcard rule with a handler', (type, provider) => {
     expect(isForwarded(provider, type, { '*': route })).toBe(true);
     expect(isForwarded(provider, type, { '*': handler })).toBeUndefined();
   });
@@ -179,7 +179,7 @@ describe('a control message', () => {
     ['diagnostics:ping', bitbucket()],
     ['v2.core.event_destination.ping', stripe()],
     ['app_rate_limited', slack()],
-  ])('%s is forwarded only by its exact type', (type, provider) => {
+  ])('of type %s is forwarded only by a rule for its exact type', (type, provider) => {
     expect(isForwarded(provider, type, { '*': route })).toBeUndefined();
     expect(isForwarded(provider, type, { [type]: route })).toBe(true);
   });

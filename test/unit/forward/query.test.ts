@@ -11,14 +11,17 @@ describe("the provider's query string", () => {
     ['tenant=acme&region=eu', '?region=eu&tenant=acme', undefined],
     ['', '?tenant=acme', undefined],
     ['', '', undefined],
-  ])('%j, forwarded to a URL with %j, gives the warnings %j, also after a retry', async (query, search, warnings) => {
-    const { receiver } = await aForwarder(failing(500), { url: (url) => url + search });
+  ])(
+    '%j, if the forwarding URL has the query %j, causes the warnings %j, also after a retry',
+    async (query, search, warnings) => {
+      const { receiver } = await aForwarder(failing(500), { url: (url) => url + search });
 
-    await receiver.send('shop', EVENT, { query });
-    const last = (await receiver.drain()).at(-1);
+      await receiver.send('shop', EVENT, { query });
+      const last = (await receiver.drain()).at(-1);
 
-    expect([last?.outcome, last?.warnings]).toEqual(['processed', warnings]);
-  });
+      expect([last?.outcome, last?.warnings]).toEqual(['processed', warnings]);
+    },
+  );
 
   it.each([2, 101])('gives a warning for each of %i events in a batch', async (length) => {
     const options = { signature: 'standard-webhooks' } as const;

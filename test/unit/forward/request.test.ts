@@ -49,7 +49,7 @@ describe('a forwarded request', () => {
     [svix(), { 'svix-id': 'msg_1' }],
     [gitlab({ proof: 'secret-token' }), { 'x-gitlab-token': SECRET }],
   ])(
-    "keeps the ID that the provider signed, and replaces a provider's token with the application's secret (%#)",
+    "keeps an ID that the provider signed, and replaces a provider's secret token with the application's secret (case %#)",
     async (provider, headers) => {
       const { receiver, requests } = await aForwarder(undefined, { provider });
 

@@ -5,7 +5,7 @@ import { attempt, attemptMessage } from '../../../lambda/testing.ts';
 import { consumer } from '../../../lambda/webhooks.ts';
 
 describe('the example consumer', () => {
-  it('counts the receipt that a credit requests', async () => {
+  it('counts a receipt for the message that crediting an account emits', async () => {
     const { messages } = await attempt(async (_event, work) => credit(work, 'acct-1', 5), { body: {} });
     const [message] = messages;
 

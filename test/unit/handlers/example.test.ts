@@ -71,7 +71,7 @@ describe('the example application', () => {
     expect(await attempt(countCommits, { body })).toMatchObject(creditOf('repo:borogove/tea-cosy', 2));
   });
 
-  it('credits the account of a slip', async () => {
+  it('credits the account that a slip.credited event names', async () => {
     expect(await attempt(creditSlip, { body: { data: { account: 'acct-1', amount: 250 } } })).toMatchObject(
       creditOf('acct-1', 250),
     );

@@ -19,25 +19,25 @@ async function sample<Body>(source: string, type: string): Promise<{ readonly bo
 }
 
 describe('the sample events for the example application', () => {
-  it('credit 4900 minor units for a paid invoice', async () => {
+  it('make the invoice handler credit 4900 minor units', async () => {
     const { messages } = await attempt(creditInvoice, await sample<InvoicePaid>('stripe', 'invoice.paid'));
 
     expect(messages[0]?.payload).toEqual({ account: 'cus_sample_lighthouse', amount: 4900 });
   });
 
-  it('push two commits', async () => {
+  it('make the push handler count two commits', async () => {
     const { messages } = await attempt(countCommits, await sample<Push>('github', 'push'));
 
     expect(messages[0]?.payload).toEqual({ account: 'repo:harbour-tools/tide-table', amount: 2 });
   });
 
-  it('credit a slip', async () => {
+  it('make the slip.credited handler credit an account', async () => {
     const { messages } = await attempt(creditSlip, await sample<SlipCredited>('bazaar', 'slip.credited'));
 
     expect(messages[0]?.payload).toEqual({ account: 'stall-17', amount: 1250 });
   });
 
-  it('change a plan, with the current time as their sequence', async () => {
+  it('make the plan handler change a plan, with the current time as the sequence', async () => {
     const { outcome } = await attempt(setPlan, await sample<AccountUpdated>('bazaar', 'account.updated'));
 
     const { body } = await sample<WebhookEvent<AccountUpdated>['body']>('bazaar', 'account.updated');

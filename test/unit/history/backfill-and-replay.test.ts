@@ -22,7 +22,7 @@ describe('events backfill', () => {
     expect((await h.run('events backfill --yes')).notes).toContain('0 events to backfill.');
   });
 
-  it('counts first, queues oldest first, and continues after an interruption', async () => {
+  it('shows the number of events before confirmation, queues the oldest first, and continues after an interruption', async () => {
     const h = await aHistory();
     for (const id of ['c', 'a', 'b']) await h.deliver(id, 'new');
     await h.deliver('parked', 'broken');

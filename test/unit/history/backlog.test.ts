@@ -87,7 +87,7 @@ it.each([
   },
 );
 
-it('reindexes the unfinished records of 0daabcc without changing their contents', async () => {
+it('the cleanup reindexes unfinished records that release 0daabcc wrote, without changing their contents', async () => {
   const h = await withParkedEvents();
   for (let n = 0; n < 60; n += 1) await h.deliver(`e${n}`, 'paid', {}, 'queued');
   const contents = async () => (await h.items()).map(({ revision: _revision, ...item }) => item);
@@ -101,7 +101,7 @@ it('reindexes the unfinished records of 0daabcc without changing their contents'
   expect(await contents()).toEqual(current);
 });
 
-describe('the failed filter', () => {
+describe('listing events with the status filter "failed"', () => {
   it('reads only the attention index when nothing has failed', async () => {
     const h = await aHistory();
     const history = addBacklog(h, 2000, false);
@@ -126,7 +126,7 @@ describe('the failed filter', () => {
     });
   });
 
-  it("does not slow the console's refresh, unlike a filter that reaches the read limit", async () => {
+  it("does not lengthen the console's refresh interval, unlike a filter that reaches the read limit", async () => {
     const h = await aHistory();
     addBacklog(h, 2000, false);
     const monitoring = { readSeries: async () => [], firingAlarms: async () => [] };
@@ -150,7 +150,7 @@ describe('the failed filter', () => {
   });
 });
 
-it('reports how far the body cleanup is behind until it has caught up', async () => {
+it('the cleanup reports how overdue the deletion of stored bodies is, until it has caught up', async () => {
   const h = await aHistory();
   await h.deliver('e1', 'paid', { text: noise(30_000) });
   h.clock.advance(days(33));

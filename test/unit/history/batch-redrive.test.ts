@@ -43,7 +43,7 @@ describe('a batch with a discarded entry', () => {
   });
 });
 
-it('a redriven batch omits only the discarded entry, even if another entry has the same earlier ID', async () => {
+it('a redriven batch omits only the discarded entry, even if an earlier release gave another entry the same ID', async () => {
   const h = await aHistory();
   await h.deliverBatch([{ id: 'null', type: 'paid', n: 0 }, { id: 'null', type: 'paid', n: 1 }, INVALID]);
   for (const batch of h.queued()) {
@@ -59,7 +59,7 @@ it('a redriven batch omits only the discarded entry, even if another entry has t
   expect(h.queued()).toMatchObject([{ itemIndex: 1 }]);
 });
 
-it('a new batch is split while history is unreadable', async () => {
+it('a newly delivered batch is split, and its valid entry applied, during a history outage', async () => {
   const h = await aHistory();
   h.setOutage(true);
 
@@ -96,7 +96,7 @@ describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry 
   });
 
   it.each([0, -60_000])(
-    'does not force entries that are parked during the same redrive, with a clock skew of %i ms',
+    'is redriven with --process-expired without forcing the entries that this redrive parks (clock skew: %i ms)',
     async (skew) => {
       const h = await parkedFor(60);
       await h.run('dlq redrive --all --process-expired --yes');

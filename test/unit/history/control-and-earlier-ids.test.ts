@@ -62,19 +62,22 @@ describe('a batch entry without an ID', () => {
   });
 });
 
-it.each(['retry', 'park'])('events %s selects an event once if its row has an earlier ID', async (command) => {
-  // The first release used `null` as this event's ID. Its current ID is the hash of its body.
-  const body = JSON.stringify({ id: 'null', type: 'failing' });
-  const h = await aHistory();
-  await h.deliver('template', 'broken', {}, 'private');
-  const [template] = await h.items(TABLES.inbox);
-  const identity = { id: { S: 'shop#null' }, source: { S: 'shop' }, eventId: { S: 'null' } };
-  const Item = { ...template, ...identity, bodyHash: { S: sha256Hex(body) } };
-  await h.stage.client.send(new PutItemCommand({ TableName: TABLES.inbox, Item }));
-  await h.sendSigned('shop', { body });
+it.each(['retry', 'park'])(
+  "events %s selects an event only once if its inbox row is stored under an earlier release's ID",
+  async (command) => {
+    // The first release used `null` as this event's ID. Its current ID is the hash of its body.
+    const body = JSON.stringify({ id: 'null', type: 'failing' });
+    const h = await aHistory();
+    await h.deliver('template', 'broken', {}, 'private');
+    const [template] = await h.items(TABLES.inbox);
+    const identity = { id: { S: 'shop#null' }, source: { S: 'shop' }, eventId: { S: 'null' } };
+    const Item = { ...template, ...identity, bodyHash: { S: sha256Hex(body) } };
+    await h.stage.client.send(new PutItemCommand({ TableName: TABLES.inbox, Item }));
+    await h.sendSigned('shop', { body });
 
-  const { code, printed, notes } = await h.run(`events ${command} --all --yes`);
+    const { code, printed, notes } = await h.run(`events ${command} --all --yes`);
 
-  expect([code, printed.length]).toEqual([0, 1]);
-  expect(notes).not.toContain('Skipping');
-});
+    expect([code, printed.length]).toEqual([0, 1]);
+    expect(notes).not.toContain('Skipping');
+  },
+);

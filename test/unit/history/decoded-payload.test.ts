@@ -169,7 +169,7 @@ describe('an asynchronous verifier', () => {
 });
 
 describe('testReceiver with an asynchronous verifier', () => {
-  it('asks for the decoded payload, and applies it', async () => {
+  it('rejects an encoded payload with a hint to pass the decoded one, and applies the decoded one', async () => {
     const { sources, seen } = await setUp();
     await using local = await testReceiver({ sources });
 

@@ -31,7 +31,7 @@ it.each([
   ['skips an event applied under its earlier ID', body, false, 0],
   ['skips such an event when its history write was queued', body, true, 0],
   ['queues an event whose earlier ID belonged to another event', 'other', false, 1],
-])('backfill %s', async (_title, rowBody, isDown, queued) => {
+])('events backfill %s', async (_title, rowBody, isDown, queued) => {
   const h = await withEarlierRow('paid', rowBody);
   await h.passDays(13);
   h.setOutage(isDown);

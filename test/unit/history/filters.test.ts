@@ -10,7 +10,7 @@ import { aHistory } from './a-history.ts';
 
 const ERASE = 'events erase --reason request --yes';
 
-describe('a repeated filter', () => {
+describe('a filter option that is given twice', () => {
   /** Options that select nothing. Any other option with a value counts as a filter, including future ones. */
   const SETTINGS =
     /^oncehook (start|send) |--(entry|template|stack|region|profile|proxy|secret-id|port|limit|max|rate|output|reason|by|api-url|probe|probe-type|schema)$/;
@@ -33,7 +33,7 @@ describe('a repeated filter', () => {
       .map(({ long = '' }) => [name, long]),
   );
 
-  it('is tested for the options of every command', () => {
+  it('is tested for more than 40 command options, so the list of options is not accidentally empty', () => {
     expect(filters.length).toBeGreaterThan(40);
   });
 
@@ -55,23 +55,26 @@ describe('a repeated filter', () => {
   });
 });
 
-describe('a pasted filter', () => {
-  it.each(['%\r', '% ', '"%"', '\uFEFF“%”'])('%j finds the event', async (form) => {
-    const h = await aHistory();
-    await h.deliver('e1', 'broken');
-    const pasted = (value: string): string => form.replace('%', value);
-    const shared = ['--source', pasted('shop'), '--type', pasted('broken')];
+describe('a filter value', () => {
+  it.each(['%\r', '% ', '"%"', '\uFEFF“%”'])(
+    'finds the event even with the pasted quotes or whitespace of %j',
+    async (form) => {
+      const h = await aHistory();
+      await h.deliver('e1', 'broken');
+      const pasted = (value: string): string => form.replace('%', value);
+      const shared = ['--source', pasted('shop'), '--type', pasted('broken')];
 
-    expect((await h.run('events list --json', ...shared, '--status', pasted('parked'))).printed).toHaveLength(1);
-    expect((await h.run('dlq list --json', ...shared)).printed.join()).toContain('e1');
-    expect((await h.run('inbox list --contains', pasted('e1'))).notes).toContain('--contains has');
-    for (const q of ['cus_7', 'e1']) {
-      expect(
-        (await searchEvents(h.services, parse(SEARCH, { q: pasted(q), type: pasted('broken') }))).events,
-      ).toHaveLength(1);
-    }
-    expect((await h.run(ERASE, '--tag', pasted('cus_7'))).printed).toHaveLength(1);
-  });
+      expect((await h.run('events list --json', ...shared, '--status', pasted('parked'))).printed).toHaveLength(1);
+      expect((await h.run('dlq list --json', ...shared)).printed.join()).toContain('e1');
+      expect((await h.run('inbox list --contains', pasted('e1'))).notes).toContain('--contains has');
+      for (const q of ['cus_7', 'e1']) {
+        expect(
+          (await searchEvents(h.services, parse(SEARCH, { q: pasted(q), type: pasted('broken') }))).events,
+        ).toHaveLength(1);
+      }
+      expect((await h.run(ERASE, '--tag', pasted('cus_7'))).printed).toHaveLength(1);
+    },
+  );
 
   it.each(['"cus_7"', 'Doe, Jo'])('is taken literally if the tag %s exists', async (customer) => {
     const h = await aHistory();
@@ -172,7 +175,7 @@ describe.each([false, true])("the provider's part of an event ID (history off: %
   }
 
   it.each(['events show shopify', 'inbox show shopify', 'dlq show'])(
-    'is found by %s, in any position',
+    'selects the event in the command %s, at any position within the composite ID',
     async (command) => {
       const h = await setUp('orders/updated');
 

@@ -9,26 +9,29 @@ describe('an event parked for 60 days', () => {
     ['shop', 9],
     ['shop', 1_000_000],
     ['batch', 30_000],
-  ])('is recovered from history, applied once and then expires (%s, %i bytes)', async (source, bytes) => {
-    const h = await aHistory();
-    const event = { id: 'e1', type: 'broken', text: noise(bytes) };
-    const body = JSON.stringify(source === 'batch' ? [{ id: 'e0', type: 'new' }, event] : event);
-    await h.sendSigned(source, { body });
-    await h.workAll();
-    await h.passDays(60);
-    expect(h.parked()).toEqual([]);
-    expect(await h.json('dlq list')).toMatchObject([{ eventId: 'e1', reason: 'permanent' }]);
-    expect((await h.run('dlq show e1 --body')).body === body).toBe(true);
+  ])(
+    'is redriven from history and applied once, and its record then expires (source: %s, body: %i bytes)',
+    async (source, bytes) => {
+      const h = await aHistory();
+      const event = { id: 'e1', type: 'broken', text: noise(bytes) };
+      const body = JSON.stringify(source === 'batch' ? [{ id: 'e0', type: 'new' }, event] : event);
+      await h.sendSigned(source, { body });
+      await h.workAll();
+      await h.passDays(60);
+      expect(h.parked()).toEqual([]);
+      expect(await h.json('dlq list')).toMatchObject([{ eventId: 'e1', reason: 'permanent' }]);
+      expect((await h.run('dlq show e1 --body')).body === body).toBe(true);
 
-    h.deploy('broken');
-    await Promise.all([h.run('dlq redrive --id e1'), h.run('dlq redrive --all')]);
-    expect(await h.json('dlq list')).toEqual([]);
-    await h.workAll();
+      h.deploy('broken');
+      await Promise.all([h.run('dlq redrive --id e1'), h.run('dlq redrive --all')]);
+      expect(await h.json('dlq list')).toEqual([]);
+      await h.workAll();
 
-    expect(await h.effects()).toBe(1);
-    await h.passDays(32);
-    expect([await h.items(), h.stored.size]).toEqual([[], 0]);
-  });
+      expect(await h.effects()).toBe(1);
+      await h.passDays(32);
+      expect([await h.items(), h.stored.size]).toEqual([[], 0]);
+    },
+  );
 
   it.each(['queued', 'keeping'])('needs --process-expired if it never had an inbox row (%s)', async (source) => {
     const h = await aHistory();
@@ -92,7 +95,7 @@ it('a redrive does not send a parked event that has since been applied, and give
   expect(await h.json('events show shop e1')).toMatchObject([{ expiresAt: expect.any(String) }]);
 });
 
-it.each([false, true])('redrives and discards by key, with history off: %s', async (isOff) => {
+it.each([false, true])('parked events can be redriven and discarded by their keys (history off: %s)', async (isOff) => {
   const h = await aHistory({ isOff });
   for (const id of ['e1', 'e2', 'e3']) await h.deliver(id, 'broken');
 

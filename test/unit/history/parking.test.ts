@@ -41,7 +41,7 @@ describe('events park', () => {
     expect([stack.route.calls.length, (await stack.row('e1')).status]).toEqual([2, 'parked']);
   });
 
-  it('is not undone by a message that was postponed shortly before', async () => {
+  it('is not undone by a queue message that RetryLater postponed shortly before', async () => {
     const stack = await anOutage();
     stack.route.error = new RetryLater(3000, 'not yet');
     await stack.fail(['e1']);

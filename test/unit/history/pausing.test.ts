@@ -11,8 +11,8 @@ const noteOf = async ({ deployment }: Stack) => (await deployment.worker()).read
 const findings = async (stack: Stack) =>
   checkMappings({ mappings: async () => ({ 'events queue': [{ State: stack.mapping.state }] }) }, await noteOf(stack));
 
-describe('pause', () => {
-  it("disables the mapping, names the inline sources, and waits out the worker's timeout", async () => {
+describe('oncehook pause', () => {
+  it("disables the event source mapping, lists the inline sources that keep running, and waits for the worker's timeout", async () => {
     const stack = await anOutage();
     const startedAt = stack.clock.now();
 
@@ -48,7 +48,7 @@ describe('pause', () => {
     expect(await noteOf(stack)).toEqual({ by: 'bob', reason: 'rollback', at });
   });
 
-  it('is a warning in doctor, with who, why and since when, until resume', async () => {
+  it('makes doctor warn who paused, why and since when, until resume is run', async () => {
     const stack = await anOutage();
     const at = toIso(stack.clock.now());
 

@@ -8,8 +8,8 @@ import { anEvent } from '../../support/events.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { aHistory, HISTORY_QUEUE, isHistoryCall, noise } from './a-history.ts';
 
-describe('recording', () => {
-  it('takes one request between claim and commit, and none for a duplicate', async () => {
+describe('recording event history', () => {
+  it('adds one request between the claim and the commit, and none for a duplicate', async () => {
     const h = await aHistory();
     await h.deliver('e1');
     await h.deliver('e1');
@@ -59,7 +59,7 @@ describe('recording', () => {
     expect(await h.json('events show shop e1')).toMatchObject([{ expiresAt: expect.any(String) }]);
   });
 
-  it.each([3, 300])('stores the body of a batch of %i once, and every entry', async (length) => {
+  it.each([3, 300])('stores the body of a batch of %i events once, and a record for each event', async (length) => {
     const h = await aHistory();
     const entries = Array.from({ length }, (_, n) => ({ id: `e${n}`, type: n === 1 ? 'paid' : 'new' }));
     await h.deliverBatch(entries);
@@ -90,7 +90,7 @@ describe('recording', () => {
     expect(h.warnings).toEqual(['history tags were dropped']);
   });
 
-  it('reaches the same retention whatever the order and repetition of its writes', () => {
+  it('gives a record the same state and expiry, even if its writes are reordered or repeated', () => {
     const envelope = toEnvelope(anEvent());
     const states = fc.array(fc.constantFrom('accepted', 'queued', 'parked', 'finished'), { maxLength: 6 });
     const runs = fc.tuple(states, fc.constantFrom('parked', 'finished')).chain(([before, last]) => {
@@ -113,7 +113,7 @@ describe('recording', () => {
 });
 
 describe('a history outage', () => {
-  it('stops no event, and every record arrives afterwards', async () => {
+  it('blocks no event, and every history record is written afterwards', async () => {
     const h = await aHistory();
     h.setOutage(true);
     for (const type of ['paid', 'failing', 'broken', 'new'])

@@ -63,7 +63,7 @@ describe("a route's response", () => {
     expect(asText([await h.stage.items('inbox'), h.parked(), h.outcomes, h.warnings, record])).not.toContain('canary');
   });
 
-  it('adds no request to an attempt', async () => {
+  it('is stored without an additional history request per attempt', async () => {
     const h = await aForwardingHistory(failing);
     const calls: string[] = [];
     h.stage.intercept((call) => void (isHistoryCall(call) && calls.push(call.name)));
@@ -133,7 +133,7 @@ describe("a route's response", () => {
   });
 });
 
-describe('the list of responses', () => {
+describe("the stored list of a route's responses", () => {
   const at = (n: number, status = 500) => ({
     at: epochMs(n),
     attempt: n,

@@ -38,32 +38,35 @@ describe('events retry', () => {
     ['a failure', 'paid', new Error('down')],
     ['a failure within retryFor', 'timed', new Error('down')],
     ['RetryLater', 'paid', new RetryLater(600, 'not yet')],
-  ])('leaves the counts and the schedule unchanged after %s, however often it runs', async (_, type, error) => {
-    const stack = await anOutage();
-    stack.route.error = error;
-    await stack.fail(['e1'], 'app', type);
-    const { attempts, failures, nextAttemptAt, failingSince, retryUntil } = await stack.row('e1');
-    const scheduled = stack.queues.messages(EVENTS);
+  ])(
+    'leaves the attempt counts and the retry schedule unchanged after %s, however often it runs',
+    async (_, type, error) => {
+      const stack = await anOutage();
+      stack.route.error = error;
+      await stack.fail(['e1'], 'app', type);
+      const { attempts, failures, nextAttemptAt, failingSince, retryUntil } = await stack.row('e1');
+      const scheduled = stack.queues.messages(EVENTS);
 
-    for (let n = 0; n < 2 * MAX_ATTEMPTS; n += 1) {
-      await stack.run(RETRY_ALL);
-      await stack.workAll();
-    }
+      for (let n = 0; n < 2 * MAX_ATTEMPTS; n += 1) {
+        await stack.run(RETRY_ALL);
+        await stack.workAll();
+      }
 
-    expect(stack.route.calls).toHaveLength(1 + 2 * MAX_ATTEMPTS);
-    expect(await stack.row('e1')).toMatchObject({
-      status: 'failed',
-      attempts,
-      failures,
-      nextAttemptAt,
-      failingSince,
-      retryUntil,
-    });
-    expect(stack.queues.messages(EVENTS)).toEqual(scheduled);
-    expect(stack.parked()).toEqual([]);
-  });
+      expect(stack.route.calls).toHaveLength(1 + 2 * MAX_ATTEMPTS);
+      expect(await stack.row('e1')).toMatchObject({
+        status: 'failed',
+        attempts,
+        failures,
+        nextAttemptAt,
+        failingSince,
+        retryUntil,
+      });
+      expect(stack.queues.messages(EVENTS)).toEqual(scheduled);
+      expect(stack.parked()).toEqual([]);
+    },
+  );
 
-  it('does not park an event whose retry period has ended, which is left to its scheduled attempt', async () => {
+  it('does not park an event whose retry period has ended, because only its scheduled attempt may do that', async () => {
     const stack = await anOutage();
     await stack.fail(['e1'], 'app', 'timed');
     stack.clock.advance(hours(2));
@@ -197,14 +200,14 @@ describe.each(['retry', 'park'])('events %s changes nothing', (command) => {
   });
 });
 
-describe('a command that does not apply to a waiting event', () => {
+describe('a command that cannot act on an event that is waiting for a retry', () => {
   it.each([
     ['dlq redrive --all', 0, 'events retry --all'],
     ['dlq list --source app', 0, 'events retry --source app'],
     ['dlq show e1', 1, 'events retry app e1'],
     ['dlq discard --id app#e1 --reason poison --yes', 1, 'events park app e1'],
     ['events replay app e1 --reason hurry --yes', 0, 'events retry'],
-  ])('%s keeps exit code %i and points to %s', async (line, code, advice) => {
+  ])('(%s) exits with code %i and suggests %s', async (line, code, advice) => {
     const stack = await anOutage();
     await stack.fail(['e1']);
 

@@ -67,22 +67,25 @@ describe('events list', () => {
   });
 });
 
-describe.each([false, true])('browsing, with history off: %s', (isOff) => {
-  it.each([undefined, 'shop'])('pages through events of one millisecond without gaps (source: %s)', async (source) => {
-    const h = await aHistory({ isOff });
-    const ids = Array.from({ length: 14 }, (_, n) => `e${n}`);
-    for (const id of ids) await h.sendSigned('shop', { body: JSON.stringify({ id, type: 'paid' }) });
+describe.each([false, true])('listing events (history off: %s)', (isOff) => {
+  it.each([undefined, 'shop'])(
+    'pages through events that were received in the same millisecond without skipping any (source: %s)',
+    async (source) => {
+      const h = await aHistory({ isOff });
+      const ids = Array.from({ length: 14 }, (_, n) => `e${n}`);
+      for (const id of ids) await h.sendSigned('shop', { body: JSON.stringify({ id, type: 'paid' }) });
 
-    const seen: string[] = [];
-    let cursor: string | undefined;
-    do {
-      const page = await listEvents(h.services, { source, cursor, limit: 3 });
-      seen.push(...page.events.map(({ eventId }) => eventId));
-      cursor = page.cursor;
-    } while (cursor !== undefined);
+      const seen: string[] = [];
+      let cursor: string | undefined;
+      do {
+        const page = await listEvents(h.services, { source, cursor, limit: 3 });
+        seen.push(...page.events.map(({ eventId }) => eventId));
+        cursor = page.cursor;
+      } while (cursor !== undefined);
 
-    expect(seen.toSorted()).toEqual(ids.toSorted());
-  });
+      expect(seen.toSorted()).toEqual(ids.toSorted());
+    },
+  );
 
   it('lists parked events without calling SQS', async () => {
     const h = await aHistory({ isOff });
@@ -123,7 +126,7 @@ describe('events export', () => {
   });
 });
 
-it('neither lists nor clears the marker of an earlier ID', async () => {
+it("an inbox row that only marks an event's earlier ID is not listed, and inbox clear rejects it", async () => {
   const h = await aHistory({ isOff: true });
   await h.deliver('e1');
   const [row] = await h.stage.items('inbox');

@@ -32,7 +32,7 @@ it.each(['events', 'inbox'])(
   },
 );
 
-it('applies a replay after a reset, and keeps the audit record', async () => {
+it("a replay is applied after sequence reset, and the reset's audit record is kept", async () => {
   const h = await frozen();
 
   expect(await h.json(RESET)).toMatchObject([{ kind: 'reset', from: '50', to: '6' }]);
@@ -47,7 +47,7 @@ it('applies a replay after a reset, and keeps the audit record', async () => {
   ]);
 });
 
-it('resets without history', async () => {
+it('sequence reset works when history is off, and suggests inbox clear', async () => {
   expect(await (await frozen(true)).run(RESET)).toMatchObject({
     code: 0,
     notes: expect.stringContaining('oncehook inbox clear shop e6'),
@@ -60,25 +60,28 @@ it.each([
   ['sequence reset shop e50 --reason test --yes', 'No sequence is recorded'],
   ['sequence reset lock: cus_7 --reason test --yes', 'serialize locks'],
   ['sequence show shop cus_8', 'no sequence shop#cus_8'],
-])('rejects %s', async (command, message) => {
+])('the command "%s" fails and leaves the sequence unchanged', async (command, message) => {
   const h = await frozen();
 
   expect(await h.run(command)).toMatchObject({ code: 1, notes: expect.stringContaining(message) });
   expect(await h.stage.items('sequences')).toMatchObject([{ lastSequence: 50 }]);
 });
 
-it.each(['before', 'during'])('does not reset a sequence that moved %s the command', async (when) => {
-  const h = await frozen();
-  const sequences = await h.deployment.sequences();
-  if (when === 'before') await h.deliver(60);
-  h.deployment.sequences = async () => ({
-    ...sequences,
-    reset: (...args) => h.deliver(60).then(() => sequences.reset(...args)),
-  });
+it.each(['before', 'during'])(
+  'sequence reset fails if a newer event advanced the sequence %s the command',
+  async (when) => {
+    const h = await frozen();
+    const sequences = await h.deployment.sequences();
+    if (when === 'before') await h.deliver(60);
+    h.deployment.sequences = async () => ({
+      ...sequences,
+      reset: (...args) => h.deliver(60).then(() => sequences.reset(...args)),
+    });
 
-  expect(await h.run(RESET)).toMatchObject({ code: 1, notes: expect.stringContaining('has moved') });
-  expect(await h.stage.items('sequences')).toMatchObject([{ lastSequence: 60 }]);
-});
+    expect(await h.run(RESET)).toMatchObject({ code: 1, notes: expect.stringContaining('has moved') });
+    expect(await h.stage.items('sequences')).toMatchObject([{ lastSequence: 60 }]);
+  },
+);
 
 it.each(['events replay', 'inbox clear'])(
   '%s warns that an ordered event may be superseded instead of applied',
@@ -90,7 +93,7 @@ it.each(['events replay', 'inbox clear'])(
   },
 );
 
-it('warns before it backfills an ordered type', async () => {
+it('events backfill warns before it queues events whose rule has the order option', async () => {
   const h = await frozen();
 
   expect((await h.run('events backfill --type created')).notes).toContain('order applies to 1 event,');

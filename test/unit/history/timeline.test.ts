@@ -11,8 +11,8 @@ import { aHistory, isHistoryCall } from './a-history.ts';
 const kindsOf = ({ timeline }: { readonly timeline: readonly TimelineEntry[] }) =>
   timeline.map(({ kind, response }) => `${kind} ${response?.status ?? ''}`.trim());
 
-describe('the timeline', () => {
-  it('shows both applications of a replayed event, each with its response', async () => {
+describe("an event's timeline", () => {
+  it("shows both times that a replayed event was applied, each with the route's response", async () => {
     const h = await aForwardingHistory((response, count) => response.writeHead([500, 200, 201][count - 1] ?? 0).end());
     await h.retry();
     h.clock.advance(1000);
@@ -138,7 +138,7 @@ describe('the console', () => {
     [{ 'content-type': 'text/html; charset=utf-8' }, 'catch-all or sign-in page'],
     [{ 'oncehook-route': 'v1 applied' }, 'db.route confirmed'],
     [{ 'oncehook-route': 'v1 already-applied' }, 'db.route already had the event'],
-  ])('describes a 200 with the headers %j', async (headers, text) => {
+  ])("explains what a route's 200 response with the headers %j proves", async (headers, text) => {
     const event = await (await aForwardingHistory((response) => response.writeHead(200, headers).end())).show();
 
     expect(describeStatus({ ...event, result: JSON.stringify(event.result) })).toContain(text);

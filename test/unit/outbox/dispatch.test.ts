@@ -190,12 +190,12 @@ describe('pending messages', () => {
   });
 });
 
-describe('messages of a group, for a FIFO queue', () => {
+describe('outbox messages', () => {
   const group = 'slip-1';
   const versions = (count: number): readonly PendingMessage[] =>
     Array.from({ length: count }, (_, n) => aMessage({ id: `s#e${n}#1`, group, createdAt: plus(T0, n) }));
 
-  it('are sent in commit order, and within a commit by number', async () => {
+  it('in one FIFO group are sent in commit order, and within a commit by number', async () => {
     const commits = [aMessage({ id: 's#b#1', group }), aMessage({ id: 's#a#1', group, createdAt: plus(T0, 1) })];
     const numbered = [2, 10].map((n) => aMessage({ id: `s#c#${n}`, group, createdAt: plus(T0, 2) }));
     const messages = [...commits, ...numbered];
@@ -206,7 +206,7 @@ describe('messages of a group, for a FIFO queue', () => {
     expect(ids()).toEqual(['s#b#1', 's#a#1', 's#c#2', 's#c#10']);
   });
 
-  it('wait for an earlier message that SQS rejected, and are sent after it', async () => {
+  it('in one FIFO group wait for an earlier message that SQS rejected, and are sent after it', async () => {
     const messages = [...versions(12), aMessage({ id: 's#other#1', group: 'slip-2' }), aMessage({ id: 's#none#1' })];
     const { stage, deps, clock, controls, taken } = await make(messages, true);
     refuseFirst(controls, 'InternalError');
@@ -224,7 +224,7 @@ describe('messages of a group, for a FIFO queue', () => {
     expect(taken().slice(2)).toEqual(versions(12).map(({ id }) => id));
   });
 
-  it('do not wait for an earlier message that is stuck', async () => {
+  it('in one FIFO group do not wait for an earlier message that is stuck', async () => {
     const [first, second] = [aMessage({ id: 's#a#1', group }), aMessage({ id: 's#a#2', group })];
     const { deps, controls, taken } = await make([first, second], true);
     refuseFirst(controls, 'InvalidMessageContents');
@@ -249,8 +249,8 @@ describe('messages of a group, for a FIFO queue', () => {
   });
 });
 
-describe('a batch of the stream', () => {
-  it('is done when every row is settled', async () => {
+describe('a batch of outbox stream records', () => {
+  it('reports no failures once every message is sent and its row deleted', async () => {
     const messages = many(25);
     const { stage, deps } = await make(messages);
 
@@ -315,7 +315,7 @@ describe('a batch of the stream', () => {
   });
 });
 
-describe('a record of the stream', () => {
+describe('an outbox stream record', () => {
   const image = {
     id: { S: 's#e#1' },
     topic: { S: 't' },

@@ -15,11 +15,11 @@ const make = async (messages: readonly PendingMessage[], isFifo = false) => {
 };
 const whole = (now: number) => ({ endsAt: plus(T0, now + 50_000) });
 
-describe('a sweep', () => {
+describe('an outbox sweep', () => {
   it.each([
     [119_999, 0],
     [120_000, 1],
-  ])('%d ms after the commit sends %d messages', async (age, sent) => {
+  ])('that runs %d ms after the commit sends %d messages', async (age, sent) => {
     const { deps, clock, ids, told } = await make([aMessage()]);
     clock.advance(age);
 
@@ -29,7 +29,7 @@ describe('a sweep', () => {
     expect(told).toContainEqual({ oldest: age, stuck: 0 });
   });
 
-  it('delivers everything with the stream switched off for a day and an hour', async () => {
+  it('sends every pending message after the stream has been off for 25 hours', async () => {
     const messages = Array.from({ length: 100 }, (_, n) => aMessage({ id: `s#e${n}#1` }));
     const { stage, deps, clock, ids } = await make(messages);
     clock.advance(25 * 3_600_000);

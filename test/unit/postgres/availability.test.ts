@@ -34,7 +34,7 @@ async function timed<T>(running: Promise<T>): Promise<[T, number]> {
 
 const TIMED_OUT = expect.stringContaining('timed out');
 
-it('waits 2 s for an unresponsive database, skips it for 5 s, and then waits 5 s for it', async () => {
+it('gives an unresponsive database 2 s to connect, fails fast for the next 5 s, and then gives it 5 s to connect', async () => {
   const run = instanceWith(() => new Promise(() => {}));
 
   expect(await timed(run())).toEqual([TIMED_OUT, 2000]);
@@ -57,7 +57,7 @@ it.each([1900, 3000, 8000, 15_000, 29_000])('commits when every connection takes
   expect(await timed(run())).toEqual(['committed', ms]);
 });
 
-it('does not count the wait for a connection that another transaction of the same instance holds', async () => {
+it('does not time out while waiting for a connection that another transaction of the same instance holds', async () => {
   const released = sleep(20_000);
   const connects = [Promise.resolve(), released];
   const run = instanceWith(() => connects.shift() ?? Promise.reject(new Error('reconnected')));

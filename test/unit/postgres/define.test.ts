@@ -36,7 +36,7 @@ it.each([
   [() => fromKysely(new Pool() as never), 'takes a Kysely instance'],
   [() => fromPrisma('url' as never), 'takes a Prisma client'],
   [() => fromPglite(undefined as never), 'takes a PGlite instance'],
-])('explains the API misuse in case %#', (misuse, message) => {
+])('throws an error that explains the misuse of the postgres() API (case %#)', (misuse, message) => {
   expect(misuse).toThrow(message);
 });
 
@@ -93,7 +93,7 @@ it('accepts emitted messages up to the size limit, and rejects one byte more', (
   expect(encode(MAX_MESSAGES_BYTES + 1)).toThrow('limit per event');
 });
 
-it("infers the library's transaction, the prepared value and the body", () => {
+it("db.handler infers the types of the client library's transaction, the prepared value and the event body", () => {
   const db = postgres(async () => fromPg(new Pool()));
   const phased = db.handler({
     prepare: async (event: WebhookEvent<{ id: string }>) => event.body.id,

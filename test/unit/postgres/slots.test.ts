@@ -44,7 +44,7 @@ it('refuses a request when its wait ends, and does not give it a slot later', as
   expect(await after(0)).toEqual(['a', 'b refused', 'c']);
 });
 
-it("compares each route's limit with the number of requests running in the entire process", async () => {
+it("applies each route's concurrency limit to the number of requests running in the entire process", async () => {
   const { ask, after } = aQueue();
   ask('a', 2);
   ask('b', 2);

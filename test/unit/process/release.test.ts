@@ -179,7 +179,7 @@ describe('RetryLater', () => {
   it.each([
     [0, 'queued'],
     [1000, 'parked'],
-  ])('that ends %d ms after the 24-hour limit leaves the event %s', async (beyond, kind) => {
+  ])('whose wait would end %d ms after the 24-hour limit leaves the event %s', async (beyond, kind) => {
     const protocol = await make();
     const { queue } = aQueue(protocol);
     const postponedSince = plus(T0, -(hours(24) - 60_000) - beyond);
@@ -280,7 +280,7 @@ describe('an attempt that crashes', () => {
     expect(asked).toMatchObject([{ delay: 11_000, status: 'claimed' }]);
   });
 
-  it('does not queue the event once no attempt is left, because that message would restart the attempts', async () => {
+  it('does not cause the event to be queued if no attempt is left, because that message would restart the attempts', async () => {
     const protocol = await make();
     const { asked, queue } = aQueue(protocol);
     for (let n = 0; n < MAX_ATTEMPTS; n += 1) await crash(protocol);
@@ -295,7 +295,7 @@ describe('an attempt that crashes', () => {
     ['crashes', 0],
     ['max-attempts', 1],
   ])(
-    'and is parked as %j gets only one more attempt from a message that was queued at the time of parking',
+    'and parks the event as %j allows only one more attempt for a message that was queued at the time of parking',
     async (reason, throws) => {
       const protocol = await make();
       for (let n = 0; n < MAX_ATTEMPTS - throws; n += 1) await crash(protocol);

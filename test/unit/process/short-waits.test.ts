@@ -32,36 +32,39 @@ const COMMIT = 'TransactWriteItemsCommand';
 const cancelled = (Code: string): Error =>
   Object.assign(sdkError('TransactionCanceledException'), { CancellationReasons: [{ Code: 'None' }, { Code }] });
 
-describe('a busy item', () => {
+describe('contention on a DynamoDB item', () => {
   it.each([
     ['conflicting commits', 'add', COMMIT, cancelled('TransactionConflict')],
     ['throttled commits', 'add', COMMIT, cancelled('ThrottlingError')],
     ['conflicting commits after a read', 'readThenAdd', COMMIT, cancelled('TransactionConflict')],
     ['failing read guards', 'readThenAdd', COMMIT, cancelled('ConditionalCheckFailed')],
     ['throttled reads', 'readThenAdd', 'GetItemCommand', sdkError('ThrottlingException')],
-  ])('with %s queues the event within two seconds and uses no attempt', async (_cause, type, command, before) => {
-    const { stage, send, elapsed, clock, work, outcomes } = await aShop();
-    let rejected = 0;
-    stage.intercept(({ name }) => {
-      if (name !== command) return undefined;
-      rejected += 1;
-      return { before };
-    });
+  ])(
+    'that causes %s queues the event within two seconds, and does not count as an attempt',
+    async (_cause, type, command, before) => {
+      const { stage, send, elapsed, clock, work, outcomes } = await aShop();
+      let rejected = 0;
+      stage.intercept(({ name }) => {
+        if (name !== command) return undefined;
+        rejected += 1;
+        return { before };
+      });
 
-    await send(type);
-    expect(elapsed()).toBeLessThanOrEqual(2000);
-    expect(rejected).toBeLessThanOrEqual(6);
-    for (let n = 0; n <= 10; n += 1) {
-      if (n === 10) stage.intercept(undefined);
-      clock.advance(hours(1));
-      await work();
-    }
+      await send(type);
+      expect(elapsed()).toBeLessThanOrEqual(2000);
+      expect(rejected).toBeLessThanOrEqual(6);
+      for (let n = 0; n <= 10; n += 1) {
+        if (n === 10) stage.intercept(undefined);
+        clock.advance(hours(1));
+        await work();
+      }
 
-    expect([outcomes[0], outcomes.at(-1)]).toMatchObject([{ kind: 'queued' }, { kind: 'processed', attempt: 1 }]);
-    expect(await stage.items('accounts')).toMatchObject([{ balance: 1 }]);
-  });
+      expect([outcomes[0], outcomes.at(-1)]).toMatchObject([{ kind: 'queued' }, { kind: 'processed', attempt: 1 }]);
+      expect(await stage.items('accounts')).toMatchObject([{ balance: 1 }]);
+    },
+  );
 
-  it("uses none of a consumer's attempts", async () => {
+  it("does not count toward a consumer's attempts", async () => {
     const { stage, put, round, clock, rows } = await aConsumer(addAmount);
     stage.intercept(({ name }) => (name === COMMIT ? { before: cancelled('TransactionConflict') } : undefined));
     put();

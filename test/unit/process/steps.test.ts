@@ -31,7 +31,7 @@ describe('a step', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('has run even if the commit fails, unlike an emitted message', async () => {
+  it('keeps its side effect if the commit fails, whereas an emitted message is never sent', async () => {
     const { stage, process } = await make();
     const mails: string[] = [];
 
@@ -102,7 +102,7 @@ describe('a step', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('after work.alsoOnce has the same idempotency key for both twins, as does work.objectKey', async () => {
+  it('that follows work.alsoOnce gets the same idempotency key in both twin events, and so does work.objectKey', async () => {
     const { process } = await make();
     const seen: Record<string, unknown>[] = [];
     const handle: Handler<never> = async (_event, work) => {

@@ -30,13 +30,16 @@ function verdictOn({ provider, options, document = '', secrets, ...vector }: Sig
   }).verdict;
 }
 
-it.each(signatureVectors.map((vector) => [vector.id, vector.note, vector] as const))('%s: %s', (_id, _note, vector) => {
-  const { valid, reason, secrets = [''] } = vector;
+it.each(signatureVectors.map((vector) => [vector.id, vector.note, vector] as const))(
+  'the test vector %s gets its expected verdict: %s',
+  (_id, _note, vector) => {
+    const { valid, reason, secrets = [''] } = vector;
 
-  // Rotation vectors are signed with the older secret, which is the last in the list.
-  const expected = valid ? { kind: 'verified', secretIndex: secrets.length - 1 } : { kind: 'rejected', reason };
-  expect(verdictOn(vector)).toMatchObject(expected);
-});
+    // Rotation vectors are signed with the older secret, which is the last in the list.
+    const expected = valid ? { kind: 'verified', secretIndex: secrets.length - 1 } : { kind: 'rejected', reason };
+    expect(verdictOn(vector)).toMatchObject(expected);
+  },
+);
 
 it.each([...factories.keys()])('%s has a valid vector that was signed independently of the preset', (preset) => {
   expect(signatureVectors.filter(({ provider, valid }) => provider === preset && valid)).not.toEqual([]);

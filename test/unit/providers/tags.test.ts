@@ -94,7 +94,7 @@ it('tags a PayPal refund with the capture that it links to', () => {
   expect(tagsIn('paypal', { resource: { id: 'R1', links } })).toEqual(['R1', 'C1']);
 });
 
-it('keeps the customer when there are more than five candidates', () => {
+it("keeps the customer's tag if an event has more candidates than the limit of five tags", () => {
   const units = Array.from({ length: 9 }, (_, n) => ({ custom_id: `c${n}` }));
 
   expect(tagsIn('paypal', { resource: { purchase_units: units, id: 'O1', payer: { payer_id: 'P1' } } })).toEqual([

@@ -76,7 +76,7 @@ describe('twilio', () => {
     expect(verdict(TWILIO_URL, new URLSearchParams(fields).toString(), headers).kind).toBe('verified');
   });
 
-  it('reports the same signed text wherever the boundaries between parameters are moved', () => {
+  it('verifies the same signed text if characters are moved between adjacent parameter names and values', () => {
     const url = `${TWILIO_URL}?a=1`;
     const headers = { 'x-twilio-signature': signTwilio(url, secret, { Body: 'x', MessageSid: 'SM1' }) };
 

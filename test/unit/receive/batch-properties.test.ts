@@ -107,7 +107,7 @@ const plan = fc.record({
   group: fc.nat(3),
 });
 
-it('covers every batch preset', () => {
+it('the batch property tests cover every preset that supports batches', () => {
   const batching = [...factories].filter(([name, factory]) => name === 'hmac' || factory().batch !== undefined);
 
   expect(PROVIDERS.map(({ preset }) => preset.name)).toEqual(batching.map(([name]) => name));

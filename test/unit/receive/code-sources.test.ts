@@ -175,7 +175,7 @@ describe('a provider that sends identical bodies for different events', () => {
   it.each([
     ['plaid', plaidSender, () => plaidSender.send('e1', '', T0)],
     ['microsoft-graph', graphSender, () => ({ headers: {}, body: graphBody })],
-  ] as const)('%s has both of two identical deliveries applied', async (_name, sender, send) => {
+  ] as const)('such as %s has two identical deliveries applied as two events', async (_name, sender, send) => {
     const { receiver } = await make(sender);
 
     await receiver.send('source', send());

@@ -40,7 +40,7 @@ describe('a successful response', () => {
   });
 });
 
-describe('a URL check', () => {
+describe("a provider's check of the webhook URL", () => {
   const woo = hmac({ ...SHOP, urlCheck: 'form:webhook_id' });
 
   it.each([
@@ -50,15 +50,18 @@ describe('a URL check', () => {
     ['POST', 'webhook_id=7', woo],
     ['GET', '', svix({ urlCheck: 'GET' })],
     ['OPTIONS', '', standardWebhooks({ urlCheck: ['GET', 'OPTIONS'] })],
-  ])('by %s %s gets an empty 200, and nothing is stored', async (method, body, provider) => {
-    const { receiver } = await receiverOf(provider);
+  ])(
+    'with the method %s and the body "%s" gets an empty 200, and nothing is stored',
+    async (method, body, provider) => {
+      const { receiver } = await receiverOf(provider);
 
-    const response = await receiver.send('s', { method, body });
+      const response = await receiver.send('s', { method, body });
 
-    expect(response).toMatchObject({ statusCode: 200, body: '' });
-    expect(response.headers['webhook-allowed-origin']).toBe(method === 'OPTIONS' ? '*' : undefined);
-    expect([receiver.outcomes, receiver.queued(), receiver.secretReads()]).toEqual([[], [], 0]);
-  });
+      expect(response).toMatchObject({ statusCode: 200, body: '' });
+      expect(response.headers['webhook-allowed-origin']).toBe(method === 'OPTIONS' ? '*' : undefined);
+      expect([receiver.outcomes, receiver.queued(), receiver.secretReads()]).toEqual([[], [], 0]);
+    },
+  );
 
   it.each([
     ['POST', 'webhook_id=7&amount=5', woo, 401],
@@ -66,11 +69,14 @@ describe('a URL check', () => {
     ['POST', 'token=x', slack(), 401],
     ['POST', 'webhook_id=7', hmac(SHOP), 401],
     ['GET', '', woo, 405],
-  ])('is not assumed for %s %s', async (method, body, provider, status) => {
-    const { receiver } = await receiverOf(provider);
+  ])(
+    'is not confused with an ordinary unsigned %s request with the body "%s"',
+    async (method, body, provider, status) => {
+      const { receiver } = await receiverOf(provider);
 
-    expect((await receiver.send('s', { method, body })).statusCode).toBe(status);
-  });
+      expect((await receiver.send('s', { method, body })).statusCode).toBe(status);
+    },
+  );
 
   it('fails for an unknown source', async () => {
     const { receiver } = await receiverOf(intercom());

@@ -300,9 +300,9 @@ describe.each(UNSIGNED)('the handshake of %s', (source, method, parameter, befor
   });
 });
 
-describe('a query handshake', () => {
+describe('a handshake in the query string', () => {
   it.each(['meta', 'meta-without', 'dropbox', 'slack', 'stripe', 'zoom', 'twitch', 'discord', 'sns'])(
-    'is the only GET that is allowed, so another GET to %s gets a 405',
+    'is the only GET request that is accepted, so any other GET to the source %s gets a 405',
     async (source) => {
       const receiver = await make();
 

@@ -38,7 +38,7 @@ describe('a Meta source', () => {
     expect(handled).toMatchObject([{ body: { entry: { id: 'A', time: 7 } } }, { body: { entry: { id: 'B' } } }]);
   });
 
-  it('distinguishes the events that concern one message', async () => {
+  it('treats a message, its echo, deletion, reactions and read receipt as separate events', async () => {
     const { deliver, types } = await receiverOf(meta());
     const mid = 'm1';
     const messaging = [

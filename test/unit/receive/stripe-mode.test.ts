@@ -59,7 +59,7 @@ describe('a Stripe source', () => {
     }
   });
 
-  it('for each mode treats the same event ID in test and live mode as two events', async () => {
+  it('for test mode and another for live mode treat the same event ID as two events', async () => {
     const receiver = await createReceiver(sources, secrets);
 
     await receiver.sendSigned('test', { body: event('evt_1', false) });

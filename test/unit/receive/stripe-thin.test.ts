@@ -61,7 +61,7 @@ describe('a Stripe event in the form (thin or snapshot) that has no handler', ()
     ['snapshot', 'v1.invoice.paid'],
     ['thin', 'invoice.paid'],
     ['queued', 'v1.invoice.paid'],
-  ])('is parked by source %s, which handles the other form: %s', async (source, type) => {
+  ])('is parked by the source "%s", which handles only the other form (event type: %s)', async (source, type) => {
     const receiver = await make();
 
     await receiver.sendSigned(source, { body: bodyOf(type, receiver) });

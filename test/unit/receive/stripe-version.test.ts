@@ -44,7 +44,7 @@ describe('a Stripe source with an API version', () => {
     expect(receiver.outcomes).toMatchObject([{ kind: 'processed' }]);
   });
 
-  it('is optional: without one, an event of any version is applied', async () => {
+  it('differs from a source without one, which applies an event of any version', async () => {
     const receiver = await receiverFor();
 
     await receiver.sendSigned('stripe', { body: body({ api_version: '2015-10-16' }) });

@@ -15,7 +15,7 @@ describe("the next attempt's time on the inbox row", () => {
   it.each([
     ['a failure', boom],
     ['RetryLater', () => new RetryLater(90, 'not yet')],
-  ])("is when the worker's message returns after %s", async (_, error) => {
+  ])("is the time at which the worker's message becomes visible again after %s", async (_, error) => {
     const receiver = await make(error);
     await send(receiver);
 
@@ -35,7 +35,7 @@ describe("the next attempt's time on the inbox row", () => {
   });
 });
 
-describe('the delay after Retry-After', () => {
+describe('the retry delay for a response with Retry-After', () => {
   const now = epochMs(1_700_000_000_000);
   const delays = (asked: number, more = {}): number[] =>
     Array.from({ length: 120 }, (_, n) =>
@@ -50,7 +50,7 @@ describe('the delay after Retry-After', () => {
     [1, 10],
     [600, 150],
     [3600, 300],
-  ])('of %i seconds spreads the events over the following %i seconds', (asked, spread) => {
+  ])('of %i seconds adds jitter that spreads the retries over the following %i seconds', (asked, spread) => {
     const late = delays(asked).map((delay) => delay / 1000 - asked);
 
     expect(Math.min(...late)).toBeGreaterThanOrEqual(0);
@@ -58,7 +58,7 @@ describe('the delay after Retry-After', () => {
     expect(late.filter((each) => each < spread / 4)).toHaveLength(30);
   });
 
-  it('adds nothing without the header', () => {
+  it('adds no delay if the header is missing', () => {
     expect(new Set(delays(0))).toEqual(new Set([0]));
   });
 

@@ -13,7 +13,7 @@ const recordsOf = (queueName: string) => ({
 it.each([
   ['in a FIFO queue is skipped after a failed message of its group', 'outbox.fifo', ['1']],
   ['in a standard queue is processed after a failed message of its group', 'events', ['1', '2']],
-])('workThrough: a message %s', async (_what, queueName, settled) => {
+])('in processBatch, a message %s', async (_what, queueName, settled) => {
   const seen: string[] = [];
 
   const { batchItemFailures } = await processBatch(readMessages(recordsOf(queueName)), async ({ messageId }) => {

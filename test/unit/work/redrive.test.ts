@@ -113,7 +113,7 @@ describe('a redrive', () => {
     expect(lastOutcome(receiver)).toEqual({ kind: 'processed', attempt: 1 });
   });
 
-  it('after 14 days expires the event, based on the original time of receipt in its message', async () => {
+  it('parks the event as expired if its message shows that it was first received 14 days ago', async () => {
     const receiver = await make();
     await send(receiver);
     const sent = receiver.queues.messages(EVENTS)[0]?.body ?? '';

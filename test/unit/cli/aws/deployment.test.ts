@@ -30,8 +30,8 @@ const outputsOf = (receiver: string) => ({
 });
 const stackOutputs = () => outputsOf('');
 
-describe('the target of a command', () => {
-  it('is the named stack, or else the running emulator', () => {
+describe('the deployment that a command targets', () => {
+  it('is the stack named by --stack, or else the running emulator', () => {
     expect(chooseDeploymentTarget('Oncehook-prod', 'eu-west-1', state())).toEqual({
       kind: 'stack',
       stack: 'Oncehook-prod',
@@ -43,7 +43,7 @@ describe('the target of a command', () => {
   it.each([
     ['the emulator is not running and no stack is given', undefined, undefined, /npx oncehook start/],
     ['--region is given without --stack', 'eu-west-1', state(), /--stack NAME/],
-  ])('is an error when %s', (_what, region, local, message) => {
+  ])('cannot be chosen, and the command fails, when %s', (_what, region, local, message) => {
     expect(() => chooseDeploymentTarget(undefined, region, local)).toThrow(message);
   });
 
@@ -57,7 +57,7 @@ describe('the target of a command', () => {
     expect(chooseDeploymentTarget(stack, undefined, undefined)).toEqual({ kind: 'stack', ...expected });
   });
 
-  it('is described in one line', () => {
+  it('is described in one line, such as "Using stack Orders/Bank"', () => {
     expect(describeTarget({ kind: 'stack', stack: 'Orders', receiver: 'Bank', region: undefined })).toBe(
       'Using stack Orders/Bank',
     );

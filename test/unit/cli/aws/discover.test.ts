@@ -35,7 +35,7 @@ beforeEach(async () => {
   };
 });
 
-it('opens a stack of the first release using only its outputs', async () => {
+it("opens a stack that the first release deployed, using only the stack's outputs", async () => {
   const deployment = await openDeployment({ kind: 'stack', stack: 'Oncehook-dev', region: 'us-east-1' });
 
   expect(deployment).toMatchObject({

@@ -84,7 +84,7 @@ async function run(flags = '', input: { typed?: string } = {}, command = 'outbox
   return { code, notes: operator.noted.join('\n'), asked: operator.asked, signed: [...new Set(requests)] };
 }
 
-describe('profile and Region', () => {
+describe('the AWS profile and Region', () => {
   it.each([
     ['', {}, 'DEFAULT eu-central-1'],
     ['', ENV_KEYS, 'ENV eu-central-1'],
@@ -94,7 +94,7 @@ describe('profile and Region', () => {
     ['', { AWS_PROFILE: 'bare' }, 'BARE eu-central-1'],
     ['', { AWS_PROFILE: 'bare', AWS_DEFAULT_REGION: 'us-west-2' }, 'BARE us-west-2'],
     ['', { AWS_DEFAULT_PROFILE: 'keys', AWS_REGION: 'us-west-2', ...ENV_KEYS }, 'ENV us-west-2'],
-  ])('match the CDK for "%s" and %j', async (flags, env, signed) => {
+  ])('are the ones that the CDK would choose for the flags "%s" and the environment %j', async (flags, env, signed) => {
     setEnv(env);
     expect(await run(flags)).toMatchObject({
       code: 0,
@@ -110,16 +110,19 @@ describe('profile and Region', () => {
     [{ CDK_PROFILE: 'keys' }, 'DEFAULT eu-central-1', 'profile keys'],
     [{ AWS_DEFAULT_PROFILE: 'keys' }, 'DEFAULT eu-central-1', 'profile keys'],
     [{ CDK_PROFILE: 'absent' }, 'DEFAULT eu-central-1', 'profile absent'],
-  ])('keep the choice of earlier releases for %j, with a warning', async (env, signed, other) => {
-    setEnv(env);
-    expect(await run()).toMatchObject({
-      signed: [signed],
-      notes: expect.stringContaining(`warning: The CDK would use ${other}`),
-    });
-  });
+  ])(
+    'stay as earlier releases chose them for the environment %j, with a warning that the CDK would differ',
+    async (env, signed, other) => {
+      setEnv(env);
+      expect(await run()).toMatchObject({
+        signed: [signed],
+        notes: expect.stringContaining(`warning: The CDK would use ${other}`),
+      });
+    },
+  );
 
   it.each(['CDK_PROFILE', 'AWS_DEFAULT_PROFILE'])(
-    'follow %s if the default profile has no credentials',
+    'are taken from the profile in %s if the default profile has no credentials',
     async (name) => {
       writeFileSync(join(home, '.aws/config'), CONFIG.replace(keys('DEFAULT'), ''));
       setEnv({ [name]: 'keys' });
@@ -133,7 +136,7 @@ describe('profile and Region', () => {
     expect((await run()).notes).toContain('Using stack Shop (account 111122223333, eu-west-1, profile keys)');
   });
 
-  it('apply to --secret-id', async () => {
+  it('also apply to a secret that is opened with --secret-id', async () => {
     expect(await run('--profile keys', {}, 'secret show stripe --secret-id old')).toMatchObject({
       signed: ['KEYS eu-west-1'],
       notes: expect.stringContaining('Using secret old (eu-west-1, profile keys)'),
@@ -147,7 +150,7 @@ describe('profile and Region', () => {
     ['--profile empty', ENV_KEYS, 'credentials are missing'],
     ['--profile mfa', {}, 'needs an MFA code'],
     ['--proxy nonsense', {}, 'http:// or https://'],
-  ])('cause an error before any request for "%s" and %j', async (flags, env, message) => {
+  ])('cause an error before any request for the flags "%s" and the environment %j', async (flags, env, message) => {
     setEnv(env);
     expect(await run(flags)).toMatchObject({ code: 1, signed: [], notes: expect.stringContaining(message) });
   });
@@ -160,7 +163,7 @@ describe('profile and Region', () => {
 it.each([
   ['--profile mfa', {}],
   ['', { AWS_PROFILE: 'mfa' }],
-])('asks for one MFA code for all clients ("%s", %j)', async (flags, env) => {
+])('prompts once for an MFA code, which all SDK clients share (flags: "%s", environment: %j)', async (flags, env) => {
   setEnv(env);
   expect(await run(flags, { typed: '123456' })).toMatchObject({
     code: 0,
@@ -183,27 +186,30 @@ describe('a proxy', async () => {
     ['CDK_PROXY', '*', true],
     ['HTTPS_PROXY', 'example.test, 127.0.0.1', false],
     ['HTTP_PROXY', '', false],
-  ])('in %s with NO_PROXY="%s" carries every request, including STS: %s', async (variable, noProxy, isUsed) => {
-    const port = await listen(
-      createTlsServer({ cert, key: privateKey.export({ type: 'pkcs8', format: 'pem' }) }, mockAws),
-    );
-    let tunnels = 0;
-    const proxy = createServer().on('connect', (_request, socket) => {
-      tunnels += 1;
-      socket.write('HTTP/1.1 200 OK\r\n\r\n');
-      pipeline(socket, connect(port, '127.0.0.1'), socket, () => {});
-    });
-    writeFileSync(join(home, 'ca.pem'), cert);
-    setEnv({
-      AWS_ENDPOINT_URL: `https://127.0.0.1:${port}`,
-      AWS_CA_BUNDLE: join(home, 'ca.pem'),
-      NO_PROXY: noProxy,
-      [variable]: `http://127.0.0.1:${await listen(proxy)}`,
-    });
+  ])(
+    'that is set in %s, with NO_PROXY="%s", carries all requests (including STS) or none (proxy used: %s)',
+    async (variable, noProxy, isUsed) => {
+      const port = await listen(
+        createTlsServer({ cert, key: privateKey.export({ type: 'pkcs8', format: 'pem' }) }, mockAws),
+      );
+      let tunnels = 0;
+      const proxy = createServer().on('connect', (_request, socket) => {
+        tunnels += 1;
+        socket.write('HTTP/1.1 200 OK\r\n\r\n');
+        pipeline(socket, connect(port, '127.0.0.1'), socket, () => {});
+      });
+      writeFileSync(join(home, 'ca.pem'), cert);
+      setEnv({
+        AWS_ENDPOINT_URL: `https://127.0.0.1:${port}`,
+        AWS_CA_BUNDLE: join(home, 'ca.pem'),
+        NO_PROXY: noProxy,
+        [variable]: `http://127.0.0.1:${await listen(proxy)}`,
+      });
 
-    expect(await run('--profile mfa', { typed: '123456' })).toMatchObject({ code: 0 });
-    expect(tunnels).toBe(isUsed ? requests.length : 0);
-  });
+      expect(await run('--profile mfa', { typed: '123456' })).toMatchObject({ code: 0 });
+      expect(tunnels).toBe(isUsed ? requests.length : 0);
+    },
+  );
 
   it('carries plain HTTP requests', async () => {
     const onRequest = vi.fn(mockAws);

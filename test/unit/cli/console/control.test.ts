@@ -23,7 +23,7 @@ async function aConsole({ canWrite = true, isOff = false } = {}) {
 
 const WHO = { by: 'ada', reason: 'poison' };
 
-it('lists the waiting events, parks one and retries the other', async () => {
+it('the console lists the waiting events, parks one and retries the other', async () => {
   const { call, route, drain, applied } = await aConsole();
   route.error = undefined;
 
@@ -37,7 +37,7 @@ it('lists the waiting events, parks one and retries the other', async () => {
   expect(await applied()).toEqual({ e2: 1 });
 });
 
-it('shows who paused and why until resume, and how long attempts may still run', async () => {
+it('the console shows who paused processing and why until it is resumed, and how long attempts may still run', async () => {
   const { call } = await aConsole();
 
   expect((await call('pause', WHO)).body).toEqual({ runningMs: 140_000 });
@@ -50,7 +50,7 @@ it.each([
   ['when read-only', { canWrite: false }, 'pause', WHO, 403],
   ['without a reason', {}, 'pause', { ...WHO, reason: ' ' }, 400],
   ['without history', { isOff: true }, 'park', { keys: ['app#e1'], ...WHO }, 422],
-])('changes nothing %s', async (_, options, path, body, status) => {
+])('the console rejects a pause or park request %s, and changes nothing', async (_, options, path, body, status) => {
   const { call, mapping, row } = await aConsole(options);
 
   expect((await call(path, body)).status).toBe(status);

@@ -18,7 +18,7 @@ it('orders data points by time, fills gaps with zero and includes the current mi
   expect(sources).toMatchObject([{ duplicates: [7, ...Array(14).fill(0), 3], received: Array(16).fill(0) }]);
 });
 
-it("omits the user's own alarms and those of a stack with a longer name", () => {
+it("the console's alarm list omits alarms that the user created and those of another stack whose name has the same prefix", () => {
   const AlarmDescription = 'Quiet. Severity: high. No events.';
   const alarms = [
     { AlarmName: 'Shop-Quiet-stripe', AlarmDescription },

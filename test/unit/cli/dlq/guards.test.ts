@@ -24,7 +24,7 @@ describe.each([['list'], ['redrive'], ['discard', '--reason', 'test', '--yes']])
     expect([code, noted.at(-1), dlq().visible().length]).toEqual([1, expect.stringContaining(message), 1]);
   });
 
-  it('accepts --limit, and a removed source that still has messages', async () => {
+  it('accepts --limit, and accepts a --source that is no longer declared but still has messages', async () => {
     for (const id of ['evt_1', 'evt_2']) dlq().put(parked(id, { source: 'removed' }));
 
     expect((await run(...command, '--source', 'removed', '--limit', '1', '--json')).json()).toHaveLength(1);

@@ -47,7 +47,7 @@ describe('an event ID that exists in two sources', () => {
     expect(all()).toHaveLength(20);
   });
 
-  it('selects the event with that key when given as SOURCE#ID, not an event whose ID is the same text', async () => {
+  it('selects by source and ID when given as SOURCE#ID, even if another event has that exact text as its ID', async () => {
     dlq().put(parked('bazaar#evt_1', { source: 'github' }));
     dlq().put(parked('evt_1'));
 
@@ -67,7 +67,7 @@ describe('an event ID that exists in two sources', () => {
   });
 });
 
-it('redrives an event whose whole ID equals its type', async () => {
+it('dlq redrive --id selects the event with exactly that ID, not one whose composite ID ends with the same text', async () => {
   dlq().put(parked('slip.credited'));
   dlq().put(parked('ev-1|slip.credited'));
 

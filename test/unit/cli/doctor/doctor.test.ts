@@ -122,7 +122,7 @@ describe('doctor', () => {
     [10, 'warn'],
     [50, 'warn'],
     [53, 'ok'],
-  ])('rates a concurrency quota of %i for 50 workers as %s', async (quota, verdict) => {
+  ])('gives a Lambda concurrency quota of %i for 50 workers the verdict %s', async (quota, verdict) => {
     scene.inspection.unreservedConcurrency = async () => quota;
     scene.inspection.mappings = async () => ({
       'events queue': [{ ...ENABLED, ScalingConfig: { MaximumConcurrency: 50 } }],
@@ -131,7 +131,7 @@ describe('doctor', () => {
     expect((await doctor()).of('Lambda concurrency')?.verdict).toBe(verdict);
   });
 
-  it('reads the dedup window of the first release', async () => {
+  it('reads the dedup window of a stack that the first release deployed', async () => {
     scene.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_SECONDS: '1209600' });
 
     expect((await doctor()).of('dedup window')?.detail).toMatch(/^14 days/);

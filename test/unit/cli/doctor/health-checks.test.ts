@@ -23,7 +23,7 @@ it('doctor fails for one recent database error, and warns once it is old', async
   expect(await findingOf(h, 'database')).toMatchObject({ verdict: 'warn' });
 });
 
-it('warns when the history cleanup has not run', async () => {
+it('doctor warns when the history cleanup has not run', async () => {
   const h = await aHistory();
   await h.deliver('e1', 'paid', { text: noise(30_000) });
   h.clock.advance(days(33));
@@ -110,7 +110,7 @@ it.each([
   );
 });
 
-it("skips the sweep's metric on a stack that was just created", async () => {
+it("doctor skips the check of the sweep's metric on a stack that was just created", async () => {
   const { deployment, clock } = await anOperatorOfADeployment();
   const inspection = { alarms: async () => [], confirmedSubscribers: async () => 0 };
 

@@ -8,7 +8,7 @@ const bodyOf = (provider: ProviderPreset): unknown => {
   return body === undefined ? undefined : JSON.parse(Buffer.from(body).toString());
 };
 
-describe('the body of a probe', () => {
+describe('the body of a doctor probe', () => {
   it("has the ID and type at the provider's locations", () => {
     expect(bodyOf(stripe())).toMatchObject({ id: 'id-1', type: 'oncehook.doctor' });
     expect(bodyOf(standardWebhooks())).toEqual({ type: 'oncehook.doctor' });

@@ -46,7 +46,7 @@ describe("doctor's check for wrong signatures", () => {
     ['warn', '40 before a new secret', { wrong: { 5: 40 }, changed: 'secret' }],
     ['fail', 'three after a new secret', { wrong: { 4: 3 }, changed: 'secret' }],
     ['ok', '40 before a new secret that verifies', { wrong: { 5: 40 }, verified: { 2: 1 }, changed: 'secret' }],
-  ])('reports %s for %s', async (verdict, _what, given) => {
+  ])('reports %s for this number of wrong signatures: %s', async (verdict, _what, given) => {
     const { code, lines } = await examine(given);
 
     expect(lines.map((line) => line.split(' ')[0])).toEqual([verdict]);
@@ -99,7 +99,7 @@ describe.each([
     expect(await h.findings()).toMatchObject([{ verdict: 'warn' }]);
   });
 
-  it('only warn after a deployment, and fail once the events have failed again', async () => {
+  it('only warn if the failures predate the latest deployment, and fail once the events have failed again', async () => {
     const h = await delivered('failing', 3);
     h.clock.advance(5 * MINUTE);
     h.deployment.updatedAt = h.clock.now();

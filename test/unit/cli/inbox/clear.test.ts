@@ -113,7 +113,7 @@ describe('inbox clear', () => {
     expect(operator.noted.join('\n')).toContain('run again, with the same idempotency keys: mail');
   });
 
-  it('applies a superseded twin once its alsoOnce name is cleared too', async () => {
+  it('lets a superseded twin be applied after its alsoOnce name has been cleared too', async () => {
     const creditOnce: Handler<never> = async (event, work) => {
       work.alsoOnce('invoice 7');
       return credit()(event, work);
@@ -197,7 +197,7 @@ describe("inbox clear's checks", () => {
     expect(await worker.outcome).toEqual({ kind: 'processed', attempt: 1 });
   });
 
-  it('accept an event whose lease has expired, and its worker can no longer commit', async () => {
+  it('accept an event whose lease has expired, after which its stalled worker can no longer commit', async () => {
     const worker = await freezeInHandler(scene.protocol, credit());
     scene.clock.advance(seconds(11));
 

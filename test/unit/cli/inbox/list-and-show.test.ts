@@ -170,7 +170,7 @@ describe('an event with a composite ID', () => {
     expect([code, (await row())?.['status']]).toEqual([0, 'cleared']);
   });
 
-  it('is not scanned for in a source whose IDs have only one part', async () => {
+  it('is not searched for with a table scan if its source does not use composite IDs', async () => {
     await scene.protocol.process(anEvent({ eventId: 'evt_1|x' }), credit());
     const commands = commandsDuring();
 

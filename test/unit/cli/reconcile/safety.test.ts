@@ -78,7 +78,7 @@ describe('an event that may already have been applied', () => {
     ['forever', [{}, { isAcknowledged: true }], []],
     ['forever', [{}], ['evt_1']],
   ])(
-    'is resent only if no earlier event can have used its custom ID (window %s, %j)',
+    "is resent only if no earlier event can have had the same custom ID (dedup window: %s, provider's events: %j)",
     async (days, events, expected) => {
       await start('stripe');
       scene.inspection.workEnvironment = async () => ({ ONCEHOOK_DEDUP_WINDOW_DAYS: days });
@@ -130,7 +130,7 @@ it('event history separates ignored, discarded and parked events from missing on
 });
 
 describe("reconcile's coverage", () => {
-  it('includes a replaced endpoint, and resends to its successor', async () => {
+  it('includes a disabled endpoint with the same URL, and its events are resent to the endpoint that replaced it', async () => {
     await start('stripe');
     const posted = listEndpoints({ created: ago(1) / 1000 }, { status: 'disabled' });
     scene.remember({ at: ago(2) });
@@ -141,7 +141,7 @@ describe("reconcile's coverage", () => {
     expect(printed[1]).toContain('we_1, we_2');
   });
 
-  it('includes the time before the endpoint was created, since its predecessor may have been deleted', async () => {
+  it('includes events from before the endpoint was created, because an earlier endpoint may have been deleted', async () => {
     await start('stripe');
     listEndpoints({ created: ago(1) / 1000 });
     scene.remember({ at: ago(2) });
@@ -151,7 +151,7 @@ describe("reconcile's coverage", () => {
     expect([code, printed[0]]).toEqual([2, expect.stringContaining('1 unconfirmed')]);
   });
 
-  it('combines the types of all endpoints with the URL', async () => {
+  it("combines the subscribed event types of all endpoints that have the source's URL", async () => {
     await start('stripe');
     const posted = listEndpoints(
       { enabled_events: ['charge.refunded'] },
@@ -196,7 +196,7 @@ describe("reconcile's coverage", () => {
     [{ active: false, events: ['push'] }, 2],
     [{ active: true, events: ['issues'] }, 2],
     [{ active: true, events: ['push'] }, 0],
-  ])('depends on the settings of a GitHub webhook: %j', async (body, code) => {
+  ])('is complete only if the GitHub webhook is active and subscribed to the handled types: %j', async (body, code) => {
     await start('github');
     scene.api.interfere = ({ path }) => (path.endsWith('/hooks/42') ? { status: 200, body } : undefined);
 
@@ -211,7 +211,7 @@ describe("reconcile's coverage", () => {
     expect(JSON.parse(printed.at(-1) ?? '').from).toBe(toIso(ago(72)));
   });
 
-  it('fails when a custom ID would read a body of another API version', async () => {
+  it('cannot be determined, and reconcile fails, if an id function would get a body of a different Stripe API version', async () => {
     await start('stripe');
     listEndpoints({ api_version: '2025-04-30.basil' });
     scene.remember({ body: { api_version: '2020-08-27' } });

@@ -127,7 +127,7 @@ describe('a new secret', () => {
     expect(noted[0]).toMatch(/^oncehook: github already has 2 secrets\. Remove the previous one/);
   });
 
-  it('is rejected if its name is the key of a secret that forward uses, and the error says where to store that', async () => {
+  it('is rejected if it is meant for forward rather than for a source, and the error says where to store it', async () => {
     const on = { '*': forward('https://app.example.com/hook', { secret: 'app' }) };
     const operator = anOperator({
       readLocalState: () => STATE,
@@ -240,7 +240,7 @@ describe('secret show', () => {
   });
 });
 
-describe('the stored value', () => {
+describe('the stored JSON of all signing secrets', () => {
   it.each(['not json', '[]', 'null', '"text"'])(
     'is left unchanged by every subcommand if it is %s instead of a JSON object',
     async (text) => {
@@ -281,7 +281,7 @@ describe('the stored value', () => {
     expect(value).toEqual({ ...JSON.parse(BOTH), stripe: ['whsec_0123456789'] });
   });
 
-  it('lets set, but not add, replace an entry that is not a list', async () => {
+  it('can have an entry that is not a list replaced by secret set, but not by secret add', async () => {
     const odd = '{"github":"not a list"}';
 
     const set = await secret(['set', 'github'], aSecretStore(odd), { stdin: GITHUB_NEW });

@@ -10,7 +10,7 @@ import { T0 } from '../../../support/manual-clock.ts';
 import { anOperator, createFakePost } from '../an-operator.ts';
 import { LOCAL, readLocalState, SEND, withFakeEmulator } from './fake-emulator.ts';
 
-describe('the event ID of send', () => {
+describe('the ID of the event that oncehook send delivers', () => {
   it('is in the body for Stripe', async () => {
     const operator = withFakeEmulator();
 
@@ -199,8 +199,8 @@ describe('send without --file', () => {
   });
 });
 
-describe('the target and secret of send', () => {
-  it("include a secret typed at a hidden prompt for a URL other than the emulator's", async () => {
+describe('oncehook send, when it chooses the URL and the secret,', () => {
+  it("asks for the secret at a hidden prompt if the URL is not the emulator's", async () => {
     const { sent, post } = createFakePost();
     const operator = anOperator({ post, readLocalState, typed: 'a secret that was typed' });
 
@@ -212,7 +212,7 @@ describe('the target and secret of send', () => {
     expect(verifySignature(github().scheme, signed, ['a secret that was typed'], epochMs(T0)).kind).toBe('verified');
   });
 
-  it("use the emulator's secret for any URL on the emulator's origin", async () => {
+  it("uses the emulator's secret for any URL on the emulator's origin", async () => {
     const operator = withFakeEmulator();
 
     const code = await operator.run(...SEND, '--url', 'http://127.0.0.1:3000/webhooks/other');
@@ -229,7 +229,7 @@ describe('the target and secret of send', () => {
       /cannot supply both the body and the secret/,
     ],
     ['empty', ['--secret-stdin'], /^oncehook: The secret is empty\. Nothing was sent\.$/],
-  ])('cause an error if the secret is %s', async (_why, args, message) => {
+  ])('fails if the secret is %s', async (_why, args, message) => {
     const operator = withFakeEmulator();
 
     const code = await operator.run(...SEND, ...args);
@@ -240,7 +240,7 @@ describe('the target and secret of send', () => {
   });
 
   it.each(['ftp://hooks.example/', 'hooks.example', 'https://me:hush@hooks.example/'])(
-    'cause an error for the URL %s',
+    'fails for the URL %s',
     async (url) => {
       const operator = withFakeEmulator();
 
@@ -252,7 +252,7 @@ describe('the target and secret of send', () => {
     },
   );
 
-  it('cause an error if the emulator has no secret for the source', async () => {
+  it('fails if the emulator has no secret for the source', async () => {
     const state = { ...LOCAL.content, secrets: {} };
     const operator = anOperator({ readLocalState: () => decodeLocalState(JSON.stringify(state)) });
 
@@ -265,7 +265,7 @@ describe('the target and secret of send', () => {
   });
 
   it.each(['', 'null', '{"apiUrl":"http://127.0.0.1:1"}'])(
-    'cause an error for the invalid state file %j',
+    'fails for the invalid emulator state file %j',
     async (text) => {
       const operator = anOperator({ readLocalState: () => decodeLocalState(text) });
 

@@ -52,7 +52,7 @@ describe('oncehook send', () => {
     expect((await send(shopify(), ['orders/paid'])).notes).not.toContain('placeholder');
   });
 
-  it('says where the duplicates of a queued source appear', async () => {
+  it('suggests inbox show for seeing the duplicates if the source is queued', async () => {
     const { notes } = await send(stripe(), ['invoice.paid', '--times', '2', '--id', 'evt_1'], 'queued');
 
     expect(notes).toContain('npx oncehook inbox show shop evt_1');

@@ -97,7 +97,7 @@ describe('send --file', () => {
     [6 * MIB + 1, 'at most 6 MiB'],
     [25 * MIB, 'at most 6 MiB'],
     [25 * MIB + 1, 'input.json is too large'],
-  ])('checks the size of %i bytes before parsing', async (size, reason) => {
+  ])('rejects a file of %i bytes, and checks its size before parsing it', async (size, reason) => {
     expect((await send(fileOf('', size))).notes).toContain(reason);
   });
 });

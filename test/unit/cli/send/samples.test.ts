@@ -12,7 +12,7 @@ import { sourceOf } from '../../providers/contract/delivery.ts';
 
 const NOW = epochMs(1_760_000_000_000);
 
-describe('a sample', () => {
+describe('a sample event for oncehook send', () => {
   it("for Stripe uses the source's API version", async () => {
     const apiVersion = '2026-09-30.dahlia';
     const source = requireSignable(sourceOf(stripe({ apiVersion }), 'invoice.paid'));

@@ -73,7 +73,7 @@ describe('stats', () => {
     expect(stats.metrics).toMatchObject({ Duplicates: 1, Received: 0, OutboxLagMs: null });
   });
 
-  it('omits total-only metrics for a source', async () => {
+  it('omits the metrics that exist only as totals if --source is given', async () => {
     const { printed } = await run('--json', '--source', 'stripe');
 
     const { source, metrics } = JSON.parse(printed[0] ?? '');
@@ -88,13 +88,13 @@ describe('stats', () => {
     ['4h', 300, T0 - hours(4)],
     ['62d', 300, T0 - days(62)],
     ['63d', 3600, T0 - days(63)],
-  ])('reads the last %s in steps of %i s', async (last, stepSeconds, from) => {
+  ])('queries the last %s at a metric interval of %i s', async (last, stepSeconds, from) => {
     await run('--last', last, '--json');
 
     expect(scene.asked).toEqual([{ source: undefined, period: { from, to: T0, stepSeconds } }]);
   });
 
-  it('starts on a step boundary', async () => {
+  it('rounds the start of the period down to a multiple of the metric interval', async () => {
     scene.clock.advance(61_000);
 
     await run('--last', '4h');

@@ -106,7 +106,7 @@ describe('a new project', () => {
     expect(packedFiles('oncehook-local')).toBe('package/package.json\n');
   });
 
-  it('supplies oncehook-postgres from the installed package only if the template needs it, and does not depend on it', () => {
+  it('contains an oncehook-postgres tarball only if the template needs it, and does not list it as a dependency', () => {
     const manifest = '{"name":"oncehook-postgres","version":"1.2.3"}';
     write('npx/node_modules/oncehook/dist/oncehook-postgres/package.json', manifest);
 
@@ -142,7 +142,7 @@ describe('a new project', () => {
     ['older', 'main tarball', 1],
     ['newer', 'earlier build', 2 ** 32],
   ])(
-    "rebuilds a clone's tarballs only when needed (tarballs %s than the source files)",
+    'that is created from a git clone rebuilds the tarballs only if they are outdated (tarballs %s than the source files)',
     (_age, expected, builtAtSeconds) => {
       const clone = join(folder, 'clone');
       cpSync(root, clone, { recursive: true });

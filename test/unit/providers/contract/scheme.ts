@@ -105,7 +105,7 @@ export function testScheme(scheme: Scheme, sender: SchemeSender, genuine: Sent, 
   }
 
   if (scheme.kind !== 'token') {
-    it('signs the body once, and signs a timestamp or ID only if it reads one', () => {
+    it('includes the body in the signed content once, and includes a timestamp or ID only if the scheme has one', () => {
       const count = (part: string) => scheme.signed.filter((signed) => signed === part).length;
       const isTimeInBody =
         scheme.field === undefined && typeof timestamp?.from === 'object' && 'json' in timestamp.from;

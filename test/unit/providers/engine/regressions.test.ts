@@ -52,7 +52,7 @@ describe('the encoding of a signature', () => {
     expect(send(inBase64, value).kind).toBe('verified');
   });
 
-  it('does not hide a changed last character', () => {
+  it('is not decoded so leniently that a changed last character is accepted', () => {
     expect(send(inHex, `sha256=${digest.slice(0, -1)}5`)).toEqual({ kind: 'rejected', reason: 'signature_mismatch' });
     expect(send(inHex, `sha256= ${digest.toUpperCase().slice(0, -1)}5`).kind).toBe('rejected');
     expect(send(inBase64, `${base64.slice(0, -2)}R=`)).toEqual({ kind: 'rejected', reason: 'signature_mismatch' });

@@ -119,12 +119,12 @@ describe('a signed timestamp', () => {
     expect(verify(scheme, sign(scheme), Buffer.from('{}'), late)).toEqual(rejected('signature_mismatch'));
   });
 
-  it('in seconds is compared with whole seconds', () => {
+  it('in seconds is compared with the current time rounded down to whole seconds', () => {
     expect(verify(scheme, sign(scheme), BODY, plus(NOW, 300_999))).toEqual(VERIFIED);
     expect(verify(scheme, sign(scheme), BODY, plus(NOW, 301_000))).toEqual(rejected('timestamp_too_old'));
   });
 
-  it('in milliseconds is compared with milliseconds', () => {
+  it('in milliseconds is compared with the current time in milliseconds', () => {
     const inMilliseconds = hmac({
       header: 'x-sig',
       timestampHeader: 'x-time',
