@@ -51,7 +51,7 @@ describe('the body of a queued event', () => {
   it.each([
     [0, 'inline'],
     [1, 'stored'],
-  ])('whose message is %d bytes over the inline limit is %s', async (over, kind) => {
+  ])('in a message that is %d bytes over the inline limit is %s', async (over, kind) => {
     const { events, deadLetters, sent, stored } = make();
     const envelope = anEventOf(MAX_INLINE_MESSAGE_BYTES + over);
     expect(Buffer.byteLength(encodeEnvelope(envelope))).toBe(MAX_INLINE_MESSAGE_BYTES + over);

@@ -45,7 +45,7 @@ it('groups outbox messages by topic, and hashes a topic that SQS would reject', 
 it.each([
   ['outbox', {}, 'receipt.requested'],
   ['deliveries', { target: 'billing' }, 'billing'],
-] as const)('keeps the group of a message redriven to the %s queue', (queue, attributes, tenant) => {
+] as const)('keeps the fair-queue group of a message that is redriven to the %s queue', (queue, attributes, tenant) => {
   const letter = readDeadLetter(queue, aMessage(attributes));
 
   expect(letter.kind !== 'unreadable' && toOutgoing(letter, false)).toMatchObject({ tenant, fifo: undefined });

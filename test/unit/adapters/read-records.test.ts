@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createReadRecords } from '../../../lambda/adapters/dynamodb/read-records.ts';
 import { createManualClock } from '../../support/manual-clock.ts';
 
-it('retries unprocessed keys with exponential backoff', async () => {
+it('retries the keys that a DynamoDB batch read left unprocessed, with exponential backoff', async () => {
   const clock = createManualClock();
   const item = { id: { S: 'stripe#evt_1' } };
   const responses = [

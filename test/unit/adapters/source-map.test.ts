@@ -39,6 +39,6 @@ it.each([
   ['of another file', outfile, frame(join(folder, 'other.mjs'), 1, 20)],
   ['beyond the map', outfile, frame(outfile, 9999, 1)],
   ['of a bundle without a map', join(folder, 'other.mjs'), frame(join(folder, 'other.mjs'), 1, 20)],
-])('leaves a frame %s unchanged', (_which, bundle, stack) => {
+])('the stack trace mapper leaves a frame %s unchanged', (_which, bundle, stack) => {
   expect(createStackMapper(bundle)(stack)).toBe(stack);
 });

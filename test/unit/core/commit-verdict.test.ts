@@ -76,9 +76,12 @@ describe('a cancelled commit', () => {
     [reasons('None', 'None'), false, { kind: 'unknown' }],
     [reasons('SomethingNew'), false, { kind: 'unknown' }],
     [[], false, { kind: 'unknown' }],
-  ])('gets the expected verdict for the reasons %j (with an order: %s)', (codes, hasOrder, expected) => {
-    expect(read(codes, hasOrder)).toMatchObject(expected);
-  });
+  ])(
+    'gets the expected verdict for the cancellation reasons %j (rule has an order: %s)',
+    (codes, hasOrder, expected) => {
+      expect(read(codes, hasOrder)).toMatchObject(expected);
+    },
+  );
 
   it.each<[readonly CancellationReason[], boolean, object]>([
     [reasons(CHECK, CHECK, CHECK), true, { kind: 'duplicate' }],
@@ -89,7 +92,7 @@ describe('a cancelled commit', () => {
     [reasons('None', 'None', CHECK), false, { kind: 'condition-failed', index: 0 }],
     [reasons('None', 'TransactionConflict', 'None'), false, { kind: 'busy', reason: 'conflict' }],
   ])(
-    'with work.alsoOnce gets the expected verdict for the reasons %j (with an order: %s)',
+    'with work.alsoOnce gets the expected verdict for the cancellation reasons %j (rule has an order: %s)',
     (codes, hasOrder, expected) => {
       expect(read(codes, hasOrder, row('processed', 'other', 'bazaar#twin'))).toEqual(expected);
     },

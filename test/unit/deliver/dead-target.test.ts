@@ -19,7 +19,7 @@ async function afterOne(answer: PostResult) {
   return { ...deliverer, send };
 }
 
-it('skips only the target that timed out, for three times its timeout', async () => {
+it('pauses requests to a target that timed out for three times its timeout, and still sends to other targets', async () => {
   const { send, clock, hidden } = await afterOne(TIMEOUT);
 
   expect([await send('dead'), await send('healthy')]).toEqual(['keep', 'done']);

@@ -54,7 +54,7 @@ describe('a message for a target', () => {
     [400, 'keep'],
     [410, 'keep'],
     [500, 'keep'],
-  ])('that gets status %d ends as %s', async (status, fate) => {
+  ])('that gets status %d is deleted ("done") or kept for a retry ("keep"): %s', async (status, fate) => {
     const { deliver, controls, hidden } = aDeliverer();
     controls.answer = answered(status);
 

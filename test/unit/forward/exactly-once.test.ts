@@ -186,7 +186,7 @@ describe("an event whose 2xx response lacks db.route's oncehook-route header", (
     expect([receiver.parked, requests]).toMatchObject([[{ reason: 'unconfirmed' }], { length: 2 }]);
   });
 
-  it('needs a new --process-unconfirmed after each such response, even if SQS repeats the redrive', async () => {
+  it('needs another --process-unconfirmed for each resend, even if SQS delivers the redriven message twice', async () => {
     const h = await afterFirstAttempt(afterProbe(page));
     h.clock.advance(seconds(120));
     await h.run('dlq redrive --all --process-unconfirmed --yes');

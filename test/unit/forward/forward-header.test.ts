@@ -73,7 +73,7 @@ describe('the codec of the oncehook-route response header', () => {
   });
 
   it.each([undefined, 'v2 applied', 'v1 other', 'v1 lower-epoch 1e30', 'v1 rejected jo@example.com'])(
-    'ignores %s',
+    'treats the invalid value %s as absent',
     (value) => {
       expect(decodeRouteMark(value)).toBeUndefined();
     },

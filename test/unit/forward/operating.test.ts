@@ -42,7 +42,7 @@ it.each([
   expect(await h.json('events show shop e1')).toMatchObject([{ result: { status: 202, guarantee } }]);
 });
 
-it('only a replay changes the idempotency key and the generation', async () => {
+it("only a replay changes a forwarded event's idempotency key and generation, not a redelivery or inbox clear", async () => {
   const h = await afterFirstAttempt(failing(500, {}, 2));
 
   await h.resend();

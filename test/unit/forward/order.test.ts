@@ -70,20 +70,23 @@ it('does not retry an event that failed during an outage after a newer one was a
   expect([h.saved, await h.statusOf('1')]).toEqual([['2'], 'superseded']);
 });
 
-it.each(['lost', 'slow 503'] as const)('holds a newer event until the lease ends after a %s response', async (kind) => {
-  const h = await anOrderedRoute();
-  h.failing.set('1', kind);
-  await h.send('1');
-  h.failing.clear();
+it.each(['lost', 'slow 503'] as const)(
+  'after a %s response, delays a newer event for the same resource until the lease ends',
+  async (kind) => {
+    const h = await anOrderedRoute();
+    h.failing.set('1', kind);
+    await h.send('1');
+    h.failing.clear();
 
-  await h.send('2');
-  await h.wait(1);
-  expect(h.saved).toEqual(['1']);
-  expect((await h.run('events show a 2')).printed.join()).toContain("holds the lock on the order's resource");
-  await h.wait(10);
+    await h.send('2');
+    await h.wait(1);
+    expect(h.saved).toEqual(['1']);
+    expect((await h.run('events show a 2')).printed.join()).toContain("holds the lock on the order's resource");
+    await h.wait(10);
 
-  expect([h.saved.at(-1), await h.statusOf('2')]).toEqual(['2', 'processed']);
-});
+    expect([h.saved.at(-1), await h.statusOf('2')]).toEqual(['2', 'processed']);
+  },
+);
 
 it.each([
   [undefined, ['2', '1']],
@@ -102,7 +105,7 @@ it.each([
   },
 );
 
-it('starts a new scope from the sequences that its sources have already stored', async () => {
+it('a newly configured order scope starts from the sequences that its sources have already stored', async () => {
   const h = await anOrderedRoute({ scope: 'billing' });
   await h.stage.put('sequences', { resource: 'a#sub_1', lastSequence: 5, eventId: '5' });
 
@@ -133,7 +136,7 @@ it.each([
     { before: sdkError('TransactionCanceledException', { CancellationReasons: [{ Code: 'TransactionConflict' }] }) },
   ],
   ['is applied without a response', { after: sdkError('TimeoutError') }],
-])('sends the event once if the first write of its sequence %s', async (_fault, fault) => {
+])('forwards the event only once if the first write of its sequence %s', async (_fault, fault) => {
   const h = await anOrderedRoute();
   const faults = [fault];
   h.stage.intercept(({ name }) => (name === 'TransactWriteItemsCommand' ? faults.shift() : undefined));

@@ -71,19 +71,22 @@ describe('a forwarded request', () => {
       expect(new Webhook(key).verify(body, headers)).toHaveProperty('id', 'evt_1');
   });
 
-  it.each(['wire', 'inflated'] as const)('stays compressed, with a signature over the %s bytes', async (signs) => {
-    const provider = hmac({ header: 'x-signature', id: '$.id', signs, redelivers: true });
-    const { receiver, requests } = await aForwarder(undefined, { provider });
-    const bytes = { inflated: '{"id":"1"}', wire: gzipSync('{"id":"1"}') };
+  it.each(['wire', 'inflated'] as const)(
+    "stays compressed, and its signature covers the bytes that the provider's scheme signs (%s)",
+    async (signs) => {
+      const provider = hmac({ header: 'x-signature', id: '$.id', signs, redelivers: true });
+      const { receiver, requests } = await aForwarder(undefined, { provider });
+      const bytes = { inflated: '{"id":"1"}', wire: gzipSync('{"id":"1"}') };
 
-    await receiver.send('shop', bytes.wire, { headers: { 'content-encoding': 'gzip' } });
-    await receiver.drain();
+      await receiver.send('shop', bytes.wire, { headers: { 'content-encoding': 'gzip' } });
+      await receiver.drain();
 
-    const signature = createHmac('sha256', SECRET).update(bytes[signs]).digest('hex');
-    expect(requests).toMatchObject([
-      { body: bytes.wire, headers: { 'content-encoding': 'gzip', 'x-signature': signature } },
-    ]);
-  });
+      const signature = createHmac('sha256', SECRET).update(bytes[signs]).digest('hex');
+      expect(requests).toMatchObject([
+        { body: bytes.wire, headers: { 'content-encoding': 'gzip', 'x-signature': signature } },
+      ]);
+    },
+  );
 
   it('carries one entry of a batch with a Standard Webhooks signature, which is valid even after the test clock advances', async () => {
     const options = { signature: 'standard-webhooks' } as const;

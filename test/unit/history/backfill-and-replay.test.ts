@@ -111,22 +111,25 @@ describe('events replay', () => {
   it.each([
     [0, 9],
     [20, 1_000_000],
-  ])('applies an event once more after %i days (%i bytes), even if run twice', async (age, bytes) => {
-    const h = await aHistory();
-    await h.deliver('e1', 'paid', { text: noise(bytes) });
-    await h.passDays(age);
-    expect([(await h.run(REPLAY)).code, h.queued()]).toEqual([1, []]);
+  ])(
+    'applies an event one more time after %i days, even if the command runs twice (body: %i bytes)',
+    async (age, bytes) => {
+      const h = await aHistory();
+      await h.deliver('e1', 'paid', { text: noise(bytes) });
+      await h.passDays(age);
+      expect([(await h.run(REPLAY)).code, h.queued()]).toEqual([1, []]);
 
-    await h.run(REPLAY, '--yes');
-    await h.run(REPLAY, '--yes');
-    expect((await h.stage.items('inbox'))[0]?.['generation']).toBe(h.clock.now() + (age === 0 ? 1 : 0));
-    await h.workAll();
+      await h.run(REPLAY, '--yes');
+      await h.run(REPLAY, '--yes');
+      expect((await h.stage.items('inbox'))[0]?.['generation']).toBe(h.clock.now() + (age === 0 ? 1 : 0));
+      await h.workAll();
 
-    expect(await h.effects()).toBe(2);
-    expect(await h.json('events show shop e1')).toMatchObject([
-      { status: 'processed', actions: [{ action: 'cleared', reason: 'fixed' }], expiresAt: expect.any(String) },
-    ]);
-  });
+      expect(await h.effects()).toBe(2);
+      expect(await h.json('events show shop e1')).toMatchObject([
+        { status: 'processed', actions: [{ action: 'cleared', reason: 'fixed' }], expiresAt: expect.any(String) },
+      ]);
+    },
+  );
 
   it('does nothing if the provider delivers the event during the confirmation', async () => {
     const h = await aHistory();

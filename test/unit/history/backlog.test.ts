@@ -112,7 +112,7 @@ describe('listing events with the status filter "failed"', () => {
     });
   });
 
-  it('pages through failed events behind a backlog', async () => {
+  it('pages through the failed events even if 2,000 other events are unfinished', async () => {
     const h = await aHistory();
     for (const id of ['e1', 'e2', 'e3']) await h.deliver(id, 'failing');
     const services = { ...h.services, history: addBacklog(h, 2000, false) };

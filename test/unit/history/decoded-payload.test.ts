@@ -110,7 +110,7 @@ describe('a decoded payload', () => {
     expect(seen.map(({ body }) => body)).toEqual(events);
   });
 
-  it('without an ID is deduplicated by its content, whatever its wrapper', async () => {
+  it('without an ID is deduplicated by its decoded content, even if the raw bodies differ', async () => {
     const { h, seen } = await setUp();
 
     for (const padding of ['', ' ']) await h.send('sealed', { body: padding + seal({ type: 'paid' }) });

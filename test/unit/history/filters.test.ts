@@ -76,26 +76,32 @@ describe('a filter value', () => {
     },
   );
 
-  it.each(['"cus_7"', 'Doe, Jo'])('is taken literally if the tag %s exists', async (customer) => {
-    const h = await aHistory();
-    await h.deliver('e1');
-    await h.deliver('e2', 'paid', { customer });
+  it.each(['"cus_7"', 'Doe, Jo'])(
+    'keeps its quotes or commas if a tag with exactly that text exists: %s',
+    async (customer) => {
+      const h = await aHistory();
+      await h.deliver('e1');
+      await h.deliver('e2', 'paid', { customer });
 
-    expect((await h.run(ERASE, '--tag', customer)).printed).toEqual([expect.stringContaining('e2')]);
-  });
+      expect((await h.run(ERASE, '--tag', customer)).printed).toEqual([expect.stringContaining('e2')]);
+    },
+  );
 
-  it.each(['"new"', 'new, urgent'])('is taken literally if the type %s exists', async (type) => {
-    const h = await aHistory();
-    await h.deliver('plain', 'new', {}, 'keeping');
-    await h.deliver('exact', type, {}, 'keeping');
-    await h.workAll();
-    const exact = [expect.stringContaining('exact')];
+  it.each(['"new"', 'new, urgent'])(
+    'keeps its quotes or commas if an event type with exactly that text exists: %s',
+    async (type) => {
+      const h = await aHistory();
+      await h.deliver('plain', 'new', {}, 'keeping');
+      await h.deliver('exact', type, {}, 'keeping');
+      await h.workAll();
+      const exact = [expect.stringContaining('exact')];
 
-    expect((await h.run('dlq list --json --type', type)).printed).toEqual(exact);
-    expect((await searchEvents(h.services, parse(SEARCH, { type }))).events).toMatchObject([{ eventId: 'exact' }]);
-    expect((await h.run(ERASE, '--type', type)).printed).toEqual(exact);
-    expect((await h.run(ERASE, '--type', type)).printed).toEqual([]);
-  });
+      expect((await h.run('dlq list --json --type', type)).printed).toEqual(exact);
+      expect((await searchEvents(h.services, parse(SEARCH, { type }))).events).toMatchObject([{ eventId: 'exact' }]);
+      expect((await h.run(ERASE, '--type', type)).printed).toEqual(exact);
+      expect((await h.run(ERASE, '--type', type)).printed).toEqual([]);
+    },
+  );
 
   it('is rejected as a list if one of its words is an existing tag, but not merely for containing a space', async () => {
     const h = await aHistory();

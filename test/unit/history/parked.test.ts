@@ -50,7 +50,7 @@ describe('an event parked for 60 days', () => {
 });
 
 describe('a discarded event', () => {
-  it.each([0, 60])('is never revived (discarded after %i days)', async (age) => {
+  it.each([0, 60])('is not queued again by a redrive, backfill or replay (discarded after %i days)', async (age) => {
     const h = await aHistory();
     await h.deliver('e1', 'broken');
     const leftover = h.queues.messages(DEAD_LETTERS)[0]?.body ?? '';

@@ -25,7 +25,7 @@ describe('oncehook pause', () => {
     expect(printed).toEqual([expect.stringContaining('running no attempts')]);
   });
 
-  it('with --no-wait does not claim that the attempts have ended', async () => {
+  it('with --no-wait does not report that the running attempts have ended', async () => {
     const stack = await anOutage();
 
     expect(await stack.json(`${PAUSE} --no-wait`)).toMatchObject([{ kind: 'paused', hasEnded: false }]);
@@ -61,7 +61,7 @@ describe('oncehook pause', () => {
     expect(JSON.stringify(await findings(stack))).toContain('"ok"');
   });
 
-  it('that a deployment has undone is reported by doctor', async () => {
+  it('makes doctor warn if a later deployment has restarted the worker', async () => {
     const stack = await anOutage();
     await stack.run(PAUSE);
 
@@ -78,13 +78,16 @@ describe('oncehook pause', () => {
     expect((await stack.run('events retry --all --yes')).notes).toContain('The worker is paused');
   });
 
-  it.each([PAUSE, 'resume'])('%s rejects a stack that an earlier release deployed', async (line) => {
-    const stack = await anOutage();
-    stack.mapping.variables = {};
+  it.each([PAUSE, 'resume'])(
+    'and resume reject a stack that an earlier release deployed (command: %s)',
+    async (line) => {
+      const stack = await anOutage();
+      stack.mapping.variables = {};
 
-    expect(await stack.run(line)).toMatchObject({ code: 1, notes: expect.stringContaining('earlier release') });
-    expect([stack.mapping.state, await noteOf(stack)]).toEqual(['Enabled', undefined]);
-  });
+      expect(await stack.run(line)).toMatchObject({ code: 1, notes: expect.stringContaining('earlier release') });
+      expect([stack.mapping.state, await noteOf(stack)]).toEqual(['Enabled', undefined]);
+    },
+  );
 
   it.each([
     ['applied if it succeeds', undefined, 'processed'],

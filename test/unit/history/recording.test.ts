@@ -29,7 +29,7 @@ describe('recording event history', () => {
   });
 
   it.each(['shop', 'queued', 'asking'])(
-    'keeps the errors of an event that later succeeds, then expires it (%s)',
+    'keeps the errors of an event that later succeeds, until the record expires (source: %s)',
     async (source) => {
       const h = await aHistory();
       await h.deliver('e1', 'failing', {}, source);
@@ -82,7 +82,7 @@ describe('recording event history', () => {
       () => ['x'.repeat(256), 'y'.repeat(257), '\ud83d', {}, 7, '', null],
       ['x'.repeat(256), '7'],
     ],
-  ])('applies the event and warns when tags %s', async (_, tags, kept) => {
+  ])('applies the event and logs a warning if the tags function %s', async (_, tags, kept) => {
     const h = await aHistory({ tags });
     await h.deliver('e1');
 
@@ -130,7 +130,7 @@ describe('a history outage', () => {
     );
   });
 
-  it('delays the commit by at most 700 ms, until the history write is queued', async () => {
+  it('delays the commit by at most 700 ms, after which the history write is queued instead', async () => {
     const h = await aHistory({ timeouts: true });
     h.stage.intercept((call) => (isHistoryCall(call) ? { wait: new Promise(() => {}) } : undefined));
     vi.useFakeTimers();

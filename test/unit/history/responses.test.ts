@@ -16,7 +16,7 @@ const asText = (items: unknown): string =>
   );
 
 describe("a route's response", () => {
-  it('is shown with its attempt, and its body only on request', async () => {
+  it('is shown by events show under its attempt, and its body only with --responses', async () => {
     const h = await aForwardingHistory(failing);
 
     const plain = (await h.run('events show e1')).printed.join('\n');
@@ -85,7 +85,7 @@ describe("a route's response", () => {
     );
   });
 
-  it('survives a history outage in the history queue', async () => {
+  it('is kept in the history queue during a history outage, and stored afterwards', async () => {
     const h = await aForwardingHistory(failing);
     h.setOutage(true);
     await h.retry();

@@ -152,7 +152,7 @@ describe('events retry', () => {
     ).toEqual([0, 500, 1000]);
   });
 
-  it('finds events of inline and ask-provider sources, and says which ones history does not have', async () => {
+  it('retries events of inline and ask-provider sources, and reports those whose payload is not in history', async () => {
     const stack = await anOutage();
     for (const source of ['inline', 'provider', 'secret']) await stack.fail([source], source);
     stack.route.error = undefined;

@@ -65,7 +65,7 @@ describe('events show', () => {
   const leavesOf = (value: unknown): readonly unknown[] =>
     typeof value === 'object' && value !== null ? Object.values(value).flatMap(leavesOf) : [value];
 
-  it.each([false, true])('has every fact that inbox show has (history off: %s)', async (isOff) => {
+  it.each([false, true])('includes everything that inbox show prints (history off: %s)', async (isOff) => {
     let runs = 0;
     const paid: Handler<unknown> = async (_event, work) => {
       await work.step('charge', async () => 1);
@@ -145,7 +145,7 @@ describe('the console', () => {
   });
 
   it.each(['app.test responded with STATUS. See the log.', 'Request for cus_N failed with status code STATUS'])(
-    'groups parked events by the status in "%s"',
+    'groups parked events by the HTTP status in error messages of the form "%s"',
     async (pattern) => {
       const event = await (await aForwardingHistory((response) => response.end())).show();
       const events = ['500', '422', '500'].map((status, n) => ({

@@ -44,7 +44,7 @@ it('gives an unresponsive database 2 s to connect, fails fast for the next 5 s, 
   expect(await timed(run())).toEqual([TIMED_OUT, 5000]);
 });
 
-it.each([1900, 3000, 8000, 15_000, 29_000])('commits when every connection takes %i ms', async (ms) => {
+it.each([1900, 3000, 8000, 15_000, 29_000])('eventually commits if opening each connection takes %i ms', async (ms) => {
   const run = instanceWith(() => sleep(ms));
   const work = vi.fn(async () => {});
 
@@ -65,7 +65,7 @@ it('does not time out while waiting for a connection that another transaction of
   expect(await timed(Promise.all([run(() => released), run()]))).toEqual([['committed', 'committed'], 20_000]);
 });
 
-it('skips a database after three refusals, and repeats their reason', async () => {
+it('stops connecting to a database after three refused tries, and reports the same reason for later ones', async () => {
   const connect = vi.fn(() => Promise.reject(new Error('refused')));
   const run = instanceWith(connect);
 

@@ -120,7 +120,7 @@ it('rolls back a consumer that does not await its queries', async () => {
   });
 });
 
-it('names a query that bypasses the transaction, and never runs it', async () => {
+it('fails with QueryOutsideTransaction for a query that bypasses the transaction, and never runs it', async () => {
   const handler = db.handler(async (_event, work) => {
     if (work.attempt === 1) await pglite.query("insert into log values ('outside')");
   });

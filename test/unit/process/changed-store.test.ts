@@ -35,7 +35,7 @@ describe('a DynamoDB handler that replaces a SQL handler', () => {
     expect((await process(anEvent(), credit())).kind).toBe('processed');
   });
 
-  it('applies an event that was parked after PostgreSQL had no record of it', async () => {
+  it('applies an event that the SQL handler parked after confirming that PostgreSQL had no record of it', async () => {
     const { process } = await leftBySqlHandler('parked');
     await process(anEvent(), fail);
 

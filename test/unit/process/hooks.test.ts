@@ -21,7 +21,7 @@ async function run(rule: SourceRule<never>, onOutcome?: Hooks['onOutcome']) {
   return { outcome, warnings, stage };
 }
 
-describe('around', () => {
+describe('the around hook', () => {
   it('passes its async context to the handler and cannot drop the result', async () => {
     const trace = new AsyncLocalStorage<string>();
 
@@ -53,7 +53,7 @@ describe('around', () => {
   });
 });
 
-describe('onOutcome', () => {
+describe('the onOutcome hook', () => {
   const ConditionCheck = {
     TableName: TABLES.accounts,
     Key: { accountId: 'a' },

@@ -256,7 +256,7 @@ describe('an attempt that crashes', () => {
     expect(await rowOf(protocol)).toMatchObject({ attempts: 3, failures: 2 });
   });
 
-  it('makes the next attempt queue the event before it starts, delayed by the length of its lease', async () => {
+  it('makes the next attempt first queue a backup message for the event, delayed by the length of the lease', async () => {
     const protocol = await make();
     const { asked, queue } = aQueue(protocol);
     await crash(protocol);

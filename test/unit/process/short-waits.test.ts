@@ -75,7 +75,7 @@ describe('contention on a DynamoDB item', () => {
     expect(await rows()).toMatchObject([{ attempts: 0, failures: 0 }]);
   });
 
-  it("is retried in the same invocation under onFailure: 'ask-provider', which has no queue", async () => {
+  it("causes a retry in the same invocation under onFailure: 'ask-provider', which has no queue", async () => {
     const { stage, send, elapsed, outcomes } = await aShop();
     stage.intercept(({ name }) =>
       name === COMMIT && elapsed() < 5000 ? { before: cancelled('TransactionConflict') } : undefined,
@@ -87,7 +87,7 @@ describe('contention on a DynamoDB item', () => {
   });
 });
 
-it('queues the event after one timeout of the inbox', async () => {
+it('queues the event after the first inbox request times out, without retrying it', async () => {
   const { stage, send, elapsed, clock, outcomes } = await aShop();
   stage.intercept(() => {
     clock.advance(2000);

@@ -159,7 +159,7 @@ describe('work.write', () => {
     );
   });
 
-  it('allows one write fewer if the rule has an order', async () => {
+  it('allows one write fewer per commit if the rule has the order option', async () => {
     const { process } = await make();
     const handle: Handler<never> = async (_event, work) => {
       for (let n = 0; n < 99; n += 1) work.write(putAccount(`a${n}`));

@@ -118,22 +118,27 @@ describe('a batch', () => {
       'the id override of the source did not return a non-empty string',
     ],
     ['throws', {}, 'the id override of the source failed: TypeError'],
-  ])('applies the other events and parks the one for which the id override %s', async (_case, more, reason) => {
-    const receiver = await make();
+  ])(
+    "applies the other events and parks the one for which the source's id function %s",
+    async (_case, more, reason) => {
+      const receiver = await make();
 
-    const response = await receiver.sendSigned('batch-twins', {
-      body: JSON.stringify([
-        { ...item('e1'), ...more },
-        { ...item('e2'), object: { name: 'o2' } },
-      ]),
-    });
+      const response = await receiver.sendSigned('batch-twins', {
+        body: JSON.stringify([
+          { ...item('e1'), ...more },
+          { ...item('e2'), object: { name: 'o2' } },
+        ]),
+      });
 
-    expect([response.statusCode, bodyOf(response)]).toMatchObject([
-      200,
-      { events: [{ outcome: 'processed', eventId: 'o2' }, { outcome: 'parked' }] },
-    ]);
-    expect(receiver.parked()).toMatchObject([{ parked: { lastError: { message: expect.stringContaining(reason) } } }]);
-  });
+      expect([response.statusCode, bodyOf(response)]).toMatchObject([
+        200,
+        { events: [{ outcome: 'processed', eventId: 'o2' }, { outcome: 'parked' }] },
+      ]);
+      expect(receiver.parked()).toMatchObject([
+        { parked: { lastError: { message: expect.stringContaining(reason) } } },
+      ]);
+    },
+  );
 
   it('with a failed event and an unusable entry gets a 500', async () => {
     const receiver = await make();

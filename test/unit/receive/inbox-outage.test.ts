@@ -58,7 +58,7 @@ it.each([
   ['own', 'AccessDeniedException'],
   ['own', 'ResourceNotFoundException'],
   ['own', 'ValidationException'],
-])('responds 503 for source %s on %s', async (source, errorName) => {
+])('responds 503 for the source "%s", and queues nothing, if the inbox fails with %s', async (source, errorName) => {
   const { receiver, send } = await duringOutage(errorName);
 
   expect([await send(source), receiver.queued()]).toEqual([503, []]);

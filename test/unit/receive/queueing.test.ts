@@ -157,7 +157,7 @@ describe('a duplicate of an event that is in progress', () => {
   }
 
   it.each(['own', 'asking'])(
-    "is acknowledged by source %s and queued until the first attempt's lease has expired",
+    "is acknowledged and queued until the first attempt's lease has expired (source: %s)",
     async (source) => {
       const { receiver, response, thaw } = await whileOneRuns(source);
 
@@ -422,16 +422,19 @@ describe('an event that may be older than the deduplication window', () => {
     ['timed', 'expired', 1, 0],
     ['dropping', 'expired', 0, 0],
     ['applying', 'processed', 0, 1],
-  ])('at source %s has the outcome %s', async (source, outcome, deadLetters, messages) => {
-    const receiver = await make();
+  ])(
+    "is handled according to the source's olderThanWindow option (source: %s, outcome: %s)",
+    async (source, outcome, deadLetters, messages) => {
+      const receiver = await make();
 
-    const response = await receiver.sendSigned(source, { body: old(receiver) });
+      const response = await receiver.sendSigned(source, { body: old(receiver) });
 
-    expect(statusAndOutcome(response)).toEqual([200, outcome]);
-    expect(receiver.parked()).toHaveLength(deadLetters);
-    expect(await receiver.stage.items('outbox')).toHaveLength(messages);
-    expect(await receiver.stage.items('inbox')).toHaveLength(messages);
-  });
+      expect(statusAndOutcome(response)).toEqual([200, outcome]);
+      expect(receiver.parked()).toHaveLength(deadLetters);
+      expect(await receiver.stage.items('outbox')).toHaveLength(messages);
+      expect(await receiver.stage.items('inbox')).toHaveLength(messages);
+    },
+  );
 
   it('gets a 503 if it cannot be parked', async () => {
     const receiver = await make();

@@ -33,14 +33,17 @@ describe("a signature's timestamp", () => {
     ['strict', -301, 401],
     ['patient', 86_400, 200],
     ['patient', 86_401, 401],
-  ])('at source %s with an age of %d s results in status %d', async (source, seconds, status) => {
-    const receiver = await make();
+  ])(
+    "is checked against the source's tolerance (source: %s, age: %d s, status: %d)",
+    async (source, seconds, status) => {
+      const receiver = await make();
 
-    const response = await receiver.send(source, { body, headers: signedBefore(receiver, seconds) });
+      const response = await receiver.send(source, { body, headers: signedBefore(receiver, seconds) });
 
-    expect(response.statusCode).toBe(status);
-    if (status === 401) expect(receiver.stage.calls).toEqual([]);
-  });
+      expect(response.statusCode).toBe(status);
+      if (status === 401) expect(receiver.stage.calls).toEqual([]);
+    },
+  );
 
   it('that is too old gets the same response as a wrong signature, but a different logged reason', async () => {
     const receiver = await make();

@@ -24,7 +24,7 @@ describe('a build-time replacement', () => {
     ['/renamed/', ({ onResolve }) => onResolve({ filter: /renamed/ }, replace)],
     ['/moved/', ({ onLoad }) => onLoad({ filter: /moved/ }, () => ({ contents: '' }))],
     ['/node:/', ({ onResolve }) => onResolve({ filter: /node:/ }, () => undefined)],
-  ])('fails the build when %s replaces nothing, although another filter matches', async (filter, setup) => {
+  ])('fails the build if the filter %s replaces nothing, even if another filter matches', async (filter, setup) => {
     const built = bundle((plugin) => {
       void setup(plugin);
       plugin.onResolve({ filter: /fs$/ }, replace);

@@ -58,7 +58,7 @@ describe('a stored body that many queued events share', () => {
     expect(await bodyOf('a', 0)).toEqual({ type: 'note', id: 9_007_199_254_740_991, amounts: [1, 2] });
   });
 
-  it('can be nested too deeply to be cloned', async () => {
+  it('is still parsed if it is nested too deeply to be cloned', async () => {
     const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
     const { bodyOf } = make({ a: Buffer.from(`[{"type":"note","deep":${deep}}]`) });
 

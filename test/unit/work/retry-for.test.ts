@@ -145,7 +145,7 @@ describe('the retryFor option', () => {
     expect(() => onceConsumer(fail, { retryFor })).toThrow(problem);
   });
 
-  it('is rejected with ask-provider', () => {
+  it("cannot be combined with onFailure: 'ask-provider'", () => {
     const shop = { provider, onFailure: 'ask-provider', retryFor: hours(1), on: { paid: fail } } as const;
 
     expect(() => defineSources({ shop })).toThrow("retryFor cannot be combined with onFailure 'ask-provider'");

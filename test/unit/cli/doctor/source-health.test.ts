@@ -126,7 +126,7 @@ describe.each([
     expect(await h.findings()).toMatchObject([{ verdict: 'ok' }]);
   });
 
-  it('accept waits that the handler requested with RetryLater', async () => {
+  it('report no problem for events whose handler asked to wait with RetryLater', async () => {
     const h = await delivered('later', 3);
 
     expect(await h.findings()).toMatchObject([{ verdict: 'ok', detail: expect.stringMatching(/^3 events waiting/) }]);

@@ -47,7 +47,7 @@ describe('oncehook send', () => {
     expect(await send(shopify(), ['orders/paid', '--header', header])).toMatchObject({ code: 1, headers: undefined });
   });
 
-  it('says that a body is a placeholder only if the type has no sample', async () => {
+  it('notes that it sent a placeholder body only if the event type has no sample', async () => {
     expect((await send(shopify(), ['products/update'])).notes).toMatch(/placeholder.*--file/);
     expect((await send(shopify(), ['orders/paid'])).notes).not.toContain('placeholder');
   });

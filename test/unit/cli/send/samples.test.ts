@@ -13,7 +13,7 @@ import { sourceOf } from '../../providers/contract/delivery.ts';
 const NOW = epochMs(1_760_000_000_000);
 
 describe('a sample event for oncehook send', () => {
-  it("for Stripe uses the source's API version", async () => {
+  it("uses the source's API version for Stripe", async () => {
     const apiVersion = '2026-09-30.dahlia';
     const source = requireSignable(sourceOf(stripe({ apiVersion }), 'invoice.paid'));
 
@@ -53,7 +53,7 @@ describe('a body that carries its own timestamp or signature', () => {
     });
   });
 
-  it('causes a note that the timestamp and signature are replaced if it comes from a file', async () => {
+  it('is sent from a file with a note that its timestamp and signature were replaced', async () => {
     const notesOf = async (provider: ProviderPreset, type: string) => {
       const source = requireSignable(sourceOf(provider, type));
       const file = Buffer.from(

@@ -176,7 +176,7 @@ describe('send --file, for a provider whose signature scheme is implemented in c
       ['note: The signature in the body is replaced.'],
     ],
     ['postmark', 'Bounce', '{"RecordType":"Bounce","MessageID":"m","ID":7}', []],
-  ])('signs a %s %s body so that it is applied: %s', async (source, type, body, noted) => {
+  ])('signs a body for the source %s and the type %s so that it is applied: %s', async (source, type, body, noted) => {
     expect(await send(source, type, '--file', fileWith(body))).toMatchObject({ code: 0, noted });
 
     expect(applied()).toHaveLength(1);
@@ -198,11 +198,14 @@ describe('send --file, for a provider whose signature scheme is implemented in c
     ['sslcommerz', 'VALID', 'tran_id=T-1', /a form with tran_id and status/],
     ['sslcommerz', 'VALID', 'tran_id=T-1&status=VALID&status=FAILED', /no field twice/],
     ['sslcommerz', 'VALID', '{"tran_id":"T-1","status":"VALID"}', /must be a form/],
-  ])('rejects a %s %s body that cannot hold the signature: %s', async (source, type, body, message) => {
-    const { code, noted } = await send(source, type, '--file', fileWith(body));
+  ])(
+    'rejects a body for the source %s and the type %s that cannot hold the signature: %s',
+    async (source, type, body, message) => {
+      const { code, noted } = await send(source, type, '--file', fileWith(body));
 
-    expect(code).toBe(1);
-    expect(noted.at(-1)).toMatch(message);
-    expect(sent).toEqual([]);
-  });
+      expect(code).toBe(1);
+      expect(noted.at(-1)).toMatch(message);
+      expect(sent).toEqual([]);
+    },
+  );
 });

@@ -17,7 +17,7 @@ const run = async (...args: readonly string[]) => {
 };
 
 describe('stats', () => {
-  it('leads with one row per source, then explains the other non-zero metrics', async () => {
+  it('prints one row per source first, then explains the other non-zero metrics', async () => {
     const points: Record<string, Record<string, number[]>> = {
       stripe: { Received: [30, 15], Processed: [33], Duplicates: [7, 5] },
       github: { Received: [5], Failed: [2] },

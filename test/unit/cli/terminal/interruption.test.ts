@@ -11,7 +11,7 @@ function anInterruption() {
   return { ...interruption, signals, told: () => told };
 }
 
-it("the first Ctrl-C aborts the work's signal, and a second one is not intercepted", async () => {
+it("the first Ctrl-C aborts the running command's signal, and a second one is not intercepted", async () => {
   const { untilInterrupted, signals, told } = anInterruption();
 
   const aborted = await untilInterrupted(async (interruption) => {
@@ -31,7 +31,7 @@ it('interrupt() aborts the running work and can be repeated, and returns false o
   expect([seen, interrupt()]).toEqual([[true, true, true], false]);
 });
 
-it('nested work shares the outer signal, and Ctrl-C is reported once', async () => {
+it('nested untilInterrupted calls share one abort signal, and Ctrl-C is reported once', async () => {
   const { untilInterrupted, interrupt, signals, told } = anInterruption();
 
   const seen = await untilInterrupted(async (outer) => {

@@ -6,7 +6,7 @@ afterEach(() => vi.restoreAllMocks());
 it.each([
   ['print', 'stdout'],
   ['note', 'stderr'],
-] as const)('%s writes one line with its control characters escaped', (say, stream) => {
+] as const)('terminal.%s writes one line with its control characters escaped', (say, stream) => {
   const written: string[] = [];
   vi.spyOn(process[stream], 'write').mockImplementation((text) => written.push(String(text)) > 0);
   const row = { eventId: 'e\u009b31m\u2028\u007f' };

@@ -258,7 +258,7 @@ describe('a signature', () => {
   });
 });
 
-it("verifies only the bytes of the body's view, not its entire backing buffer", () => {
+it('verifies only the bytes of a body that is a Uint8Array view, not its entire backing buffer', () => {
   const { scheme } = github();
   const memory = Buffer.from(`xx${BODY.toString()}yy`);
   const window = new Uint8Array(memory.buffer, memory.byteOffset + 2, BODY.byteLength);
