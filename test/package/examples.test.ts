@@ -81,7 +81,7 @@ describe.each(PROJECTS)('the moved $name project', ({ name, stack }) => {
 
     const synthesize = `CDK_VALIDATION=false CDK_OUTDIR=../live CDK_CONTEXT_JSON='${context}' node bin/app.ts`;
     if (name === 'forward') {
-      expect(await run(`${synthesize} 2>&1 || true`, name)).toContain('Set the live URL');
+      await expect(run(synthesize, name)).rejects.toThrow('forward() needs an absolute https:// URL');
       const entry = read(name, 'lambda/webhooks.ts').replace("live: ''", "live: 'https://shop.example.com/live'");
       writeFileSync(join(folder, name, 'lambda/webhooks.ts'), entry);
     }

@@ -4,7 +4,7 @@ import { defineSources, forward, type Sources, stripe } from 'oncehook';
 const ROUTES = {
   local: 'http://localhost:3000/api/stripe',
   test: 'https://app.example.com/api/stripe',
-  live: '', // Your production route.
+  live: '', // Your production route. The live stage does not synthesize until you set it.
 };
 
 /** Set this to true once every instance of your application wraps the route in `db.route` or `db.nodeRoute`. */
@@ -22,6 +22,5 @@ export const forwardTo = (url: string, exactlyOnce = false): Sources =>
   });
 
 const route = ROUTES[process.env['ONCEHOOK_LOCAL'] === 'true' ? 'local' : stage];
-if (route === '') throw new Error(`Set the ${stage} URL in lambda/webhooks.ts.`);
 
 export const sources = forwardTo(route, EXACTLY_ONCE);
