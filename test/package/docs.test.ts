@@ -27,8 +27,8 @@ describe('the manual in the package', () => {
   it('has TypeScript samples that compile against the package', () => {
     const samples = shipped
       .filter((page) => !generatedPages.includes(page))
-      // test/official-sdks compiles these against the vendors' libraries.
-      .filter((page) => page !== 'docs/guides/app-stores.md')
+      // test/official-sdks and test/apps/frameworks compile these against the libraries that they import.
+      .filter((page) => !/^docs\/guides\/(app-stores|existing-app|frameworks)\.md$/.test(page))
       .flatMap((page) =>
         [...read(page).matchAll(/```(?:ts|typescript)\n(.+?)```/gs)].map(([, code = ''], index) => ({
           name: `${page.replaceAll('/', '-')}-${index + 1}.ts`,

@@ -197,9 +197,13 @@ describe('an app that installs the packages', () => {
 const receiversIn = ({ Resources }: { readonly Resources: Readonly<Record<string, Resource>> }) =>
   Object.fromEntries(
     Object.entries(Resources).flatMap(([id, { Metadata: _, ...resource }]) =>
-      /^(Webhooks|Rehearsal)(?!ObservabilityDashboard)/.test(id) ? [[id, resource]] : [],
+      /^(Webhooks|Rehearsal)(?!ObservabilityDashboard)/.test(id) ? [[id, withoutDefaults(resource)]] : [],
     ),
   );
+
+/** Newer CDK versions write `ReturnData: true` for an alarm's expression, which is CloudWatch's default. */
+const withoutDefaults = (resource: object): unknown =>
+  JSON.parse(JSON.stringify(resource, (key, value) => (key === 'ReturnData' && value === true ? undefined : value)));
 
 /** Starts the fake loyalty API that the app's handler calls. */
 async function startLoyalty() {
