@@ -4,7 +4,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 /** The format version of each file in a `--data` folder. Files without one are version 1. */
 export const DATA_VERSION = 1;
 
-/** The error never quotes the file, which may hold secrets. */
+/** Builds the error for an unreadable data file. It never quotes the file's contents, which may include secrets. */
 export const damagedFile = (file: string): UserError =>
   new UserError(`${file} cannot be read. Restore it, or choose another folder with --data DIR.`);
 

@@ -44,7 +44,9 @@ export interface LocalAws {
   readonly secrets: Readonly<Record<string, readonly string[]>>;
   /** The Secrets Manager secret that holds the signing secrets. */
   readonly signingSecretId: string;
-  /** The secret that holds providers' API keys, if a source queries its provider for the events that it sent. */
+  /**
+   * The secret that holds providers' API keys. It exists only if a source calls its provider's API to list past events.
+   */
   readonly apiKeysId: string | undefined;
   /** CloudWatch namespace of the receiver's own metrics. */
   readonly metricNamespace: string;

@@ -10,7 +10,7 @@ export function sendHint(sources: readonly Described[]): string {
   const source = sources.find(isSignable);
   if (source === undefined) return 'Only the provider can sign these events. Use a tunnel, or test with testReceiver.';
   const { name, provider, types } = source;
-  // A project from `init --forward` has only a wildcard.
+  // A project created by `init --forward` has only a wildcard handler, so suggest `invoice.paid` for a Stripe source.
   const takesInvoices = provider === 'stripe' && types.some((key) => matchesType(key, 'invoice.paid'));
   const type = types.find((key) => !key.includes('*')) ?? (takesInvoices ? 'invoice.paid' : '<event type>');
   const isQueued = decodeSource(source.snapshot ?? '')?.process === 'queued';

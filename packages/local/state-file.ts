@@ -29,7 +29,7 @@ export type LocalState = Pick<
 > & {
   /** The format version. Files without one are version 1. */
   readonly v?: 1;
-  /** Absent if the app uses an earlier version of the construct. */
+  /** The sources' serialized definitions. Absent if the app uses an earlier version of the construct. */
   readonly sourceSnapshots?: readonly string[];
   /** The ID of the emulator's process. */
   readonly pid: number;

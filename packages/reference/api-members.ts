@@ -1,8 +1,14 @@
-/** Lists everything that a user's code can name, as the compiler resolves it, so mapped and inherited props are included. */
+/**
+ * Lists the public API: every export, property and parameter that user code can refer to. It uses the compiler's
+ * resolved types, so mapped and inherited properties are included.
+ */
 import { join } from 'node:path';
 import ts from 'typescript';
 
-/** The members of each path's union type. `stripe(0).mode` is the `mode` property of the first parameter of `stripe`. */
+/**
+ * Maps each API path to the types that it can have, one per union member. For example, the path `stripe(0).mode` is the
+ * `mode` property of the first parameter of `stripe`.
+ */
 export type ApiMembers = Readonly<Record<string, readonly string[]>>;
 
 /** The depth needed to reach the options of a method's parameter, such as `Work.step(2).key`. */
@@ -54,7 +60,10 @@ export function readApiMembers(checkout: string, entryPoints: Readonly<Record<st
   return members;
 }
 
-/** Literals and primitives as written. Other types are `object`, since renaming one breaks no caller. */
+/**
+ * Describes a type for comparison between releases. Literals and primitives are returned as written. Structured types
+ * become `object`, because renaming one breaks no caller, and type parameters become `unknown`.
+ */
 function kindOf(checker: ts.TypeChecker, type: ts.Type): string {
   if (type.flags & ts.TypeFlags.Instantiable) return 'unknown';
   return type.flags & ts.TypeFlags.StructuredType ? 'object' : checker.typeToString(type);

@@ -7,7 +7,7 @@ import type { Sample, SampleResult } from '../../../cli/console/api.ts';
 import { UserError } from '../../../lambda/core/user-error.ts';
 import { type LocalState, writeStateFile } from '../state-file.ts';
 
-/** Ends a run whose application code never finishes loading. */
+/** The timeout of the `oncehook send` child process, in case the application code never finishes loading. */
 const TIMEOUT_MS = 120_000;
 
 /**
@@ -39,7 +39,10 @@ export async function sendSample(
   }
 }
 
-/** Ignores the exit code: it is also non-zero for a rejected delivery, which is a response to show. */
+/**
+ * Runs Node.js and returns its output. The exit code is ignored, because `oncehook send` also exits with an error for a
+ * rejected delivery, whose response the console should show.
+ */
 const runNode = (args: readonly string[], stateFile: string): Promise<{ output: string[]; notes: string[] }> =>
   new Promise((done) => {
     const env = { ...process.env, ONCEHOOK_STATE_FILE: stateFile };

@@ -5,9 +5,9 @@ import type { ServiceCall } from '../gateway/gateway-service.ts';
 export interface Call extends ServiceCall {
   readonly functionKey: string;
   readonly instanceId: string;
-  /** The invocation it belongs to; `undefined` for one made while the module loads. */
+  /** The invocation that made the call, or `undefined` if the call was made while the module was loading. */
   readonly invocationId: string | undefined;
-  /** The call's number, starting at 1, counted overall, within its instance and within its invocation. */
+  /** The call's sequence numbers, starting at 1: among all calls, within its instance, and within its invocation. */
   readonly n: { readonly total: number; readonly ofInstance: number; readonly ofInvocation: number };
 }
 

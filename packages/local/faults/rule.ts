@@ -13,7 +13,7 @@ export interface FaultRule {
   readonly when?: (call: Call) => boolean;
   /** Lets this many matching calls pass first. @default 0 */
   readonly skip?: number;
-  /** Ends after this many faults. @default 1 */
+  /** The maximum number of faults that the rule injects. @default 1 */
   readonly times?: number;
   readonly fault: Fault | ((call: Call) => Fault);
 }

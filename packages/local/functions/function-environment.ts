@@ -23,7 +23,8 @@ export function buildFunctionEnvironment(
   const endpoints = Object.entries(around.endpoints).map(([service, url]) => [ENDPOINT_VARIABLES[service] ?? '', url]);
   const certificates = process.env['NODE_EXTRA_CA_CERTS'] ?? '';
   return {
-    // Lets `forward` trust a development certificate, unless the stack sets its own. An instance runs in another folder.
+    // Lets `forward` trust a development certificate. The stack's own value of the variable takes precedence. The path
+    // is made absolute because the instance has a different working directory.
     ...(certificates !== '' && { NODE_EXTRA_CA_CERTS: resolve(certificates) }),
     ...spec.environment,
     ...Object.fromEntries(endpoints.filter(([variable]) => variable !== '')),

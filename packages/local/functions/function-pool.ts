@@ -76,7 +76,10 @@ export function createFunctionPool(
   const starting = new Set<Promise<unknown>>();
   /** The number of instances that are starting and not yet ready. */
   let notYetReady = 0;
-  /** Code that failed to start is started again only for an invocation. */
+  /**
+   * Whether the code failed to start. If so, no idle instance is started for a debugger, and only an invocation
+   * triggers another start.
+   */
   let failedToStart = false;
 
   function serve(): void {

@@ -11,7 +11,9 @@ export interface FunctionSpec {
   readonly handler: string;
   readonly timeoutMs: number;
   readonly memoryMb: number;
-  /** Port of Node's inspector; 0 picks a free one. Such a function is always running and never frozen. */
+  /**
+   * The port of Node's inspector; 0 picks a free one. If it is set, the function is kept running and is never frozen.
+   */
   readonly inspectPort?: number;
   /** Whether recursive loops are allowed (`RecursiveLoop: Allow`). */
   readonly mayLoop: boolean;

@@ -9,12 +9,15 @@ import type { PoolSettings } from './function-pool.ts';
 const INSPECTED = ['receive', 'work', 'consume'];
 
 /**
- * The function timeout while debugging. It must be finite because an event's lease lasts as long: if a process is
- * killed at a breakpoint, its event is blocked until the lease expires.
+ * The function timeout while debugging. It must be finite because the timeout determines the length of an event's
+ * lease. If a process is killed at a breakpoint, its event is blocked until that lease expires.
  */
 const TIMEOUT_MS = 60 * 60_000;
 
-/** A second instance could not open the port, so invocations wait for the first. */
+/**
+ * Limits a debugged function to one instance, because only one process can open its debugger port. Other invocations
+ * wait for that instance.
+ */
 export const INSPECT_POOL: Partial<PoolSettings> = { maxInstances: 1, waitMs: TIMEOUT_MS };
 
 const portAt = (firstPort: number, offset: number): number => (firstPort === 0 ? 0 : firstPort + offset);
@@ -32,7 +35,11 @@ export function withInspector(stack: StackSpec, firstPort: number): StackSpec {
   return { ...stack, functions, httpApi: { ...stack.httpApi, routes } };
 }
 
-/** @throws UserError if a debugger port is unavailable. Node would run the function without a debugger. */
+/**
+ * Checks that the debugger ports are free, because Node would otherwise run the function without a debugger.
+ *
+ * @throws UserError if a port is unavailable.
+ */
 export async function requireInspectPorts(firstPort: number): Promise<void> {
   for (const offset of INSPECTED.keys()) {
     const port = portAt(firstPort, offset);

@@ -37,7 +37,7 @@ export interface Instance {
 /** The invocation that an instance is currently running. */
 interface Running {
   readonly requestId: string;
-  /** Set when the runtime has reported it. */
+  /** The invocation's result, once the runtime has reported it. */
   result: InvocationResult | undefined;
   /** Completes the invocation. The argument is used only if the runtime has not reported a result. */
   readonly end: (fallback?: InvocationResult) => void;
@@ -133,7 +133,7 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
   caller.runsIn(child);
   for (const output of [child.stdout, child.stderr]) {
     createInterface({ input: output }).on('line', (text) => {
-      // After a crash, Node would keep the process, and with it the invocation, until the debugger detaches.
+      // After a crash, Node keeps the process alive until the debugger detaches. Kill it, so that the invocation ends.
       if (isInspected && text.startsWith('Waiting for the debugger to disconnect')) child.kill('SIGKILL');
       else log('function', text);
     });
@@ -169,7 +169,11 @@ export async function startInstance(deps: InstanceDeps): Promise<Instance> {
     if (current?.requestId === requestId && !killOverMemory(memoryMb)) current.result ??= result;
   }
 
-  /** @param reportedMb the runtime's own figure, used where the operating system provides none */
+  /**
+   * Kills the instance if it exceeds its memory limit, and returns whether it did.
+   *
+   * @param reportedMb the memory use that the runtime reports, for operating systems that have no `/proc`
+   */
   function killOverMemory(reportedMb: number): boolean {
     const usedMb = readPrivateMemoryMb(child.pid ?? 0) ?? reportedMb;
     if (usedMb <= spec.memoryMb) return false;

@@ -16,7 +16,7 @@ export interface RuntimeInvocation {
 
 /** Callbacks for the runtime's requests to the Runtime API. */
 export interface RuntimeEvents {
-  /** The runtime is ready for work; it stays waiting until {@link RuntimeApi.deliver}. */
+  /** Called when the runtime requests its next invocation. The request stays open until {@link RuntimeApi.deliver}. */
   onReady(): void;
   /** @param memoryMb the heap and external memory that the runtime reports for its process */
   onResponse(requestId: string, payload: string, memoryMb: number): void;

@@ -12,7 +12,10 @@ const [host, port] = (process.env.AWS_LAMBDA_RUNTIME_API ?? '').split(':');
 const authorization = process.env.AWS_SESSION_TOKEN ?? '';
 const agent = new Agent({ keepAlive: true });
 
-/** Resolves when all earlier posts have been accepted. The native client blocks instead. */
+/**
+ * Resolves when the Runtime API has accepted all results posted so far. AWS's native client blocks on each post
+ * instead.
+ */
 let posted = Promise.resolve();
 
 /** Waits for the next invocation. Exits the process if the Runtime API is unreachable. */

@@ -18,7 +18,10 @@ import { matchRoute, type Route } from './routes.ts';
  */
 export const MAX_BODY_BYTES = 10 * 1024 * 1024;
 
-/** Also used for a request that is within API Gateway's limit but exceeds Lambda's, because Lambda returns 413 too. */
+/**
+ * The response to an oversized request. It is also used if the request is within API Gateway's limit but exceeds
+ * Lambda's, because Lambda returns 413 too.
+ */
 const TOO_LARGE = gatewayResponse(413, 'Request Entity Too Large');
 
 /** The function that a route invokes, and the integration timeout. */

@@ -20,6 +20,6 @@ export interface Access {
   readonly functionKey: string;
   /** Such as `dynamodb:PutItem`. */
   readonly action: string;
-  /** An ARN, or `*` for an action that has no resource; in a grant it may hold wildcards. */
+  /** An ARN, or `*` for an action that has no resource. In a grant, the ARN can contain wildcards. */
   readonly resource: string;
 }

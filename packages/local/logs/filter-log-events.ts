@@ -18,8 +18,8 @@ export interface FoundEvents {
 const MAX_LIMIT = 10_000;
 
 /**
- * The number of lines searched per page. It is small so that a client that stops at an empty page, instead of following
- * `nextToken`, fails locally too.
+ * The number of log lines searched per page. CloudWatch can return an empty page before the end of the results. This
+ * limit is small so that local pages can be empty too, which exposes clients that do not follow `nextToken`.
  */
 const LINES_PER_PAGE = 1000;
 

@@ -32,7 +32,10 @@ export interface EventSources extends Mappings {
   replace(mappings: readonly MappingSpec[], schedules: readonly ScheduleSpec[]): Promise<void>;
   /** The state of a mapping, by its logical ID. It is `Disabling` until its running batches have ended. */
   stateOf(logicalId: string): 'Enabled' | 'Disabling' | 'Disabled';
-  /** Stops or starts one mapping, as `UpdateEventSourceMapping` does. Returns false if the template has switched it off. */
+  /**
+   * Enables or disables one mapping, as `UpdateEventSourceMapping` does. Returns false if the mapping is disabled in
+   * the template.
+   */
   setEnabled(logicalId: string, isEnabled: boolean): boolean;
   /** Runs a schedule now, given its rule's logical ID or its function's key. @throws Error if no schedule matches. */
   fire(ruleOrFunctionKey: string): Promise<InvocationResult>;

@@ -27,7 +27,10 @@ export function nextRound(functionKey: string, traces: readonly (string | undefi
   return { round, trace: `Lineage=${lineage.join('|')}` };
 }
 
-/** Matches one lineage entry. AWS uses a hash where the emulator uses the function key. */
+/**
+ * Matches one entry of the trace header's `Lineage` field: a function and its invocation count. AWS identifies the
+ * function by a hash, and the emulator by its key.
+ */
 const LINEAGE_ENTRY = /1:([^:|]+):(\d+)/g;
 
 const roundsIn = (lineage: ReadonlyMap<string, string | undefined>, functionKey: string): number =>

@@ -22,7 +22,7 @@ export function openPositions(file: string | undefined): (logicalId: string) => 
     set(shardId, position) {
       kept.set(`${logicalId} ${shardId}`, position);
       if (file === undefined) return;
-      // The version is one more entry, which earlier releases ignore.
+      // The format version is stored as an extra entry in the list of positions, so earlier releases ignore it.
       writeFileSync(`${file}.new`, JSON.stringify([['v', DATA_VERSION], ...kept]), { mode: 0o600 });
       renameSync(`${file}.new`, file);
     },

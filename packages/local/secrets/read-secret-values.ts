@@ -3,7 +3,7 @@ import { decodeTextFile, describeJsonError } from '../../../lambda/core/encoding
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import { isRecord } from '../../../lambda/providers/engine/body-path.ts';
 
-/** Room for 16 secrets of the largest size that Secrets Manager allows. */
+/** The maximum size of the secrets file, enough for 16 secrets of the largest size that Secrets Manager allows. */
 const MAX_BYTES = 1024 * 1024;
 
 /** The file that `oncehook start` reads without `--secrets`, if it exists. */
@@ -47,7 +47,7 @@ export function readDefaultSecretValues(
   }
 }
 
-/** The file may be a pipe, which has no size to check beforehand. */
+/** Reads a file of at most `MAX_BYTES`. The size is checked while reading, because the file may be a pipe. */
 function readBytes(file: string): Uint8Array {
   const bytes = Buffer.alloc(MAX_BYTES + 1);
   const descriptor = openSync(file, 'r');

@@ -26,8 +26,8 @@ export function seedUserSecrets(store: SecretStore, { made, asked, roles, values
   const policies = JSON.stringify(roles);
   for (const [key, id] of Object.entries(asked)) {
     if (store.find(id) === undefined) {
-      // A policy that appends `-??????` shows that the ID is a partial ARN, without the six-character suffix that AWS
-      // adds.
+      // If a policy refers to the ID followed by `-??????`, the ID is a partial ARN. Append a six-character suffix, as
+      // AWS does, so that the ARN matches the policy.
       const arn = policies.includes(`${id}-??????`) ? `${id}-local1` : id;
       store.create(id, arn);
     }

@@ -24,7 +24,7 @@ export function watchSecretValues({ file, initial, onChange, onFailure }: Secret
   let reported: string | undefined;
 
   function check(): void {
-    // A pipe can be read only once.
+    // Skip anything but a regular file. A pipe, for example, cannot be read a second time.
     if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
     const values = withoutPlaceholders(readSecretValues(file));
     if (reported === undefined && isDeepStrictEqual(values, current)) return;
@@ -45,6 +45,8 @@ export function watchSecretValues({ file, initial, onChange, onFailure }: Secret
   return () => clearInterval(timer);
 }
 
-/** `init` writes empty values, which are never stored and so are not a change. */
+/**
+ * Removes the empty placeholder values that `init` writes. They are never stored, so they must not count as a change.
+ */
 const withoutPlaceholders = (values: SecretValues): SecretValues =>
   Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));

@@ -59,7 +59,8 @@ export function createAppStack({ receiver, workDirectory, guardian, ...app }: Ap
           if (!isSame(built, before)) listener.onStack(built);
           else for (const key of functionsOf(built)) listener.onCode(key);
         } catch (error) {
-          // The fix may be in any file, including one that was not imported before.
+          // After a failed build, watch the entire app folder, because the fix may be in a file that was not imported
+          // before.
           await follow([app.directory, ...sourceFiles(before).filter((file) => !file.startsWith(app.directory + sep))]);
           if (!stopped) listener.onFailure(error instanceof Error ? error.message : String(error));
         }

@@ -19,7 +19,7 @@ export async function watchFiles(paths: readonly string[], onChange: () => void)
   const ignored = (path: string): boolean => GENERATED.test(basename(path)) && !paths.includes(path);
   const watcher = watch([...paths], { ignoreInitial: true, ignored })
     .on('all', (_event, path) => {
-      // A build that rewrites a file with the same content must not trigger itself again.
+      // Ignore writes that leave the content unchanged, or a build that rewrites a watched file would rebuild forever.
       const content = hashOf(path);
       if (hashes.get(path) === content && !paths.includes(path)) return;
       hashes.set(path, content);
@@ -32,7 +32,7 @@ export async function watchFiles(paths: readonly string[], onChange: () => void)
   return () => watcher.close();
 }
 
-/** Empty for a folder or a deleted file. */
+/** Returns the hash of a file's content, or an empty string for a folder or a deleted file. */
 function hashOf(path: string): string {
   try {
     return hash('sha256', readFileSync(path));

@@ -16,7 +16,8 @@ export interface ExtractedReceiver {
 const NOT_EMULATED = /^AWS::(?:Lambda|Events)::/;
 
 /**
- * Resource types that point at their owner instead of being referenced by it, with the property that names the owner.
+ * Maps a resource type to the property that refers to its owner, such as a policy's role. The owner has no reference
+ * back, so following its references would not find these resources.
  */
 const OWNER_PROPERTIES: Readonly<Record<string, string>> = {
   'AWS::ApiGatewayV2::Stage': 'ApiId',
@@ -34,8 +35,8 @@ export function extractReceiver(
 ): ExtractedReceiver {
   const templates = stacks.map(({ template }) => template);
   const isBelow = (resource: Resource): boolean => pathOf(resource).startsWith(`${path}/`);
-  // The metadata is in the top-level stack even when the receiver is in a nested one, so find its template by its
-  // resources.
+  // Find the receiver's template by searching for its resources. The stack that holds the receiver's metadata is always
+  // the top-level one, even if the receiver is in a nested stack.
   const home = templates.find(({ resources }) => [...resources.values()].some(isBelow)) ?? stack.template;
   const taken = new Map<string, Resource>();
 
@@ -45,7 +46,7 @@ export function extractReceiver(
   function take(template: Template, resource: Resource): void {
     const logicalId = idIn(template, resource.logicalId);
     if (taken.has(logicalId)) return;
-    // Mark the resource as taken before following its references, which can be circular.
+    // Add the resource to `taken` before following its references, so that circular references do not recurse forever.
     taken.set(logicalId, resource);
     taken.set(logicalId, { ...resource, logicalId, properties: recordOf(adopt(resource.properties, template)) });
   }
@@ -142,7 +143,7 @@ export function extractReceiver(
 /** Where a resource is in the tree of constructs, such as `Shop/Webhooks/Receive/Function/Resource`. */
 const pathOf = ({ metadata }: Resource): string => String(metadata['aws:cdk:path'] ?? '');
 
-/** Logical ids that a property names directly. */
+/** Returns the logical IDs in a property value that is a `Ref` or a list of them. */
 const referencesIn = (value: unknown): readonly string[] =>
   (Array.isArray(value) ? listOf(value) : [value]).flatMap((entry) => {
     const ref = recordOf(entry)['Ref'];
@@ -156,7 +157,8 @@ function leftOutOf(
   const paths = templates.flatMap((template) =>
     [...template.resources.values()]
       .filter((resource) => resource.type !== 'AWS::CDK::Metadata' && !isNestedStack(resource))
-      // The construct resolves imports from layers when it bundles.
+      // Do not report layers as left out, because the construct resolves imports from them when it bundles the
+      // functions.
       .filter(({ type }) => type !== 'AWS::Lambda::LayerVersion')
       .map((resource) => ({ parts: pathOf(resource).split('/'), isTaken: isTaken(template, resource) })),
   );

@@ -11,7 +11,7 @@ export interface ListedMapping {
   readonly sourceArn: string;
   readonly functionName: string;
   readonly functionArn: string;
-  /** CloudFormation's default when `undefined`. */
+  /** The batch size, or `undefined` if the template uses CloudFormation's default. */
   readonly batchSize: number | undefined;
   readonly isEnabled: boolean;
 }

@@ -99,7 +99,7 @@ function arnOf(
     case 'AWS::IAM::Role':
       return `arn:aws:iam::${accountId}:role/${name}`;
     case 'AWS::Logs::LogGroup':
-      // CloudFormation's ARN of a log group covers its streams.
+      // CloudFormation returns a log group's ARN with a `:*` suffix, which matches the group's log streams.
       return `arn:aws:logs:${region}:${accountId}:log-group:${name}:*`;
     case 'AWS::S3::Bucket':
       return `arn:aws:s3:::${bucketName(template, resource, readName)}`;

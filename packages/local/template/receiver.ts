@@ -11,7 +11,7 @@ export interface SourceDescription {
   readonly secret: SecretFormat;
   /** Event types that have a handler. */
   readonly types: readonly string[];
-  /** The encoded source, from which the CLI works without loading the application. */
+  /** The source's serialized definition, which lets the CLI use the source without loading the application. */
   readonly snapshot?: string;
 }
 

@@ -21,8 +21,10 @@ export type Placeholder = (name: string, problem: string) => string;
 export const placeholderValue = (name: string): string => `unknown-${name}`;
 
 /**
- * @param placeholder replaces unresolvable references in values that the emulator only passes on. Without it, they are
- * errors.
+ * Creates a resolver for a template.
+ *
+ * @param placeholder replaces references that cannot be resolved locally, for values that the emulator passes on
+ * without using them. Without a placeholder, such a reference is an error.
  */
 export function createResolver(template: Template, location: StackLocation, placeholder?: Placeholder): Resolver {
   const pseudo: Readonly<Record<string, string>> = {

@@ -54,8 +54,10 @@ export interface TestDatabase {
   /** The adapter to use instead, such as `fromDrizzle(drizzle(new PGlite()))`. */
   readonly database: object;
   /**
-   * Calls the function that was passed to `postgres()` once, to check that it adapts the ambient client that handlers
-   * use. Leave it off if that function connects or runs migrations. @default false
+   * Checks that the function passed to `postgres()` wraps the same ambient client that the handlers use, by calling the
+   * function once. Leave this off if the function opens a connection or runs migrations.
+   *
+   * @default false
    */
   readonly checkConnect?: boolean;
 }
@@ -69,7 +71,7 @@ export interface TestSendOptions {
   readonly type?: string;
   /** The event ID, for providers that send it in a header. @default a new ID for each call */
   readonly id?: string;
-  /** Request headers. They replace the sample values of those that the provider always sends. */
+  /** Request headers. They override the sample values that are generated for the provider's standard headers. */
   readonly headers?: Readonly<Record<string, string>>;
   /** The query string of the provider's request, without the question mark. */
   readonly query?: string;
@@ -159,8 +161,8 @@ export interface ScheduledEvent extends TestSendOptions {
   readonly source: string;
   readonly body: object | string;
   /**
-   * Makes the change that the event reports in your fake of the provider's API. It runs once per schedule, before this
-   * or any later event of the list is delivered.
+   * A callback that updates your fake of the provider's API with the change that this event reports. It runs once per
+   * schedule, before this event or any later event in the list is delivered.
    */
   readonly occur?: () => unknown;
 }
@@ -169,29 +171,32 @@ export interface ScheduledEvent extends TestSendOptions {
 export interface TestSchedulesOptions<Table extends string = string> {
   /** Creates a receiver and resets your own state, such as a database. Called per schedule; the receiver is closed for you. */
   readonly receiver: () => TestReceiver<Table> | Promise<TestReceiver<Table>>;
-  /** In the order in which they happened. */
+  /** The events to deliver, in the order in which they happened at the provider. */
   readonly events: readonly ScheduledEvent[];
   /** Throws, or returns `false`, if the final state is wrong. */
   readonly check: (receiver: TestReceiver<Table>) => unknown;
-  /** If there are more schedules, a sample of this size runs. @default 200 */
+  /** The maximum number of schedules to run. If more are possible, a random sample of this size runs. @default 200 */
   readonly maxSchedules?: number;
-  /** Selects the sample. @default 1 */
+  /** The seed for the random sample of schedules. @default 1 */
   readonly seed?: number | string;
   /**
-   * Fails if `check` rejects a schedule in which a crash repeats a step's call. Set it in every test of a handler that has
-   * steps. Without it, such a schedule is printed as a warning and returned in `warnings`.
+   * Whether the test fails when `check` fails for a schedule in which a crash makes a step run twice. Set it in every
+   * test of a handler that has steps. By default, such a failure is only printed and returned in `warnings`.
    *
    * @default false
    */
   readonly strictSteps?: boolean;
 }
 
-/** What `testSchedules` ran. */
+/** A summary of the schedules that `testSchedules` ran. */
 export interface TestSchedulesResult {
   readonly schedules: number;
   readonly isSample: boolean;
   /** The races that could not be checked, such as those between SQL statements on PGlite. Absent if there are none. */
   readonly unchecked?: readonly string[];
-  /** The first failing schedule that `strictSteps` would have thrown. Absent if there is none. */
+  /**
+   * Describes the first schedule that failed `check` after a crash made a step run twice. With `strictSteps`, this
+   * failure is thrown instead. Absent if no such schedule failed.
+   */
   readonly warnings?: readonly string[];
 }

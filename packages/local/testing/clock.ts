@@ -8,14 +8,17 @@ const { setTimeout, clearTimeout } = timers;
 export interface TestClock extends Clock {
   /** Moves forward to `atMs`, and never back. */
   reach(atMs: number): void;
-  /** Runs one invocation, which the others may be waiting for. */
+  /**
+   * Runs an invocation and counts it as active, so that the clock does not skip other invocations' waits while it
+   * works.
+   */
   track<Result>(invoke: () => Promise<Result>): Promise<Result>;
 }
 
 /**
- * A manual clock. A short wait inside an invocation takes real time only while another invocation is awake, because
- * that one may be doing real I/O. If `isSequential` returns true, the other invocations are held, so no wait takes real
- * time.
+ * Creates a manual clock. A `sleep` inside an invocation is skipped, unless another invocation is running and not
+ * sleeping. That invocation may be doing real I/O, so the `sleep` then takes real time. If `isSequential` returns true,
+ * all other invocations are paused, and every `sleep` is skipped.
  */
 export function createTestClock(startMs: number, isSequential: () => boolean): TestClock {
   let nowMs = startMs;

@@ -21,7 +21,7 @@ export const buildConfig = ({
 }: TestReceiverOptions): Environment<'receive' | 'work' | 'dispatch' | 'consume'> => ({
   maxAttempts,
   dedupWindowDays,
-  // Outside Lambda, `tables.orders` evaluates to 'orders'.
+  // Use each table's key as its name, because outside Lambda `tables.orders` evaluates to 'orders'.
   tables: Object.fromEntries(Object.keys(tables).map((key) => [key, key])),
   keyAttributes: Object.fromEntries(
     Object.entries(tables).map(([key, table]) => [key, keyAttributes(table).map(({ name }) => name)]),

@@ -7,7 +7,10 @@ import { UserError } from '../../../lambda/core/user-error.ts';
 import type { TestReceiver, TestResponse, TestSendOptions } from './api.ts';
 
 export interface Interference {
-  /** Called at each checkpoint. The attempt waits for the result. */
+  /**
+   * Called when an attempt reaches a checkpoint. The attempt pauses until the promise resolves, then continues or
+   * crashes.
+   */
   at(point: Checkpoint | 'settle', event: InboundEvent, step?: string): Promise<'continue' | 'crash'>;
   readonly interleave: Interleave;
   warn(message: string, fields: object): void;
@@ -21,8 +24,8 @@ export interface Control {
 }
 
 /**
- * Controls are keyed by each receiver's `outcomes` array, which stays the same when a test copies the receiver to add
- * members.
+ * The control interface of each test receiver. The key is the receiver's `outcomes` array rather than the receiver
+ * itself, so that the lookup still works if a test copies the receiver to add properties.
  */
 export const controls: WeakMap<object, Control> = new WeakMap();
 
@@ -46,8 +49,9 @@ export function createCrashPoint(interference: Interference | undefined): {
       if (!hasCrashed && point !== 'before-step' && (await interference?.at(point, event, step)) === 'crash')
         hasCrashed = true;
       if (!hasCrashed) return;
-      // A real crash closes connections and frees whatever the handler holds. Here an error unwinds the handler and rolls
-      // back its transaction. No further step starts, and the attempt stops before it commits or settles.
+      // A real crash closes connections and frees the handler's resources. To simulate that, throw an error, which
+      // unwinds the handler and rolls back its transaction. No further step starts, and the attempt stops before it
+      // commits or records its outcome.
       if (inTransaction === true || step !== undefined) throw new Error('simulated crash');
       resolve(undefined);
       await new Promise(() => {});

@@ -2,9 +2,9 @@
 import { OUTBOX_SOURCE, sourceOfMessage } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { Checkpoint } from '../../../lambda/core/ports.ts';
 
-/** A hold or crash at one point, in the first attempt of an event or message that reaches that point. */
+/** A pause (hold) or crash that is injected into the first attempt of an event or message that reaches `point`. */
 export interface Fault {
-  /** `hold` lets the next event run first. */
+  /** `hold` pauses the attempt and lets the next event run first. */
   readonly action: 'hold' | 'crash';
   readonly point: Checkpoint | 'statement';
   /** The inbox key of the event or message. */
@@ -15,7 +15,7 @@ export interface Fault {
 
 const MAX_SQL_CHARACTERS = 80;
 
-/** Describes a fault in one sentence. `sql` is the statement that is held. */
+/** Describes a fault in one sentence. `sql` is the statement before which the attempt is paused. */
 export function describeFault({ action, point, key, which }: Fault, sql = ''): string {
   const text = sql.trim().replace(/\s+/g, ' ');
   const when: Readonly<Record<Fault['point'], string>> = {
@@ -29,7 +29,7 @@ export function describeFault({ action, point, key, which }: Fault, sql = ''): s
   return `${nameOf(key)} ${action === 'hold' ? 'is held' : 'crashes'} ${when[point]}`;
 }
 
-/** The subject of a sentence about the event or message with this inbox key. */
+/** Returns the name that a failure report uses for the event or message with this inbox key. */
 export function nameOf(key: string): string {
   const id = key.slice(key.indexOf('#') + 1);
   return sourceOfMessage(key) === OUTBOX_SOURCE ? `The consumer of ${id}` : id;

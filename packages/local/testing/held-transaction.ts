@@ -1,11 +1,14 @@
-/** Whether another attempt can run while a SQL transaction is held, and when the held one has to continue. */
+/**
+ * Supports pausing (holding) an attempt inside its SQL transaction. Determines whether another attempt can run during
+ * the pause, and when the paused attempt must resume.
+ */
 import timers from 'node:timers/promises';
 import type { HeldTransaction } from '../../../lambda/core/interleave.ts';
 
 // Captured at import, before a test can install fake timers.
 const { setTimeout: sleep } = timers;
 
-/** The races that a run could not check, each as a sentence with its remedy. */
+/** The messages for races that `testSchedules` could not check. Each gives the reason and, if possible, a remedy. */
 export const UNCHECKED = {
   pglite: 'Races between SQL statements were not checked, because PGlite has one connection. Use a PostgreSQL server.',
   oneConnection:
@@ -22,10 +25,12 @@ export const UNCHECKED = {
 
 const pgliteClients = new WeakMap<object, boolean>();
 
-/** Returns why no second transaction can run beside this one, if that is known in advance. */
+/**
+ * Returns the reason why a second transaction cannot run concurrently with this one, or `undefined` if none is known.
+ */
 export async function findObstacle({ query, clients }: HeldTransaction): Promise<string | undefined> {
   const [client = {}] = clients;
-  // Asks the database, because Kysely and Prisma do not expose their driver.
+  // Detect PGlite by querying the database version, because Kysely and Prisma do not expose their driver.
   if (!pgliteClients.has(client)) {
     const [row] = await query('select version() as version');
     pgliteClients.set(client, /emscripten|wasm/i.test(row?.['version'] ?? ''));
@@ -34,22 +39,31 @@ export async function findObstacle({ query, clients }: HeldTransaction): Promise
   return Object(client).options?.max === 1 ? UNCHECKED.oneConnection : undefined;
 }
 
-/** `pg_locks` is read afresh for each statement, unlike `pg_stat_activity`. */
+/**
+ * Lists the sessions that are waiting for a lock of this session. It uses `pg_locks` because `pg_stat_activity` does
+ * not change within a transaction.
+ */
 const BLOCKED_BY_THIS_SESSION =
   'select pid::text from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))';
 
-/** Polls are counted instead of timed, so that a busy machine waits longer. They end before Oncehook's connect timeout. */
+/**
+ * The wait is limited by the number of polls rather than by elapsed time, so that it lasts longer on a busy machine.
+ * The limit is about one second, which is shorter than Oncehook's connect timeout.
+ */
 const POLL_MS = 10;
 const MAX_IDLE_POLLS = 100;
 
-/** How a hold ended. `blocked` means that the other attempt waits for a lock of the held transaction. */
+/**
+ * Why a paused attempt resumes: the other attempt has `finished`, is `blocked` by a lock of the paused transaction, or
+ * has `stalled` without making progress.
+ */
 export type HoldResult = 'finished' | 'blocked' | 'stalled';
 
 /**
- * Waits until `other` has finished, or cannot go on without the held attempt.
+ * Keeps an attempt paused until the `other` attempt has finished or cannot continue without it.
  *
- * @param transaction Absent if the attempt is held outside a SQL transaction.
- * @param progress Changes whenever an attempt reaches a checkpoint or a statement.
+ * @param transaction The paused attempt's SQL transaction. Absent if the attempt is paused outside a transaction.
+ * @param progress Returns a counter that changes whenever an attempt reaches a checkpoint or a statement.
  */
 export async function holdDuring(
   transaction: HeldTransaction | undefined,
@@ -62,7 +76,8 @@ export async function holdDuring(
   );
   for (let idlePolls = 0, seen = progress(); idlePolls < MAX_IDLE_POLLS; seen = progress()) {
     if (await Promise.race([finished, sleep(POLL_MS, false)])) return 'finished';
-    // The poll fails in a transaction that the handler has aborted, and is about to roll back to a savepoint.
+    // The query fails if an error has aborted the transaction and the handler has not yet rolled back to a savepoint.
+    // Treat that as `blocked`, so that the paused attempt resumes.
     const blocked =
       transaction === undefined ? [] : await transaction.query(BLOCKED_BY_THIS_SESSION).catch(() => undefined);
     if (blocked === undefined || blocked.length > 0) return 'blocked';

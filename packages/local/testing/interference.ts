@@ -1,9 +1,9 @@
 /**
- * Injects one schedule's fault, and lists the faults that the schedule allows.
+ * Injects one schedule's fault, and records every point at which a fault could be injected.
  *
- * While an attempt is held, the next event runs to its end. If that event needs a lock of the held SQL transaction, both
- * continue at once, as they would in production. The held attempt then waits for the other before it settles, so that
- * the rest of the schedule is sequential again.
+ * While an attempt is paused (held), the next event runs to completion. If that event needs a lock that the paused SQL
+ * transaction owns, both attempts continue concurrently, as they would in production. The resumed attempt then waits
+ * for the other one before it reports its outcome, so that the rest of the schedule is sequential again.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { HeldTransaction, Interleave } from '../../../lambda/core/interleave.ts';
@@ -11,7 +11,7 @@ import type { Interference } from './control.ts';
 import { describeFault, type Fault, nameOf } from './fault.ts';
 import { findObstacle, holdDuring, UNCHECKED } from './held-transaction.ts';
 
-/** What the interference needs from the schedule that is being played. */
+/** The callbacks through which fault injection controls the running schedule. */
 export interface Stage {
   /** Whether another event or message could run now. */
   hasNext(): boolean;
@@ -25,28 +25,32 @@ export interface ScheduleInterference extends Interference {
   readonly faults: ReadonlyMap<string, Fault>;
   readonly unchecked: ReadonlySet<string>;
   /**
-   * Waits for the event that ran during a hold. Its error is thrown here, so that it is not mistaken for a handler's
-   * error.
+   * Waits for the event that ran while another attempt was paused. If running that event threw an error, the error is
+   * thrown here rather than in the paused attempt, where it would be mistaken for a handler error.
    */
   finish(): Promise<unknown>;
 }
 
-/** Creates the interference of one schedule. Without `due`, it only observes. */
+/**
+ * Creates the fault injector for one schedule. `due` is the fault to inject. Without it, the injector only records the
+ * faults that are possible.
+ */
 export function createInterference(due: Fault | undefined, stage: Stage): ScheduleInterference {
   const faults = new Map<string, Fault>();
   const unchecked = new Set<string>();
   const withTransaction = new Set<string>();
-  // The next event must not inherit the held handler's context, or its ambient queries would join that transaction.
+  // The next event must not inherit the paused handler's async context, or its queries on the ambient client would run
+  // in the paused handler's transaction.
   const inTestContext = AsyncLocalStorage.snapshot();
   let pending = JSON.stringify(due);
   let next: Promise<unknown> | undefined;
   let progress = 0;
 
-  /** Notes that the fault is possible here, and returns whether it happens. */
+  /** Records that this fault is possible, and returns whether it is the fault to inject now. */
   function reach(fault: Fault, sql?: string): boolean {
     progress += 1;
     const id = JSON.stringify(fault);
-    // Holding the last event would repeat the schedule without a fault.
+    // Record a hold only if another event can run during the pause. Otherwise the hold would have no effect.
     if (fault.action === 'crash' || stage.hasNext()) faults.set(id, fault);
     if (id !== pending) return false;
     pending = '';
@@ -81,7 +85,7 @@ export function createInterference(due: Fault | undefined, stage: Stage): Schedu
           held = undefined;
         });
       }
-      // Statements that the handler has not awaited stay behind the held one.
+      // During a pause, later statements wait too, so that statements issued without `await` keep their order.
       return held;
     };
   };
@@ -97,7 +101,8 @@ export function createInterference(due: Fault | undefined, stage: Stage): Schedu
       if (point === 'settle') return 'continue';
       if (point === 'before-mark' && !withTransaction.has(key) && stage.hasNext()) unchecked.add(UNCHECKED.route);
       if (point === 'before-transaction' && reach({ action: 'hold', key, point, which })) await startNext();
-      // The handler is still running, so it may hold something that the next event needs.
+      // The paused handler may own a resource that the next event needs, such as a mutex. `hold` therefore resumes the
+      // handler if the next event stalls.
       if (point === 'after-step' && reach({ action: 'hold', key, point, which })) await hold(key);
       return point !== 'before-transaction' && reach({ action: 'crash', key, point, which }) ? 'crash' : 'continue';
     },

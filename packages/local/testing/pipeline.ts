@@ -1,4 +1,4 @@
-/** The deployed functions, wired to in-memory services. This file plays the part of the stack and of Lambda. */
+/** Connects the code of the deployed functions to in-memory services, replacing the CloudFormation stack and Lambda. */
 
 import { startInvocation, systemChance } from '../../../lambda/adapters/system.ts';
 import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';

@@ -1,6 +1,6 @@
 /**
  * Connects a test receiver to application code that reads `process.env`: `secret()` and the handlers' own DynamoDB
- * clients. The environment is process-wide, so it belongs to the receiver that was used last.
+ * clients. There is only one `process.env`, so it holds the settings of the most recently used receiver.
  */
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
@@ -24,7 +24,10 @@ export interface ProcessEnvironment {
 const open = new Map<Store, Variables>();
 let replaced: Variables = {};
 
-/** A client created at import keeps its endpoint across tests, so one server outlives all receivers. */
+/**
+ * All receivers share one server that stays open, because a client that is created at import time keeps its endpoint
+ * across tests.
+ */
 const sharedEndpoint = once(async (): Promise<string> => {
   const path = `/${randomUUID()}/`;
   const server = createServer((request, response) => {

@@ -9,22 +9,25 @@ import { type Fault, nameOf } from './fault.ts';
 import { createInterference } from './interference.ts';
 
 export interface Schedule {
-  /** Indexes into the list of events. */
+  /** The delivery order, as indexes into the list of events. */
   readonly order: readonly number[];
   readonly withDuplicates?: boolean;
   readonly fault?: Fault;
 }
 
 export interface Played {
-  /** What happened, one sentence each. */
+  /** The schedule's steps for the failure report, one sentence per step. */
   readonly steps: readonly string[];
-  /** The faults that this order allows. */
+  /** The faults that can be injected when the events are delivered in this order. */
   readonly faults: readonly Fault[];
-  /** The races that could not be provoked, one sentence each. */
+  /** The races that could not be checked, with one sentence for each. */
   readonly unchecked: ReadonlySet<string>;
 }
 
-/** A provider's retry comes after the lease of a crashed attempt has ended. */
+/**
+ * The delay before the simulated provider retries a delivery. It is long enough for a crashed attempt's lease to
+ * expire.
+ */
 const RETRY_MS = 60_000;
 const MAX_RETRIES = 100;
 
@@ -54,7 +57,8 @@ export async function play(
   async function deliver(index: number | undefined): Promise<void> {
     const event = events[index ?? -1];
     if (index !== undefined && event !== undefined) {
-      // An event cannot be delivered before it and all earlier ones have happened.
+      // Before delivering an event, run any pending `occur` callbacks of this event and of all earlier events in the
+      // list.
       while (events.length - notYetOccurred.length <= index) await notYetOccurred.shift()?.();
       const { source, body, occur: _, ...options } = event;
       const { status, outcome, reason } = await control.send(source, body, options, `event-${index + 1}`);

@@ -30,7 +30,8 @@ import { validateOptions } from './validate-options.ts';
  */
 export const testReceiver: CreateTestReceiver = async (options: TestReceiverOptions) => {
   validateOptions(options);
-  // The public types are structural, because the two packages do not depend on each other.
+  // The cast is needed because the public types only describe the shape of `Sources`. They cannot import it, because
+  // `oncehook-local` and `oncehook` do not depend on each other.
   const defined = options.sources as Sources;
   const sources = new Map([...defined].map(([name, each]) => [name, withoutVerification(each)]));
   const consumer = options.consumer as Consumer | undefined;

@@ -5,12 +5,17 @@ import { type Played, play, type Schedule } from './schedule.ts';
 import { validateScheduleOptions } from './validate-options.ts';
 
 /**
- * Checks handlers against the ways in which events can arrive. It delivers `events` in every order: once each, with
- * duplicates, with one attempt held at each of its effects while the next runs, and with a crash after each step's call
- * and around each commit, including the consumer's. After each schedule it drains the queues and calls `check`.
+ * Tests handlers against the ways in which events can arrive. Each way is called a schedule. `events` are delivered in
+ * every order, and each order is run:
+ * - with each event delivered once;
+ * - with duplicates;
+ * - with one attempt paused at each of its side effects while the next event runs;
+ * - with a crash after each step's call, and before and after each commit, including the consumer's commits.
  *
- * Holding an attempt between SQL statements takes a PostgreSQL server and a pool of two connections. The result's
- * `unchecked` lists the races that could not be provoked.
+ * After each schedule, the queues are drained and `check` is called.
+ *
+ * Pausing an attempt between SQL statements requires a PostgreSQL server and a pool of at least two connections. The
+ * result's `unchecked` property lists the races that could not be checked.
  *
  * @example
  * await testSchedules({
@@ -29,7 +34,7 @@ export const testSchedules: TestSchedules = async (options) => {
   const run = createRunner(options, unchecked, warnings);
   const shuffle = createShuffle(seed);
 
-  // Schedules run from the simplest up, so the first failure is the one to report.
+  // Simpler schedules run first, so the first failure is also the easiest to understand.
   const { orders, isComplete } = chooseOrders(events.length, Math.ceil(maxSchedules / 4), shuffle);
   const faulty: Schedule[] = [];
   for (const order of orders) faulty.push(...(await run({ order })).faults.map((fault) => ({ order, fault })));
@@ -37,10 +42,12 @@ export const testSchedules: TestSchedules = async (options) => {
     ...orders.map((order) => ({ order, withDuplicates: true })),
     ...faulty.toSorted((a, b) => Number(isHeld(b)) - Number(isHeld(a))),
   ];
-  // A sample prefers the original order, whose failures are the easiest to read.
+  // When sampling, prefer schedules that keep the events' original order, because their failures are the easiest to
+  // read.
   const preferred = shuffle(all.filter(({ order }) => order === orders[0])).slice(0, maxSchedules / 2);
   const room = maxSchedules - orders.length;
-  // Faults inside a handler can far outnumber the others, and must not crowd them out of a sample that has room for them.
+  // Schedules with a fault inside a handler can far outnumber all others. Include all of the other schedules first if
+  // they fit, so that random sampling does not leave them out.
   const basic = all.filter((schedule) => !isInsideHandler(schedule));
   const chosen = new Set(
     [...new Set([...(basic.length <= room ? basic : []), ...preferred, ...shuffle(all)])].slice(0, room),
@@ -94,8 +101,8 @@ function createRunner<Table extends string>(
         const { action, point } = schedule.fault ?? {};
         const repeatsStep = action === 'crash' && point === 'after-step';
         const message = `check failed after this schedule:\n${steps}\n${Object(cause).message ?? cause}${repeatsStep ? STEP_ADVICE : ''}`;
-        // This is only a warning by default, because a check that counts a harmless step's calls looks the same as one
-        // that detects a double refund.
+        // By default, a failure after a repeated step is only a warning. It may be a real bug, such as a double refund,
+        // but `check` may also just be counting the calls of a step that is safe to repeat.
         if (!repeatsStep || options.strictSteps === true) throw new Error(message, { cause });
         if (warnings.length === 0) warnings.push(message);
       }

@@ -65,7 +65,7 @@ function contains(value: AttributeValue | undefined, part: AttributeValue | unde
   return value.L?.some((element) => isEqual(element, part)) ?? false;
 }
 
-/** Whether an item meets a condition; a missing item is one without attributes. */
+/** Whether an item meets a condition. A missing item is passed as an item without attributes. */
 export function evaluate(condition: Condition, item: Item): boolean {
   switch (condition.kind) {
     case 'and':

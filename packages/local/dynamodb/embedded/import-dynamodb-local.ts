@@ -15,7 +15,7 @@ type Run = Store['run'];
 interface TableInfo {
   readonly Attributes: readonly AttributeDefinition[];
   readonly GSIList?: readonly GlobalSecondaryIndex[];
-  /** Key columns by index name. The table's own are under the empty name. */
+  /** The key columns by index name. The table's primary key is listed under the empty string. */
   readonly SQLiteIndex: { readonly '': readonly { DynamoDBAttribute: AttributeDefinition; KeyType: string }[] };
   readonly TimeToLiveAttributeName?: string;
 }
@@ -31,7 +31,7 @@ const TABLES = `
  * @throws UserError if the file cannot be read
  */
 export function importDynamoDbLocal(file: string, run: Run): string {
-  // SQLite writes to a database to recover it after a crash, so it only gets a copy.
+  // Open a copy of the database, because SQLite modifies the file when it recovers from a crash.
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-import-'));
   let database: DatabaseSync | undefined;
   try {

@@ -20,11 +20,14 @@ export type Entry =
 
 export interface Journal {
   readonly entries: readonly Entry[];
-  /** Whether the entries include those of the folder's DynamoDB Local database. */
+  /** Whether the tables of the data folder's DynamoDB Local database have already been imported into the journal. */
   readonly hasImported: boolean;
 }
 
-/** The first line. It has the form of an action without effect, so that release 7e2a0ef can still open the file. */
+/**
+ * The journal's first line, which carries the format version. It is written as a harmless `ListTables` action, so that
+ * release 7e2a0ef can still open the file.
+ */
 const HEADER = { v: DATA_VERSION, kind: 'action', action: 'ListTables', input: {} } as const;
 
 type Line = Entry & { readonly v?: number; readonly hasImported?: boolean };

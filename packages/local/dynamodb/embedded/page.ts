@@ -48,7 +48,9 @@ function take(items: readonly Item[], limit: number | undefined): readonly Item[
   return full === -1 ? items : items.slice(0, full + 1);
 }
 
-/** Reads one page of the candidates: limit first, then filter, then projection, as the service does. */
+/**
+ * Reads one page of items from `candidates`. Like DynamoDB, it applies the limit, then the filter, then the projection.
+ */
 export function readPage(view: View, candidates: readonly Item[], request: PageRequest): Page {
   if (request.limit !== undefined && request.limit < 1) {
     throw validationException('Limit must be greater than or equal to 1');

@@ -58,7 +58,8 @@ export interface KeyCondition {
 }
 
 /**
- * Returns the condition if it names one partition by equality and at most one range of its sort key.
+ * Validates a Query's key condition. It must compare the partition key for equality, and can have at most one condition
+ * on the sort key.
  * @throws ValidationException otherwise.
  */
 export function checkKeyCondition(schema: KeySchema, condition: Condition | undefined): KeyCondition {

@@ -23,19 +23,19 @@ import { parseExpressions } from './parse-expressions.ts';
 import { checkIndexKeys, findTable, type Table, type Tables } from './table.ts';
 import { applyUpdate } from './update.ts';
 
-/** One checked write, ready to be tried on the current item. */
+/** A validated write request, ready to be applied to the current item. */
 export interface Write {
   readonly table: Table;
   readonly key: string;
   /**
-   * Compares the request with the table's schema. Within a transaction a failure here is a cancellation reason.
+   * Validates the request against the table's schema. In a transaction, a failure is reported as a cancellation reason.
    * @throws ValidationException
    */
   readonly check: () => void;
   readonly condition: Condition | undefined;
   /** Whether a failed condition returns the current item. */
   readonly showsOld: boolean;
-  /** Paths an update names, for `UPDATED_OLD` and `UPDATED_NEW`. */
+  /** The attribute paths in the update expression, whose values `UPDATED_OLD` and `UPDATED_NEW` return. */
   readonly paths: readonly Path[];
   /**
    * Computes the item after the write, or `undefined` if there will be none.

@@ -29,7 +29,8 @@ export function dynamoDbContext(action: string, input: Readonly<Record<string, u
   const attributes = [...new Set([...inItems, ...inExpressions])];
   const everything = input['IndexName'] === undefined ? 'ALL_ATTRIBUTES' : 'ALL_PROJECTED_ATTRIBUTES';
   const select = input['Select'] ?? (input['ProjectionExpression'] === undefined ? everything : 'SPECIFIC_ATTRIBUTES');
-  // The key schema is unknown here, so only a key without a sort key is reported.
+  // `dynamodb:LeadingKeys` is set only if the key has a single attribute. The key schema is unknown here, so a
+  // partition key cannot be distinguished from a sort key.
   const key = Object.values(recordOf(input['Key'])).flatMap((value) => Object.values(recordOf(value)).map(String));
   return {
     ...(key.length === 1 && { 'dynamodb:LeadingKeys': key }),

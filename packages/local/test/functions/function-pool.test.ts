@@ -29,7 +29,7 @@ async function startMeeting(count: number) {
 
 describe('an emulated function', () => {
   it('gets Lambda’s environment variables and inherits only PATH', async () => {
-    // This variable is inherited too, if the machine that runs the tests sets it.
+    // Instances also inherit NODE_EXTRA_CA_CERTS, so unset it in case the machine that runs the tests defines it.
     vi.stubEnv('NODE_EXTRA_CA_CERTS', undefined);
     const { run, pool } = start();
 

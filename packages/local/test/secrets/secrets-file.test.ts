@@ -53,7 +53,7 @@ it('the running emulator reloads the secrets file after each valid edit', async 
   save('{"app": "second"}');
   await vi.waitFor(() => expect(noticesOf('reloaded')).toHaveLength(2), WAIT);
   expect(await stored()).toBe('second');
-  // An instance would keep the first value in its cache for five minutes.
+  // The instances must be stopped, because they would otherwise use the old value from their cache for five minutes.
   await vi.waitFor(() => expect(aws.instances()).toEqual([]), WAIT);
   expect(JSON.stringify(notices)).not.toMatch(/first|hush|second/);
 }, 60_000);

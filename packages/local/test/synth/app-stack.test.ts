@@ -6,8 +6,8 @@ import { startGuardian } from '../../processes/guardian.ts';
 import { createAppStack } from '../../synth/app-stack.ts';
 
 /**
- * An app with one function. Its code and memory size come from `handler.json`, or from the file that `from` names
- * there.
+ * An app with one function. Its code and memory size come from `handler.json`. If that file has a `from` property, they
+ * come from the file that the property names.
  */
 const APP = `
   const { mkdirSync, readFileSync, writeFileSync } = require('node:fs');
