@@ -34,7 +34,7 @@ export const HISTORY = {
   timeIndex: 'timeline',
   bodyIndex: 'bodyId',
   tagIndexes: ['tag0', 'tag1', 'tag2', 'tag3', 'tag4'],
-  /** With the keys and the TTL, the attributes that are readable without the payload permission. */
+  /** The attributes, besides the keys and the TTL, that can be read without permission to read payloads. */
   metadataAttributes: ['revision', 'record'],
   /** Input of the scheduled invocation of the worker that deletes unreferenced bodies. */
   cleanupEvent: { oncehook: 'history-cleanup' },
@@ -193,11 +193,11 @@ export const OUTCOME_MESSAGE = 'event outcome';
  */
 export const MAX_MESSAGE_BYTES = 1024 * 1024;
 
-/** Receives after which SQS itself moves a message to the dead-letter queue. */
+/** The number of receives after which SQS itself moves a message to the dead-letter queue. */
 export const MAX_RECEIVES = {
   /**
-   * A backstop: attempts are counted on the inbox row. A receive hides a message for at most 1.5 hours, so it reaches the
-   * dead-letter queue with over half of its 14 days left.
+   * Only a backstop, because attempts are counted on the inbox row. Each receive hides a message for at most 1.5 hours,
+   * so the message reaches the dead-letter queue with over half of its 14 days of retention left.
    */
   events: 100,
   /** The maximum that SQS allows. The consumer dead-letters messages itself, and every wait uses a receive. */

@@ -145,7 +145,8 @@ export function defineSources(
       const unforwardable = [...rules.values()].flatMap(
         (rule) => forwardingOf(rule.handle)?.problems(rule, source) ?? [],
       );
-      // The general advice, such as to process inline, would be wrong for a source that forwards.
+      // Report forwarding problems instead of the general conflicts, whose advice (such as to process inline) would be
+      // wrong for a source that forwards.
       found.push(...(unforwardable.length > 0 ? new Set(unforwardable) : conflictsIn(source)));
       defined.set(name, source);
     }
@@ -163,13 +164,14 @@ const keyProblems = (key: string): readonly string[] =>
 const defaultProcess = ({ redelivers, batch, deadline }: AnyPreset): Source['process'] =>
   !redelivers || batch !== undefined || (deadline !== undefined && deadline <= SHORT_DEADLINE) ? 'queued' : 'inline';
 
-/** Spreading a class instance would lose its methods and getters. */
+/** Copies a rule together with its inherited methods and getters, which spreading a class instance would lose. */
 function copyRule(rule: EventRule<never>): EventRule<never> {
   const inherited = RULE_OPTIONS.filter((name) => name in Object(rule) && !Object.hasOwn(rule, name)).map((name) => {
     const value: unknown = Reflect.get(rule, name);
     if (name === 'serialize' && typeof value === 'function' && callsOwnSerialize(rule))
       return [name, keyIfAny((event) => value.call(rule, event))];
-    // Binding drops a function's properties, which SQL handlers and schemas have.
+    // `bind` drops a function's properties, which SQL handlers and schemas need. So the properties are copied, and a
+    // schema is not bound.
     return [name, typeof value === 'function' && name !== 'schema' ? Object.assign(value.bind(rule), value) : value];
   });
   return { ...rule, ...Object.fromEntries(inherited) };

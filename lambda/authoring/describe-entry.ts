@@ -34,7 +34,10 @@ export interface SourceDescription {
   readonly typesWithTies: readonly string[];
   /** Whether a rule has `order` without `scope`. */
   readonly hasUnscopedOrder?: boolean;
-  /** Whether the handler of such a rule visibly calls `alsoOnce`. A call in another function is not seen. */
+  /**
+   * Whether the handler of a rule with unscoped `order` calls `alsoOnce` in its own source text. A call in another
+   * function is not detected.
+   */
   readonly usesDefaultScope?: boolean;
   /** Whether its batch entries have no ID, and the source does not specify how to treat identical entries. */
   readonly hasAmbiguousEntries?: boolean;

@@ -6,7 +6,10 @@ const ordersIn = ({ rules }: Source, scope: string | undefined): boolean =>
 /** Stripe's object IDs are unique across accounts, so equal IDs always mean the same resource. */
 const isStripe = ({ provider }: Source): boolean => provider.name === 'stripe';
 
-/** Tells each rule that shares a scope which other sources are known to update the same resources. */
+/**
+ * Adds `orderPeers` to each rule that shares an order scope: the other sources that are known to update the same
+ * resources.
+ */
 export function withOrderPeers(sources: Sources): Sources {
   const all = [...sources.values()];
   const link = (source: Source): Source['rules'] =>

@@ -1,7 +1,7 @@
 /**
- * Rule classes could have a helper method named `serialize` before that name became the lock option. A class that calls
- * the method itself may mean either, so the event is locked only if the method returns a valid key for it. A needless
- * lock changes no result.
+ * Keeps rule classes working that had a helper method named `serialize` before that name became the lock option. If a
+ * class calls the method itself, it may be a helper or the option, so the event is locked only if the method returns a
+ * valid lock key. An unnecessary lock changes no result.
  */
 import { readLockKey } from '../core/inbox/lock.ts';
 

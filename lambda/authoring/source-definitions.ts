@@ -41,7 +41,10 @@ type BodiesOf<Preset> = Preset extends TypedBodies<infer Bodies> ? Bodies : unkn
 
 type IsTyped<Preset> = [keyof BodiesOf<Preset>] extends [never] ? false : true;
 
-/** Nothing is inferred for a source with only inline handlers, so their parameters take their types from here. */
+/**
+ * TypeScript infers nothing for a source with only inline handlers, so this type supplies the types of their
+ * parameters.
+ */
 type InlineHandlers<Bodies> = [keyof Bodies] extends [never]
   ? SourceDefinition<Readonly<Record<string, unknown>>>
   : unknown;
@@ -67,7 +70,8 @@ type BodyFor<Bodies, Key> = Key extends `${infer Prefix}*`
 
 /** Lets an editor suggest the preset's event types without restricting the keys. */
 interface SuggestedTypes<Preset, Bodies> {
-  // Until a key's body is inferred, `EventEntry` types an inline handler's parameters. `object` keeps it from rejecting any.
+  // Until a key's body is inferred, `EventEntry` supplies the parameter types of an inline handler. The union with
+  // `object` ensures that no handler is rejected here.
   readonly on: {
     readonly [Type in TypesOf<Preset>]?: Type extends keyof Bodies ? unknown : EventEntry<unknown> | object;
   };

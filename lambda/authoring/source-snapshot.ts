@@ -8,7 +8,7 @@ import type { Source } from './define-sources.ts';
 /** Raise it when an older CLI would misread a snapshot. That CLI then falls back to the application's code. */
 const VERSION = 1;
 
-/** Replaces each function, so that a reader knows that there was one. */
+/** The placeholder that is stored instead of each function, so that the CLI knows that the option was set. */
 const CODE = '$code';
 
 /** The key of a receiver's snapshots in the template's `Metadata` section. */

@@ -19,11 +19,15 @@ import { postMessage } from './post-message.ts';
 
 export type Deliver = (message: QueueMessage, invocation: Invocation) => Promise<MessageOutcome>;
 
-/** An unresponsive target is skipped for this many timeouts, so it takes at most a quarter of an instance's time. */
+/**
+ * After a timeout, a target is skipped for this multiple of its timeout, so that an unresponsive target takes at most a
+ * quarter of an instance's time.
+ */
 const SKIPPED_TIMEOUTS = 3;
 
 /**
- * A message that is kept without a delay returns after the queue's visibility timeout, until SQS moves it to the DLQ.
+ * Creates the message handler of the deliver function. If it returns `keep` without setting a delay, SQS redelivers the
+ * message after the queue's visibility timeout, and eventually moves it to the DLQ.
  */
 export function createDeliver(deps: DeliverDeps): Deliver {
   const breakers = new Map(

@@ -25,10 +25,16 @@ export interface ReceiveFunction extends Serve<HttpResponse> {
   makeReady(): Promise<void>;
 }
 
-/** Several times what both calls normally take, and a sixth of the shortest provider deadline. */
+/**
+ * The time limit for the warm-up. It is several times what its two calls normally take, and a sixth of the shortest
+ * provider deadline.
+ */
 const WARM_UP_TIMEOUT = milliseconds(500);
 
-/** Covers both SDK attempts. The SDK's own timeout ends at the response headers, and all deliveries share one read. */
+/**
+ * The time limit for reading the signing secrets, including both SDK attempts. The SDK's own timeout ends at the
+ * response headers, so a stalled body would block every delivery that shares the read.
+ */
 const SECRET_TIMEOUT = milliseconds(3500);
 
 /**

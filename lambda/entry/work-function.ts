@@ -39,7 +39,8 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     ...(history !== undefined && { recordOutcomes: history.recordOutcomes, onUnclaimed: history.onUnclaimed }),
   };
   const work = createWork(deps);
-  // An event from history has its body inline, which may be too large for a dead letter.
+  // The body store is passed because an event loaded from history has its body inline, which may be too large for an
+  // SQS message.
   const deadLetters = createDeadLetters(retries.sqs, config.eventsDlqUrl, parts.bodies);
   const extraAttempt = createExtraAttempt({ ...deps, deadLetters, load: history?.load });
   return retries.during(async (event: unknown, invocation) => {

@@ -60,7 +60,10 @@ export async function* sendPending(
   }
 }
 
-/** A message of `doctor --deep` that an external consumer or an outbound target could otherwise receive. */
+/**
+ * Whether a message is a synthetic one from `doctor --deep` that must not be sent, because an external consumer or an
+ * outbound target could receive it.
+ */
 const isWithheld = ({ id, topic }: PendingMessage): boolean => isSyntheticMessage(id) && topic !== CONSUMED_TOPIC;
 
 const UNMENTIONED: SendResult = { kind: 'not-sent', reason: 'missing from the SQS response' };

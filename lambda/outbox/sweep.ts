@@ -19,7 +19,10 @@ export interface SweepDeps extends SendDeps {
 /** With less time left, the run ends and leaves the remaining rows to the next one. */
 const TIME_TO_END_MS = 5000;
 
-/** The 1 MB pages that a run holds at once: more messages than it has time to send, and a small part of its memory. */
+/**
+ * The number of 1 MB scan pages that a run holds at once. They contain more messages than a run has time to send, and
+ * use a small part of its memory.
+ */
 const PAGES_PER_GROUP = 16;
 
 export interface SweepResult {

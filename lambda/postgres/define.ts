@@ -78,7 +78,10 @@ export interface Postgres<Tx> extends OptionalRoute {
   override(database: Database<unknown>, options?: { readonly checkConnect?: boolean | undefined }): Promise<() => void>;
 }
 
-/** What {@link postgres} returns. It is separate, so that an object that implements {@link Postgres} needs no new members. */
+/**
+ * The return type of {@link postgres}. It is separate from {@link Postgres}, so that existing implementations of that
+ * interface need no new members.
+ */
 export interface PostgresWithRoutes<Tx> extends Postgres<Tx> {
   /**
    * Wraps an application's Fetch API route, so that its SQL writes commit once for each event that `forward` sends. They

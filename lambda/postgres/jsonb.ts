@@ -15,7 +15,8 @@ export function toJsonb(value: unknown): { toJSON(key?: string): unknown; toStri
   return {
     toString: () => text,
     toJSON(key) {
-      // Prisma's models call this without a key, and pass text that is tagged like this to PostgreSQL unchanged.
+      // Prisma's model methods call `toJSON` without a key. Prisma passes a value with this `$type` tag to PostgreSQL
+      // unchanged.
       if (key === undefined) return { $type: 'Json', value: text };
       // Prisma's raw queries serialize their parameters as an array and parse it again, which rounds large integers.
       if (/^\d+$/.test(key) && JSON.stringify(JSON.parse(text)) !== text)

@@ -89,7 +89,8 @@ function earlierIdRules(): readonly EarlierIdRule[] {
         [{ json: ['CallSid'] }, { json: ['CallStatus'] }],
         { header: 'i-twilio-idempotency-token' },
       ],
-      // A message reaches each status once. A call has many callbacks with one status.
+      // An earlier row with a different body is a duplicate for a message, which reaches each status once. For a call
+      // it is ambiguous, because a call has many callbacks with the same status.
       onOtherBody: (body) => (has(body, 'CallStatus') ? 'ambiguous' : 'duplicate'),
     },
     { ...common, version: 2, id: [] },

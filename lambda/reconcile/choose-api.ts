@@ -41,7 +41,7 @@ export function chooseApi(
   };
 }
 
-/** The period of a scheduled run. A missing event is reported for at least a day. */
+/** How far back a scheduled run looks. It is at least a day, so that a missing event is reported for that long. */
 export const lookBackOf = (every: DurationMs): DurationMs => milliseconds(Math.max(days(1), 2 * every));
 
 /** @throws UserError when a source has reconcile options that cannot work. */

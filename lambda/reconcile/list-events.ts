@@ -61,11 +61,15 @@ function reportOf(
   const existed = ({ createdAt }: Endpoint): boolean => createdAt === undefined || createdAt <= sentAt;
   if (!own.some(existed)) return 'before-endpoint';
   if (pendingEndpoints === 0) return 'acknowledged';
-  // The count covers the whole account, so it proves a failed delivery only if every endpoint is pending.
+  // The provider counts pending endpoints across the whole account, so the count proves a failed delivery to this
+  // source only if every endpoint is pending.
   return (pendingEndpoints ?? 0) >= [...own, ...others].filter(existed).length ? 'unacknowledged' : 'unknown';
 }
 
-/** A custom ID computed from another version's body may name the wrong inbox record. */
+/**
+ * Throws if the event list and an endpoint use different API versions. The source's `id` function could then compute a
+ * different ID from the listed body, and the wrong inbox record would be checked.
+ */
 function requireSameVersion({ title }: ProviderApi, { apiVersion: listed }: SentEvent, own: readonly Endpoint[]): void {
   const other = own.find(({ apiVersion = listed }) => apiVersion !== listed);
   if (listed === undefined || other === undefined) return;

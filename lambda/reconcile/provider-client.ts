@@ -42,7 +42,7 @@ export interface ProviderTransport {
 /** Attempts at one request, the first included. */
 const MAX_TRIES = 5;
 
-/** A longer rate limit fails the run instead. */
+/** The longest wait for a rate limit. If the provider asks for a longer one, the run fails. */
 const LONGEST_WAIT = seconds(120);
 
 type HttpResponse = Extract<HttpResult, { kind: 'answered' }>;

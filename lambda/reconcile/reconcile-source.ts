@@ -69,7 +69,8 @@ async function compare(deps: ReconcileSourceDeps, name: string, interruption: Ab
 }
 
 /**
- * An event that is kept until it has a handler has no inbox row. It is assumed to be in the DLQ, unless that is empty.
+ * Guesses whether an event is in the DLQ, without reading its messages. An event that was parked for lack of a handler
+ * has no inbox row, so it is assumed to be in the DLQ unless the DLQ is empty.
  */
 function guessReason(source: Source, depthOfDlq: () => Promise<number>): OtherPlaces['reasonInDlq'] {
   let depth: Promise<number> | undefined;

@@ -31,7 +31,7 @@ export interface Unapplied extends Pick<ListedEvent, 'sentAt' | 'handle' | 'endp
   /** The inbox's ID, or the provider's if the event cannot be identified. */
   readonly eventId: string;
   readonly type: string;
-  /** Whether the receiver acknowledges it before it has an inbox record. */
+  /** Whether the receiver acknowledges this event before writing its inbox record. */
   readonly isQueuedFirst: boolean;
   readonly outcome: ReconcileOutcome;
 }
@@ -141,7 +141,10 @@ async function* lookUp(
 const isAbsentOrParked = (listed: ListedRow | undefined): boolean =>
   listed === undefined || (listed.kind === 'row' && listed.record.row.status === 'parked');
 
-/** The queue explains acknowledged events without a record only if it is deep enough to hold all of them. */
+/**
+ * Changes `missing` to `queued` for acknowledged events that may still be in the events queue, but only if the queue
+ * holds enough messages to account for all of them.
+ */
 function markQueued(events: readonly Unapplied[], depth: number): readonly Unapplied[] {
   const mayWait = ({ outcome, delivery, isQueuedFirst }: Unapplied): boolean =>
     outcome.is === 'missing' && delivery === 'acknowledged' && isQueuedFirst;

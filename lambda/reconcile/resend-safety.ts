@@ -21,11 +21,14 @@ export interface Evidence {
   readonly recordedSinceMs: number;
 }
 
-/** The time from which this record proves the inbox complete, or infinity if it proves nothing. */
+/**
+ * Returns the time at which this record's event was processed, or infinity unless the record is processed and
+ * unexpired. Such a record proves that the inbox has a record of every event that was applied after that time.
+ */
 export function recordedSinceMs(listed: ListedRow | undefined, now: EpochMs): number {
   if (listed?.kind !== 'row') return Number.POSITIVE_INFINITY;
   const { row, processedAt } = listed.record;
-  // TTL deletes in no particular order, so an expired record may outlive younger ones.
+  // An expired record proves nothing about newer ones, because TTL deletes in no particular order.
   const isExpired = row.expiresAt !== undefined && row.expiresAt * 1000 <= now;
   return row.status !== 'processed' || processedAt === undefined || isExpired
     ? Number.POSITIVE_INFINITY
@@ -38,7 +41,7 @@ export function reasonForDoubt(
   evidence: Evidence,
 ): string | undefined {
   const { source, now, window, createdAt } = evidence;
-  // The construct rejects any window shorter than the retry horizon.
+  // No record can expire within the retry horizon, because the construct rejects a shorter dedup window.
   const mayHaveExpired = (at: number): boolean => now - at > source.provider.retryHorizon;
   if (createdAt !== undefined && sentAt < createdAt) return 'sent before this stack was created';
   if (delivery === 'before-endpoint') return 'occurred before the endpoint was created';

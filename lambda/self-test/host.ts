@@ -15,7 +15,9 @@ interface Applying<Name extends 'receive' | 'work' | 'consume', Parts> {
 export type ReceiveHost = Applying<'receive', ReceiveParts>;
 
 export type QueueHost = (Applying<'work', WorkParts> | Applying<'consume', ConsumeParts>) & {
-  /** Must test something that neither a provider nor a handler can choose. */
+  /**
+   * Whether a message belongs to the self-test. It must check a value that neither a provider nor a handler can choose.
+   */
   readonly isSynthetic: (record: Partial<SQSRecord>) => boolean;
 };
 

@@ -36,7 +36,7 @@ interface Probe {
 
 type TableActions = Readonly<Record<string, readonly string[]>>;
 
-/** The errors that the probes provoke. */
+/** The errors that the probes are designed to cause. Each shows that the request was authorized. */
 const AUTHORIZED = /Validation|ConditionalCheckFailed|TransactionCanceled|EmptyBatchRequest|MissingParameter/;
 
 /** The error's name and any denied action. The rest of its message could quote the request. */
@@ -76,7 +76,7 @@ function probesOf(host: Host, actionsOf: TableActions): readonly Probe[] {
     ...onTable(config.outboxTable, ['PutItem']),
     ...onTable(config.sequencesTable, ['GetItem', 'UpdateItem'], SEQUENCES.partitionKey),
     ...onTable(history?.table, READ_WRITE),
-    // No item of the user's has this key attribute.
+    // The probes use a key attribute that no item in the user's tables has, so they cannot match one.
     ...Object.entries(config.tables ?? {}).flatMap(([key, name]) =>
       onTable(name, actionsOf[key] ?? [], 'oncehookProbe'),
     ),

@@ -28,7 +28,10 @@ import { describeError } from './permissions.ts';
 /** Records left by an interrupted self-test expire after this many days. */
 const RETENTION_DAYS = 1;
 
-/** By then the CLI has given up and cleaned up, so processing a message would leave a record behind. */
+/**
+ * An older synthetic message is not processed. The CLI has given up and cleaned up by then, so its record would be left
+ * behind.
+ */
 const MAX_MESSAGE_AGE = seconds(60);
 
 const ignore = (): void => {};
@@ -59,7 +62,7 @@ export async function deliver(
       ...config,
       dedupWindowDays: RETENTION_DAYS,
       maxBodyBytes: Buffer.byteLength(body),
-      // The sequences table takes the place of a user's table.
+      // The deployed sequences table is used as a scratch table in place of a user's table, and not for sequences.
       sequencesTable: 'unused',
       tables: { scratch: config.sequencesTable },
       keyAttributes: { scratch: [SEQUENCES.partitionKey] },
@@ -128,7 +131,10 @@ export async function processMessage(host: QueueHost, record: SQSRecord, invocat
   );
 }
 
-/** Reports S3 errors, which the flows only log, and waits for history writes instead of queueing slow ones. */
+/**
+ * Wraps the storage for the self-test. It reports S3 errors, which the functions normally only log, and waits for
+ * history writes instead of queueing slow ones.
+ */
 function storageOf({ bodies, history }: WorkParts, problems: string[]): Pick<WorkParts, 'bodies' | 'history'> {
   const reporting = <Objects extends BodyStore>(objects: Objects, bucket: string): Objects => ({
     ...objects,
@@ -152,7 +158,10 @@ function storageOf({ bodies, history }: WorkParts, problems: string[]): Pick<Wor
 function sourcesOf(process: Source['process'], TableName: string): Sources {
   const digest: Handler<unknown> = async ({ rawBody }) => ({ value: sha256Hex(rawBody) });
   const emit: Handler<unknown> = async ({ type }, work) => void work.emit(type, {});
-  /** Changes the item after its first read. Only a rerun can return `true`. */
+  /**
+   * Provokes a read conflict by changing the item after reading it. It returns `true` only when rerun, which shows that
+   * the conflict was detected.
+   */
   const conflict: Handler<unknown> = async ({ source, id }, work) => {
     const Key = { [SEQUENCES.partitionKey]: inboxKey(source, id) };
     const update = { TableName, UpdateExpression: 'ADD writes :one' };

@@ -28,7 +28,10 @@ export interface TableNames {
   readonly sequences?: string | undefined;
 }
 
-/** The position of the first marker. Markers come last, because they are written only if there is room. */
+/**
+ * The position in the commit of the first marker, which is a row that records the event under an ID from an earlier
+ * release. Markers come last, because they are written only if there is room.
+ */
 export const positionOfMarkers = (request: CommitRequest): number =>
   positionsOf(request).writes + request.writes.length + request.messages.length;
 
@@ -81,7 +84,10 @@ function present(table: string | undefined, what: string): string {
   throw new OncehookError('INVALID_WORK', `this function has no table for an ${what}`, { retryable: false });
 }
 
-/** Fails the commit if an earlier release claimed the ID after it was read. Markers and expired rows may be replaced. */
+/**
+ * Writes a marker row under one of the event's earlier IDs. The commit fails if an earlier release has claimed that ID
+ * since it was read. Other markers and expired rows may be replaced.
+ */
 const putMarker = (table: string, request: CommitRequest, id: ChangeName): Put => ({
   TableName: table,
   Item: encodeMarkerRow(id, request),

@@ -30,7 +30,10 @@ export const buildPutClaim = (table: string, wanted: WantedClaim): PutItemComman
   ...RETURN_OLD,
 });
 
-/** Replaces an expired row or a marker. A competitor that replaced it first changed the expiry or removed `markerOf`. */
+/**
+ * Replaces an expired row, or a marker (a row that records an event under its ID from an earlier release). The
+ * condition fails if another worker replaced the row first, because that changes the expiry or removes `markerOf`.
+ */
 export const buildReplaceForgotten = (table: string, wanted: WantedClaim, seen: InboxRow): PutItemCommandInput => ({
   TableName: table,
   Item: encodeFreshRow(wanted),
@@ -70,7 +73,8 @@ export function buildTakeOver(
   if (wanted.isExtra === true) sets.push('wasRetried = :wasRetried');
   const expires = seen.expiresAt !== undefined && wanted.expiresAt !== undefined;
   if (expires) sets.push('expiresAt = :expiresAt');
-  // A handler adopts another store's event only if it was not applied, or an operator cleared it.
+  // If the event may have been applied in another store, such as PostgreSQL, the row keeps naming that store. The
+  // current handler's store replaces it only if the event was not applied, or an operator cleared it.
   const store = seen.status === 'cleared' || !isPossiblyApplied(seen) ? wanted.store : seen.store;
   const setsStore = wanted.store !== undefined;
   if (setsStore) sets.push('#store = :store');
@@ -78,7 +82,8 @@ export function buildTakeOver(
   const removes = [
     ...(setsStore ? ['expiresAt'] : []),
     ...(removesStore ? ['#store'] : []),
-    // One forced redrive overrides one unconfirmed response, even if SQS delivers its message again.
+    // Remove the `unconfirmed` attribute, so that a redrive with `--process-unconfirmed` overrides only one unconfirmed
+    // response, even if SQS delivers its message again.
     ...(isRedrive && wanted.resendsUnconfirmed === true ? ['unconfirmed'] : []),
   ];
   return {

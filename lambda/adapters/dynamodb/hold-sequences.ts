@@ -14,14 +14,19 @@ import { translateError } from './translate-error.ts';
 export interface HoldRequest {
   readonly claim: Claim;
   readonly order: EventOrder;
-  /** Rejects the request if the scope has no sequence yet, so that the caller can compare with its other sources. */
+  /**
+   * Rejects the request if the shared scope has no sequence row yet, so that the caller can first check the sequences
+   * of the other sources in that scope.
+   */
   readonly needsScopeRow: boolean;
 }
 
 /** `rejected` means that the condition of a sequence failed. Only `held` writes anything. */
 export type HoldResult = 'held' | 'rejected' | 'claim-lost';
 
-/** One transaction advances the sequences and notes that on the claimed row. Repeating it changes nothing. */
+/**
+ * Advances the sequences and records that on the claimed inbox row, in one transaction. Repeating it changes nothing.
+ */
 export async function holdSequences(
   client: Pick<DynamoDBClient, 'send'>,
   tables: TableNames,

@@ -62,7 +62,10 @@ export const encodeNameRow = (name: ChangeName, { claim, committedAt, expiresAt 
     ...(expiresAt === undefined ? {} : { expiresAt }),
   });
 
-/** A row under an earlier ID, which earlier releases read as a processed event. */
+/**
+ * Encodes a marker: a row under the ID that an earlier release gave the event. That release reads it as a processed
+ * event.
+ */
 export const encodeMarkerRow = (id: ChangeName, request: CommitRequest): Item => ({
   ...encodeNameRow(id, request),
   markerOf: { S: request.claim.event.key },
@@ -111,7 +114,8 @@ export function decodeRow(item: WireItem): InboxRow {
     topics: Array.isArray(row['topics']) ? row['topics'].map(String) : undefined,
     ambiguity: ambiguityOf(row),
     unconfirmed: failureOf(row['unconfirmed']).lastError,
-    // Any later claim, also by an earlier release, changes the token, and may have sent the event.
+    // The "not sent" mark is valid only for the claim that wrote it. Any later claim, even by an earlier release,
+    // changes the token and may have sent the event.
     isUnsent: row['unsentBy'] === row['claimToken'] ? true : undefined,
     followsRollback: row['rolledBackBy'] === undefined ? undefined : true,
     wasRetried: row['wasRetried'] === true ? true : undefined,
@@ -149,13 +153,19 @@ function failureOf(value: unknown): Pick<InboxRow, 'failedAt' | 'lastError' | ke
   };
 }
 
-/** Rows of earlier releases record an ambiguity only as their last error. */
+/**
+ * Reads the `ambiguous-id` error of a row. Earlier releases stored it only as `lastError`, without an `ambiguity`
+ * attribute.
+ */
 function ambiguityOf(row: Fields): InboxRow['ambiguity'] {
   const { lastError } = failureOf(row['ambiguity'] ?? row['lastError']);
   return lastError?.name === AMBIGUOUS_ID ? lastError : undefined;
 }
 
-/** Parking keeps the claim token and every claim replaces it, so an equal token shows that no attempt has followed. */
+/**
+ * Reads the record of an operator parking the event. It is current if its claim token equals the row's: parking keeps
+ * the token, and every later attempt replaces it.
+ */
 function operatorParkOf(row: Fields): InboxRow['operatorPark'] {
   if (row['operatorPark'] === undefined) return undefined;
   const park: Fields = Object(row['operatorPark']);
@@ -173,7 +183,7 @@ function clearsOf(history: unknown): InboxRow['clears'] {
   return history
     .map((entry) => ({
       at: epochMs(Date.parse(entry?.at)),
-      // A replay of an event without a row creates a cleared one.
+      // `cleared` counts as finished, because replaying an event that has no row creates a row with that status.
       wasFinished: ['processed', 'superseded', 'cleared'].includes(entry?.was),
     }))
     .filter(({ at }) => !Number.isNaN(at));

@@ -74,7 +74,8 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
   /** Interprets a rejected claim write, and returns the current row if there is one. */
   const refused = async (error: unknown, key: string, doing: string): Promise<WriteResult> => {
     if (isTransactionConflict(error)) return { kind: 'committing' };
-    // Oncehook builds the whole request, so the table's keys or its encryption key are wrong.
+    // Oncehook builds the whole request, so a validation error means that the table's keys or its encryption key are
+    // wrong.
     if (nameOf(error) === 'ValidationException') {
       throw new OncehookError('STORE_MISCONFIGURED', `${doing}: ValidationException`, {
         retryable: false,
@@ -140,11 +141,14 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
       updateSequences(buildAdvanceSequence(tables.sequences, entry, order)),
     /** Advances the sequences of a claimed event before it is applied. */
     holdSequences: (request: HoldRequest) => holdSequences(client, tables, request),
-    /** The sources with which a source has shared a twin. */
+    /** Reads the other sources that have reported the same change as this source (twin events). */
     readRelated: async (source: string): Promise<readonly string[]> =>
       (await get(tables.sequences, relatedKey(source)))?.['relatedSources']?.SS ?? [],
     addRelated: (source: string, other: string) => updateSequences(buildAddRelated(tables.sequences, source, other)),
-    /** Records the deadline of the event's wait for a twin in the default scope. */
+    /**
+     * Records the deadline until which an event that only the default order scope rejects is postponed to wait for its
+     * twin.
+     */
     recordOrderWait: (claim: Claim, until: EpochMs) =>
       fenced(buildRecordOrderWait(tables.inbox, claim, until), claim, 'record a wait', 'claimed'),
     /** Creates a claimed row, unless the event already has a row. */

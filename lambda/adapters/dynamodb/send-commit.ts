@@ -40,7 +40,7 @@ export interface FailedWrite {
 
 export type CommitResult =
   | Exclude<CommitVerdict, { readonly kind: 'condition-failed' }>
-  /** A row appeared under one of the event's earlier IDs. */
+  /** Another row has been written under an ID that an earlier release gave this event. */
   | { readonly kind: 'earlier-id-taken' }
   /** An item changed after `work.get` read it. */
   | { readonly kind: 'read-conflict' }
@@ -85,7 +85,8 @@ export async function sendTransaction(
     if (verdict.kind !== 'condition-failed') return verdict;
     if (reasons.slice(positionOfMarkers(request)).some(({ Code }) => Code === 'ConditionalCheckFailed'))
       return { kind: 'earlier-id-taken' };
-    // Read guards are checked before the handler's own conditions, which it may have built from stale data.
+    // A failed guard (the condition that `work.get` adds) is reported before the handler's own conditions, because the
+    // handler may have built those from stale data.
     if (request.writes.some((write, n) => hasFailedGuard(write, reasons[positions.writes + n])))
       return { kind: 'read-conflict' };
     return {
@@ -95,7 +96,10 @@ export async function sendTransaction(
   }
 }
 
-/** A guard can share its expression with the handler's own condition. The returned item shows which part failed. */
+/**
+ * Whether a write failed because an item changed after `work.get` read it. That guard can share its expression with the
+ * handler's own condition, so the returned item is used to tell which part failed.
+ */
 function hasFailedGuard({ guards, input }: EncodedWrite, reason: RawReason | undefined): boolean {
   if (guards === undefined || reason?.Code !== 'ConditionalCheckFailed') return false;
   const item = reason.Item === undefined ? undefined : fromWire(reason.Item);

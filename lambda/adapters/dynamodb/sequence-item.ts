@@ -52,7 +52,7 @@ export const buildResetSequence = (
   },
 });
 
-/** The row that lists the sources with which a source has shared a twin. */
+/** The key of the row that lists the other sources that have reported the same change (twin events). */
 export const relatedKey = (source: string): WireItem => ({ resource: { S: `related:#${source}` } });
 
 export const buildAddRelated = (table: string | undefined, source: string, other: string): Update => ({

@@ -14,12 +14,12 @@ export interface TableReader {
 }
 
 /**
- * Uses the low-level client and the codec of `work.write`. Guards need the values in wire form, and the document client
- * would add to every cold start.
+ * Creates the reader. It uses the low-level client and the codec of `work.write`, because the conditions that guard
+ * reads need the values in wire form, and the document client would slow every cold start.
  */
 export const createTableReader = (client: Pick<DynamoDBClient, 'send'>): TableReader => ({
   async get({ table, key, attributes }) {
-    // With the key, an existing item is never empty.
+    // The key attributes are always read, so that an existing item is never returned empty.
     const projected = [...new Set([...Object.keys(key), ...attributes])];
     const names = Object.fromEntries(projected.map((name, n) => [`#a${n}`, name]));
     try {

@@ -16,7 +16,7 @@ import type { WireItem } from '../dynamodb/wire-item.ts';
 /** Raise it when the stored shape changes, and keep reading every older one. */
 const VERSION = 1;
 
-/** The attributes that require the payload permission. */
+/** The attributes that only a role with permission to read payloads can access. */
 export interface StoredPayload {
   /** The envelope's `body` is unused, because the body is stored in `gzipped`. */
   readonly envelope: Envelope;
@@ -44,7 +44,7 @@ const placeholdersOf = (names: readonly string[]): Record<string, string> =>
 /** Request parameters that read a record without its payload. */
 export const metadataOnly = (): ReturnType<typeof projectionOf> => projectionOf(METADATA);
 
-/** Like `payload`, these attributes require the payload permission. */
+/** The attribute that stores one response body. Like `payload`, it requires permission to read payloads. */
 const slotAttribute = (slot: number): string => `response${slot}`;
 
 /** Request parameters that read a record with the bodies of its responses. */

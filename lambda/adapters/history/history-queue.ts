@@ -12,7 +12,10 @@ import { encodeWithoutBody } from './history-item.ts';
 /** Raise it when the message changes, and keep reading every older one. */
 const VERSION = 1;
 
-/** A worker writes this many changes in under a second. With the body they stay well below SQS's 1 MiB. */
+/**
+ * The most changes in one message. A worker writes this many in under a second, and together with the body they stay
+ * well below SQS's 1 MiB.
+ */
 const MAX_CHANGES = 250;
 const MAX_CHANGES_BYTES = 512 * 1024;
 const MAX_BODY_BYTES = 128 * 1024;

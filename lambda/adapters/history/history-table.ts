@@ -70,7 +70,8 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
         new BatchGetItemCommand({ RequestItems: { [table]: { Keys, ConsistentRead: true, ...metadataOnly() } } }),
       );
       const records = (Responses?.[table] ?? []).map(decodeHistoryRecord);
-      // The table is throttling. Single reads slow down and get the SDK's backoff.
+      // Unprocessed keys mean that the table is throttled. Read them one at a time, which is slower and uses the SDK's
+      // backoff.
       for (const { id } of UnprocessedKeys?.[table]?.Keys ?? []) {
         const record = await read(id?.S ?? '');
         if (record !== undefined) records.push(record);
@@ -82,7 +83,8 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
       return Item === undefined ? undefined : decodePayload(Item);
     },
     async readResponseBodies(key) {
-      // The record is read again with them, because a later attempt may have reused a slot.
+      // The record is read again together with the bodies, because a later attempt may have overwritten one of the body
+      // attributes.
       const { Item } = await client.send(new GetItemCommand({ ...itemAt(key), ...withResponseBodies() }));
       return Item === undefined ? new Map() : decodeResponseBodies(Item);
     },

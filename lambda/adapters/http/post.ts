@@ -6,13 +6,19 @@ import type { HttpPost, PostRequest, PostResult } from '../../core/ports.ts';
 import { type DurationMs, milliseconds } from '../../core/time.ts';
 import { ADDRESS_REFUSED, createCheckedLookup } from './checked-lookup.ts';
 
-/** This much of a body is read before the connection is closed, so that a server with a short reply sees no error. */
+/**
+ * The most response bytes that are read before the connection is closed. A short response is read completely, so that
+ * its server sees no error.
+ */
 const MAX_RESPONSE_BYTES = 64 * 1024;
 
-/** Enough for an error message or the title of a page. */
+/** How much of a response body is kept. It is enough for an error message or the title of a page. */
 const BODY_START_BYTES = 1024;
 
-/** Node.js allows 16 KiB, which cookies and a content security policy can exceed. The request would then be repeated. */
+/**
+ * The size limit for response headers. Cookies and a content security policy can exceed the Node.js default of 16 KiB,
+ * and the request would then count as failed and be repeated.
+ */
 const MAX_HEADER_BYTES = 128 * 1024;
 
 /** Opens a request, like `https.request`. */

@@ -40,10 +40,13 @@ export interface SendRetries {
 const FIRST_WAIT = milliseconds(20);
 const LONGEST_WAIT = seconds(1);
 
-/** A longer fault is an outage. Functions that run longer than this keep their input and try again later. */
+/**
+ * The longest time for which a send is retried. A longer fault is an outage: functions with a longer timeout keep their
+ * input and try again later.
+ */
 const LONGEST_FAULT = seconds(10);
 
-/** Time kept for the last request, releasing the claim and the response. */
+/** Time reserved at the end of the invocation for the last request, for releasing the claim and for responding. */
 const RESERVE = seconds(2);
 
 /** SQS reports throttling as a sender fault, so it is recognized by its error code. */
@@ -119,7 +122,7 @@ async function sendEntries(
     const rest = await sendEntries(sqs, new SendMessageBatchCommand({ ...command.input, Entries }), backoff);
     return { Successful: [...sent, ...(rest.Successful ?? [])], Failed: [...permanent, ...(rest.Failed ?? [])] };
   } catch {
-    // The entries that were sent stay sent.
+    // Return the results so far instead of throwing, because some entries have already been sent.
     return result;
   }
 }

@@ -100,7 +100,10 @@ export function createTelemetry(
 
 const counted = (name: MetricName, value = 1): MetricValue => ({ name, value });
 
-/** The reasons that a wrong secret causes. A scanner's request lacks the provider's format, and fails earlier. */
+/**
+ * The rejection reasons that a wrong secret causes. A scanner's request is not in the provider's format, so it is
+ * rejected for another reason.
+ */
 const WRONG_SECRET_REASONS = ['signature_mismatch', 'unexpected_topic', 'key_not_found'];
 
 const isWrongSignature = (rejection: Rejection): boolean =>

@@ -76,6 +76,8 @@ function trackSession(session: object, track: Track): void {
   });
 }
 
-/** Drizzle returns its driver's result: either the rows or an object that holds them. */
+/**
+ * Extracts the rows from a result of Drizzle, which depending on the driver is an array or an object that holds one.
+ */
 const decodeRows = (result: unknown): readonly SqlRow[] =>
   Array.isArray(result) ? result : (result as { readonly rows: readonly SqlRow[] }).rows;

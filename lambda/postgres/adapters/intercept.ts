@@ -18,8 +18,8 @@ export function intercept<Result = unknown>(
 const WATCHED = Symbol.for('oncehook.watched');
 
 /**
- * Returns true only the first time for each client, so that it is wrapped once. A shared client is adapted again after
- * every connection failure.
+ * Returns true only the first time that it is called for a client, so that each client is wrapped once. The check is
+ * needed because a shared client is passed to its adapter again after every connection failure.
  */
 export const isFirstWatch = (client: object): boolean =>
   !(WATCHED in client) && Reflect.defineProperty(client, WATCHED, { value: true });

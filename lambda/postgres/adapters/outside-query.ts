@@ -1,8 +1,9 @@
 /**
  * Handles a query that a handler sends through the pool or client instead of its transaction.
  *
- * If the transaction holds the only connection, an awaited query is a deadlock. Left in the pool's queue, it would run
- * after the rollback and commit on its own, once per attempt. So it is held here, and sent only if the handler ends.
+ * If the transaction holds the only connection, a handler that awaits such a query deadlocks. If the query stayed in
+ * the pool's queue, it would run after the rollback and commit on its own, once per attempt. So this module delays the
+ * query, and sends it only if the handler ends without waiting for it.
  */
 import { deferred } from '../../core/deferred.ts';
 import { namedError } from '../transaction/errors.ts';
@@ -14,7 +15,10 @@ import { intercept, isFirstWatch } from './intercept.ts';
 const NO_CONNECTION =
   'outsideTransaction() got no connection. Each running event holds one, so the pool needs more connections than there are events at once.';
 
-/** A handler that runs no statement for this long is assumed to be waiting for the held query. */
+/**
+ * A handler that runs no statement for this long is assumed to be deadlocked: it is waiting for a query that it sent
+ * through the pool, while its own transaction holds the only connection.
+ */
 const DEADLOCK_MS = 2000;
 
 /**
@@ -34,8 +38,8 @@ export function sendOutside(
   const isShared = scope.clients.has(client);
   if (outside !== undefined)
     return isShared && isSingleConnection ? onDeadlock(outsideBlocked(NO_CONNECTION)) : watchQuery(outside, send());
-  // In a test, the transaction runs on a test database, so the application's client never counts as shared. Warn
-  // anyway.
+  // In a test, the transaction runs on a test database, so `isShared` is false for the application's client. Warn
+  // anyway, because the query would also miss the transaction in production.
   if (isShared || scope.effects?.isTest) scope.warn(OUTSIDE_QUERY_WARNING);
   if (!isShared || !isSingleConnection) return send();
   const error = namedError(
@@ -78,7 +82,7 @@ export function connectOutside(outside: Outside, connecting: Promise<PooledClien
     }
     const wait = { isRunning: () => client.readyForQuery === false };
     outside.waits.add(wait);
-    // The pool assigns a new `release` at each checkout.
+    // Wrapping `release` affects only this checkout, because the pool assigns a new `release` each time.
     intercept(client, 'release', (release) => {
       outside.waits.delete(wait);
       return release();
@@ -100,7 +104,10 @@ function waitForHandler({ statements, handlerEnded }: Scope): Promise<boolean> {
   return Promise.race([handlerEnded.promise, stalled.promise]).finally(() => clearInterval(timer));
 }
 
-/** Detects outside queries on a PGlite instance, which has one connection. Returns whether `client` is one. */
+/**
+ * Detects queries that a handler sends to a PGlite instance outside its transaction. PGlite has only one connection.
+ * Returns whether `client` is a PGlite instance.
+ */
 export function watchPglite(client: unknown): boolean {
   if (typeof client !== 'object' || client === null || !('waitReady' in client)) return false;
   if (!isFirstWatch(client)) return true;

@@ -20,7 +20,7 @@ export function requireSupportedPrisma(prisma: object): void {
     throw otherDatabase(`Prisma with the ${provider} provider`);
   }
   const { major, minor } = versionOf(prisma);
-  // Versions from 5.4, which introduced driver adapters, are still accepted if the client uses one.
+  // Versions 5.4 to 5.10 are still accepted if the client uses a driver adapter, which 5.4 introduced.
   if ((major < 5 || (major === 5 && minor < 11)) && memberAt(prisma, '_engineConfig', 'adapter') === undefined) {
     throw new UserError(`Oncehook does not support Prisma ${major}.${minor}. Upgrade to Prisma 5.11 or later.`);
   }

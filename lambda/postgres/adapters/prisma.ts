@@ -37,7 +37,8 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
   return {
     async transaction(run, { setup, timeoutMs }) {
       const { trackUnlessOwn } = joinScope(engine, '$extends' in prisma, prisma);
-      // That engine may take its connection in the asynchronous context of another transaction.
+      // With the Rust engine, the setup statements are not combined with `BEGIN`, because the engine may take its
+      // connection in the asynchronous context of another transaction.
       const remainingSetup = verifiesCommit ? () => setup : offerSetup(setup);
       let transactionId: string | null | undefined;
       await withTracking(prisma, trackUnlessOwn).$transaction(
@@ -101,7 +102,8 @@ function watchPrisma(prisma: object, engine: object): void {
   const factory = memberAt(prisma, '_engineConfig', 'adapter');
   requireUrl(memberAt(factory, 'config'));
   if (!isFirstWatch(engine)) return;
-  // Before Prisma 6.6, the adapter is not a factory, and holds its pool in a closure.
+  // Before Prisma 6.6, the driver adapter is not a factory and hides its pool in a closure, so there is no pool to
+  // watch.
   watchPool(memberAt(factory, 'externalPool'));
   intercept(factory, 'connect', async (connect: () => Promise<unknown>) => {
     const adapter = await connect();
@@ -123,8 +125,8 @@ function watchPrisma(prisma: object, engine: object): void {
 }
 
 /**
- * Reports Prisma 7's nested transactions, whose savepoints no extension sees. `id` identifies the outermost
- * transaction.
+ * Reports Prisma 7's nested transactions to Oncehook, because their savepoints do not pass through any query extension.
+ * `id` identifies the outermost transaction.
  */
 function reportNesting(sent: Promise<unknown>, action: unknown, id: string): Promise<unknown> {
   const effects = handlerScope()?.effects;

@@ -5,13 +5,17 @@
 import { ownScope, type Scope } from '../transaction/scope.ts';
 import { memberAt } from './intercept.ts';
 
-/** The isolation level stays separate, because it must follow the one that a library sets after `BEGIN`. */
+/**
+ * Whether a setup statement can be sent together with `BEGIN`. The isolation level cannot, because a library may set
+ * its own level after `BEGIN`, and Oncehook's must come later.
+ */
 const isSetting = (statement: string): boolean => statement.startsWith('set local ');
 
 /**
- * Offers `setup` to the connection that the library is about to take.
+ * Makes the `SET LOCAL` statements of `setup` available to the connection that the library is about to take.
  *
- * @returns a function for the statements that remain after `BEGIN`: all of them, unless a watched pool took the offer.
+ * @returns a function that lists the statements still to be run after `BEGIN`. That is all of `setup`, unless a pool
+ * wrapped by `watchPool` has sent the settings together with `BEGIN`.
  */
 export function offerSetup(setup: readonly string[]): () => readonly string[] {
   const scope = ownScope();
@@ -26,7 +30,7 @@ export function offerSetup(setup: readonly string[]): () => readonly string[] {
 }
 
 /**
- * Appends the offered settings to the connection's next query, if that is a plain `BEGIN`.
+ * Appends the settings from `offerSetup` to the connection's next query, if that query is a plain `BEGIN`.
  *
  * @returns a function that undoes this, for a connection that is released without a query.
  */
@@ -47,7 +51,8 @@ export function extendBegin(client: object, scope: Scope): () => void {
     const text = [begin, ...takeSettings()].join('; ');
     const sent = query.call(client, typeof config === 'string' ? text : { ...Object(config), text }, ...rest);
     return Promise.resolve(sent).catch((error) => {
-      // The library assumes that no transaction has begun, and would return an aborted one to the pool.
+      // Close the connection. After this error the library assumes that no transaction has begun, and would return the
+      // connection to the pool inside an aborted transaction.
       scope.disconnect?.();
       throw error;
     });

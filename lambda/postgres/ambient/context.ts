@@ -1,4 +1,4 @@
-/** Decides, each time a query is sent, whether it belongs to a handler's transaction, and to which level. */
+/** Decides, each time a query is sent, whether it belongs to a handler's transaction, and at which nesting level. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import timers from 'node:timers/promises';
 import type { Joinable } from '../transaction/ambient-registry.ts';
@@ -18,7 +18,7 @@ export interface Context<Tx = unknown> {
     readonly tx: Tx;
     readonly library: string;
     readonly savepoints: Savepoints;
-    /** Absent in a transaction of release 0.2.0, which can share a process with this one. */
+    /** Absent if the transaction was opened by release 0.2.0, which can be loaded in the same process. */
     readonly checkDrift?: (level: Level, sql: string, isAlone: boolean) => void;
   };
   readonly level: Level;
@@ -31,14 +31,17 @@ export interface Library<Client extends object = object, Tx = unknown> {
   isTransaction(tx: object): boolean;
   /** Returns the ambient client. `current` returns the caller's context, if the client joins its transaction. */
   wrap(client: Client, current: () => Context<Tx> | undefined): object;
-  /** Returns the library's transaction object for one level. */
+  /** Returns the library's transaction object for the nesting level of `context`. */
   bind(context: Context<Tx>): unknown;
 }
 
 /** One query, which can be sent in the transaction. `sql` is absent where the library generates it later. */
 export interface Query<Tx, Result> {
   readonly sql?: string;
-  /** Set for a query of the shared client that the library itself made part of the caller's nested transaction. */
+  /**
+   * Set for a query of the shared client if the library itself has already assigned it to the caller's nested
+   * transaction.
+   */
   readonly isInTransaction?: boolean;
   inside(tx: Tx): PromiseLike<Result>;
 }
@@ -79,8 +82,8 @@ export async function runAmbient<T>(
   };
   if (effects !== undefined) {
     effects.onCallback = (callback) => {
-      // With pg, a caller cannot be linked to the nested transaction that it began, so assume that it is the innermost
-      // one.
+      // pg has no transaction callbacks, so there is no way to tell which nested transaction the caller began. Assume
+      // that it is the innermost one.
       const level = hasCallbacks ? storage().getStore()?.level : savepoints.innermost();
       onRollback(level, () => {
         callback.isDropped = true;
@@ -91,7 +94,7 @@ export async function runAmbient<T>(
   void joinable.committed.then((isCommitted) => isCommitted || savepoints.fail(rolledBack()));
   try {
     const value = await storage().run(context, async () => await handler(library.bind(context)));
-    // Libraries send a query a few microtasks after it was started.
+    // Wait one turn of the event loop, because a library sends a query a few microtasks after the handler starts it.
     await nextTurn();
     await savepoints.drain();
     return value;
@@ -122,7 +125,7 @@ export async function dispatch<Tx, T>(
   const { transaction } = context;
   const level = openLevel(context.level);
   if (level !== undefined) return inside({ transaction, level });
-  // Reported before the commit, so that the warning can still reach the event.
+  // Report the late query before waiting for the commit, so that the warning can still be stored with the event.
   transaction.onLateQuery();
   if (!(await transaction.committed)) throw rolledBack();
   try {

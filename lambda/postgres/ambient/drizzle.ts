@@ -82,7 +82,7 @@ function redirect(
         send({
           sql: definition[0].sql,
           inside(target) {
-            // Builders set these after preparing.
+            // Drizzle's query builders set these properties on a query after they have prepared it.
             const settings = {
               joinsNotNullableMap: prepared.joinsNotNullableMap,
               authToken: memberAt(prepared, 'authToken'),

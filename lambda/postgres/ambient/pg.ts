@@ -71,8 +71,8 @@ const keepContext = (arg: unknown): unknown =>
   typeof arg === 'function' ? AsyncResource.bind((...results: unknown[]) => arg(...results)) : arg;
 
 /**
- * Removes a query object's `callback`, as a pool would ignore it. pg 8.16 leaves one there, and a client would call it
- * instead of resolving.
+ * Removes the `callback` property of a query object, because a pool would ignore it. pg 8.16 leaves that property on
+ * the object, and a client would call it instead of resolving its promise.
  */
 const dropCallback = (arg: unknown): unknown =>
   memberAt(arg, 'callback') === undefined ? arg : Object.assign(Object.create(Object(arg)), { callback: undefined });

@@ -33,7 +33,7 @@ interface Prisma {
   $disconnect(): Promise<void>;
   $transaction(input: Input, options: Options): Promise<unknown>;
   _executeRequest(operation: Operation): Promise<unknown>;
-  /** On a transaction client, passes the handle of its transaction. */
+  /** On a transaction client, calls `send` with Prisma's handle for that transaction. */
   _createPrismaPromise(send: (transaction: { readonly kind: string }) => Promise<unknown>): PromiseLike<unknown>;
 }
 
@@ -96,7 +96,8 @@ function redirect(prisma: Prisma, target: Target): Prisma {
   if (target.tx !== undefined) copy._createPrismaPromise = target.tx._createPrismaPromise;
   copy._executeRequest = (operation) => {
     const outside = () => prisma._executeRequest(operation);
-    // The operation is part of an array transaction on the unwrapped client, so it must stay there.
+    // An operation of `$transaction([...])` on the unwrapped client must run in that transaction, so it is not
+    // redirected.
     if (operation.transaction?.kind === 'batch') return outside();
     const sql = sqlOf(operation);
     const inside = (tx: Prisma) => {
@@ -113,8 +114,8 @@ function redirect(prisma: Prisma, target: Target): Prisma {
   Object.defineProperty(copy, '_appliedParent', { get: () => (parent ??= redirect(prisma.$parent ?? prisma, target)) });
   const members = {
     $transaction: (input: Input, options: Options) => target.transaction(prisma, input, options),
-    // Ignored during an event. Routes often end with this call, which would roll back their own event and every
-    // concurrent one.
+    // `$disconnect` is ignored during an event. Routes often end with this call, which would roll back their own event
+    // and every concurrent one.
     $disconnect: async () => (target.isInEvent() ? undefined : prisma.$disconnect()),
     $extends() {
       throw new UserError('An ambient client cannot be extended. Wrap last: ambient(new PrismaClient(…).$extends(…)).');

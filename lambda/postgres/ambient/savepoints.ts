@@ -23,12 +23,15 @@ import { DRIFT } from './drift.ts';
 /** The transaction itself, or a nested transaction in it. */
 export interface Level {
   readonly parent: Level | undefined;
-  /** False once its owner has ended it. Queries that are already waiting still run. */
+  /** False once the code that began this level has ended it. Queries that are already waiting still run. */
   isOpen: boolean;
-  /** Whether a query of an outer level was admitted into this one. */
+  /** Whether a query of an outer level was run inside this level to break a deadlock. */
   hasAdmitted: boolean;
   isRolledBack: boolean;
-  /** Called when it rolls back. Absent in a level of release 0.2.0, which can share a process with this one. */
+  /**
+   * Called when this level rolls back. Absent if release 0.2.0, which can be loaded in the same process, created the
+   * level.
+   */
   readonly rollbackListeners?: (() => void)[];
 }
 
@@ -54,11 +57,15 @@ export interface Savepoints {
 /** How a transaction ends. */
 export type EndCommand = 'COMMIT' | 'ROLLBACK';
 
-/** How long a nested transaction must be idle before an outer query is admitted. Most remote calls take less. */
+/**
+ * How long a nested transaction must be idle before a waiting query of an outer level is run inside it to break a
+ * possible deadlock. Most remote calls take less time.
+ */
 const ADMIT_AFTER_MS = 1000;
 
 /**
- * The same wait for unrelated work: twice Prisma's default transaction timeout, and less than the timeout of `forward`.
+ * Replaces `ADMIT_AFTER_MS` for queries that the nested transaction cannot have started. It is twice Prisma's default
+ * transaction timeout, and less than the timeout of `forward`.
  */
 const ADMIT_UNRELATED_AFTER_MS = 10_000;
 
@@ -66,15 +73,21 @@ interface Turn {
   readonly level: Level;
   readonly start: () => void;
   /**
-   * `end` ends a level and is never admitted. `unrelated` is work that the innermost nested transaction did not start.
+   * `end` is the commit or rollback of a level, which never runs inside a deeper level. `unrelated` is work that the
+   * innermost nested transaction did not start.
    */
   kind: 'work' | 'unrelated' | 'end';
 }
 
-/** PostgreSQL resolves a repeated name to the innermost savepoint. */
+/**
+ * All nested transactions use this one name, because PostgreSQL resolves a repeated name to the innermost savepoint.
+ */
 const SAVEPOINT = 'savepoint oncehook';
 
-/** The savepoints of single queries. Releasing the first of a run releases those that follow it. */
+/**
+ * The savepoints that wrap single queries. In a series of queries, releasing the first savepoint also releases all the
+ * later ones.
+ */
 const FIRST_QUERY = 'savepoint oncehook_first';
 const NEXT_QUERY = 'savepoint oncehook_next';
 
@@ -90,7 +103,10 @@ const MAX_UNRELEASED = 16;
  */
 const CAUSED_BY_TRANSACTION = ['25001', '2D000', '55P04', '55006'];
 
-/** Matches the error of such a statement if it writes no data, so that committing without it loses nothing. */
+/**
+ * Matches the error of a maintenance statement, which cannot run in a transaction. These statements write no data, so
+ * the event can commit without them.
+ */
 const MAINTENANCE = /\b(VACUUM|REINDEX|CLUSTER|INDEX CONCURRENTLY)\b/;
 
 const createLevel = (parent?: Level): Level => ({
@@ -104,9 +120,9 @@ const createLevel = (parent?: Level): Level => ({
 /**
  * Creates the levels of a transaction whose statements `query` runs.
  *
- * @param hasCallbacks Whether the library runs transactions in callbacks. If so, a transaction that is started inside
- * another one is known to be at that one's level.
- * @param onDrift Receives the log message for an admitted query.
+ * @param hasCallbacks Whether the library runs transactions in callbacks. If so, the async context shows which
+ * transaction a new one is nested in.
+ * @param onDrift Receives a log message when a query of an outer level is run inside a nested transaction.
  */
 export function createSavepoints(
   query: SqlQuery,
@@ -210,10 +226,12 @@ export function createSavepoints(
     try {
       return await send();
     } catch (error) {
-      // The enclosing transaction causes these errors, so code that catches one must not commit without its write.
+      // Fail the whole transaction for errors that sharing the event's transaction can cause. Otherwise, code that
+      // catches such an error would commit without its write.
       if (isConflict(error) || isLockTimeout(error)) fail(error);
       const state = sqlStateOf(error);
-      // The message names the statement, and PostgreSQL does not translate that name.
+      // The error message identifies the rejected statement in any locale, because PostgreSQL does not translate SQL
+      // keywords.
       const refusal = state === '25001' ? `${error} ${memberAt(error, 'cause')}` : '';
       if (/ISOLATION/.test(refusal)) throw fail(isolationMismatch('another'));
       if (CAUSED_BY_TRANSACTION.includes(state) && !MAINTENANCE.test(refusal)) fail(error);
@@ -234,8 +252,8 @@ export function createSavepoints(
     await control(SAVEPOINT);
     // PostgreSQL restores the access mode when the savepoint ends.
     if (/read\s+only/i.test(modes)) await control('set transaction read only');
-    // Work that is already waiting cannot come from this new transaction. At a deeper level it may belong to an
-    // enclosing one, so it is left as it is.
+    // Queries that are already waiting cannot have been started by this new transaction, so mark them as unrelated. Do
+    // this only at the root: at a deeper level, an enclosing nested transaction may have started them.
     if (innermost === root) for (const turn of waiting) if (turn.kind === 'work') turn.kind = 'unrelated';
     innermost = createLevel(innermost);
     return innermost;
@@ -276,8 +294,8 @@ export function createSavepoints(
     },
     async drain() {
       const idle = () => inTurn(root, async () => {}, 'end');
-      // Close the root only after nested transactions have ended. Otherwise one could wait for a root query, which
-      // waits for the commit, which waits for it.
+      // Close the root level only after nested transactions have ended, to avoid a deadlock: a nested transaction could
+      // wait for a root query, that query for the commit, and the commit for the nested transaction.
       while (beginning > 0 || innermost !== root) await idle();
       root.isOpen = false;
       await idle();
@@ -289,7 +307,9 @@ export function createSavepoints(
 export const rolledBack = (): Error =>
   namedError('TransactionRolledBack', "The query was not run, because its event's transaction failed.");
 
-/** The error for a rollback that would undo an admitted query. */
+/**
+ * The error for a rollback that would also undo a query of an outer level, which was run inside the nested transaction.
+ */
 export const admittedQueryLost = (): Error =>
   namedError(
     'NestedRollback',

@@ -36,7 +36,8 @@ export async function advanceOrder(
     const all = inDynamoDb?.resets ?? [];
     const usedAt = all.length === 0 ? undefined : (await store.readSequence(`reset:${key}`))?.holder;
     let position = stored;
-    // An operator may have seen the result of an earlier reset that no commit has stored yet.
+    // Apply the unused resets in order. A reset may start from the stored position, or from the result of an earlier
+    // reset that no commit has stored yet.
     for (const { at, from, to } of all.slice(all.findLastIndex((reset) => reset.at === usedAt) + 1)) {
       if (!isSamePosition(from, stored) && !isSamePosition(from, position)) continue;
       resets.set(key, at);
@@ -47,7 +48,7 @@ export async function advanceOrder(
 
   const decision = await decideOrder(attempt, change, read);
   if (decision.kind !== 'in-order') return stopOf(decision);
-  // A rejected upsert still locks its row, so these have not changed since they were read.
+  // The stale sequence rows cannot have changed since they were read, because a rejected upsert still locks its row.
   for (const { key, holder } of sequencesOf(claim.event, decision.order, alsoOnce)) {
     if (results.get(key) !== 'stale') continue;
     await store.setSequence(key, holder, order.sequence);

@@ -70,8 +70,8 @@ export async function applyInTransaction(
     const isComplete = await store.completeRecord(attempt.record, encodeOutput(output, attempt.warnings));
     if (!isComplete)
       throw new Permanent('The handler rolled back work.tx. Throw an error instead; Oncehook ends the transaction.');
-    // Check again if the name is new or the event is a replay. The early check lets a replay with an equal sequence
-    // run, in case it is a twin.
+    // Check again if the handler has given a new `alsoOnce` name or the event is a replay. The check before the handler
+    // lets a replay with an equal sequence run, because the replay may be a twin of the applied event.
     const after =
       isNewName || claim.wasCleared === true ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
     if (after !== undefined) return { end: 'rollback', value: after };

@@ -27,7 +27,7 @@ export interface SqlAttempt extends Attempt {
   readonly deadline: EpochMs;
 }
 
-/** What is known so far about the change that an event makes. */
+/** What is known so far about the change that an event makes: its order and its `alsoOnce` name. */
 export interface Change {
   readonly order?: EventOrder | undefined;
   readonly alsoOnce?: ChangeName | undefined;
@@ -45,7 +45,7 @@ export const inspect = (attempt: SqlAttempt, change: Change = {}): Promise<Verdi
     value: (await checkRecord(attempt, store)) ?? (await checkChange(attempt, store, change)),
   }));
 
-/** Inserts the event's record, or returns the verdict of the one that exists. */
+/** Inserts the event's record. If a record already exists, returns the verdict that follows from it. */
 export async function checkRecord(
   { deps, record, warnings }: SqlAttempt,
   store: SqlStore,
@@ -53,7 +53,8 @@ export async function checkRecord(
   const found = await store.insertRecord(record, expiryOf(deps.clock.now(), deps.window));
   if (found === undefined) return undefined;
   if (found.generation > record.generation) {
-    // Usually a replay has taken over the claim, so this attempt's release is fenced and the error is never stored.
+    // This error is rarely stored. Usually an operator's replay wrote the newer record and took over the claim, so this
+    // attempt can no longer write to the inbox row.
     const message = 'PostgreSQL has a newer record of this event. Give each receiver its own schema.';
     return { kind: 'unavailable', error: namedError('NewerRecord', message) };
   }
@@ -68,8 +69,8 @@ export async function checkRecord(
 }
 
 /**
- * Takes the `alsoOnce` name and advances the sequences, or returns the verdict that prevents it. Safe to repeat within
- * a transaction.
+ * Takes the `alsoOnce` name and advances the sequences. Returns a verdict instead if the event must not be applied.
+ * Safe to repeat within a transaction.
  */
 export async function checkChange(
   attempt: SqlAttempt,
@@ -91,7 +92,8 @@ async function checkName(
   const nameRow = await read(name.key);
   const now = deps.clock.now();
   if (holder !== claim.event.key) {
-    // `inbox clear also: NAME` frees the name from the event that held it then, not from one that has taken it since.
+    // `inbox clear also: NAME` frees the name only from the event that held it when the command ran. An event that has
+    // taken the name since keeps it.
     const isCleared = nameRow?.status === 'cleared' && nameRow.appliedAs === holder;
     const holderRow = await read(holder);
     const isExpired = holderRow === undefined || decideClaim(holderRow, claim.token, now).kind === 'forgotten';

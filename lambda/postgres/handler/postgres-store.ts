@@ -71,7 +71,10 @@ const unavailable = (error: unknown): Verdict => ({ kind: 'unavailable', error }
 const isInfrastructureError = (error: unknown): boolean =>
   isNamed(error, DATABASE_UNAVAILABLE) || isNamed(error, DATABASE_BUSY) || (isOncehookError(error) && error.retryable);
 
-/** Returns the failure, unless the database is its cause, or the event or its twin turns out to have been applied. */
+/**
+ * Confirms that a failed run is the handler's failure. Returns another verdict if the database caused the failure, or
+ * if the event or its twin turns out to have been applied.
+ */
 async function confirmFailure(attempt: SqlAttempt, { failure, change }: FailedRun): Promise<Verdict> {
   const { deps, claim, context } = attempt;
   if (isInfrastructureError(failure.error)) return unavailable(failure.error);

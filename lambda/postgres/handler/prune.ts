@@ -43,7 +43,8 @@ export function createPrune(): Prune {
         // get a later expiry, so that they do not fill every batch.
         const keys = await store.deferExpired(toEpochSeconds(now), toEpochSeconds(plus(now, days(1))), PRUNE_BATCH);
         const reads = await Promise.allSettled(keys.map((key) => deps.inbox.read(key)));
-        // While the inbox row is unfinished, the record is the only proof that the event was applied.
+        // Keep the SQL record of an event whose inbox row is unfinished, because the record is then the only proof that
+        // the event was applied.
         const canDelete = reads.map(
           (read) => read.status === 'fulfilled' && (read.value === undefined || isFinished(read.value)),
         );

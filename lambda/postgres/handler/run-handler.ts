@@ -45,7 +45,8 @@ export async function runHandler(
     return seen.verdict !== undefined;
   };
   const retry = <T>(write: () => Promise<T>): Promise<T> => retryWrite(deps, invocation, write);
-  // One transaction before each step checks both the name and the sequences.
+  // `findTwin` does nothing here, because `mustStop` checks both the `alsoOnce` name and the sequences in one
+  // transaction before each step.
   const steps = createSteps(
     { ...deps, retry, checkpoint: invocation.checkpoint, findTwin: async () => undefined, isStale: mustStop },
     claim,
@@ -69,7 +70,8 @@ export async function runHandler(
     // Wait for the history write before BEGIN, so that no lock is held meanwhile.
     await recorded;
     await invocation.checkpoint?.('before-transaction', claim.event);
-    // `apply` may change its arguments. If they cannot be copied, a rerun starts from `prepare`.
+    // Copy the arguments of `apply` for a rerun, because `apply` may modify them. If they cannot be copied, a rerun
+    // starts from `prepare`.
     const prepared = phases.prepare === undefined ? undefined : snapshot({ input, result, name });
     const run = async (work: SqlWork<unknown>) => {
       const returned = await phases.apply(input, work, result);

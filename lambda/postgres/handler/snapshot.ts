@@ -23,7 +23,7 @@ export function snapshot<Value extends object>(value: Value): Value | undefined 
       for (const member of original) copy.add(copyOf(member));
     } else if (!COPY.has(Object.getPrototypeOf(original))) {
       const properties = Object.getOwnPropertyDescriptors(original);
-      // SDKs attach their HTTP response as a non-enumerable property, which the copy shares.
+      // Non-enumerable properties are shared instead of copied, because SDKs attach their HTTP response that way.
       for (const property of Object.values(properties).filter(({ enumerable }) => enumerable)) {
         if ('value' in property) property.value = copyOf(property.value);
         else isPlain = false;

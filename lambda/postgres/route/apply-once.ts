@@ -1,10 +1,13 @@
 /**
  * The transaction of a wrapped route, which applies a forwarded event once in the application's own process.
  *
- * The SQL record is the only authority, because the application cannot read the inbox. It commits with the route's
- * writes, so a crash before COMMIT leaves neither, and a request that is repeated after COMMIT finds it. A concurrent
- * request for the event waits on the insert. The epoch stops a request that was delayed until its lock had passed to
- * another event, and the deadline stops one that could outlive its record.
+ * Only the event's SQL record shows whether the event was applied, because the application cannot read the inbox. The
+ * record commits with the route's writes, so a crash before COMMIT leaves neither, and a request that is repeated after
+ * COMMIT finds the record. A concurrent request for the same event waits on the insert.
+ *
+ * Two checks reject delayed requests. The epoch, a counter on the `serialize` lock, rejects a request whose lock has
+ * since passed to another event. The deadline rejects a request that could still be running after its record was
+ * pruned.
  */
 
 import { CLOCK_SKEW, type ForwardedAttempt } from '../../core/forward/forward-header.ts';
@@ -22,7 +25,7 @@ export interface RouteDeps extends TransactionDeps {
   readonly log: RouteLog;
 }
 
-/** Identifies the records that routes may prune. */
+/** The start of the `output` of every record that a route wrote. Routes prune only these records. */
 const OUTPUT_PREFIX = '{"messages":[],"route":1';
 
 /**
@@ -87,7 +90,8 @@ async function admit(
     shouldPrune ? prune : undefined,
   );
   if (record !== undefined) {
-    // A newer record proves that an ordinary event was applied, but not that this replay ran.
+    // A record of a newer generation proves that the event was applied. If this request is a replay, however, the
+    // record does not prove that this replay ran.
     if (minGap === undefined && record.generation > attempt.generation) return misconfigured(log, 'newer-record');
     if (record.output === undefined) return misconfigured(log, 'incomplete-record');
     for (const warning of warningsIn(record.output)) observer.warnings.add(warning);

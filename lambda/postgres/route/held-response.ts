@@ -1,8 +1,9 @@
 /**
- * Keeps a Node.js response in memory until the transaction has ended. A 2xx that left before `COMMIT` would finish an
- * event whose writes can still be rolled back.
+ * Keeps a Node.js response in memory until the transaction has ended. If a 2xx response were sent before `COMMIT`, the
+ * event would be marked as processed while its writes could still be rolled back.
  *
- * To the handler, the response looks sent: `headersSent` and `writableEnded` change as usual, and later changes are ignored.
+ * To the handler, the response looks sent: `headersSent` and `writableEnded` change as usual, and later changes are
+ * ignored.
  */
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import timers from 'node:timers';
@@ -100,7 +101,8 @@ export function holdResponse(res: ServerResponse): HeldResponse {
       for (const name of res.getHeaderNames()) res.removeHeader(name);
       setHeaders(res, earlierHeaders);
       send(res, response, body);
-      // A handler that is still running would get ERR_HTTP_HEADERS_SENT, perhaps in a callback, which ends the process.
+      // Ignore further output of a handler that is still running. It would otherwise get ERR_HTTP_HEADERS_SENT, which
+      // ends the process if it is thrown in a callback.
       if (!hasEnded) ignoreOutput(res);
     },
   };
@@ -125,9 +127,10 @@ function ignoreOutput(res: ServerResponse): void {
 }
 
 /**
- * A handler may await the end of its own response, with `pipeline()` or Fastify's `reply.send()`, while the commit awaits
- * the handler. So the `finish` and `close` listeners that a running handler has added are called early. Emitting the
- * events would also call the server's own listeners, which take the socket away.
+ * Prevents a deadlock: a handler may await the end of its own response, with `pipeline()` or Fastify's `reply.send()`,
+ * while the commit awaits the handler. So the `finish` and `close` listeners that a running handler has added are
+ * called early. They are called directly, because emitting the events would also call the server's own listeners, which
+ * detach the socket.
  */
 function watchListeners(res: ServerResponse): { simulateFinish(): void; stop(): void } {
   const events = ['finish', 'close'];

@@ -61,13 +61,13 @@ export const nestInterceptor: {
         },
       });
       return () => {
-        // Another interceptor may take only the first value, or give up after a timeout.
+        // Runs on unsubscription, which can come early: another interceptor may take only the first value, or time out.
         if (hasValue) controller.resolve();
         else controller.reject(new Error('NestJS stopped waiting for the controller before it had finished.'));
         subscription.unsubscribe();
       };
     };
-    // The application's own RxJS class, so that this package needs no dependency.
+    // Build the observable with the application's own RxJS class, so that this package does not depend on RxJS.
     return Reflect.construct(source.constructor, [subscribe]);
   },
 };

@@ -31,7 +31,8 @@ export function bodyOf(stream: IncomingMessage, parsed: ParsedRequest): RequestB
   const bytes = copies.find((copy) => copy instanceof Uint8Array);
   const text = copies.find((copy) => typeof copy === 'string');
   return {
-    // Decoding or decompressing may have changed the copy. If it has not, verification succeeds anyway.
+    // A decoded or decompressed copy may differ from the signed bytes. This flag only explains a failed verification,
+    // so an unchanged copy is still accepted.
     isConsumed: bytes === undefined || stream.headers['content-encoding'] !== undefined,
     read: async () => bytes ?? Buffer.from(text ?? ''),
     handOver() {},

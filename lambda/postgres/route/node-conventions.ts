@@ -70,7 +70,10 @@ function callConnect(handler: Handler, args: readonly unknown[]): Calls {
   };
 }
 
-/** Fastify sends what a handler returns. Here that must happen before the commit, which depends on the status. */
+/**
+ * Fastify sends the value that a handler returns. The wrapper sends that value itself, before the commit, because the
+ * response status decides whether to commit.
+ */
 function callFastify(handler: Handler, args: readonly unknown[], reply: FastifyReply): Calls {
   return {
     async callWrapped(fail) {

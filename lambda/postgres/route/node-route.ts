@@ -58,11 +58,11 @@ export function createNodeRoute<This, Args extends unknown[]>(
   };
 }
 
-/** A handler that is running with its response held. */
+/** A running handler whose response is being kept in memory until the transaction ends. */
 interface HandlerRun extends Pick<HeldResponse, 'release'> {
   /** Resolves when the transaction may end, and rejects with the handler's first error. */
   readonly response: Promise<Response>;
-  /** Whether only the end of the response is missing. */
+  /** Whether the handler has finished, but has not yet ended its response. */
   isAwaitingResponse(): boolean;
 }
 
@@ -71,7 +71,8 @@ function startHandler({ res, callWrapped }: Invocation, warn: Warn): HandlerRun 
   const result = deferred<Response>();
   let isDecided = false;
   let pendingCount = 0;
-  // True once the request has been passed on without a response, until a NestJS controller reports its progress.
+  // Set when the handler calls `next()` without responding, because the wrapper cannot see when later middleware
+  // finishes. Cleared if `nestInterceptor` then reports a controller.
   let isUnobserved = false;
 
   /** Returns false if it is too late to roll back, in which case the framework must handle the error. */

@@ -39,7 +39,10 @@ const REQUESTS_PER_PRUNE = 10;
  */
 const MAX_SLOT_WAIT = seconds(3);
 
-/** Scanners reach every public URL, so their requests must not fill the log. */
+/**
+ * The minimum interval between log entries about rejected requests that have no forwarding header. Scanners reach every
+ * public URL, and their requests must not fill the log.
+ */
 const DIRECT_REQUEST_LOG_INTERVAL = seconds(60);
 
 const DIRECT_REQUEST_REJECTED =

@@ -25,7 +25,7 @@ export function createReporter(log: RouteLog): (attempt: ForwardedAttempt) => Ro
       warnings,
       warn(warning, message) {
         warnings.add(warning);
-        // Work after the response is often deliberate, so it is not logged for every event.
+        // Log the late-query warning only once, because queries that run after the response are often deliberate.
         if (message === LATE_QUERY_WARNING && hasLateQueries) return;
         hasLateQueries ||= message === LATE_QUERY_WARNING;
         log.warn(`Oncehook db.route: ${warning}: ${message}`);

@@ -1,6 +1,6 @@
 /**
- * The responses of `db.route`. `forward` reads only the mark header, which states the outcome, so details go to the
- * application's log.
+ * The responses of `db.route`. Each has a header, called the mark, that states the outcome. `forward` reads only that
+ * header, so details go to the application's log.
  */
 import { describeFailure } from '../../core/failure.ts';
 import { encodeRouteMark, ROUTE_MARK_HEADER, type RouteMark } from '../../core/forward/route-mark.ts';

@@ -30,14 +30,17 @@ export async function findAdapted(connect: () => unknown): Promise<ClientSet> {
   try {
     await adapted().byCaller.run(created, connect);
   } catch {
-    // `connect` needs a secret that the test lacks, so it evidently creates its own client instead of sharing one.
+    // Assume that `connect` failed because the test lacks a secret. A function that needs a secret creates its own
+    // client, so it shares none with the application.
     return created;
   }
-  // If it created no adapter, it returned an existing one.
+  // If `connect` created no adapter, it returned an existing one, which may use any client that was ever adapted.
   return created.size > 0 ? created : adapted().all;
 }
 
-/** Assumes that the first client that a handler uses is the adapted one. Any second client then cannot be. */
+/**
+ * Returns a set that contains only the first client that a handler uses, which is assumed to be the adapter's client.
+ */
 export function firstClientOnly(): ClientSet {
   let first: object | undefined;
   return {

@@ -47,7 +47,7 @@ export function createAdvisoryLocks(query: SqlQuery, warn: Warn): AdvisoryLocks 
       const lockAt = sql.search(LOCK);
       mayHoldLocks ||= lockAt >= 0;
       if (lockAt >= 0 && UNLOCK.test(sql.slice(lockAt))) warn('changed-semantics', SHORT_LOCK_WARNING);
-      // If this fails, the transaction is aborted, and the handler's own statement says so.
+      // Ignore a failure here: it aborts the transaction, so the handler's own statement then fails and reports that.
       return UNLOCK.test(sql) ? query(HOLD_UNTIL_END).catch(() => {}) : undefined;
     },
     async beforeCommit() {
@@ -58,7 +58,8 @@ export function createAdvisoryLocks(query: SqlQuery, warn: Warn): AdvisoryLocks 
     },
     async beforeRollback() {
       if (!mayHoldLocks) return;
-      // An aborted transaction accepts no other statement. Chaining keeps a pooler on this connection.
+      // Roll back first, because an aborted transaction accepts no other statement. `and chain` starts a new
+      // transaction at once, which keeps a pooler on this connection.
       await query('rollback and chain');
       await query(UNLOCK_ALL);
     },

@@ -20,12 +20,15 @@ const RETRY_LIMIT_MS = 5000;
 /** The limit for a database that has proved to be slow. */
 export const LONGEST_CONNECT_MS = 30_000;
 
-/** How long a failing database is skipped. It is about a postponed event's first delay, so it barely slows recovery. */
+/**
+ * How long a failing database is skipped. This is about as long as a postponed event waits for its first retry, so it
+ * barely slows recovery.
+ */
 const BYPASS = seconds(5);
 
 /**
- * Refused connections before the database is skipped. A refusal is fast, so a few are tolerated before sparing the
- * server and Secrets Manager.
+ * The number of refused connections after which the database is skipped, to reduce the load on the server and on
+ * Secrets Manager. A refusal is fast, so a few are tolerated.
  */
 const MAX_REFUSALS = 3;
 
@@ -46,7 +49,10 @@ export interface Availability {
   bypassed(now: EpochMs): Error | undefined;
   /** Whether the last transaction began promptly. If so, a timeout may be caused by just one dead pooled connection. */
   wasReachable(): boolean;
-  /** Starts the limit. Time spent behind this instance's other transactions does not count. */
+  /**
+   * Starts the timer that limits the wait for `BEGIN`. Time spent waiting for this instance's other transactions does
+   * not count.
+   */
   waitForBegin(onTimeout: () => void): BeginWait;
   /** Records that a transaction could not begin. */
   failed(now: EpochMs, error: Error, isTimeout: boolean): void;
@@ -93,7 +99,8 @@ export function createAvailability(): Availability {
       };
     },
     failed(now, error, isTimeout) {
-      // The database is serving another transaction, so only the pool is exhausted.
+      // Do not count this tick: the database is serving another transaction, so the wait is caused by an exhausted
+      // pool.
       if (open > 0) return;
       failures += 1;
       if (isTimeout) limitMs = RETRY_LIMIT_MS;

@@ -47,7 +47,10 @@ export interface BodyResult<T> {
 /** The code that runs between `BEGIN` and `COMMIT`. */
 export type Body<T> = (transaction: OpenTransaction) => Promise<BodyResult<T>>;
 
-/** Thrown to rerun a transaction whose handler changed the role, this time restoring it. */
+/**
+ * Thrown when a handler has changed the database role. The transaction is rerun, and this time Oncehook restores the
+ * role after the handler.
+ */
 export const ROLE_CHANGED: Error = new Error('the handler changed the role');
 
 const READ_ONLY = '25006';
@@ -94,7 +97,7 @@ export async function runBody<T>(
       reconnect();
       return toUnavailable(error);
     }
-    // The record was writable before the handler ran, so the handler is the cause.
+    // Oncehook could write the event's record before the handler ran, so the handler caused this error.
     if (state === READ_ONLY || restoresRole)
       return Object.assign(namedError('TransactionRestricted', RESTRICTED), { cause: error });
     connection.restoresRole = true;
@@ -137,7 +140,8 @@ export async function runBody<T>(
     followsHandler = true;
     const fault = effects.judge(followsRollback);
     if (fault === undefined) return value;
-    // Run one more statement first: a lost connection or an aborted transaction would explain the failure better.
+    // Run one more statement before reporting this failure. If the connection was lost or the transaction aborted, the
+    // statement fails with that more useful error.
     await select("''");
     throw fault;
   };
@@ -152,8 +156,8 @@ export async function runBody<T>(
     });
     if (result.end === 'rollback') return result;
     await statements.seal();
-    // Detect an aborted transaction with a statement, which fails in one. COMMIT would not fail, and Prisma hides its
-    // result.
+    // Run a statement to detect an aborted transaction, in which every statement fails. COMMIT would not fail, and
+    // Prisma hides its result.
     if (followsHandler && statements.lastError() !== undefined) await select("''");
     await effects.locks.beforeCommit().catch((error) => Promise.reject(translate(error)));
     // Once the lease is over, the event may have been parked as not applied, or its record pruned.

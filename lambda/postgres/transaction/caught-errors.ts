@@ -1,8 +1,9 @@
 /**
- * Decides what a failed statement means for an event whose handler then succeeded, and so must have caught the error.
+ * Decides whether an event may commit after one of its statements failed and the handler caught the error.
  *
- * A savepoint makes committing possible after any error. It is right only if the error was about the handler's data:
- * after a fault of the server, a catch-all would turn a write that a retry could make into one that is lost.
+ * A savepoint makes committing possible after any error, but that is right only if the error was about the handler's
+ * data. After a server fault, a handler that catches every error would commit without a write that a retry could have
+ * made.
  */
 import { isAborted, sqlStateOf } from './errors.ts';
 
@@ -13,8 +14,9 @@ const DATA = /^(22|23|P0)/;
 const SERVER_FAULT = /^(08|53|57|58|XX)/;
 
 /**
- * Codes in those classes that correct programs catch, and that a retry is likely to repeat: an unreachable foreign
- * server, malformed parameters, and the default code of extensions, which PostGIS uses for an invalid geometry.
+ * Codes in the `SERVER_FAULT` classes that are not treated as faults, because correct programs catch them and a retry
+ * is likely to repeat them: an unreachable foreign server, malformed parameters, and the default code of extensions,
+ * which PostGIS uses for an invalid geometry.
  */
 const NOT_A_FAULT = ['08001', '08P01', 'XX000'];
 
@@ -49,7 +51,8 @@ export function judgeCaught(error: unknown, hasOwnTimeout: boolean): CaughtVerdi
     if (PRISMA_DATA.test(code) || name === 'PrismaClientValidationError') return 'commit';
     return PRISMA_SCHEMA.test(code) ? 'warn' : 'roll-back';
   }
-  // A driver throws this for a value that it cannot serialize, before it sends anything.
+  // A driver throws `TypeError` for a value that it cannot serialize, before it sends anything. That counts as a data
+  // error.
   return name === 'TypeError' || Object(cause).name === 'TypeError' ? 'commit' : 'warn';
 }
 

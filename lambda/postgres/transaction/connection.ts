@@ -9,7 +9,10 @@ import type { SqlWarning } from './warnings.ts';
 export interface Connection {
   /** The schema of Oncehook's tables, as a quoted identifier. */
   readonly schema: string;
-  /** Set once a handler has switched to a role that cannot use Oncehook's tables. Costs two statements per run. */
+  /**
+   * Set once a handler has switched to a role that cannot use Oncehook's tables. Later transactions then restore the
+   * role, which costs two statements per run.
+   */
   restoresRole: boolean;
   readonly ignoreWarnings: readonly SqlWarning[];
   /** Absent for a test database, which has no connection limit and is never skipped. */

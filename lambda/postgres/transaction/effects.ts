@@ -29,13 +29,19 @@ export interface Effects {
   readonly locks: AdvisoryLocks;
   /** In the order of registration. */
   readonly callbacks: Callback[];
-  /** Set by an ambient client, whose nested transactions do not send savepoints through `watch`. */
+  /**
+   * Called for each new callback. An ambient client sets it to track rollbacks itself, because the savepoints of its
+   * nested transactions do not pass through `watch`.
+   */
   onCallback: ((callback: Callback) => void) | undefined;
   /** How many of the handler's queries have written. */
   writes(): number;
   /** Sends one query of the handler. */
   watch<T>(send: () => Promise<T>, sql: string): Promise<T>;
-  /** Drops the callbacks that a lowercase savepoint command has undone. `watch` calls this for the SQL that it sees. */
+  /**
+   * Tracks a savepoint command, given in lowercase, and drops the `afterCommit` callbacks that a rollback to a
+   * savepoint undoes. `watch` calls this for the SQL that it sees.
+   */
   followSavepoints(sql: string): void;
   /** Call when the handler has succeeded. Raises its warnings, and returns an error if it must not commit. */
   judge(followsRollback: boolean): Error | undefined;
@@ -80,7 +86,7 @@ export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Eff
       sent.then(
         () => {
           if (statements.some(isWrite)) writes += 1;
-          // The original text, because a savepoint's name may be quoted.
+          // Pass the original SQL, because `statements` has no quoted text and a savepoint's name may be quoted.
           if (statements.length === 1) followSavepoints(sql.toLowerCase());
         },
         (error) => {

@@ -10,7 +10,10 @@ export const isNamed = (error: unknown, name: string): error is Error => field(e
 
 const field = (value: unknown, name: string): unknown => Reflect.get(Object(value), name);
 
-/** Deep enough for a user's wrapper around a library's wrapper. The limit also stops circular chains. */
+/**
+ * How many wrapped errors are followed. It is enough for a user's wrapper around a library's wrapper, and also stops
+ * circular chains.
+ */
 const MAX_DEPTH = 8;
 
 /** The error and those it wraps. Drizzle wraps in `cause`, Prisma in `meta.driverAdapterError`. */
@@ -173,7 +176,8 @@ export function toUnavailable(error: unknown): Error {
       'unknown error',
   );
   const safe = reason.replace(/(\w+:\/\/|password['"]?\s*[=:]).*/is, '…');
-  // Network errors have a code or a cause. This one comes from calling a client that lacks a member.
+  // A `TypeError` from the network has a code or a cause. One with neither comes from calling a method that the client
+  // lacks.
   if (isNamed(root, 'TypeError') && field(root, 'code') === undefined && !/fetch|network|socket/i.test(reason)) {
     return namedError(
       DATABASE_UNAVAILABLE,

@@ -20,10 +20,13 @@ export interface RunDeps {
   readonly observer?: Observer;
 }
 
-/** Lambda's longest timeout. Under a debugger the deadline can be beyond the range of timers and server settings. */
+/**
+ * The upper limit of a transaction's timeout, equal to Lambda's longest timeout. Under a debugger, the deadline could
+ * otherwise exceed the range of timers and server settings.
+ */
 const MAX_TIMEOUT_MS = 900_000;
 
-/** Libraries roll back only when their callback throws. */
+/** Thrown to request a rollback, because libraries roll back only when their callback throws. */
 const ROLLBACK = new Error('rollback');
 
 const handlerTimeout = (): Error =>
@@ -60,7 +63,8 @@ export async function runTransaction<T>(
     connection.discard(opened);
   };
 
-  // Kept here because a library replaces the callback's error when its ROLLBACK fails too.
+  // The callback's results are stored outside it, because a library replaces the callback's error if ROLLBACK also
+  // fails.
   const seen: {
     result?: Awaited<ReturnType<typeof runBody<T>>>;
     failure?: { readonly error: unknown };
@@ -93,7 +97,7 @@ export async function runTransaction<T>(
     try {
       await runAs({ own: scope }, () => database.transaction(run, { setup: connection.setup(timeoutMs), timeoutMs }));
     } catch (error) {
-      // This also closes the connection of an abandoned run, whose BEGIN may fail later.
+      // Close the connection here, so that it is also closed if BEGIN fails after the run has already timed out.
       scope.disconnect?.();
       throw error;
     }

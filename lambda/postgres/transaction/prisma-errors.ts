@@ -1,6 +1,6 @@
 /**
- * Finds PostgreSQL's error in those of the Rust engine, the default in Prisma 5 and 6. It replaces some SQLSTATEs with its
- * own codes, puts others in `meta`, and prints the rest into a message.
+ * Extracts PostgreSQL's error from an error of Prisma's Rust engine, the default in Prisma 5 and 6. The engine replaces
+ * some SQLSTATEs with its own codes, puts others in `meta`, and prints the rest into a message.
  *
  * @see https://www.prisma.io/docs/orm/reference/error-reference
  */

@@ -16,7 +16,10 @@ export interface TransactionDeps extends RunDeps {
   readonly chance: Chance;
 }
 
-/** After this many conflicts in a row, waiting in the queue is cheaper than waiting in the function. */
+/**
+ * The most runs of one transaction. After this many conflicts in a row, waiting in the queue is cheaper than waiting in
+ * the function.
+ */
 const MAX_RUNS = 8;
 const RERUN_BASE = milliseconds(10);
 const RERUN_CAP = milliseconds(200);

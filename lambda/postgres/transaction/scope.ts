@@ -50,7 +50,10 @@ export interface Scope {
   readonly committed: Deferred<boolean>;
   /** The client that was passed to the adapter, unwrapped if it is ambient. */
   adapted: object | undefined;
-  /** Set once the transaction has begun. Release 0.2.0, which can share a process with this one, never sets it. */
+  /**
+   * Set once the transaction has begun. Always absent in a scope created by release 0.2.0, which can be loaded in the
+   * same process.
+   */
   effects: Effects | undefined;
   /** Reports a query of the handler that is not part of the transaction. */
   warn(message: string): void;
@@ -115,14 +118,14 @@ export const ownScope = (): Scope | undefined => storage.getStore()?.own;
 /** The transaction whose handler started the current call. It may have ended. */
 export const handlerScope = (): Scope | undefined => storage.getStore()?.handler;
 
-/** The call of `outsideTransaction` that started the current call. */
+/** The `outsideTransaction` call inside which the current code is running, if any. */
 export const currentOutside = (): Outside | undefined => storage.getStore()?.outside;
 
 /**
  * Registers an adapter's client with the transaction that is about to begin.
  *
- * @returns `trackUnlessOwn`, which the adapter wraps around each statement. It leaves out those of Oncehook, and those of
- * a user's wrapper around the adapter, which may follow the handler.
+ * @returns `trackUnlessOwn`, which the adapter wraps around each statement. It tracks only the handler's statements. It
+ * skips Oncehook's own, and those of a user's wrapper around the adapter, which may run after the handler has returned.
  */
 export function joinScope(
   client: unknown,

@@ -60,7 +60,7 @@ export function createStatements(watch: Track = (send) => send()): Statements {
     lastError: () => lastError,
     track(send, sql) {
       if (state === 'closed') throw new Error(`work.tx was used after its transaction ended. ${AWAIT_ADVICE}`);
-      // Created here, so that its stack points to the query.
+      // The error is created here instead of where it is thrown, so that its stack points to the unawaited query.
       if (state === 'returned') unawaited ??= namedError('UnawaitedQuery', UNAWAITED);
       const sent = watch(send, sql);
       const onSettled = (): void => {
@@ -72,8 +72,8 @@ export function createStatements(watch: Track = (send) => send()): Statements {
         onSettled();
         if (sqlStateOf(error) === '') return;
         if (!isAborted(error)) lastError = error;
-        // The attempt reports this error, so mark it as handled. An error that leaves the transaction intact must
-        // remain an unhandled rejection.
+        // This server error aborts the transaction and fails the attempt, so mark the rejection as handled. An error
+        // that leaves the transaction intact must remain an unhandled rejection.
         if (state !== 'open') result.catch(() => {});
       });
       running.add(settled);

@@ -10,7 +10,7 @@ import { SCHEMA_VERSION } from './schema.ts';
 /** Expired records that one pruning transaction handles. In Lambda, each costs one DynamoDB read. */
 export const PRUNE_BATCH = 50;
 
-/** Identifies one application of an event. */
+/** Identifies an event's record: the row which shows that the event was applied. */
 export interface RecordId {
   readonly key: string;
   readonly generation: number;
@@ -27,7 +27,10 @@ export interface StoredRecord {
   readonly output: string | undefined;
 }
 
-/** Selects the oldest records whose output starts with `output` and that have expired, also on the server's clock. */
+/**
+ * Selects the oldest records whose output starts with `output`, and that have expired by both `expiredBy` and the
+ * server's clock.
+ */
 export interface ExpiredRecords {
   readonly output: string;
   readonly expiredBy: EpochSeconds;
@@ -62,7 +65,7 @@ export interface SqlStore {
   transferName(key: string, eventKey: string): Promise<void>;
   /** Locks expired records that no other transaction is using, and moves their expiry to `next`. Returns their keys. */
   deferExpired(now: EpochSeconds, next: EpochSeconds, limit: number): Promise<readonly string[]>;
-  /** Deletes records and their names. */
+  /** Deletes records, and the `alsoOnce` names that their events hold. */
   deleteRecords(keys: readonly string[]): Promise<void>;
 }
 
@@ -71,8 +74,8 @@ const encodeKey = (key: string): string => key.replaceAll('\\', '\\\\').replaceA
 const decodeKey = (text: unknown): string => String(text).replace(/\\(.)/g, (_, next) => (next === '0' ? '\0' : next));
 
 /**
- * The `sequence` column holds integers. The exact value of a timestamp with a fraction precedes the holder, as in
- * `\=1796119239123.9 evt_1`. No encoded key starts that way.
+ * Encodes a sequence row. The `sequence` column holds only integers, so the exact value of a fractional timestamp is
+ * stored as a prefix of the `holder` column, as in `\=1796119239123.9 evt_1`. No encoded key starts that way.
  */
 const encodePosition = (key: string, holder: string, sequence: string): string[] => [
   encodeKey(key),
@@ -93,7 +96,7 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
   const names = `${schema}.oncehook_names`;
   const upsertSequence = `insert into ${schema}.oncehook_sequences as s (key, sequence, holder) values ($1, $2::numeric, $3)
     on conflict (key) do update set sequence = excluded.sequence, holder = excluded.holder`;
-  // Part of the first statement, so that the check costs no round trip.
+  // The schema version is read as part of the first statement, so that checking it costs no extra round trip.
   const version = `array(select version from ${schema}.oncehook_versions)::text as versions`;
   const withPruning = `with pruned as (delete from ${events} where key = any(array(
     select key from ${events} where key <> $1 and starts_with(output, $4) and expires_at < least(now(), to_timestamp($5::float8))
@@ -127,8 +130,8 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
       return rows.length > 0;
     },
     async advanceSequence(key, holder, { sequence, tie }) {
-      // Accepting ties and the current holder here saves the reads that follow a rejection. xmax is 0 on an inserted
-      // row.
+      // The upsert itself accepts allowed ties and the event that already holds the sequence, because a rejection costs
+      // extra reads. PostgreSQL's `xmax` is 0 on a newly inserted row.
       const [row] = await query(
         `${upsertSequence}
          where ${exactSequence('s')} ${tie === 'apply' ? '<=' : '<'} ${exactSequence('excluded')}

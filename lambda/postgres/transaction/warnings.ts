@@ -35,10 +35,10 @@ export function warningsIn(output: string): readonly string[] {
   return warnings;
 }
 
-/** For a query that misses the transaction while the handler runs. */
+/** The log message for a query that a running handler sends outside its transaction. */
 export const OUTSIDE_QUERY_WARNING =
   "A query ran outside the event's transaction, so a retry can repeat its writes. Wrap the shared client in ambient(), pass it to the adapter, and use only that client. If the query must survive a rollback, wrap it in outsideTransaction().";
 
-/** For an ambient query that starts after its handler has returned. */
+/** The log message for an ambient query that starts after its handler has returned. */
 export const LATE_QUERY_WARNING =
   "A query ran after the event's transaction had committed, so it is not retried if it fails or the process stops. Await the work that must not be lost, instead of leaving it to after(), waitUntil() or an unawaited promise.";

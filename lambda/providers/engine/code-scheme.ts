@@ -44,7 +44,10 @@ export interface CodeScheme {
   readonly kind: 'code';
   /** Lower-case names of required headers. A request without them is rejected before secrets are read. */
   readonly requires: readonly string[];
-  /** Whether `verify` at most hashes the body. Otherwise bodies over 1 MiB are rejected. @default false */
+  /**
+   * Whether `verify` only hashes or ignores the body, without parsing it. If not, bodies over 1 MiB are rejected.
+   * @default false
+   */
   readonly leavesBodyClosed?: boolean;
   /** Whether the provider signs with a private key, so that `oncehook send` cannot sign for it. */
   readonly privateKey?: boolean;

@@ -15,7 +15,10 @@ export const idAt = (preset: Pick<ProviderPreset, 'id'>, headers: Headers, body:
     (at) => partAt(at, headers, body),
   );
 
-/** The ID as rule version 1 read it: placeholders counted as values, and booleans did not. */
+/**
+ * Reads the event ID as version 1 of the ID rules did: placeholders such as `undefined` counted as values, and booleans
+ * did not.
+ */
 export function literalIdAt(preset: Pick<ProviderPreset, 'id'>, headers: Headers, body: unknown): string | undefined {
   const read: Read = (at) => textAt(at, headers, body);
   return firstId(preset.id, body, read, read);
@@ -60,10 +63,16 @@ function singleAt(location: SingleLocation, body: unknown, read: Read): string |
 /** The separator between the parts of an ID. */
 const SEPARATOR = '|';
 
-/** Returns the prefix of all IDs that start with these parts and have more. A provider displays only the first part. */
+/**
+ * Returns the prefix of all joined IDs that start with these parts. It is needed because a provider's dashboard may
+ * display only the first part.
+ */
 export const idPrefixOf = (parts: string): string => parts + SEPARATOR;
 
-/** Whether an ID contains these whole parts. A provider shows only one of them, not always the first. */
+/**
+ * Whether a joined ID contains `part` as one or more whole parts. A provider's dashboard shows only one part, which is
+ * not always the first.
+ */
 export const hasIdPart = (id: string, part: string): boolean =>
   [part, joinId([part])].some((each) => `${SEPARATOR}${id}${SEPARATOR}`.includes(`${SEPARATOR}${each}${SEPARATOR}`));
 

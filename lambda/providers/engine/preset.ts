@@ -46,7 +46,9 @@ export type BodyFormat = 'json' | 'json-or-form-payload' | 'json-or-form' | 'tex
 export interface EarlierIdRule extends Partial<Pick<ProviderPreset, 'id' | 'type' | 'defaultType'>> {
   /** The last rule version that worked this way. */
   readonly version: number;
-  /** What a row under the earlier ID means if its body hash differs. @default 'ambiguous' */
+  /**
+   * How to treat the event if a row exists under its earlier ID, but with a different body hash. @default 'ambiguous'
+   */
   readonly onOtherBody?: EarlierId['onOtherBody'] | ((body: unknown) => EarlierId['onOtherBody']);
   /** The JSON field in which the provider counts its retries. Bodies that differ only in it are the same event. */
   readonly retryCounter?: string;
@@ -129,8 +131,8 @@ export interface ProviderPreset<AScheme extends Scheme | CodeScheme = Scheme> {
   /** Lower-case names of the headers that handlers see and queues keep. Never list one that authenticates. */
   readonly headers: readonly string[];
   /**
-   * Headers that describe the provider's own retries, each with its value on a first attempt, or `null` if it is
-   * absent then. `forward` sends that instead, because a route may skip what looks like a retry.
+   * Headers that describe the provider's own retries, each with its value on a first attempt, or `null` if it is absent
+   * then. `forward` always sends the first-attempt values, because a route may skip what looks like a retry.
    */
   readonly retryHeaders?: Readonly<Record<string, string | null>>;
   /** HTTP status of a successful response. */

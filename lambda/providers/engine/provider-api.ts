@@ -50,7 +50,7 @@ interface NamedEndpoint {
   readonly kind: 'named';
   readonly form: RegExp;
   readonly example: string;
-  /** An endpoint whose tokens expire too soon for a schedule. */
+  /** The ID of an endpoint that cannot be reconciled on a schedule, because its API tokens expire too soon. */
   readonly unscheduled: string;
   /** The path of the endpoint's settings. */
   path(id: string): string;

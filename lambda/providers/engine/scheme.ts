@@ -165,7 +165,10 @@ export type Verification =
       readonly secretIndex: number;
       /** The signed text, if different bodies can share it. Its hash identifies an event without an ID. */
       readonly signedText?: string;
-      /** The signed text of the request that this one repeats with additions. It replaces `signedText` in the event ID. */
+      /**
+       * For a request that repeats an earlier one with added fields, the signed text of the earlier request. It
+       * replaces `signedText` in the event ID.
+       */
       readonly originalText?: string | undefined;
       /** The decoded event, as a JSON value. It is stored, and replaces the body for the ID, type, tags and `event.body`. */
       readonly payload?: unknown;

@@ -10,7 +10,10 @@ export type BodiesByType<Event extends { readonly type: string }> = UnlessErased
   { [Each in Event as Each['type']]: Each }
 >;
 
-/** `ReturnType<typeof stripe>` replaces the event type with its constraint. Each handler then declares its own body. */
+/**
+ * Falls back to untyped bodies if `Event` is only its constraint, as happens in `ReturnType<typeof stripe>`. Each
+ * handler then declares its own body type.
+ */
 type UnlessErased<Event, Constraint, Bodies> = [Constraint, keyof Event] extends [Event, keyof Constraint]
   ? AnyBodies
   : Bodies;
