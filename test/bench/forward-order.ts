@@ -4,7 +4,10 @@ import { defineSources, type EventRule, standardWebhooks } from '../../lambda/on
 import { simulateBurst } from './burst.ts';
 import { SECRET } from './events.ts';
 
-/** Counts the DynamoDB requests of one new forwarded event, without `order`, with it, and with a scope. */
+/**
+ * Counts the DynamoDB requests for one new forwarded event in three setups: without `order`, with `order`, and with an
+ * order scope.
+ */
 export async function measureForwardOrder(): Promise<readonly number[]> {
   const order = { resource: () => 'one', sequence: () => 1 };
   const rules: readonly Partial<EventRule>[] = [{}, { order }, { order: { ...order, scope: 'billing' } }];

@@ -8,7 +8,10 @@ export const LENGTHS = [1, 100, 1000, 5000] as const;
 type Length = (typeof LENGTHS)[number];
 type Figure = `${'receive' | 'work'} ${Length}`;
 
-/** Small batches are repeated up to this many events, so that they also bear their share of periodic runtime work. */
+/**
+ * Small batches are repeated until they total this many events, so that their measurement also includes the runtime's
+ * periodic work, such as garbage collection.
+ */
 const LEAST_EVENTS = 300;
 
 /** Measures the CPU time per event of a batch delivery, in the receive function and in the worker. */

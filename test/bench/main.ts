@@ -151,7 +151,7 @@ console.log(
 aws.close();
 await rm(folder, { recursive: true });
 
-// Each prints its own table.
+// Each of these benchmarks prints its own table.
 execFileSync(process.execPath, [join(import.meta.dirname, 'route.ts')], { stdio: 'inherit' });
 execFileSync(process.execPath, [join(import.meta.dirname, 'probes.ts')], { stdio: 'inherit' });
 await import('./history/main.ts');

@@ -64,7 +64,10 @@ export async function buildPrograms(folder: string, aws: AwsStub, secret: string
   };
 }
 
-/** Builds the receive function of another checkout, with that checkout's own build, to run in the environment of `current`. */
+/**
+ * Builds the receive function of another checkout with that checkout's build code. The result uses the same environment
+ * variables as `current`.
+ */
 export async function buildBaseline(checkout: string, folder: string, current: Program): Promise<Program> {
   const load = (file: string) => import(pathToFileURL(resolve(checkout, file)).href);
   const runtime = join(folder, 'baseline-runtime');

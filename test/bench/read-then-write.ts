@@ -6,12 +6,12 @@ import { send, stripeDelivery } from '../e2e/official-senders.ts';
 import { createVariantStack } from '../support/variant/variant-stack.ts';
 
 interface Contended {
-  /** From the first request until every event is applied. */
+  /** The time from the first request until every event is applied. */
   readonly seconds: number;
   readonly failedAttempts: number;
 }
 
-/** Longer than the backoff of all five attempts. */
+/** How long to wait for the events to be applied. It exceeds the total backoff of five attempts. */
 const GIVE_UP_MS = 20 * 60_000;
 
 /**

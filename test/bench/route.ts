@@ -50,7 +50,7 @@ async function measure(pool: Pool): Promise<readonly (readonly string[])[]> {
       if (summary !== '200 applied') throw new Error(`unexpected response: ${summary}`);
       most[kind] = Math.max(most[kind], statements);
     }
-    // Requests are freed by finalizers, which run between collections.
+    // Collect garbage several times, because requests are freed by finalizers, which run only between collections.
     for (let n = 0; n < 5; n += 1) await pool.query('select').then(() => collectGarbage());
     return process.memoryUsage().heapUsed;
   };

@@ -25,7 +25,7 @@ import { tables } from './tables.ts';
 const WORKERS = 50;
 const TIMEOUT = seconds(120);
 
-/** One invocation's own AWS requests and Lambda's overhead. */
+/** The time that one invocation spends on its own AWS requests and on Lambda's overhead. */
 const INVOCATION = milliseconds(50);
 
 /** The healthy source sends one event per second. */
@@ -97,7 +97,7 @@ export async function measureSilentDatabase(backlog: number, workers: number = W
   };
 
   for (let n = 0; n < backlog; n += 1) await deliver('silent');
-  // Connection limits use Node's timers.
+  // Mock Node's timers too, because the database connection timeouts use them.
   mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
   await time.run(Promise.all([poll(), deliverHealthy()])).finally(() => mock.timers.reset());
   if (queues.messages(CONFIG.eventsQueueUrl).length < backlog) throw new Error('the backlog was not kept');

@@ -7,7 +7,7 @@ execFileSync(process.execPath, ['scripts/build-package.ts'], { cwd, stdio: 'inhe
 
 console.log('\n| | budget | **Oncehook** |\n| --- | --- | --- |');
 for (const [what, budget, folder] of [
-  // It has no dependencies or peers, so nothing else is installed with it.
+  // The package has no dependencies or peer dependencies, so its own size is the installed size.
   ['`oncehook-postgres`, installed', '≤ 1 MB', './dist/oncehook-postgres'],
   ['`oncehook`, unpacked', '≤ 6.5 MB', './dist/package'],
 ] as const) {

@@ -8,12 +8,12 @@ export interface Blackouts {
 }
 
 /**
- * Longer than the window in which timestamps cannot distinguish an old duplicate from a redrive, but shorter than the
- * retries of one write.
+ * The length of a blackout. It exceeds the period in which timestamps cannot distinguish an old duplicate from a
+ * redriven event, but ends before the retries of one DynamoDB write run out.
  */
 const DURATION_MS = 10_500;
 
-/** SQS also responds late, but within the functions' request timeout. */
+/** The delay of SQS's response when a blackout starts. It is within the functions' request timeout. */
 const SQS_DELAY_MS = 2500;
 
 /**

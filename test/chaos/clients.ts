@@ -11,7 +11,7 @@ export interface Clients {
 }
 
 export function createClients({ endpoints, region, credentials }: LocalAws): Clients {
-  // A copy of the credentials each time, because a client adds a field to those it is given.
+  // Give each client its own copy of the credentials, because the SDK adds a field to the object that it receives.
   const dynamodb = new DynamoDBClient({ endpoint: endpoints.dynamodb, region, credentials: { ...credentials } });
   const sqs = new SQSClient({ endpoint: endpoints.sqs, region, credentials: { ...credentials } });
   return {

@@ -1,6 +1,6 @@
 /**
- * The crash points, one for each row of the crash table. Each is recognized by an AWS call that the function makes, or
- * by the function's response.
+ * The points at which a run kills a function, one for each row of the crash table. Each point is recognized by an AWS
+ * call that the function makes, or by the function's response.
  */
 export const CRASH_ROWS = [
   'before the claim',
@@ -18,8 +18,8 @@ export const CRASH_ROWS = [
 export type CrashRow = (typeof CRASH_ROWS)[number];
 
 /**
- * Crash points that need a handler with a step. For the third, the step distinguishes the failed attempt from a
- * concurrent duplicate, which is also queued.
+ * Crash points that need a handler with a step. For `after a failure, before queueing`, the recorded step distinguishes
+ * the failed attempt from a concurrent duplicate, which also sends a message to the queue.
  */
 export const NEEDS_STEP: readonly CrashRow[] = [
   'in the handler, step not recorded',

@@ -58,8 +58,8 @@ export async function disrupt(aws: LocalAws, { disruption, afterMs, forMs }: Pla
       return;
     }
     case 'dynamodb': {
-      // A message received during the outage is postponed by seconds or minutes. Pause the pollers, so that this
-      // affects only the messages in flight and those that work receives during `forMs`.
+      // A message received during the outage is postponed by seconds or minutes. Pause the pollers, so that the outage
+      // affects only the messages in flight and those that the work function receives during `forMs`.
       const restarted = aws.restartDynamoDb();
       const consumePaused = aws.mappings.pause('consume');
       await sleep(forMs);

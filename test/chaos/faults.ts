@@ -15,7 +15,10 @@ interface Crash {
   readonly fault: Fault;
 }
 
-/** `before the response` matches no AWS call, so the emulator triggers it through `killsBeforeResponse`. */
+/**
+ * The AWS call that triggers each crash. The crash point `before the response` has no such call, so the emulator
+ * triggers it through `killsBeforeResponse`.
+ */
 const CRASHES: Readonly<Record<Exclude<CrashRow, 'before the response'>, Crash>> = {
   'before the claim': { at: 'claim', fault: { kind: 'kill-before' } },
   'claimed, response lost': { at: 'claim', fault: { kind: 'kill-after' } },
@@ -56,7 +59,7 @@ export function createChaosFaults(
   const crashes = new Map<CrashRow, number>();
   const done = new Set<string>();
   const seen = new Map<string, number>();
-  /** The client token of each zombie's first commit. */
+  /** The client token of the first commit of each zombie, which is a worker whose commit is delayed past its lease. */
   const held = new Map<string, string>();
   /** Invocations that recorded a step. If one of them queues a message, it holds the claim and is not a duplicate. */
   const withStep = new Set<string>();

@@ -26,55 +26,55 @@ interface Place {
 }
 
 export const PLACES: Readonly<Record<Guard, Place>> = {
-  // Without it, a worker that has lost its claim can still write.
+  // Without this guard, a worker that has lost its claim can still write.
   fence: {
     file: 'lambda/adapters/dynamodb/build-inbox-writes.ts',
     code: "const STILL_MINE = 'claimToken = :mine AND #status = :claimed';",
     instead: "const STILL_MINE = 'attribute_exists(id) AND #status <> :mine AND :claimed <> :mine';",
   },
-  // Without it, every duplicate claims the event, even a finished one.
+  // Without this guard, every duplicate claims the event, even if the event is finished.
   condition: {
     file: 'lambda/adapters/dynamodb/build-inbox-writes.ts',
     code: "ConditionExpression: 'attribute_not_exists(id)',",
     instead: "ConditionExpression: 'attribute_not_exists(nothing)',",
   },
-  // Without it, a crashed worker's claim never expires.
+  // Without this guard, a crashed worker's claim never expires.
   lease: {
     file: 'lambda/core/inbox/claim-verdict.ts',
     code: 'row.leaseUntil !== undefined && row.leaseUntil > now',
     instead: 'row.leaseUntil !== undefined',
   },
-  // Without it, the provider gets a success response although nothing was committed or queued.
+  // Without this guard, the provider gets a success response although nothing was committed or queued.
   ack: {
     file: 'lambda/receive/respond.ts',
     code: 'statusCode: reply.status,',
     instead: 'statusCode: reply.status >= 500 ? 200 : reply.status,',
   },
-  // Without it, an outbox row is deleted although the queue rejected its message.
+  // Without this guard, an outbox row is deleted although the queue rejected its message.
   dispatch: {
     file: 'lambda/outbox/send-pending.ts',
     code: 'results[ready.indexOf(message)] ?? UNMENTIONED',
     instead: "{ ...(results[ready.indexOf(message)] ?? UNMENTIONED), kind: 'sent' }",
   },
-  // Without it, a message that the stream failed to dispatch is never sent.
+  // Without this guard, a message that the stream failed to dispatch is never sent.
   sweep: {
     file: 'lambda/outbox/sweep.ts',
     code: 'of sendPending(deps, messages, until)',
     instead: 'of []',
   },
-  // Without it, a parked event never reaches the DLQ.
+  // Without this guard, a parked event never reaches the DLQ.
   park: {
     file: 'lambda/process/release.ts',
     code: 'await context.park(reason, { name: error.name, message: error.message });',
     instead: 'void context;',
   },
-  // Without it, an event that is redriven while it is being parked is mistaken for an old duplicate.
+  // Without this guard, an event that is redriven while it is being parked is mistaken for an old duplicate.
   redrive: {
     file: 'lambda/work/work.ts',
     code: 'const isRedrive = parked !== undefined;',
     instead: 'const isRedrive = false;',
   },
-  // Without it, a failed history write is never retried.
+  // Without this guard, a failed history write is never retried.
   history: {
     file: 'lambda/history/durable-writes.ts',
     code: 'queue(changes).catch(() => queue(changes))',

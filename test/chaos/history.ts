@@ -17,7 +17,10 @@ export interface HistoryAudit {
 const AVAILABLE_MS = 6000;
 const OUTAGE_MS = 10_000;
 
-/** Fails the history table for ten seconds at a time: by throttling, then by not responding, in turns. */
+/**
+ * Creates ten-second outages of the history table. The outages alternate between throttling requests and not
+ * responding.
+ */
 export function createHistoryOutages(table: string): FaultSource {
   let startedAt: number | undefined;
   return ({ input }) => {
@@ -30,7 +33,10 @@ export function createHistoryOutages(table: string): FaultSource {
   };
 }
 
-/** Every acknowledged event has its own payload in history, which expires unless the event is in the DLQ. */
+/**
+ * Checks that history holds the payload of every acknowledged event, and that each record expires unless its event is
+ * in the DLQ.
+ */
 export async function auditHistory(
   { dynamodb }: Clients,
   tableName: string,

@@ -11,36 +11,55 @@ import { printRun, summarise } from './report.ts';
 /** Concurrent requests from the provider. Each needs its own function instance. */
 const AT_ONCE = 16;
 
-/** Longer than the four-second lease, so that another worker takes over the event first. */
+/**
+ * How long a stalled worker's commit is delayed. It exceeds the four-second lease, so that another worker takes over
+ * the event first.
+ */
 const HELD_MS = 7500;
 
-/** Long enough for several consecutive leases. */
+/** How long each delivery is retried. It covers several consecutive leases. */
 const PATIENCE_MS = 45_000;
 
-/** Shorter, because with a guard removed many deliveries are never acknowledged and the run would wait for each. */
+/**
+ * A shorter retry period for a run with a guard removed. Many deliveries are then never acknowledged, and the run would
+ * wait for each one.
+ */
 const PATIENCE_WITHOUT_GUARD_MS = 6000;
 
 const LEAST_CRASHES = 10;
 
-/** The sweep ignores messages younger than five seconds, so it sends those from the outage's first three seconds. */
+/**
+ * When the outbox stream is paused. The sweep ignores messages younger than five seconds, so during this eight-second
+ * outage it sends the messages of the first three seconds.
+ */
 const OUTAGE = { afterMs: 6000, forMs: 8000 };
 
-/** Each blackout lasts ten seconds, and the redriven event takes as long again to be parked. */
+/**
+ * The number of DynamoDB outages. Each lasts ten seconds, and the redriven event then takes another ten to be parked.
+ */
 const BLACKOUTS = 2;
 
-/** Slightly longer than the retries of a write that DynamoDB does not respond to. */
+/**
+ * The work function's timeout. It is slightly longer than all the retries of a write that DynamoDB does not respond to.
+ */
 const WORK_SECONDS = 15;
 
-/** Long enough for a slow machine to consume a batch of ten messages, some of which hit a fault. */
+/**
+ * The timeouts for the run. They give a slow machine time to consume a batch of ten messages, some of which hit a
+ * fault.
+ */
 const SCALE = { consumerSeconds: 12, outboxHiddenSeconds: 15, eventsHiddenSeconds: 18 };
 
 /** One more attempt than a recoverable event needs if it hits no other fault. */
 const MAX_ATTEMPTS = 5;
 
-/** Killing the work function hides its message for 18 seconds, and that can happen to a message several times. */
+/**
+ * How long the queues may take to drain. Killing the work function hides its message for 18 seconds, and that can
+ * happen to a message several times.
+ */
 const DRAIN_MS = 90_000;
 
-/** Shorter, because with a guard removed the queues may never drain. */
+/** A shorter limit for a run with a guard removed, in which the queues may never drain. */
 const DRAIN_WITHOUT_GUARD_MS = 45_000;
 
 interface Options {
@@ -51,7 +70,10 @@ interface Options {
 }
 
 const { seed, events, break: without, reconcile: reconciles } = readOptions();
-/** Without these two guards the queues still drain normally. */
+/**
+ * Whether to use the full time limits. The queues still drain normally when the `redrive` or `history` guard is
+ * removed.
+ */
 const isPatient = without === undefined || without === 'redrive' || without === 'history';
 const stopping = new AbortController();
 process.on('SIGINT', () => stopping.abort());

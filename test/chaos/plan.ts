@@ -33,7 +33,7 @@ export interface Plan {
 /** The number of events in a run, in total and for each kind of fault. */
 export interface Size {
   readonly events: number;
-  /** Events that crash at each row of the crash table. */
+  /** The number of events that crash at each crash point. */
   readonly crashesARow: number;
   /** Events whose first commit is held back past their lease. */
   readonly zombies: number;
@@ -136,12 +136,14 @@ function planEvent(
     amount: source === 'github' ? chance.between(1, 20, 'amount', n) : chance.between(1, 100_000, 'amount', n),
     copies: dropped ? 0 : copies,
     failures: failuresOf(chance, n, fault),
-    // Each delivery tries to queue the event at most twice, because it retries once after an error.
+    // Reject more sends than the planned deliveries can make: each delivery tries to queue the event at most twice,
+    // because it retries once after an error.
     refusals: refused ? 2 * copies + 1 : 0,
     crash,
     zombie,
   };
-  // A queued event whose worker was killed stays hidden for six times the function timeout.
+  // A crash makes a queued event slow, because the killed worker's message stays hidden for six times the function
+  // timeout.
   return { event, isSlow: hopeless || consumerFails || (source === 'github' && crash !== undefined) };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Template overrides that let a run finish in a minute on two cores, and that no setting offers. A killed consumer's
- * messages reappear within seconds instead of minutes, and few batches are consumed concurrently.
+ * Overrides template values that have no Oncehook setting, so that a run finishes in a minute on two cores. A killed
+ * consumer's messages reappear within seconds instead of minutes, and few batches are consumed concurrently.
  */
 import { basename } from 'node:path';
 import type { StackSource } from '../../packages/local/synth/stack-source.ts';

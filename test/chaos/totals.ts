@@ -22,8 +22,8 @@ export interface Totals {
   /** The number of external calls, by idempotency key. */
   readonly outsideCalls: ReadonlyMap<string, number>;
   /**
-   * The number of external calls made by the time each step was recorded, if known. An earlier outage can make it more
-   * than one.
+   * The number of external calls made by the time each step was recorded, if known. The number can exceed one if an
+   * outage interrupted an earlier attempt.
    */
   readonly callsWhenRecorded?: ReadonlyMap<string, number>;
 }

@@ -49,7 +49,8 @@ describe.each(['f4b8760', '7e2a0ef', '0daabcc', '3031d77'])('a --data folder wri
 
   it('sends its pending message, and not the one already sent', async () => {
     expect(await readAccount(aws, 'pending')).toMatchObject({ balance: 20 });
-    // The stream mapping skips records older than six hours, as these are.
+    // Run the sweep to send the message, because the recorded stream records are older than six hours and the stream
+    // mapping skips them.
     await aws.fireSchedule('sweep');
     await expect.poll(() => readAccount(aws, 'pending')).toMatchObject({ receipts: 1 });
     expect(await readAccount(aws, 'settled')).toMatchObject({ balance: 10, receipts: 1 });

@@ -24,7 +24,10 @@ const missingFrom = (current: string[], released: string[]) => released.filter((
 const node = (cwd: string, ...args: string[]) => spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
 const typecheck = (cwd: string) => node(cwd, join(root, 'node_modules/typescript/bin/tsc'));
 
-/** Treats forms with the same effect as equal: both retaining policies, and one route or a route per source. */
+/**
+ * Normalizes forms that have the same effect. `RetainExceptOnCreate` becomes `Retain`, and a route with a `{source}`
+ * parameter becomes one route per source.
+ */
 const normalized = (lines: string[]) =>
   lines.flatMap((line) =>
     line.includes('{source}')

@@ -12,7 +12,7 @@ export const apiOf = (checkout: string): ApiMembers =>
     Object.fromEntries(Object.entries(PUBLIC_MODULES).filter(([, file]) => existsSync(join(checkout, file)))),
   );
 
-/** Settings, metrics and log fields. */
+/** Lists the names of a checkout's settings, metrics and log fields. */
 export async function namesOf(checkout: string): Promise<string[]> {
   const { METRICS, LOG_FIELDS, OUTCOME_MESSAGE, OUTCOME_HEADER } = await import(join(checkout, 'lambda/contract.ts'));
   const { SETTINGS, APP_SETTINGS } = await import(globSync(join(checkout, 'lib/**/known-settings.ts'))[0] ?? '');
@@ -27,7 +27,7 @@ export async function namesOf(checkout: string): Promise<string[]> {
 
 const STATEFUL = /^AWS::(DynamoDB::\w*Table|SQS::Queue|S3::Bucket|SecretsManager::Secret|ApiGatewayV2::Api)$/;
 
-/** Changing one of these replaces the resource. */
+/** Properties whose change makes CloudFormation replace the resource. */
 const REPLACING = ['KeySchema', 'LocalSecondaryIndexes', 'TableName', 'QueueName', 'FifoQueue', 'BucketName'];
 
 /** Synthesizes an app and lists its outputs, routes, alarm names and stateful resources. */

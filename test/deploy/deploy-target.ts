@@ -56,7 +56,8 @@ export async function startEmulator(): Promise<DeployTarget> {
     PATH: process.env['PATH'],
     HOME: process.env['HOME'],
     AWS_ENDPOINT_URL: url,
-    // With an IP address the SDK puts the bucket in the path, not in a host name that the certificate lacks.
+    // Use an IP address, so that the SDK puts the bucket name in the path. A bucket subdomain would not match the
+    // certificate.
     AWS_ENDPOINT_URL_S3: `https://127.0.0.1:${port}`,
     AWS_ACCESS_KEY_ID: 'test',
     AWS_SECRET_ACCESS_KEY: 'test',

@@ -107,7 +107,8 @@ describe('a project made by init', () => {
     app = deployedApp(place, project, 'Webhooks', signingSecret);
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const tarball = join(root, `dist/oncehook-${version}.tgz`);
-    // npm exports the checkout's script approval to this process, then rejects it in a nested install.
+    // Unset `allow_scripts`: npm passes the checkout's value to this process as an environment variable, but rejects
+    // that variable in a nested install.
     const env = { ...process.env, npm_config_allow_scripts: undefined };
     execFileSync('npx', ['--yes', `--package=${tarball}`, 'oncehook', 'init', 'webhooks'], { cwd: folder, env });
     execFileSync('npm', ['install', '--prefer-offline'], { cwd: project, env });

@@ -43,7 +43,8 @@ beforeAll(async () => {
     ...onDynamoDbLocal(),
     scale: { consumerSeconds: 10, outboxHiddenSeconds: 10 },
     maxAttempts: 5,
-    // An event is not claimed with less than two seconds left, and many concurrent cold starts are slow.
+    // Use a long timeout, because an event is not claimed with less than two seconds left, and many concurrent cold
+    // starts are slow.
     receiveSeconds: 10,
     pool: { maxInstances: 3 },
     beforeResponse: ({ functionKey, payload }) =>
@@ -81,7 +82,7 @@ async function deliverUntilAcknowledged(event: PlannedEvent): Promise<void> {
 
 interface ExpectedOutcome {
   readonly row: CrashRow;
-  /** The allowed outcomes of the acknowledged delivery. There are several where timing decides. */
+  /** The allowed outcomes of the acknowledged delivery. Several are listed when the outcome depends on timing. */
   readonly outcomes: readonly ('processed' | 'duplicate' | 'queued')[];
   /** The number of claims. */
   readonly attempts: number;
@@ -90,7 +91,10 @@ interface ExpectedOutcome {
   readonly calls: number;
 }
 
-/** The redelivery is queued while the lease is active. On a slow machine, it arrives after expiry and is processed. */
+/**
+ * The outcomes of a redelivery after a crash. It is queued while the lease is active, but on a slow machine it arrives
+ * after the lease expires and is processed.
+ */
 const LATER = ['queued', 'processed'] as const;
 
 const EXPECTED_OUTCOMES: readonly ExpectedOutcome[] = [

@@ -318,8 +318,8 @@ async function withhold(grant: Access): Promise<void> {
   const { iam } = aws.gateway;
   const { functionKey, action } = grant;
   const isOfLogs = action.startsWith('logs:');
-  // These need a cold start: an instance caches the result of reading the secret, and stops logging once logging is
-  // denied.
+  // Logging and secret permissions need a cold start: an instance caches the result of reading the secret, and stops
+  // logging once logging is denied.
   const isRemembered = isOfLogs || action.startsWith('secretsmanager:');
   if (isRemembered) await aws.killInstances(functionKey);
   const refused = () => iam.denied.filter((access) => covers(grant, access));
@@ -331,7 +331,7 @@ async function withhold(grant: Access): Promise<void> {
     const message = `${JSON.stringify(grant)} was withheld, but no call was denied`;
     await expect.poll(refused, { message, interval: 20 }).not.toEqual([]);
     if (functionKey === 'receive' && !isOfLogs) {
-      // Denied logging is exempt: Lambda drops the lines and continues.
+      // A denied logging permission is exempt from this check, because Lambda drops the log lines and continues.
       expect(responses, JSON.stringify(grant)).toContainEqual(
         expect.objectContaining({ status: expect.toBeOneOf([500, 503]) }),
       );

@@ -10,7 +10,10 @@ import { startTestAws } from '../support/start-test-aws.ts';
 import { type Gate, startGate } from './gate.ts';
 import { type SignedDelivery, send, standardDelivery } from './official-senders.ts';
 
-/** An event is not claimed with less than two seconds left, and an instance's first request can be slow. */
+/**
+ * The timeout is generous, because an event is not claimed with less than two seconds left, and an instance's first
+ * request can be slow.
+ */
 const TIMEOUT_SECONDS = '8';
 
 const SOURCES = `

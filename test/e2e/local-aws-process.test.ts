@@ -21,8 +21,8 @@ let folder: string;
 let stateFile: string;
 const runners: ChildProcess[] = [];
 
-// Each runner has its own process group, as in a terminal, so it would survive a Ctrl-C of the test run without a
-// guardian.
+// The guardian process stops the runners if the test run is interrupted. Each runner has its own process group, as in a
+// terminal, so Ctrl-C would not reach it.
 const guardian = startGuardian();
 afterAll(() => guardian.stop());
 
@@ -165,7 +165,7 @@ describe('npm start', () => {
     expect(runner.printed()).toMatch(/receive {2}processed {2,}stripe {2}invoice\.paid {2}evt_1 {2}\d+ ms/);
     expect(outcomes).toEqual(['processed', 'duplicate']);
     expect(status).toBe(0);
-    // The guardian and the instance.
+    // The child processes include the guardian, which cleans up after the emulator, and one function instance.
     expect(children.length).toBeGreaterThanOrEqual(2);
     await expect.poll(() => remainingOf(pidsOf(children))).toEqual([]);
     expect(existsSync(stateFile)).toBe(false);

@@ -322,9 +322,11 @@ describe('the operator commands', () => {
       expect({ args, ...ended }).toMatchObject({ args, code });
       expect(who.denied).toEqual([]);
       for (const grant of grants()) {
-        // The doctor reads rows only while some have failed, so this grant is left to `reconcile`.
+        // `doctor` reads inbox rows only when some events have failed, so this permission is tested with `reconcile`
+        // instead.
         if (args[0] === 'doctor' && grant.action === 'dynamodb:BatchGetItem') continue;
-        // It also works without the pause's note, which is in the sequences table.
+        // `doctor` also succeeds without GetItem, which it uses to read the note that `pause` stores in the sequences
+        // table.
         if (args[0] === 'doctor' && grant.action === 'dynamodb:GetItem') continue;
         const known = [...neededBy.keys()].some(
           (each) => each.action === grant.action && each.resource === grant.resource,

@@ -180,7 +180,8 @@ describe('a GitHub push', () => {
     behaviors.set('octo/fails', () => 'work');
     expect(await deliver('octo/fails')).toEqual({ status: 200, outcome: 'queued' });
 
-    // A message queued within seconds of the parking could be an old duplicate, so it gets only one more attempt.
+    // A message queued within seconds of the event being parked could be an old duplicate, so the event gets only one
+    // more attempt.
     await becomes('octo/fails', { status: 'processed', attempts: MAX_ATTEMPTS, failures: MAX_ATTEMPTS - 1 });
     expect(await accountOf('octo/fails')).toMatchObject({ balance: 3, entries: 1 });
   });

@@ -23,7 +23,10 @@ const DELIVERIES = 100;
 const INSTANCES = 2;
 /** An instance may read the secret this many times in a burst, and then once per second. */
 const READS_AT_ONCE = 5;
-/** How long before the provider switches the secret must be added when invalid signatures arrive continuously. */
+/**
+ * How early a new secret must be added, before the provider starts signing with it, while invalid signatures arrive
+ * continuously.
+ */
 const AHEAD_MS = 1000;
 
 let folder: string;

@@ -84,7 +84,8 @@ describe('doctor --deep diagnoses', () => {
 
   it('each missing permission that the self-test can check', async () => {
     const access = await openSelfTestAccess(place);
-    // The worker cannot list history's bucket, so S3 would report a missing object there as access denied.
+    // Permissions that the self-test does not check. History's bucket is among them because the worker cannot list it,
+    // so S3 would report a missing object there as access denied.
     const withoutProbe =
       / logs:| sqs:ReceiveMessage|\/stream\/|\/index\/|StreamFailures| s3:(Put|Delete)Object|historybucket|documents\.json/i;
     const grants = aws.gateway.iam.grants.filter((grant) => !withoutProbe.test(nameOf(grant)));

@@ -1,4 +1,7 @@
-/** An actor in a history: real code that is suspended at each request until the model checker responds. */
+/**
+ * An actor is real code that is suspended at each request until the model checker responds. A history is one ordering
+ * of all actors' requests and faults.
+ */
 import { isOncehookError } from '../../lambda/core/errors.ts';
 import type { BodyStore, Chance, Clock, Invocation } from '../../lambda/core/ports.ts';
 import { epochMs } from '../../lambda/core/time.ts';
@@ -24,7 +27,7 @@ export interface ActorContext extends World {
 
 export interface Role {
   readonly name: string;
-  /** How far its clock is ahead of AWS's. */
+  /** How far the actor's clock is ahead of AWS's clock. */
   readonly aheadMs?: number;
   /**
    * Whether the role has anything to do yet.
@@ -69,7 +72,7 @@ export interface ActorSnapshot {
   readonly turns: readonly Turn[];
   /** The turns as text, for comparing snapshots. */
   readonly heard: string;
-  /** When Lambda times it out, by AWS's clock. */
+  /** When Lambda times out the actor's invocation, by AWS's clock. */
   readonly endsAt: number;
   readonly frozenUntil: number;
   /** A response that arrived while the actor was frozen, and that it has not handled yet. */

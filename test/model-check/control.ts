@@ -1,6 +1,7 @@
 /**
- * The roles of `events retry` and `events park`. The inbox, the queues, the commands and the extra attempt are real.
- * History never decides whether an event is applied, so a constant stands in for it.
+ * The model checker's roles for `events retry` and `events park`. They use the real code for the inbox, the queues, the
+ * commands and the extra attempt. Event history never decides whether an event is applied, so it is replaced by a
+ * constant.
  */
 import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
 import { createPark, createRetry, type WaitingAction } from '../../cli/events/control-waiting.ts';
@@ -39,7 +40,7 @@ const KEY = 'shop#e1';
 
 const rowIn = ({ tables }: State) => [...(tables[config.inboxTable]?.values() ?? [])].find(({ id }) => id?.S === KEY);
 
-/** The roles around one event of this type, whose first attempt has failed. */
+/** Builds the roles that act on one event of the given type after its first attempt has failed. */
 export function waitingEvent(type: string) {
   const body = JSON.stringify({ id: 'e1', type });
   const stored: Envelope = {
@@ -110,7 +111,7 @@ export function waitingEvent(type: string) {
     work,
     retry: command('retry', (services, { clock }) => createRetry(services, clock, 1)),
     park: command('park', (services) => createPark(services, { by: 'ops', reason: 'poison' })),
-    /** The scenario's start, with these roles after the failed delivery. */
+    /** Returns a scenario's setup: the failed delivery, followed by the given roles. */
     after: (...roles: readonly Role[]): Partial<Scenario> => ({ cue, before: [deliver, ...roles] }),
   };
 }
@@ -118,7 +119,10 @@ export function waitingEvent(type: string) {
 /** Fixes the cause of the failures. */
 export const fixCause: Role = { name: 'mend', act: async (context) => change(context, { isFixed: true }) };
 
-/** A clear that found the row failed came before any park, so no park may have been written. */
+/**
+ * Checks that `events park` did not overwrite an `inbox clear`. If the clear saw the status `failed`, it ran before the
+ * park, so the row must not have an `operatorPark` attribute.
+ */
 export function clearStands(state: State): readonly string[] {
   const row = rowIn(state);
   const wasFailed = row?.['history']?.L?.some(({ M: entry }) => entry?.['was']?.S === 'failed');

@@ -35,7 +35,8 @@ export function createDynamoDB(world: World, onWrite: OnWrite): (action: string,
     Scan: scan.bind(undefined, tables),
     TransactWriteItems(input: Parameters<typeof transactWriteItems>[1]) {
       const { ClientRequestToken: token } = input;
-      // Client tokens never expire here. Only histories that wait for an unrelated reason last long enough for that.
+      // Client tokens never expire in this model. A history lasts long enough for a real token to expire only if it
+      // waits for an unrelated reason.
       if (token !== undefined && world.state.tokens.has(token)) return {};
       transactWriteItems(tables, input);
       if (token !== undefined) change(world, { tokens: new Set([...world.state.tokens, token]) });

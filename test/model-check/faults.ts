@@ -76,7 +76,8 @@ const BY_ACTION: Readonly<Record<string, readonly Fault[]>> = {
   ChangeMessageVisibilityBatch: ['refused', 'killed before'],
   PutObject: DELETE_FAULTS,
   GetObject: READ_FAULTS,
-  // A plain route cannot reject a request that arrives after its lock's lease, and the manual says so.
+  // `Post` omits the faults that delay a request past its lock's lease. A route without `db.route` cannot reject such a
+  // request, which is a documented limit.
   Post: [...DELETE_FAULTS, 'frozen after'],
   PostToWrapped: [...DELETE_FAULTS, 'frozen after', 'frozen before', 'late'],
 };

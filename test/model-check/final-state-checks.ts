@@ -50,7 +50,7 @@ export const newest =
     ];
   };
 
-/** Checks that `e1` was applied once, plus at most once for each time that it was cleared after being applied. */
+/** Checks that `e1` was applied once, plus at most once for each `inbox clear` that followed a commit of the event. */
 export function onceAndWhenCleared(state: State): readonly string[] {
   const row = [...(state.tables[TABLES.inbox]?.values() ?? [])].find(({ id }) => id?.S?.endsWith('#e1'));
   const cleared = row?.['history']?.L?.filter(({ M: entry }) => entry?.['was']?.S === 'processed') ?? [];
@@ -58,7 +58,7 @@ export function onceAndWhenCleared(state: State): readonly string[] {
   return times(1, 1 + new Set(cleared.map(({ M: entry }) => entry?.['processedAt']?.S)).size)(state);
 }
 
-/** Checks that the event was applied twice if the clear succeeded, and otherwise once. */
+/** Checks that the event was applied twice if `inbox clear` succeeded, and otherwise once. */
 export const cleared =
   (id: string) =>
   (state: State): readonly string[] => {

@@ -18,7 +18,7 @@ type Received = State['saved'][number];
 const receivedIn = ({ headers }: PostRequest): Received =>
   JSON.parse(Buffer.from(headers[FORWARD_HEADER]?.split('.')[1] ?? '', 'base64url').toString());
 
-/** Saves every request's state. */
+/** Simulates a route without `db.route`, which saves the event of every request that it receives. */
 function plainRoute(world: World, received: Received): PostResult {
   change(world, { saved: [...world.state.saved, received] });
   return { kind: 'answered', status: 200, retryAfter: undefined };
@@ -44,7 +44,8 @@ function storeFor(action: 'Post' | 'PostToWrapped', route: typeof plainRoute): S
   const post: HttpPost = (request) => {
     const context = acting();
     const { key, epoch } = receivedIn(request);
-    // A reset connection leaves no state in the module, which histories would share.
+    // Report every failure as a connection reset, because the forwarding module keeps no state about resets. Any such
+    // state would leak between histories.
     return context
       .ask(action, `${key} ${epoch}`, () => route(context, { key, epoch }))
       .catch(() => ({ kind: 'no-answer', reason: 'ECONNRESET' }));
@@ -60,7 +61,10 @@ function storeFor(action: 'Post' | 'PostToWrapped', route: typeof plainRoute): S
   return store;
 }
 
-/** The mistake that the protocol avoids: it checks the sequence under the lock, but advances it only after a response. */
+/**
+ * A deliberately faulty store. It checks the sequence under the lock, but advances the sequence only after the route
+ * responds.
+ */
 const advancingLate = (store: Store): Store => ({
   ...store,
   checkOrder: (run) => findOutOfOrder(run, {}),
@@ -81,7 +85,10 @@ export const FORWARD_STORES: Readonly<Record<string, Store>> = {
   'wrapped, advancing late': advancingLate(wrapped),
 };
 
-/** The route ends with `newest`, and never saved an event after a newer one. */
+/**
+ * Checks that the last event that the route saved is `newest`, and that it never saved an older event after a newer
+ * one.
+ */
 export const savedInOrder =
   (newest: string) =>
   ({ saved }: State): readonly string[] => {

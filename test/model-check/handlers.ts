@@ -55,7 +55,10 @@ const sync: Handler<never> = async (event, work) => {
 };
 const serialize = () => 'one';
 
-/** Rejects epochs as a SQL store does after the lock table was lost. */
+/**
+ * The store below rejects every lock epoch up to this value, as a SQL store does after the lock table was lost and
+ * epochs restarted.
+ */
 const HIGH_EPOCH = 2 ** 50;
 const aheadOfLock: Store = {
   ...dynamoDbStore,
@@ -102,12 +105,12 @@ const on = {
     await work.step('call', async () => 'done');
     return stumble(event, work);
   }) satisfies Handler<never>,
-  /** A change that arrives as two events. */
+  /** Handles a change that arrives as two events (twins), and applies it once. */
   twin: (async (event, work) => {
     work.alsoOnce('change');
     return credit(event, work);
   }) satisfies Handler<never>,
-  /** A twin without an effect, which shows that two sources are related. */
+  /** Only calls `alsoOnce`, so that Oncehook records that two sources report the same changes. */
   named: (async (_event, work) => work.alsoOnce('first')) satisfies Handler<never>,
   /** Stores a value, ordered by its version. */
   version: { handle: setVersion, order },

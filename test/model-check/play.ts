@@ -60,8 +60,8 @@ export interface Moment {
 export type Choose = (count: number, name: () => string, moment: () => Moment) => number | undefined;
 
 /**
- * How long an actor stays frozen after its timeout. Lambda can end a function slightly late, and a lease lasts slightly
- * longer.
+ * How long an actor stays frozen after its timeout. The margin is needed because Lambda can end a function slightly
+ * late, and a lease lasts slightly longer than the timeout.
  */
 const AFTER_THE_END_MS = 2000;
 

@@ -169,7 +169,10 @@ export const lateWorker: Role = {
   },
 };
 
-/** Starts once another attempt has ended, waits out its lease, and gets the message of `eventId` before any other. */
+/**
+ * A worker that starts after another attempt has ended, waits for that attempt's lease to expire, and then handles only
+ * the message of `eventId`.
+ */
 export const workerAfterLease = (eventId: string): Role => ({
   name: 'later work',
   canBegin: ({ state }) =>

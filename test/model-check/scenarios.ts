@@ -82,13 +82,16 @@ const forwardedVersions = (route: string, name = 'two versions', second = worker
     before: ['v2', 'v1'].map((id) => send(route, id, 'queued')),
   });
 
-/** The older version is forwarded after the newer one's lock has lapsed, and before its retry. */
+/**
+ * A scenario in which the older version is forwarded after the newer version's lock has expired, but before the newer
+ * version is retried.
+ */
 export const lateVersion = (route: string): Scenario =>
   forwardedVersions(route, 'a late version', workerAfterLease('v1'));
 
 const down = waitingEvent('outage');
 const flaky = waitingEvent('stumble');
-/** Long enough for the scheduled retry to be due. */
+/** A pause that lasts until the scheduled retry is due. */
 const due = pause(30_000);
 
 export const SCENARIOS: readonly Scenario[] = [

@@ -99,7 +99,7 @@ const polarJudge = (secret: string, sign: Judge['sign']): Judge => ({
   preset: polar(),
   secret,
   sign,
-  // Other errors come from parsing, after the signature has passed.
+  // Any error other than a verification error comes from parsing, which means that the signature was accepted.
   accepts: ({ headers, body }) =>
     polarWebhooks.validateEvent(Buffer.from(body), { ...headers }, secret).then(
       () => true,
@@ -110,7 +110,7 @@ const polarJudge = (secret: string, sign: Judge['sign']): Judge => ({
 });
 
 export const JUDGES: readonly Judge[] = [
-  // An older secret is used as text, a newer one as base64 without padding.
+  // Polar uses its older secrets as text, and decodes its newer secrets as base64 without padding.
   polarJudge(WHSEC, withSecret(polar(), WHSEC, FOREIGN).sign),
   polarJudge(WHSEC.replace('=', ''), withSecret(standardWebhooks(), WHSEC, whsec(0x43)).sign),
   {

@@ -22,7 +22,7 @@ const RANDOM_DELIVERIES = 300;
 /** Contains characters that are easily corrupted: non-ASCII letters and the Unicode replacement character. */
 const TEXT = 'h\u00f6here Flut \ufffd \u{1f30a}';
 
-/** Includes parameter names, because anyone can write those in a message. */
+/** Random message texts. Some contain a provider's parameter names, because an end user can type those in a message. */
 const texts = fc.oneof(
   fc.string({ unit: 'grapheme' }),
   fc.string({ unit: 'binary' }),

@@ -31,7 +31,10 @@ export interface Parser {
   readonly typeOf: (input: RouteInput) => unknown;
 }
 
-/** Valid for every preset here: as text, as base64 after its prefix, and, without the prefix, as Adyen's hex. */
+/**
+ * A secret that is valid for every preset here. It can be read as text, and the part after the prefix as base64 or, for
+ * Adyen, as hex.
+ */
 export const SECRET = `whsec_${'1a'.repeat(32)}`;
 
 NodeRuntime.initialize();

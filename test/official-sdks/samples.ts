@@ -22,7 +22,10 @@ async function asSent(preset: AnyPreset, type: string): Promise<RouteInput> {
   return { text: Buffer.from(signed.body).toString(), headers: { ...headers, ...signed.headers }, url: PUBLIC_URL };
 }
 
-/** Only the body is passed on, so the headers are those of `testReceiver`. */
+/**
+ * Forwards a sample and returns the request that the route receives. Only the sample's body is reused; `testReceiver`
+ * generates the headers.
+ */
 async function asForwarded(provider: AnyPreset, type: string, { text }: RouteInput): Promise<RouteInput> {
   const route = await startRoute();
   const on = { '*': forward(route.url, { secret: 'app' }) };
@@ -41,7 +44,7 @@ async function checkSample({ preset, typeOf }: Parser, type: string): Promise<vo
   const isForwardable = !('obstacle' in chooseScheme(preset, 'provider'));
   for (const input of [sent, ...(isForwardable ? [await asForwarded(preset, type, sent)] : [])]) {
     const read = String(await typeOf(input));
-    // Linear's `Issue` stands for any of its actions.
+    // Also accept a more specific type, because a sample type such as Linear's `Issue` covers all of its actions.
     assert.ok(read === type || read.startsWith(`${type}.`), `it read the type ${read}`);
   }
 }

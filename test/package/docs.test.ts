@@ -36,7 +36,8 @@ describe('the manual in the package', () => {
         })),
       );
     const folder = join(project.folder, 'lambda');
-    // Samples may import the files of a new project. One that starts with its path is written there.
+    // Copy a new project's files, because samples may import them. A sample whose first line is a comment with a file
+    // path is written to that path, or beside it if the file exists.
     cpSync(join(installed, 'cli/init/project'), project.folder, { recursive: true });
     for (const { name, code } of samples) {
       const file = /^\/\/ ((?:bin|lambda|test)\/\S+\.ts)\n/.exec(code)?.[1];

@@ -104,7 +104,7 @@ it("the README's handler compiles in the README's project", async () => {
 it('stripe-postgres limits the database connections of both its worker and its consumer', async () => {
   await run('CDK_VALIDATION=false CDK_OUTDIR=../limits node bin/app.ts', 'stripe-postgres');
 
-  // The history queue has the limit of 2.
+  // The concurrency limit of 2 belongs to the history queue's mapping.
   const limits = read('limits', 'StripePostgres.template.json').match(/(?<="MaximumConcurrency": )\d+/g);
   expect(limits?.toSorted()).toEqual(['2', '5', '5']);
 });
@@ -127,7 +127,7 @@ it('npm test rejects Drizzle queries that are not awaited', async () => {
 });
 
 it('testReceiver works in Jest with the default configuration', async () => {
-  // A subfolder resolves the project's packages.
+  // Run Jest in a subfolder of the project, so that it can import the project's installed packages.
   cpSync(join(import.meta.dirname, 'runners/receiver.jest.cjs'), join(folder, 'stripe-billing/jest/receiver.test.js'));
   addFile('stripe-billing/jest/package.json', JSON.stringify({ dependencies: { jest: '30.5.2' } }));
 
@@ -207,7 +207,8 @@ it('start --inspect holds a TypeScript breakpoint past the timeout, and is ready
     using client = await attach(await emulator.printed(listening), handler, 'work.write');
     const response = run('npx oncehook send stripe invoice.paid', 'basic');
     expect(await client.evaluateAtBreakpoint('[event.type, amount].join()')).toBe('invoice.paid,4900');
-    // The emulator is another process, so only real time can pass its timeout.
+    // Sleep in real time to outlast the function timeout. The emulator is a separate process, so its clock cannot be
+    // mocked.
     await sleep(pauseMs);
     await client.resume();
     expect(await response).toContain('processed');

@@ -13,8 +13,8 @@ const ordersOf = (ids: readonly string[]): readonly string[][] =>
 const ORDERS = ordersOf(['a1', 'a2', 'a3', 'b1', 'b2', 'b3']);
 
 /**
- * Counts the delivery orders that do not end at version 3. Each order uses new source names, so no sources are already
- * related as twins.
+ * Counts the delivery orders that do not end at version 3. Each delivery order uses new source names, so that twins
+ * recorded in an earlier order do not affect it.
  */
 async function countWrong(f: StoreFixture, areTwins: boolean, first: string): Promise<number> {
   const stride = f.isSql && process.env['ALL_ORDERS'] === undefined ? 13 : 1;

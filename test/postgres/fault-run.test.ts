@@ -1,4 +1,7 @@
-/** `SEED=n` chooses another workload. The interleaving also depends on the server, so a seed does not repeat exactly. */
+/**
+ * Set `SEED=n` to choose another workload. A seed does not repeat a run exactly, because the interleaving also depends
+ * on the database server.
+ */
 import { createHash } from 'node:crypto';
 import { Pool, type PoolClient } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
@@ -32,7 +35,10 @@ interface Change {
   readonly hasTwin: boolean;
 }
 
-/** 600 credits and 200 plan changes. 200 of them, including some changes of each plan, also arrive through a second source. */
+/**
+ * 800 changes: 600 credits and 200 plan changes. Of the 800, 200 also arrive through a second source, including some
+ * changes of each plan.
+ */
 const CHANGES = Array.from(
   { length: 800 },
   (_, n): Change =>
@@ -122,7 +128,8 @@ it(`ends 1,000 events under faults with exact balances and each message consumed
       retries.push(event);
       if (status === 'processed' && event.change.type === 'credit') replayed.push(event.change);
     }
-    // Expires every record early, so that only the inbox check keeps those of unfinished events.
+    // Expire every record early, so that only the inbox check prevents pruning from deleting the records of unfinished
+    // events.
     await sql(`update oncehook.oncehook_events set expires_at = to_timestamp(random())
                where key in (select key from oncehook.oncehook_events for update skip locked)`);
   };

@@ -26,7 +26,10 @@ const SECRET = 'app';
 
 const RECIPE = /```ts\n([^`]*forward\([^`]*)```/.exec(textOf('docs/guides/ordering.md'))?.[1] ?? '';
 
-/** Four changes of each of 50 subscriptions, a second apart. Every other one ends with its cancellation. */
+/**
+ * Four changes, a second apart, for each of 50 subscriptions. For half of the subscriptions, the last change is a
+ * cancellation.
+ */
 const EVENTS = Array.from({ length: 200 }, (_, n) => {
   const [subscription, version] = [Math.floor(n / 4), n % 4];
   const status = ['trialing', 'past_due', 'unpaid', subscription % 2 === 0 ? 'canceled' : 'active'][version];

@@ -12,7 +12,10 @@ import { credit, describeStores, type StoreFixture } from './support/stores.ts';
 const MINUTE = 60_000;
 
 interface Program extends Partial<OrderRule<Body>> {
-  /** Whether equal versions from different sources have the same `alsoOnce` name. Without it, none has a name. */
+  /**
+   * Whether equal versions from different sources have the same `alsoOnce` name. If this is omitted, the handler does
+   * not call `alsoOnce`.
+   */
   readonly twins?: boolean;
   readonly isStripe?: boolean;
 }

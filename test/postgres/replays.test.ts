@@ -1,4 +1,4 @@
-/** Tests which forwarded requests replace the record of `db.route`, and so run the route again. */
+/** Tests which forwarded requests make `db.route` replace its record of an applied event and run the route again. */
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { Pool } from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -21,7 +21,7 @@ const servers = useServers();
 /** The value of `secret('app')` in tests. */
 const SECRET = 'app';
 
-/** A wrapped route that adds one account per run, and the receivers that forward to it. */
+/** Creates a `db.route` route that adds one account per run, and the receivers that forward to it. */
 async function aRoute(
   { ambient, fromPg, postgres } = currentPostgres as typeof previousPostgres,
   rule?: Partial<EventRule>,

@@ -25,7 +25,7 @@ export const sources = defineSources({ github: { provider: github(), on } });`,
   onTestFinished(stop);
   const after = async (statement: string) => {
     await admin.query(statement);
-    // An instance skips a database briefly after it has failed.
+    // Restart the work function, because after a database failure an instance briefly stops trying to connect.
     await aws.killInstances('work');
     return deepDoctor(aws);
   };

@@ -1,4 +1,7 @@
-/** Warnings and `afterCommit`, from the handler, consumer or route to the event that `testReceiver` reports. */
+/**
+ * Tests `afterCommit`, and that warnings raised in a handler, consumer or route appear on the event that `testReceiver`
+ * reports.
+ */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { PGlite } from '@electric-sql/pglite';
@@ -39,7 +42,10 @@ async function lastOutcome(handle: Handler, options: Partial<Parameters<typeof t
   return receiver.outcomes.at(-1);
 }
 
-/** Code with a duplicate check outside PostgreSQL. Its first run fails after the marker, and its second before it. */
+/**
+ * Simulates code that keeps its own duplicate marker outside PostgreSQL. The first run fails after it sets the marker.
+ * The second run sees the marker, skips the insert and fails too.
+ */
 function withMarker(pool: Pool): () => Promise<void> {
   let runs = 0;
   return async () => {

@@ -12,7 +12,8 @@ const PROCESSED = { kind: 'processed', attempt: 1 };
 const balanceOf = async (work: Work): Promise<number> =>
   (await work.get({ ...ACCOUNT, attributes: ['balance'] }))?.balance ?? 0;
 
-// The placeholder is the one that a guard would choose first.
+// Uses the placeholder `:read0` on purpose, because it collides with the first placeholder that the condition of a
+// guarded read would use.
 const setBalance = (work: Work, balance: number, condition?: string): void =>
   work.write({
     Update: {

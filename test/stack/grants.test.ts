@@ -5,7 +5,10 @@ import { aStack, type StackOptions } from './a-stack.ts';
 import { asList, grantsOf, nameOf, type Policy, type Statement } from './policy-statements.ts';
 import { resourcesOf, resourcesOfType } from './template.ts';
 
-/** Every statement of every policy in the template that grants something to a role, or to one of them. */
+/**
+ * Returns the statements of all policies attached to the roles whose logical ID matches `role`. By default, every role
+ * matches.
+ */
 const statementsOf = (template: Template, role = /^/): readonly Statement[] =>
   Object.entries(resourcesOf(template)).flatMap(([id, { Type, Properties }]) => {
     if (Type === 'AWS::IAM::Role' && role.test(id))

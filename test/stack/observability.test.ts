@@ -350,7 +350,7 @@ describe('every alarm', () => {
 describe('the runbook', () => {
   const runbook = readFileSync(resolve(import.meta.dirname, '../../docs/operations/runbook.md'), 'utf8');
 
-  // Every alarm except the consumer's, which cannot be combined with outbound targets.
+  // This stack has every alarm except the consumer's, because a consumer cannot be combined with outbound targets.
   const full = aStack({
     ...DELIVERING,
     ...RECONCILING,

@@ -35,7 +35,7 @@ it('the retention table covers every resource that holds data, with the period t
       : Properties?.LifecycleConfiguration?.Rules[0].ExpirationInDays;
 
     expect.soft(retention, id).toBeDefined();
-    // History's row links to its own page.
+    // Skip the history store, because its row in the retention table links to the history page instead.
     if (days !== undefined && store !== 'history') expect.soft(retention, id).toMatch(new RegExp(`^${days} days`));
   }
 });

@@ -31,7 +31,10 @@ function loadLibrary(file) {
   bindings.__wbg_set_wasm(instance.exports);
   instance.exports.__wbindgen_start?.();
 
-  /** Has every method of the engine. The client awaits each call, so the engine can be created asynchronously. */
+  /**
+   * Replaces Prisma's engine class with a proxy for all its methods. The client awaits each call, so the real engine
+   * can be created asynchronously.
+   */
   function QueryEngine(options, log, ownAdapter) {
     const { datamodel, datasourceOverrides, env } = options;
     const url = Object.values(datasourceOverrides)[0] ?? env[/url\s*=\s*env\("(\w+)"\)/.exec(datamodel)[1]];
@@ -74,7 +77,11 @@ async function createAdapter(load, url, connections) {
   return loadBeside('@prisma/driver-adapter-utils').bindAdapter((await adapter.connect?.()) ?? adapter);
 }
 
-/** pg reads `types` both as the parameters' types and as the parser of results. Model queries name their schema. */
+/**
+ * Makes pg send a query as a prepared statement, as the native driver does. pg reads `types` both as the list of
+ * parameter types and as the result parser, so the value serves as both. A query counts as raw if it does not name the
+ * `public` schema, because model queries always do.
+ */
 function asPrepared(config) {
   const isRaw = !config.text.includes('"public".');
   const oids = config.values.map((value) => (isRaw && typeof value === 'string' ? TEXT_OID : INFERRED_OID));

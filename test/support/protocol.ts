@@ -70,7 +70,7 @@ export interface ProtocolOptions {
   readonly clock?: ManualClock;
   readonly random?: () => number;
   readonly maxAttempts?: number;
-  /** A build of the runtime with a guard removed. */
+  /** Replaces `createApply`, so that a test can use a build of the runtime with a guard removed. */
   readonly createApply?: typeof createApply;
   readonly mapStack?: (stack: string) => string;
 }

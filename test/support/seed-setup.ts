@@ -1,4 +1,4 @@
 import fc from 'fast-check';
 
-// For property tests without a seed of their own. `SEED=n` generates other inputs.
+// Sets the default seed for property tests. Set `SEED=n` to generate other inputs.
 fc.configureGlobal({ seed: Number(process.env['SEED'] ?? 1) });

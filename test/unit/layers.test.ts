@@ -15,7 +15,8 @@ const imports = globSync('*/**/*.ts', { cwd: root }).flatMap((file) =>
 
 it('has no folder of lambda/ that imports itself through other folders', () => {
   let remaining = imports;
-  // An import is part of a cycle only if its folder is imported, and its target imports something.
+  // Repeatedly remove the imports that cannot be part of a cycle: those from a folder that nothing imports, and those
+  // to a folder that imports nothing.
   for (let before = Infinity; remaining.length < before; ) {
     before = remaining.length;
     const [importers, imported] = [new Set(remaining.map(({ from }) => from)), new Set(remaining.map(({ to }) => to))];

@@ -57,7 +57,7 @@ export async function measureCost(path: 'inline' | 'ignored' | 'queued'): Promis
   const dynamodb = clientOf((action, input) => {
     const before = stored();
     const output = store.run(action, input);
-    // Without history, none of these paths reads an item.
+    // Count every read as a cost of history, because these code paths read no items when history is off.
     if (action === 'GetItem') readUnits += 'ConsistentRead' in input ? 1 : 0.5;
     else if ('TableName' in input && input.TableName === HISTORY_CONFIG.table) writeUnits += unitsOf(before, stored());
     return output;

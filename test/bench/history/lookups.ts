@@ -29,7 +29,7 @@ export async function measureLookups(size: number): Promise<Readonly<Record<'pag
       Key,
       ExpressionAttributeValues = {},
     } = buildSave(HISTORY_CONFIG.table, { ...record, tags, state }, undefined);
-    // A put of the same attributes saves parsing the update expression each time.
+    // Put the same attributes directly, which is faster than parsing the update expression for each record.
     const attributes = Object.entries(ExpressionAttributeValues).map(([name, value]) => [name.slice(1), value]);
     store.run('PutItem', { TableName, Item: { ...Key, ...Object.fromEntries(attributes) } });
   }

@@ -1,6 +1,7 @@
 /**
- * The cost of `events retry --all` at 1,000 and 10,000 waiting events: `node test/bench/history/retry.ts`. The command runs
- * in a thread with its own heap, and the tables are in this one.
+ * Measures the cost of `events retry --all` with 1,000 and 10,000 waiting events. Run it with
+ * `node test/bench/history/retry.ts`. The command runs in a worker thread with its own heap, and the tables stay in the
+ * main thread.
  */
 import { on } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
@@ -29,7 +30,7 @@ function withBacklog(size: number): ReturnType<typeof createHistoryStore> {
       Key,
       ExpressionAttributeValues = {},
     } = buildSave(HISTORY_CONFIG.table, withExpiry(record, receivedAt), undefined);
-    // A put of the same attributes saves parsing the update expression each time.
+    // Put the same attributes directly, which is faster than parsing the update expression for each record.
     const attributes = Object.entries(ExpressionAttributeValues).map(([name, value]) => [name.slice(1), value]);
     store.run('PutItem', { TableName, Item: { ...Key, ...Object.fromEntries(attributes) } });
     const event = {

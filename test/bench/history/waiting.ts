@@ -42,7 +42,7 @@ async function measureWaitingCount(size: number): Promise<{ readonly requests: n
     return store.run(action, input);
   });
   const { backlog } = await readBacklog({
-    // Only a stack without history has its queue read.
+    // An empty deployment is enough, because `readBacklog` reads the queue only when history is off.
     deployment: {} as Deployment,
     inbox: createOperatorInbox({ client, table: TABLES.inbox, isLocal: true }),
     history: createOperatorHistory(

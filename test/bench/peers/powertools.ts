@@ -1,4 +1,7 @@
-/** Powertools Idempotency around the write and the message that Oncehook commits. */
+/**
+ * An alternative to Oncehook for comparison: it makes the same write and sends the same message, wrapped in Powertools
+ * Idempotency.
+ */
 import { IdempotencyConfig, makeIdempotent } from '@aws-lambda-powertools/idempotency';
 import { DynamoDBPersistenceLayer } from '@aws-lambda-powertools/idempotency/dynamodb';
 import { DynamoDBClient, TransactWriteItemsCommand } from '@aws-sdk/client-dynamodb';

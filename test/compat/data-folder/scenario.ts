@@ -5,7 +5,7 @@ import { writeJson } from '../../../packages/local/gateway/json-response.ts';
 import type { LocalAws } from '../../../packages/local/local-aws.ts';
 import { send, standardDelivery } from '../../e2e/official-senders.ts';
 
-/** Without a dedup window, the recorded rows never expire. */
+/** The emulator options. The dedup window is `forever`, so that the recorded rows never expire. */
 export const OPTIONS = { stateFile: false, schedules: false, context: { dedupWindowDays: 'forever' } } as const;
 
 export const clientOf = ({ endpoints, region, credentials }: LocalAws): DynamoDBClient =>

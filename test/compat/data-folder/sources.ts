@@ -1,7 +1,7 @@
 /** The application that each release runs while its data folder is recorded, and that then opens the folder. */
 import { defineSources, type Handler, onceConsumer, standardWebhooks } from 'oncehook';
 
-/** Spelled out, because the releases expose table names differently. */
+/** The table's full name is hard-coded, because each release exposes table names differently. */
 const TableName = 'Oncehook-dev-StorageTablesaccounts8A29DA60';
 
 const update = (accountId: string, UpdateExpression: string, value: unknown) => ({

@@ -9,13 +9,25 @@ export interface Unsigned {
 }
 
 export interface Case extends SourceSpec, Partial<Unsigned> {
-  /** The key in `on` that the releases route it to. Without `body`, the preset's sample of this type is sent. */
+  /**
+   * The key in `on` whose handler receives the request in the recorded releases. If `body` is omitted, the preset's
+   * sample of this type is sent.
+   */
   readonly type: string;
-  /** The number of events in it. @default 1 */
+  /**
+   * The number of events in the request.
+   *
+   * @default 1
+   */
   readonly events?: number;
-  /** Whether f4b8760 gave all its events the same ID, so that it is unknown which of them was applied. */
+  /**
+   * Whether release f4b8760 gave every event in the request the same ID, so that it is unknown which event was applied.
+   */
   readonly collided?: boolean;
-  /** A request with another body that had the same ID at f4b8760, and its outcome after an upgrade from there. */
+  /**
+   * A request with a different body to which release f4b8760 gave the same ID, and the expected outcome of that request
+   * after an upgrade from that release.
+   */
   readonly similar?: Unsigned & { readonly outcome: 'duplicate' | 'processed' | 'parked' };
 }
 

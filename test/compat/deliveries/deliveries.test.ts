@@ -29,11 +29,14 @@ const recordings = RELEASES.flatMap((release) =>
 );
 type Subject = (typeof recordings)[number];
 
-/** Their providers send equal bytes for different changes, so every delivery is an event by design. */
+/**
+ * Cases whose providers send identical bytes for different changes, so every delivery is deliberately treated as a new
+ * event.
+ */
 const NEVER_DUPLICATES = ['dropbox', 'microsoftGraph without an ID', 'plaid'];
-/** The first two releases dropped one of its entries, which a redelivery now recovers. */
+/** A case in which the first two releases dropped one entry of the delivery. A redelivery now recovers that entry. */
 const PARTLY_DROPPED = 'meta change behind a dropped message';
-/** The first two releases treated its entries as one event. */
+/** A case in which the first two releases treated all entries of the delivery as one event. */
 const UNSPLIT = 'twilio stream of two';
 
 async function upgrade(subject: Subject, { rows, messages }: StoredState, legacyIds = true) {

@@ -19,7 +19,8 @@ import { senderOf } from './sign-case.ts';
 const [release, checkout] = process.argv.slice(2);
 if (release === undefined || checkout === undefined) throw new Error('Usage: record.ts RELEASE CHECKOUT');
 
-// The release's test receiver asks Vitest for the address of DynamoDB Local, which a recording does not use.
+// Stub Vitest. The release's test receiver imports it to get the address of DynamoDB Local, which a recording does not
+// use.
 registerHooks({
   resolve: (specifier, context, next) =>
     next(specifier === 'vitest' ? 'data:text/javascript,export const inject = () => {}' : specifier, context),
@@ -42,7 +43,8 @@ async function record(name: string, one: Case): Promise<Recording> {
   let runs = 0;
 
   async function receive(handler: current.Handler): Promise<Support.Receiver> {
-    // Later releases give some requests another type. The first two have no wildcards.
+    // Register the handler under several keys: later releases assign a different type to some requests, and the first
+    // two releases do not support `*`.
     const on = { [type]: handler, '*': handler, revocation: handler };
     const sources = api.defineSources({ s: { ...definitionOf(presetOf(api, spec), spec), on } });
     const receiver = await createReceiver(sources, { s: [secret] }, 1_000_000, async (wanted) => {

@@ -33,12 +33,12 @@ export interface Recording extends SourceSpec {
   readonly effects: number;
   readonly deduplicated: boolean;
   readonly queued: StoredState;
-  /** After a first attempt that completed a step and then threw. */
+  /** The stored state after a first attempt that completed a step and then threw. */
   readonly failed: StoredState;
   readonly applied: StoredState;
 }
 
-/** Later than the first delivery, and within every preset's timestamp tolerance. */
+/** The time from the first delivery to its redelivery. It is within every preset's timestamp tolerance. */
 export const REDELIVERY_MS = 2000;
 
 export const presetOf = (api: typeof Oncehook, { preset, options }: SourceSpec): Oncehook.AnyPreset =>

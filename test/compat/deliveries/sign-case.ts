@@ -16,7 +16,7 @@ export interface Sender extends Pick<CodeSender, 'secret' | 'publish'> {
   sign(type: string, request: Partial<Unsigned>): Promise<Delivery>;
 }
 
-/** Valid as text, hex and base64. */
+/** A secret that is valid as text, hex and base64. */
 const SECRET = 'ab'.repeat(32);
 const UUID = '0a1b2c3d-0000-4000-8000-0123456789ab';
 

@@ -5,7 +5,10 @@ import { anEvent } from '../../support/events.ts';
 
 const load = (name: string) => import(new URL(`../fixtures/3031d77/peers/${name}.mjs`, import.meta.url).href);
 
-/** The previous release's `oncehook/postgres`. Wrap a pool of its own with this `ambient`. */
+/**
+ * The previous release's `oncehook/postgres`. Give its `ambient` a separate pool, not one that the current release has
+ * wrapped.
+ */
 export const previousPostgres: Pick<typeof Postgres, 'ambient' | 'fromPg' | 'fromPglite' | 'postgres' | 'schemaSql'> =
   await load('postgres');
 

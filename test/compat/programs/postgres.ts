@@ -5,7 +5,10 @@ import type * as Entry from '../../../lambda/postgres.ts';
 
 const INSERT = "insert into accounts (id) values ('a')";
 
-/** Wraps an adapter so that it runs one more statement after the handler, as a unit of work does when it flushes. */
+/**
+ * Wraps an adapter so that it runs one more statement after the handler, as an ORM does when it flushes pending
+ * changes.
+ */
 const flushing = <Tx>(inner: Entry.Database<Tx>, flush: (tx: Tx) => Promise<unknown>): Entry.Database<Tx> => ({
   transaction: (run, options) =>
     inner.transaction(async (tx, query) => {
@@ -14,7 +17,10 @@ const flushing = <Tx>(inner: Entry.Database<Tx>, flush: (tx: Tx) => Promise<unkn
     }, options),
 });
 
-/** Conflicts twice, and records in the account's balance how often `prepare` ran. */
+/**
+ * Builds a handler whose transaction fails twice with a serialization error. The account's balance records how often
+ * `prepare` ran again.
+ */
 const preparing =
   <Prepared>(load: () => Prepared) =>
   ({ postgres, fromPg }: typeof Entry, pool: Pool) => {

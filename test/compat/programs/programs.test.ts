@@ -1,4 +1,7 @@
-/** 7e2a0ef applied every event here. Each must still be applied, or parked where 0daabcc gave it another meaning. */
+/**
+ * Release 7e2a0ef applied every event in these tests. The current code must apply each one too, or park it if release
+ * 0daabcc changed its meaning.
+ */
 import { expect, it } from 'vitest';
 import { createReceiver } from '../../support/receiver.ts';
 import { sources } from './webhooks.ts';

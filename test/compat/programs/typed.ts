@@ -1,4 +1,4 @@
-/** Code written against 0daabcc that must keep compiling beside the patterns of `webhooks.ts`. */
+/** Code written against release 0daabcc. It must keep compiling, as must the older patterns in `webhooks.ts`. */
 import { defineSources, github, type Handler, stripe, type Work } from 'oncehook';
 
 interface Charge {
@@ -22,6 +22,6 @@ const push: Handler<{ ref: string }> = async ({ body }) => ({ ref: body.ref });
 export const sources = defineSources({
   untyped: { provider: untyped, on: { 'invoice.paid': async ({ body }) => ({ type: body.type }) } },
   loose: { provider: stripe<{ type: string; id: string }>(), on: { any: async ({ body }) => ({ id: body.id }) } },
-  // This form compiled at 7e2a0ef.
+  // This form compiled with release 7e2a0ef.
   repository: { provider: repository, on: { push } },
 });

@@ -9,7 +9,7 @@ const SIGNED = { header: 'x-signature', type: '$.type', redelivers: true } as co
 
 const record: Handler = async (event, work) => work.emit('applied', event.type);
 
-/** Each shop numbers its own orders, and their names never collide. */
+/** Each shop numbers its own orders. The `alsoOnce` names include the source, so they never collide between shops. */
 const updated: EventRule<{ order: string; version: number; lines?: number }> = {
   order: { resource: ({ body }) => body.order, sequence: ({ body }) => body.version },
   async handle({ source, body: { order, version, lines = 1 } }, work) {

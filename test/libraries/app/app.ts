@@ -18,7 +18,7 @@ const bundling = {
   ],
 };
 
-// With DEPLOY_FOR, even the local emulator gets the assets of a deployment.
+// When DEPLOY_FOR is set, bundle the assets as for a real deployment, even for the local emulator.
 const app = new App({ postCliContext: DEPLOY_FOR === undefined ? {} : { 'aws:cdk:bundling-stacks': ['**'] } });
 new Oncehook(new Stack(app, 'Libraries'), 'Webhooks', {
   entry: 'webhooks.ts',

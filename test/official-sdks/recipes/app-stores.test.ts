@@ -32,7 +32,7 @@ interface Recipe {
   readonly valid: () => Delivery;
   readonly event: object;
   readonly invalid: Readonly<Record<string, Delivery>>;
-  /** Authentic, but not meant for this application. */
+  /** Deliveries that are authentic, but meant for another application. */
   readonly ignored?: Readonly<Record<string, Delivery>>;
 }
 

@@ -94,7 +94,7 @@ describe('an ambient pg pool', () => {
 
   it('accepts a query config object that was already used outside an event', async () => {
     const app = await anApplication(servers(), PG);
-    // pg 8.16 leaves the pool's callback on the object.
+    // pg 8.16 adds the pool's callback to a query config object and leaves it there. `callback` simulates that.
     const insert = { name: 'insert', text: 'insert into accounts values ($1) returning id', callback() {} };
     await app.client.query(insert, ['a']);
 

@@ -40,7 +40,7 @@ export async function anApplication<Client extends object, Tx>(
 ): Promise<Application<Client>> {
   await resetDatabase(servers);
   const pool = new (library.Pool ?? Pool)({ connectionString: urlOf(port), max });
-  // Also fails a test that leaks a connection.
+  // `pool.end()` waits for every connection, so a test that leaks one fails here.
   onTestFinished(() => pool.end());
   const unwrapped = library.open(pool);
   const client = entry.ambient(unwrapped);

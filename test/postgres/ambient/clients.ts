@@ -6,7 +6,10 @@ import type { Pool } from 'pg';
 import type { Database } from '../../../lambda/postgres.ts';
 import type { Entry } from '../support/libraries.ts';
 
-/** A library's shared client, as an application's services use it. `Tx` is what the client and its transactions share. */
+/**
+ * A library's shared client, as an application's services use it. `Tx` is the type of the members that both the client
+ * and its transactions have.
+ */
 export interface SharedClient<Client extends object = object, Tx = Client> {
   readonly name: string;
   /** The library's own `Pool` class, if it installs a separate version of pg. */

@@ -25,6 +25,6 @@ export function aForwardedRequest(attempt: Partial<ForwardedAttempt> = {}, secre
   return new Request('http://127.0.0.1/webhook', { method: 'POST', headers, body: BODY });
 }
 
-/** A response's status and mark, such as `200 applied`. */
+/** Formats a response's status and its `db.route` result header, such as `200 applied`. */
 export const summaryOf = (response: Response): string =>
   `${response.status} ${response.headers.get(ROUTE_MARK_HEADER)?.replace('v1 ', '') ?? 'unmarked'}`;

@@ -181,7 +181,8 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
         const summary = await app.deliver(body, { key });
 
         expect([key, app.warnings()]).toEqual([key, warnings]);
-        // With pg, that write was admitted into the nested transaction, so its rollback also fails the event.
+        // Skip the status check for `shared write is undone`. With pg, the shared client's write runs inside the nested
+        // transaction, so rolling that transaction back also fails the event.
         if (key !== 'shared write is undone') expect(summary).toBe('200 applied');
       }
     });

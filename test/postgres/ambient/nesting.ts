@@ -127,7 +127,7 @@ export function describeNesting(servers: () => Servers, library: SharedClient): 
         transaction(app.client, async (tx) => {
           await raw(tx, 'select pg_advisory_xact_lock(1)');
           steps.push('read');
-          // A slow remote call, and a helper that uses the shared client.
+          // Simulate a slow remote call, followed by a helper function that queries through the shared client.
           if (id === 'a') await runSql(servers(), 'select pg_sleep(1.2)').then(() => raw(app.client, 'select 1'));
           await create(tx, id);
           steps.push('write');

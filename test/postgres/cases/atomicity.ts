@@ -82,7 +82,8 @@ export const ATOMICITY_CASES = {
       await f.credit(event, work);
       work.alsoOnce('name');
       const late = gate.pass().then(async () => void (await library.raw(work.tx, 'table missing')));
-      // The name is looked up in DynamoDB after the last SQL statement.
+      // Run the late query during the DynamoDB lookup of the `alsoOnce` name, which comes after the handler's last SQL
+      // statement.
       f.stage.intercept(() => {
         gate.open();
         return { wait: late.catch(ignore) };

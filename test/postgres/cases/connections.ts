@@ -1,7 +1,10 @@
 import { expect } from 'vitest';
 import { type Body, type Cases, createGate } from '../support/fixture.ts';
 
-/** A worker's lease. It is longer than the test's timeout, so a case that waits for it fails. */
+/**
+ * Gives an attempt a worker's long lease. The lease outlasts the test timeout, so a case that waits for it to expire
+ * fails.
+ */
 const WORKER = { remainingMs: 120_000 };
 const POSTPONED = { kind: 'retry-later', error: { name: 'DatabaseUnavailable' } };
 const APPLIED = { kind: 'processed', attempt: 1 };

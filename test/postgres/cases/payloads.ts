@@ -49,7 +49,7 @@ export const PAYLOAD_CASES = {
 
   async 'names toJsonb when a payload cannot be stored'(f) {
     await f.sql(CREATE_PAYLOADS);
-    // Prisma accepts a bigint.
+    // Skip the bigint body for Prisma, which accepts it.
     const bodies = [{ text: 'a\0b' }, ...(f.library.name.startsWith('Prisma') ? [] : [{ id: 820982911946154508n }])];
 
     for (const [n, body] of bodies.entries())

@@ -69,7 +69,7 @@ export const RECOVERY_CASES = {
     expect(await f.send(f.instance().handler(f.credit), ambiguous)).toMatchObject({ kind: 'retry-later' });
     f.proxy.mode = 'up';
 
-    // Without its earlier IDs, as after `legacyIds: false`.
+    // Send the event without its earlier IDs, as happens after `legacyIds: false` is set.
     expect(await f.send(f.db.handler(f.credit))).toMatchObject({ reason: 'ambiguous-id' });
     expect(await f.balance()).toBe(0);
   },
@@ -178,7 +178,7 @@ export const RECOVERY_CASES = {
       { remainingMs: 2000 },
     );
     await Promise.race([gate.reached, frozen]);
-    // A frozen process cannot close its connection.
+    // Silence the proxy, because a frozen process leaves its connection open.
     f.proxy.silence();
     f.clock.advance(LEASE_MS);
 

@@ -43,7 +43,8 @@ export function describeConformance(library: Library, ownCases: Cases = {}): voi
     ['direct', 'port'],
     ['through PgBouncer', 'poolerPort'],
   ] as const)(`${library.name}, %s`, (_route, port) => {
-    // The connection cases wait for real timeouts, and their faults occur in front of the pooler.
+    // Skip the connection cases for PgBouncer: they wait for real timeouts, and their faults occur before a request
+    // reaches it.
     it.each(
       Object.entries({ ...CASES, ...ownCases }).filter(([title]) => port === 'port' || !(title in CONNECTION_CASES)),
     )('%s', (_title, test) => withFixture({ servers: servers(), port: servers()[port], entry, library }, test), 60_000);

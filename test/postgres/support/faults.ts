@@ -7,7 +7,7 @@ import type { PoolClient } from 'pg';
 import type { Database } from '../../../lambda/postgres.ts';
 import type { Interference } from './pipeline.ts';
 
-/** An invocation can be stopped after each of these. */
+/** The points after which an invocation can be killed or frozen. */
 const POINTS = [
   'claim',
   'lookup',
@@ -49,7 +49,10 @@ function kill(client: PoolClient | undefined): void {
 }
 
 export interface Faults extends Interference {
-  /** Faults that are still to be injected. Each hits one invocation that reaches its point. */
+  /**
+   * Faults that have not been injected yet. Each is injected once, into a random invocation that reaches the fault's
+   * point.
+   */
   readonly armed: Set<string>;
   reach(point: Point): Promise<void>;
   wrap(database: Database<PoolClient>): Database<PoolClient>;

@@ -1,4 +1,7 @@
-/** `ambient` uses private members of each library. The other suites test the newest versions, and this one the rest. */
+/**
+ * `ambient` uses private members of each library, so it is tested on several versions. The other suites test the newest
+ * versions, and this suite tests the remaining ones.
+ */
 import { describe, expect, it } from 'vitest';
 import { anApplication, caught } from '../ambient/application.ts';
 import type { SharedClient } from '../ambient/clients.ts';

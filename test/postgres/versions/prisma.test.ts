@@ -108,7 +108,8 @@ describe.each([
 describeMeaning(servers, PRISMA_5);
 for (const build of [PRISMA_5, PRISMA_6]) describePrismaMeaning(servers, build);
 
-// Only the native engine connects by itself, so these errors are built from Prisma's error reference.
+// Build these errors from Prisma's error reference, because only the native engine, which these tests do not run, opens
+// its own connections.
 it.each([
   ['Authentication failed against database server at `db`', 'P1000', 'rejected the credentials'],
   ['Authentication failed against database server at `db`', undefined, 'rejected the credentials'],

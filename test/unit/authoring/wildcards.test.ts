@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type AnyPreset, defineSources, github, shopify, stripe } from '../../../lambda/oncehook.ts';
 import { isKeptWithoutRule, ruleFor } from '../../../lambda/process/rule-for.ts';
 
-/** The key whose handler gets the event, or what happens to an event without one. */
+/** Returns the key in `on` whose handler gets the event. If no key matches, returns `parked` or `ignored`. */
 function route(provider: AnyPreset, keys: string[], ...types: [string, ...string[]]) {
   const on = Object.fromEntries(keys.map((key) => [key, async () => {}]));
   const source = defineSources({ s: { provider, on } }).get('s') ?? expect.unreachable();

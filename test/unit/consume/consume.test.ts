@@ -54,7 +54,7 @@ describe('a consumed message', () => {
     queue.settle([{ messageId: first?.messageId ?? '' }], []);
 
     expect(duplicate.batchItemFailures).toEqual([{ itemIdentifier: second?.messageId }]);
-    // The rest of the lease after waiting a second for the first message, plus a margin.
+    // The duplicate waited a second for the first message, and is now hidden for the rest of the lease plus a margin.
     expect(queue.hides).toEqual([{ id: ID, ms: 35_000 }]);
     clock.advance(36_000);
     await round();
@@ -193,7 +193,7 @@ describe('a batch of outbox messages', () => {
     expect(applied).toEqual([10, 10_000]);
     expect(queue.receive().Records).toEqual([]);
 
-    // Only the failed message is hidden, so its delay is the delay of the group.
+    // Only the failed message is hidden. The rest of its FIFO group waits until that message is visible again.
     clock.advance(15_000);
     await round();
     clock.advance(30_000);

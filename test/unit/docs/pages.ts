@@ -50,7 +50,10 @@ export function codeOf(page: string): readonly string[] {
   return [...blocks, ...spans].map((code) => code.replaceAll(/\s+/g, ' ').trim());
 }
 
-/** A fenced code block. One that starts with a path in a comment is that file of the reader's project. */
+/**
+ * A fenced code block. If its first line is a comment with a path, the block is the content of that file in the
+ * reader's project.
+ */
 export interface CodeBlock {
   readonly language: string;
   readonly file: string | undefined;

@@ -7,7 +7,7 @@ import { rowsOf } from './pages.ts';
 const handled = (kind: string) => ({ kind: 'handled', successStatus: 200, events: [{ outcome: { kind } }] });
 const rejected = (kind: string) => ({ kind: 'rejected', rejection: { kind } });
 
-/** The compiler requires an entry for each kind. */
+/** The `Record` type makes the compiler report any kind of outcome or rejection that is missing here. */
 const DELIVERIES: Record<EventOutcome['kind'] | Rejection['kind'] | 'handshake', (kind: string) => object> = {
   'already-parked': handled,
   'claim-lost': handled,

@@ -1,4 +1,7 @@
-/** A wildcard's options describe events. The control messages that it forwards have another shape and meaning. */
+/**
+ * The options of a wildcard rule are written for ordinary events. These tests cover the provider's control messages,
+ * such as Twitch revocations, which the rule also forwards but which have a different shape and meaning.
+ */
 import { expect, it } from 'vitest';
 import { type EventRule, twitch } from '../../../lambda/oncehook.ts';
 import { aForwarder } from './a-forwarder.ts';

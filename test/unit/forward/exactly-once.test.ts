@@ -22,7 +22,7 @@ const options = { exactlyOnce: true };
 const mark = (response: ServerResponse, words: string, status = 200) =>
   response.writeHead(status, { 'oncehook-route': `v1 ${words}` }).end();
 
-/** Passes every probe, and leaves events to `respond`. */
+/** Returns a responder that answers every `exactlyOnce` probe with `ready`, and passes event requests to `respond`. */
 const afterProbe =
   (respond: Respond): Respond =>
   (response, count, request) =>

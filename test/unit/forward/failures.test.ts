@@ -117,7 +117,7 @@ describe('forward sends no request', () => {
   });
 
   it('to a loopback address from a deployed function', async () => {
-    // The secret is read at once, and the address is checked later.
+    // Set the Lambda environment variable in a microtask: after the secret is read, but before the address is checked.
     const url = (routeUrl: string) => {
       queueMicrotask(() => vi.stubEnv('AWS_LAMBDA_FUNCTION_NAME', 'work'));
       return routeUrl;

@@ -148,7 +148,10 @@ describe('a control message', () => {
   const route = forward('https://app.example.com/', { secret: 'app', signature: 'standard-webhooks' });
   const handler = async () => {};
 
-  /** Whether a rule forwards the type, or `undefined` if no rule matches. The source's snapshot must agree. */
+  /**
+   * Returns whether a rule forwards the type, or `undefined` if no rule matches. Also asserts that the source's encoded
+   * snapshot agrees on whether a rule matches.
+   */
   function isForwarded(provider: AnyPreset, type: string, on: Readonly<Record<string, typeof route>>) {
     const source = defineSources({ shop: { provider, on, ...publicUrlFor(provider) } }).get('shop');
     const event = { types: [type] as const, itemIndex: undefined };

@@ -138,7 +138,8 @@ export async function aHistory(options: Options = {}) {
       for (const url of [EVENTS, DEAD_LETTERS, HISTORY_QUEUE]) {
         for (const { id, sentAt } of queues.messages(url)) if (clock.now() - sentAt >= days(14)) queues.delete(url, id);
       }
-      // The bodies bucket has a 30-day lifecycle rule. Keys in the history bucket have a dash.
+      // Apply the bodies bucket's 30-day lifecycle rule. Keys that contain a dash belong to the history bucket, and are
+      // kept.
       for (const key of stored.keys()) if (count >= 30 && !key.includes('-')) stored.delete(key);
       for (const TableName of [HISTORY_CONFIG.table, TABLES.inbox]) {
         for (const { id, [HISTORY.ttlAttribute]: ttl } of await items(TableName)) {

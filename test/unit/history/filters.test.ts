@@ -11,7 +11,10 @@ import { aHistory } from './a-history.ts';
 const ERASE = 'events erase --reason request --yes';
 
 describe('a filter option that is given twice', () => {
-  /** Options that select nothing. Any other option with a value counts as a filter, including future ones. */
+  /**
+   * Options that are not filters. Any other option that takes a value counts as a filter, including options added
+   * later.
+   */
   const SETTINGS =
     /^oncehook (start|send) |--(entry|template|stack|region|profile|proxy|secret-id|port|limit|max|rate|output|reason|by|api-url|probe|probe-type|schema)$/;
   const VALUES: Readonly<Record<string, readonly string[]>> = {
@@ -23,7 +26,7 @@ describe('a filter option that is given twice', () => {
   const filters = listCommands().flatMap(({ name, command }) =>
     command.options
       .filter(({ required, long }) => required && !SETTINGS.test(`${name} ${long}`))
-      // An option with one choice has no second value.
+      // Skip options that allow only one choice, because the tests need two different values.
       .filter(
         (option) =>
           !command.options.some(

@@ -9,7 +9,7 @@ async function frozen(isOff = false) {
   const h = await aHistory({ isOff });
   await h.deliver('e1', 'created', { version: 1 });
   h.deployOrdered('created', 'updated');
-  // The CLI sees sources only through their snapshots.
+  // Encode and decode each source, because the real CLI reads sources only from their deployed snapshots.
   const deployed = [...((await h.deployment.sources()) ?? [])];
   h.deployment.sources = async () =>
     new Map(deployed.map(([name, source]) => [name, decodeSource(encodeSource(source)) ?? expect.fail()]));

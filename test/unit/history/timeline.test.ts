@@ -30,7 +30,7 @@ describe("an event's timeline", () => {
       await h.deliver('e1');
       await h.workAll();
     }
-    // The retries that the two failures scheduled are not deliveries.
+    // Run the retries that the two failures scheduled. They must not appear as deliveries in the timeline.
     await h.retry();
 
     expect(kindsOf(await h.show()).join(', ')).toBe(

@@ -52,7 +52,7 @@ it.each([1900, 3000, 8000, 15_000, 29_000])('eventually commits if opening each 
     await vi.advanceTimersByTimeAsync(5000);
   await vi.advanceTimersByTimeAsync(60_000);
 
-  // The abandoned connections have arrived by now, and ran nothing.
+  // The connections of the timed-out attempts have opened by now, and must not have run the work.
   expect(work).toHaveBeenCalledTimes(1);
   expect(await timed(run())).toEqual(['committed', ms]);
 });

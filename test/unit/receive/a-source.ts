@@ -6,7 +6,7 @@ import type { Delivery } from '../../support/api-event.ts';
 import { createReceiver } from '../../support/receiver.ts';
 import { PUBLIC_URL, sourceOf } from '../providers/contract/delivery.ts';
 
-/** Valid as text, hex and base64. */
+/** A secret that is valid as text, hex and base64. */
 export const SECRET = 'ab'.repeat(32);
 
 /** A receiver with the one source `s`, whose handlers for `keys` record their events. */

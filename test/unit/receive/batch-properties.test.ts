@@ -19,7 +19,7 @@ import { receiverOf } from './a-source.ts';
 interface BatchProvider {
   readonly preset: AnyPreset;
   readonly wrap: (entries: readonly unknown[]) => unknown;
-  /** The forms of an entry with one event, with and without an ID. `n` makes it unique. */
+  /** Returns the variants of a batch entry that holds one event, with and without an ID. `n` makes the entry unique. */
   readonly entries: (type: string, n: string) => readonly unknown[];
 }
 
@@ -70,7 +70,8 @@ const PROVIDERS: readonly BatchProvider[] = [
       { standby: [{ [field]: { n } }] },
     ],
   },
-  // An entry with neither ID nor etag is a new event in every delivery by design.
+  // These entries all have an ID or an etag, because an entry with neither is deliberately a new event in every
+  // delivery.
   {
     preset: microsoftGraph(),
     wrap: (value) => ({ value }),
@@ -128,7 +129,7 @@ describe.each(PROVIDERS)('a batch of $preset.name', ({ preset, wrap, entries }) 
     [1, 8, 15],
     [101, 105, 1],
   ])('with %i to %i entries accounts for every entry as applied, parked or ignored', async (least, most, numRuns) => {
-    // One scheme for all, since some providers' own schemes cannot sign malformed entries.
+    // Use one signature scheme for every preset, because some providers' own schemes cannot sign malformed entries.
     const provider = { ...preset, scheme: hmac(SHOP).scheme };
     const property = fc.asyncProperty(batches(least, most), async (batch) => {
       const { deliver, handled, receiver } = await receiverOf(provider, HANDLED);

@@ -112,7 +112,8 @@ describe.each(codeSenders)('a source for %s', (name, sender) => {
 describe('a thousand forged deliveries', () => {
   const FORGED = 1000;
   const body = '{"id":"WH-1","event_type":"X"}';
-  // One signature is enough, because it does not cover the certificate URL that each delivery changes.
+  // All the forged deliveries can share one signature, because it does not cover the certificate URL, in which they
+  // differ.
   const paypalHeaders = signPaypal(body, 'a webhook id of others', T0);
   const snsForged = snsMessage({ MessageId: snsMessageId('f') });
   /** Per provider, builds a forged delivery that names a key or certificate that is not cached. */

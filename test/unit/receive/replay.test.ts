@@ -9,7 +9,7 @@ const HOUR_MS = 3_600_000;
 const nothing = async (): Promise<void> => {};
 const sources = defineSources({
   strict: { provider: stripe(), on: { 'invoice.paid': nothing } },
-  // For a provider that signs once and resends the same headers for a day.
+  // A long tolerance, for a provider that signs once and resends the same headers for a day.
   patient: { provider: stripe(), on: { 'invoice.paid': nothing }, toleranceSeconds: 86_400 },
 });
 

@@ -21,9 +21,10 @@ const presets: readonly AnyPreset[] = [
 ];
 
 describe.each(presets)('choosing an event ID for $name', (preset) => {
-  // Vitest reports a missing samples module in its own way. A blank name skips the import.
+  // Use a blank name for a preset without a samples module, which skips the import. Vitest reports a missing module
+  // differently from Node.js.
   const name = existsSync(`lambda/providers/samples/${preset.name}.ts`) ? preset.name : '';
-  // Nothing is signed here, so any signer serves, even for a preset with a private key.
+  // Nothing is signed here, so any signer works, even for a preset that signs with a private key.
   const source = { ...sourceOf(preset), provider: { ...preset, name }, signer: createSchemeSigner(github().scheme) };
 
   it('never changes the type of a sample, a file or an export', async () => {
@@ -47,7 +48,7 @@ describe.each(presets)('choosing an event ID for $name', (preset) => {
       for (const form of [{}, { file: body }, { file: body, fixture }]) {
         expect((await prepareDelivery({ ...options, ...form, id })).types).toEqual(expected);
       }
-      // `testReceiver` accepts an ID only for a header.
+      // `testReceiver` can set an event ID only if the provider sends the ID in a header.
       if (!preset.id.flat().some((location) => 'header' in location)) return;
       for (const given of [body, encodeFixture(fixture)]) {
         const request = readRequest(buildRequest(source, given, { type, id }, T0), T0);
