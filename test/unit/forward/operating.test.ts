@@ -74,7 +74,7 @@ describe('an event whose response was lost', () => {
     expect([h.parked().length, h.requests.length]).toEqual([0, 2]);
   });
 
-  it('can be discarded instead', async () => {
+  it('can be removed from the DLQ with dlq discard after it is parked as possibly applied', async () => {
     const h = await afterFirstAttempt(losingFirstResponse);
     await h.passDays(30);
     await h.resend();

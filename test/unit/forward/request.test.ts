@@ -60,7 +60,7 @@ describe('a forwarded request', () => {
     },
   );
 
-  it("verifies whether Polar's secret is read as base64 or as text", async () => {
+  it("passes signature verification both when Polar's secret is read as base64 and when it is read as text", async () => {
     const { receiver, requests, send } = await aForwarder(undefined, { provider: polar() });
 
     await send();

@@ -89,7 +89,7 @@ describe.each(['batch', 'lenient-batch'])('a parked batch with an applied entry 
     expect(await h.effects()).toBe(2);
   });
 
-  it('needs --process-expired beyond the window', async () => {
+  it('is reported as expired and not queued when it is redriven after the dedup window without --process-expired', async () => {
     const h = await parkedFor(60);
 
     expect([await h.json('dlq redrive --all'), h.queued()]).toMatchObject([[{ kind: 'expired' }], []]);

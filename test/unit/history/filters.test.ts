@@ -60,7 +60,7 @@ describe('a filter option that is given twice', () => {
 
 describe('a filter value', () => {
   it.each(['%\r', '% ', '"%"', '\uFEFF“%”'])(
-    'finds the event even with the pasted quotes or whitespace of %j',
+    'finds the event even if the value is pasted with surrounding quotes or whitespace (%j)',
     async (form) => {
       const h = await aHistory();
       await h.deliver('e1', 'broken');
