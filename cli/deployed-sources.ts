@@ -58,7 +58,10 @@ export async function requireIdentifyingSource(
   return knownSource(loaded, name);
 }
 
-/** Whether a preset reads IDs or types with functions, which a snapshot lacks. */
+/**
+ * Whether a preset reads event IDs or types with functions. The source snapshot stored in a deployment cannot contain
+ * functions.
+ */
 export const presetUsesCode = ({ provider }: Source): boolean =>
   [provider, ...provider.id].some((part) => Object.values(part).some((value) => typeof value === 'function'));
 

@@ -16,6 +16,9 @@ export function requireSourceName(
   if (name !== undefined && !deployment.sourceNames.includes(name)) throw unknownSource(deployment.sourceNames);
 }
 
-/** Does not repeat the given name, which may be a misplaced secret. */
+/**
+ * The error for an unknown source. It omits the name that the user typed, which may be a secret pasted in the wrong
+ * place.
+ */
 const unknownSource = (names: readonly string[]): UserError =>
   new UserError(`Unknown source. Available sources: ${names.join(', ')}.`);

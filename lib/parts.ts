@@ -31,6 +31,9 @@ export interface Parts extends PartProps {
   readonly alarmTopic: ITopic | undefined;
 }
 
-/** Whether a handler or the consumer commits to PostgreSQL, or a forwarded route may. */
+/**
+ * Whether a handler or the consumer commits to PostgreSQL, or a source forwards events to a route, which may commit
+ * there too.
+ */
 export const usesSql = ({ settings, sources }: Parts): boolean =>
   settings.sqlConsumer || sources.some((source) => source.usesSql === true || source.forwards !== undefined);

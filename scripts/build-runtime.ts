@@ -47,7 +47,9 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       outdir: resolve(outdir),
       outExtension: { '.js': '.mjs' },
       splitting: true,
-      // Minify identifiers here, because the final bundle keeps them so that the user's code stays readable. Do not minify
+      // Minify the runtime's identifiers here, because the final bundling step leaves identifiers unchanged to keep the
+      // user's code readable. Do not minify whitespace, because that would also remove the pure annotations that tree
+      // shaking needs.
       // whitespace, because that would also remove the @__PURE__ comments.
       minifyIdentifiers: true,
       minifySyntax: true,
@@ -180,7 +182,8 @@ const builtIns: Plugin = {
         `const all = /* @__PURE__ */ globalThis.process.getBuiltinModule('node:${path}');`,
         'export default all;',
         ...Object.keys(process.getBuiltinModule(path) ?? {}).map(
-          // Unlike a property access, this call stays removable in the final bundle.
+          // Use a call annotated as pure, because esbuild can remove it from the final bundle if it is unused. It
+          // cannot remove a property access.
           (name) => `export const ${name} = /* @__PURE__ */ Reflect.get(all, '${name}');`,
         ),
       ].join('\n'),

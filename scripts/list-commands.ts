@@ -15,7 +15,7 @@ export function listCommands(): readonly NamedCommand[] {
     { name, command: name === 'oncehook start' ? buildStartCommand() : command },
     ...command.commands.flatMap((child) => walk(`${name} ${child.name()}`, child)),
   ];
-  // No command runs, so nothing else of the context is read.
+  // A context with only `version` is enough, because no command is run.
   return walk(
     'oncehook',
     createProgram({ version: '' } as Context, () => {}),

@@ -1,5 +1,5 @@
-// The `prepare` script. It does nothing in a checkout. When npm installs Oncehook from a git URL, it runs `npm install`
-// in a temporary clone with this variable set, and then packs that clone.
+// The `prepare` script. It does nothing in a checkout. When npm installs Oncehook from a git URL, npm runs
+// `npm install` in a temporary clone with `_PACOTE_NO_PREPARE_` set, and then packs that clone.
 'use strict';
 
 if (process.env._PACOTE_NO_PREPARE_) {

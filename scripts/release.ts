@@ -12,7 +12,10 @@ const { version }: { readonly version: string } = JSON.parse(read('package.json'
 const { version: localVersion }: { readonly version: string } = JSON.parse(read('packages/local/package.json'));
 const run = (command: string, ...args: readonly string[]) =>
   execFileSync(command, args, { cwd: root, stdio: 'inherit' });
-/** Lets a release that failed between two packages be rerun, because the registry accepts each version once. */
+/**
+ * Whether this version of a package is already published. The registry accepts each version only once, so a release
+ * that failed halfway can be rerun only if published packages are skipped.
+ */
 const isPublished = (name: string): boolean =>
   spawnSync('npm', ['view', `${name}@${version}`, 'version'], { cwd: root, encoding: 'utf8' }).stdout.trim() !== '';
 

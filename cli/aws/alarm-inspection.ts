@@ -7,7 +7,7 @@ import { alarmPrefix, ownAlarms } from './monitoring.ts';
 
 /** Reads a stack's alarms and counts the subscribers of their topics. Both methods throw a UserError on failure. */
 export interface AlarmInspection {
-  /** `actions` has the ARNs of the enabled actions. */
+  /** Lists the receiver's alarms. `actions` has the ARNs of an alarm's enabled actions. */
   alarms(): Promise<
     readonly { readonly name: string; readonly isFiring: boolean; readonly actions: readonly string[] }[]
   >;

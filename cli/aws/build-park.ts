@@ -5,9 +5,9 @@ import type { InboxRow, OperatorPark } from '../../lambda/core/inbox/inbox-row.t
 import { toIso } from '../../lambda/core/time.ts';
 
 /**
- * Builds the update that parks a failed row for an operator. The status condition stops it from overwriting a replay.
- * The token condition stops it from parking an event that was attempted in the meantime: the park would record an
- * outdated token, so messages already in the queue would undo it.
+ * Builds the update that parks a failed row for an operator. The status condition stops the update from overwriting a
+ * replay. The claim token condition stops it from parking an event that was attempted in the meantime: the row would
+ * record an outdated token with the park, so messages already in the queue would unpark the event.
  */
 export const buildPark = (
   table: string,

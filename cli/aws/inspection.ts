@@ -86,7 +86,8 @@ export function createInspection({ dynamodb, lambda, resources, isLocal }: Inspe
     async mappings(): Promise<Readonly<Partial<Record<MappingOrigin, Mappings>>>> {
       const { eventsUrl, outboxTable, outboxUrl, deliveriesUrl } = resources;
       const events = await ofQueue(eventsUrl);
-      // No output names the history queue, but it is the worker's only other source.
+      // No stack output names the history queue. The worker reads only two queues, so any mapping of the worker other
+      // than that of the events queue belongs to the history queue.
       const history = (await listed()).filter(
         (each) => each.FunctionArn === events[0]?.FunctionArn && !events.includes(each),
       );

@@ -47,8 +47,8 @@ export async function alarmPrefix(target: Extract<DeploymentTarget, { kind: 'sta
 }
 
 /**
- * Keeps only this receiver's alarms. The prefix `Shop-` also matches alarms of the stack `Shop-staging`, so the alarm
- * name from the description must follow the prefix directly.
+ * Keeps only this receiver's alarms. The prefix `Shop-` also matches alarms of the stack `Shop-staging`. Each
+ * description starts with the alarm's short name, so an alarm is kept only if that name directly follows the prefix.
  */
 export const ownAlarms = (alarms: readonly MetricAlarm[], prefix: string): readonly Alarm[] =>
   alarms.flatMap(({ AlarmName: name = '', AlarmDescription: text = '', StateUpdatedTimestamp: since }) => {

@@ -142,7 +142,10 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
         return { rows: Items.map(decodeListed), lastKey: LastEvaluatedKey?.['id']?.S };
       }),
     size,
-    /** Parks a failed row, unless it has changed since it was seen. Returns whether an operator's park is now in force. */
+    /**
+     * Parks a failed row, unless the row has changed since it was read as `seen`. Returns whether the event is now
+     * parked by an operator.
+     */
     park: (seen: InboxRecord, park: Parameters<typeof buildPark>[2]): Promise<boolean> =>
       ask('UpdateItem', async () => {
         try {
@@ -150,7 +153,8 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
           return true;
         } catch (error) {
           if (!isConditionFailed(error)) throw error;
-          // The SDK's own retry, or another operator, may have parked it.
+          // The condition also fails if the SDK retried this request after it succeeded, or if another operator parked
+          // the event first. Both count as success.
           const item = itemOf(error);
           return item !== undefined && decodeRecord(item).row.operatorPark?.isCurrent === true;
         }
@@ -177,7 +181,8 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
           return 'cleared';
         } catch (error) {
           if (!isConditionFailed(error)) throw error;
-          // The SDK resends a request whose response was lost, and the resent request fails on the first one's write.
+          // If a response is lost, the SDK retries the request, and the retry fails its condition because the first
+          // request already cleared the row. That counts as success.
           const item = itemOf(error);
           return item !== undefined && isOwnClear(decodeRecord(item), seen, entry) ? 'cleared' : 'changed';
         }
@@ -220,8 +225,9 @@ export const buildClear = (table: string, { row }: InboxRecord, entry: HistoryEn
 });
 
 /**
- * The condition stops it from overwriting the row of a delivery that arrived during the confirmation, and lets the SDK's
- * own retry through. It is an update because operators may not call PutItem.
+ * Builds the update that creates a cleared row. Its condition protects the row of a delivery that arrived while the
+ * operator was confirming, but accepts an SDK retry of this same request. It uses UpdateItem because operators may not
+ * call PutItem.
  */
 function buildCreateCleared(
   table: string,

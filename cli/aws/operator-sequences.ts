@@ -23,7 +23,8 @@ export function createOperatorSequences(table: DynamoTable) {
           return true;
         } catch (error) {
           if (!isConditionFailed(error)) throw error;
-          // The SDK resends a request whose response was lost, which then fails on its own write.
+          // If a response is lost, the SDK retries the request, and the retry fails its condition because the first
+          // request already reset the sequence. That counts as success.
           return (await read(key))?.resets?.at(-1)?.at === reset.at;
         }
       }),

@@ -15,16 +15,25 @@ import { listMappings } from './inspection.ts';
 import { nameOfQueue } from './operator-queue.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
-/** Who paused the worker, why, and since when (ISO 8601). The mapping's state decides whether it is paused. */
+/**
+ * Who paused the worker, why, and since when (ISO 8601). The note is only informative: the state of the event source
+ * mapping determines whether the worker is paused.
+ */
 export interface PauseNote {
   readonly by: string;
   readonly reason: string;
   readonly at: string;
 }
 
-/** The worker and its mapping of the events queue. Every method throws a UserError on failure. */
+/**
+ * Controls the worker function and its event source mapping for the events queue. Every method throws a UserError on
+ * failure.
+ */
 export interface OperatorWorker {
-  /** `hasControl` is false for a worker of an earlier release, which would misread `events retry` and `events park`. */
+  /**
+   * Reads the worker's configuration. `hasControl` is false if an earlier release deployed the worker, which would then
+   * misinterpret `events retry` and `events park`.
+   */
   describe(): Promise<{ readonly hasControl: boolean; readonly timeout: DurationMs }>;
   /** Lambda's current state of the mapping, such as `Enabled` or `Disabling`. */
   state(): Promise<string>;

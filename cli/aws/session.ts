@@ -1,8 +1,10 @@
 /**
- * Finds the profile, Region, credentials and proxy as the CDK does, so that a command reaches what `cdk deploy` deployed.
+ * Finds the profile, Region, credentials and proxy as the CDK does, so that a command reaches what `cdk deploy`
+ * deployed.
  *
- * The AWS SDK ranks some settings differently, and scripts written for earlier releases rely on its choice. Where the two
- * conflict, the SDK's choice stays and a warning names the CDK's.
+ * The AWS SDK gives some settings a different precedence, and scripts written for earlier releases rely on that. Where
+ * the SDK and the CDK would choose different values, this module uses the SDK's value and prints a warning with the
+ * CDK's.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

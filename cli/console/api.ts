@@ -56,7 +56,7 @@ export interface QueueDepths {
 export interface SourceBacklog {
   readonly source: string;
   readonly count: number;
-  /** Whether more events may wait than were counted. */
+  /** Whether the count stopped at its limit, so that more events may be waiting. */
   readonly isCapped: boolean;
   /** Whether only some of the events were read, so that an older event or a later error may exist. */
   readonly isSampled: boolean;
@@ -71,8 +71,8 @@ export interface Backlog {
   /** Whether an index had more entries than were read. They can belong to any source. */
   readonly isCapped: boolean;
   /**
-   * Without history, the number of messages in the events queue, which is the only sign of events before their first
-   * attempt. With history, `null`.
+   * When history is off, the number of messages in the events queue, which is the only way to detect events that have
+   * had no attempt yet. `null` when history is on.
    */
   readonly queuedMessages: number | null;
 }
@@ -131,7 +131,7 @@ export interface TimelineEntry {
   /** Who took an action, and why. */
   readonly by?: string;
   readonly reason?: string;
-  /** The status that a clear replaced. */
+  /** The event's status before an operator cleared its inbox row. */
   readonly was?: string;
 }
 
@@ -178,7 +178,7 @@ export interface PauseState {
   readonly isPaused: boolean;
   /** The note of the last pause, unless an operator has resumed the worker since. */
   readonly note: { readonly by: string; readonly reason: string; readonly at: string } | undefined;
-  /** A warning about the sources that a pause does not stop. */
+  /** A warning that lists the inline sources, whose deliveries are still processed during a pause. */
   readonly unheld: string | undefined;
 }
 

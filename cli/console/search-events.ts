@@ -22,7 +22,10 @@ export const isSparse = ({ events, cursor }: EventPage): boolean => cursor !== u
  */
 const MAX_KEY_PAGES = 5;
 
-/** Lists one page of events. `q` is an event ID, a tag or, failing those, part of a composite ID. ID matches come first. */
+/**
+ * Lists one page of events. `q` is matched as an event ID and as a tag. If neither matches, it is matched as part of a
+ * composite ID. ID matches come first.
+ */
 export async function searchEvents(
   services: EventServices,
   { q, ...given }: EventQuery & { readonly q?: string },

@@ -42,7 +42,10 @@ export interface DiscardDeps {
   readonly interruption: AbortSignal;
   /** Asks the operator to confirm the deletion of these messages. @throws UserError if the operator declines. */
   readonly confirm: (deadLetters: readonly DeadLetter[]) => Promise<void>;
-  /** Records the discard before the message is deleted. In the other order, a crash would let history revive it. */
+  /**
+   * Records the discard in history before the message is deleted. In the reverse order, a crash between the two steps
+   * would leave the event parked in history, from where a redrive could still send it.
+   */
   readonly record?: (deadLetter: DeadLetter) => Promise<void>;
   readonly onDiscarded: (deadLetter: DeadLetter) => void;
 }

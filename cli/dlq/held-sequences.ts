@@ -5,8 +5,9 @@ import { printable } from '../printable.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
 
 /**
- * Warnings about discarding forwarded events that still hold their resource's sequence, by the dead letter's identity.
- * Such an event has superseded older ones without being applied itself.
+ * Returns a warning, keyed by the dead letter's identity, for each forwarded event that was the last to advance its
+ * resource's sequence. Such an event may have superseded older events without being applied itself, so discarding it
+ * can leave the resource outdated.
  */
 export async function findHeldSequences(
   { inbox, deployment }: Pick<EventServices, 'inbox' | 'deployment'>,

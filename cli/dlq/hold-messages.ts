@@ -42,7 +42,8 @@ export async function holdMessages<T>(
         // Keep the latest receipt handle, because an earlier one for the same message may no longer be valid. Drop the
         // body, because the bodies of a long queue would exhaust memory.
         for (const message of received) held.set(message.messageId, { ...message, body: '' });
-        // Messages reappear if the command outlasts their visibility timeout. A batch of only those ends the iteration.
+        // Messages reappear if the command outlasts their visibility timeout, so skip those already seen. A batch
+        // without a new message ends the iteration.
         const fresh = received.filter(({ messageId }) => !seen.has(messageId));
         for (const { messageId } of fresh) seen.add(messageId);
         return fresh;

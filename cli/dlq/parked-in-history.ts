@@ -27,14 +27,16 @@ const MESSAGE_ID_PREFIX = 'history:';
  */
 const QUEUE_RETENTION = days(14);
 
-/** Whether the message stands for a history record. Its envelope then has no body or headers. */
+/**
+ * Whether the message was built from a history record instead of being received from SQS. Its envelope then has no body
+ * or headers.
+ */
 export const isFromHistory = ({ messageId }: QueueMessage): boolean => messageId.startsWith(MESSAGE_ID_PREFIX);
 
 /**
- * Extends `held`: after the DLQ's last message, it returns the parked events that only history has.
+ * Extends `held`, so that the DLQ's last message is followed by the parked events that exist only in history.
  *
- * @param access With `write`, it also restores the expiry of records whose event finished but that a crash left
- * retained.
+ * @param access With `write`, also repairs the records of finished events that a crash left without an expiry time.
  */
 export function withHistory(
   held: HeldMessages,
@@ -78,8 +80,9 @@ async function* allBatches(
 }
 
 /**
- * Yields the history pages that can contain dead-lettered events, skipping recently queued ones. A recent legacy record
- * that this misses still has its message in SQS.
+ * Yields the history pages that can contain dead-lettered events, skipping recently queued events. This can miss a
+ * recent record in the index partition of an earlier release (`LEGACY_TIMELINE`), which is harmless because that
+ * event's message is still in SQS.
  */
 async function* candidatePages(services: HistoryServices): AsyncIterable<HistoryPage> {
   const cutoff = epochMs(services.clock.now() - QUEUE_RETENTION);
@@ -127,7 +130,8 @@ export async function recordDiscard(
   await updateRecord(history, newRecord(deadLetter.identity, deadLetter.envelope, TOMBSTONE_DAYS), async (record) => {
     const row = (await inbox.read(record.rowKey ?? record.key))?.row;
     if (row !== undefined && isFinished(row)) return withExpiry({ ...record, state: 'finished' }, now);
-    // The discard covers deliveries received up to its time, even if this machine's clock is slow.
+    // A discard applies to the deliveries received up to its timestamp. The timestamp must therefore not precede this
+    // delivery, even if this machine's clock is slow.
     const at = epochMs(Math.max(deadLetter.envelope.receivedAt, now));
     return withExpiry({ ...record, state: 'discarded', discarded: { at, ...decision } }, now);
   });

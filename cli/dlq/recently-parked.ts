@@ -5,18 +5,20 @@ import type { DeadLetter } from './read-dead-letter.ts';
 const MAX_CLOCK_SKEW = seconds(900);
 
 /**
- * Whether a message was certainly parked before this run, which began at `startedAt`, received `redriven`. It allows
- * for clock skew on this machine.
+ * Whether a message was certainly parked before this redrive run received the message `redriven`. The run began at
+ * `startedAt`. The comparison allows for clock skew between this machine and SQS.
  */
 export const wasParkedBefore = ({ message }: DeadLetter, redriven: DeadLetter, startedAt: EpochMs): boolean =>
   message.sentAt !== undefined &&
   message.sentAt < Math.max(redriven.message.firstReceivedAt ?? 0, startedAt - MAX_CLOCK_SKEW);
 
 /**
- * Returns a function that says whether a message may have been parked after a redrive began. Call it for every message.
+ * Returns a function that says whether a message may have been parked after a redrive began. Call that function for
+ * every message.
  *
- * A redriven batch can park its entries within milliseconds, and SQS timestamps them with its own clock. So once the
- * run has seen a batch, its entries count as recent if they fall within the possible clock skew.
+ * When a batch delivery is redriven, its entries can be parked again within milliseconds, and SQS timestamps them with
+ * its own clock. So once the run has seen a batch, its entries also count as recent if their timestamps precede the
+ * run's start by less than the maximum clock skew.
  */
 export function createRecentCheck(startedAt: EpochMs): (deadLetter: DeadLetter) => boolean {
   const batches = new Set<string>();

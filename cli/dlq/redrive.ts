@@ -38,7 +38,7 @@ export type RedriveOutcome =
   /** A leftover message of a discarded event. */
   | { readonly kind: 'discarded' }
   | { readonly kind: 'unreadable'; readonly problem: string }
-  /** Already redriven by this run: a duplicate, or it failed again. */
+  /** This run has already redriven the event. The message is either a duplicate, or the event failed again. */
   | { readonly kind: 'again' };
 
 /** With each override, the operator accepts the risk that an event is applied a second time. */
@@ -97,7 +97,7 @@ export async function redriveDeadLetters(
   }
 
   for await (const deadLetters of selectedBatches(held, options, deps.interruption)) {
-    // Concurrency is bounded by the size of a receive and by what is left of the limit.
+    // Redrive each received batch concurrently, but never start more messages than `max` still allows.
     let rest = deadLetters;
     while (rest.length > 0 && sent < max) {
       const now = rest.slice(0, max - sent);
@@ -157,8 +157,9 @@ async function sendEvent(
 }
 
 /**
- * Whether the inbox may no longer know that the event was applied. Beyond the dedup window, only an existing inbox row
- * (a parked event has one) proves whether it was. A batch's row proves nothing about its entries.
+ * Whether the inbox may have lost the record that the event was applied. After the dedup window has ended, the event's
+ * state is known only if its inbox row still exists, as a parked event's row does. The row of a batch delivery does not
+ * show whether the batch's entries were applied.
  */
 const mayBeUnknownToInbox = async (
   { inbox, clock, window }: RedriveDeps,
@@ -188,8 +189,9 @@ async function* selectedBatches(
 const AT_ONCE = 10;
 
 /**
- * Each duplicate of an unconfirmed event has its own dead letter. One message carries the operator's decision, because a
- * second could send the event again after another unconfirmed response.
+ * Deletes a duplicate dead letter of an unconfirmed event, once the event's first dead letter has been redriven. Only
+ * one message may carry the operator's override: with a second, the event could be forwarded yet again after another
+ * unconfirmed response.
  */
 async function removeDuplicate(
   held: HeldMessages,

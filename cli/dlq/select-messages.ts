@@ -154,9 +154,10 @@ export const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
 };
 
 /**
- * Checks a selection that matched nothing. It cannot be checked earlier: the DLQ may hold events of a removed source.
+ * Reports invalid filters after a selection matched nothing. The filters cannot be validated earlier, because the DLQ
+ * may hold events of a source that has since been removed.
  *
- * @throws UserError for an ID, or for a filter value that cannot exist.
+ * @throws UserError if an ID was given, or if the source or park reason is unknown.
  */
 export function explainNoMatch(deployment: Pick<Deployment, 'sourceNames'>, { id, source, because }: DlqChoice): void {
   requireSourceName(deployment, source);

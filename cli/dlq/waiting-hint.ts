@@ -7,7 +7,10 @@ import { isExpectedError } from '../expected-error.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
 import type { DlqChoice } from './select-messages.ts';
 
-/** After a selection matched no dead letter, points to the commands for events that are still being retried. */
+/**
+ * When no dead letter matched the selection, suggests `events retry` and `events park` for events that are still being
+ * retried.
+ */
 export async function pointToWaiting(
   services: EventServices,
   choice: DlqChoice,
@@ -15,7 +18,7 @@ export async function pointToWaiting(
 ): Promise<void> {
   if (choice.queue !== 'events') return;
   const hint = await hintFor(services, choice).catch((error: unknown) => {
-    // The hint must not fail a command that worked without it.
+    // The hint is optional, so an error while building it must not fail the command.
     if (isExpectedError(error)) return undefined;
     throw error;
   });

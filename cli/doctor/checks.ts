@@ -52,7 +52,10 @@ export async function checkApiKeys(
   });
 }
 
-/** Each queue and stream needs an enabled event source mapping. A pause only warns, so that it blocks no deployment. */
+/**
+ * Checks that each queue and stream has an enabled event source mapping. A paused worker is only a warning, so that it
+ * does not block a deployment pipeline.
+ */
 export const checkMappings = async (
   inspection: Pick<Inspection, 'mappings'>,
   pause?: PauseNote,

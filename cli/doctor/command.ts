@@ -69,7 +69,8 @@ async function runDoctor(options: DoctorOptions, context: Context): Promise<Exit
       }
     }
   };
-  // Probes reach the onOutcome hook and stay in history, which the self-test promises not to do.
+  // `--deep` skips the probes, because it promises not to call the `onOutcome` hook or leave records in history, and
+  // probes do both.
   await report(examine({ ...context, deployment, sources }, { probes: probes && !deep, handled }));
   if (deep) {
     const { selfTest } = await import('./deep/self-test.ts');

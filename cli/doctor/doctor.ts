@@ -18,7 +18,7 @@ import { checkWaiting } from './waiting-check.ts';
 
 export interface DoctorDeps extends Omit<ProbeDeps, 'webhooksUrl'>, Pick<Context, 'loadSources'> {
   readonly deployment: Deployment;
-  /** `undefined` when neither the deployment nor an application supplies them. */
+  /** The source definitions, or `undefined` if neither the deployment nor a local application supplies them. */
   readonly sources: Sources | undefined;
 }
 
@@ -86,8 +86,8 @@ export async function* examine(deps: DoctorDeps, options: ProbeOptions): AsyncIt
 }
 
 /**
- * Skips a check whose metric the deployed release does not report, because zero would then prove nothing. Those are the
- * releases without `events retry`.
+ * Marks a check as skipped if the deployed release does not emit the metric that the check reads, because a count of
+ * zero would then prove nothing. Such releases are recognized by their lack of `events retry` (`hasControl`).
  */
 async function unlessUnreported(
   deployment: Deployment,
@@ -98,7 +98,10 @@ async function unlessUnreported(
   return hasControl ? findings : findings.map(({ check }) => skip(check, 'the deployed release does not report them'));
 }
 
-/** Runs a probe, with the application's definition of the source if its snapshot is not enough to build a delivery. */
+/**
+ * Runs a probe with the source's secret. If the deployed snapshot of the source is not enough to build a delivery, the
+ * source's definition is loaded from the application.
+ */
 function probeWithSecret(
   deps: DoctorDeps,
   deployed: Source,
@@ -107,12 +110,13 @@ function probeWithSecret(
 ): Promise<readonly Finding[]> {
   return runCheck(`probe of ${deployed.name}`, async (check) => {
     const secret = usableSecret(deployed, lists);
-    // The secret check has reported this.
+    // `checkSecrets` has already reported the missing or unusable secret.
     if (secret === undefined) return [];
     const needsCode = presetUsesCode(deployed) || (signsUrl(deployed.provider) && deployed.publicUrl === undefined);
     const defined = needsCode ? (await applicationSources(deps))?.get(deployed.name) : deployed;
     if (defined === undefined) return [warn(check, 'skipped: it needs your code. Pass --entry FILE.')];
-    // The deployed rules decide whether a probe would reach a handler.
+    // Keep the deployed source's rules, because they, not the local ones, determine whether a probe would reach a
+    // handler.
     return run({ ...deployed, provider: defined.provider, publicUrl: defined.publicUrl }, secret);
   });
 }

@@ -111,7 +111,10 @@ export async function probeHandler(
   return [first, duplicate];
 }
 
-/** A delivery of the probe's type, or `undefined` if none can be built. */
+/**
+ * Builds a delivery with an event type that no provider sends (`NO_TYPE`), or returns `undefined` if that is not
+ * possible for this provider.
+ */
 async function unhandled({ chance, clock }: ProbeDeps, source: SignableSource): Promise<PreparedDelivery | undefined> {
   const { provider } = source;
   const uuid = chance.token();

@@ -19,8 +19,8 @@ export async function recentStart(
   deployment: Pick<Deployment, 'updatedAt' | 'inspection' | 'secrets'>,
   now: EpochMs,
 ): Promise<EpochMs> {
-  // The worker's time is needed too, because the stack's time is the start of its update, and a hotswap does not change
-  // it.
+  // The worker's modification time is needed too: the stack's update time marks only the start of the update, and a
+  // hotswap deployment does not change it.
   const [workerModifiedAt = 0, secret] = await Promise.all([
     deployment.inspection().then((inspection) => inspection.workerModifiedAt()),
     deployment.secrets().then((secrets) => secrets.read()),
@@ -29,7 +29,10 @@ export async function recentStart(
   return epochMs(Math.max(now - RECENT, deployment.updatedAt ?? 0, workerModifiedAt, secretChangedAt ?? 0));
 }
 
-/** From the step that contains `from` until now, at the finest resolution: CloudWatch's minutes or the emulator's seconds. */
+/**
+ * Returns the metric period from `from`, rounded down to a whole step, until now. A step is the finest resolution
+ * available: one minute in CloudWatch, and one second in the emulator.
+ */
 export function metricPeriod({ isLocal }: Pick<Deployment, 'isLocal'>, from: number, now: EpochMs): MetricPeriod {
   const stepMs = isLocal ? 1000 : 60_000;
   // The clocks of AWS and of this machine can differ, and the period must not be empty.

@@ -41,7 +41,8 @@ function judge(
 ): readonly Finding[] {
   const check = `signatures of ${source}`;
   const advice = `Compare the provider's secret with: oncehook secret show ${source}`;
-  // A data point is dated by the start of its step, so one that straddles a change is left out.
+  // A data point's timestamp is the start of its interval, so an interval that began before `recentStart` is not
+  // counted.
   const recentWrong = sumFrom(wrong, recentStart);
   if (recentWrong >= MIN_FAILURES) {
     const recentVerified = sumFrom(verified, recentStart);

@@ -10,8 +10,8 @@ const OUTBOX_FUNCTIONS = 2;
 const REQUESTS_PER_INSTANCE = 10;
 
 /**
- * The instances that the advice reserves for the receive function, and the lowest concurrency limit that Lambda allows
- * on a mapping.
+ * `LEFT_FOR_RECEIVE` is the concurrency that the suggested `workConcurrency` leaves for the receive function.
+ * `MIN_WORK_CONCURRENCY` is the lowest concurrency limit that Lambda allows on an event source mapping.
  */
 const LEFT_FOR_RECEIVE = 2;
 const MIN_WORK_CONCURRENCY = 2;
@@ -51,7 +51,7 @@ export async function checkConcurrency(
   ];
 }
 
-/** Long enough for a weekly run to see everything. */
+/** The period to check. Seven days, so that running `doctor` weekly misses nothing. */
 const LOOKBACK_DAYS = 7;
 
 type Counted = Pick<Deployment, 'metrics' | 'sourceNames'>;

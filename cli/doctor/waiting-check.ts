@@ -34,7 +34,7 @@ export async function checkWaiting(
     services.inbox.sampleAttention('parked'),
   ]);
   const waitingOf = groupBy(sample, (event) => summaryOf(event).source);
-  // A handler that throws `Permanent` for every event leaves none waiting.
+  // Parked events are checked too, because a handler that throws `Permanent` for every event leaves no event waiting.
   const parkedOf = groupBy(
     rows.flatMap((listed) => (listed.kind === 'row' && listed.record.row.status === 'parked' ? [listed.record] : [])),
     ({ row }) => row.source,
@@ -96,8 +96,8 @@ const describeEmpty = ({ queuedMessages }: Backlog): string =>
     : `none has failed; the events queue holds about ${plural(queuedMessages, 'message')}`;
 
 /**
- * Names the database separately, because its error can be hidden behind a later one. One recent error is enough to fail,
- * since no poison event causes it.
+ * Reports an unavailable database as its own finding, because a source's finding shows only the latest error, which may
+ * be a different one. One recent database error is enough to fail the check, since a poison event cannot cause it.
  */
 async function checkDatabase(
   sample: readonly KnownEvent[],

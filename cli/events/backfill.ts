@@ -1,9 +1,10 @@
 /**
  * Backfill queues events that were ignored because they had no handler.
  *
- * It writes nothing itself: the worker's claim ends the `ignored` state. So it can be interrupted, rerun and run
- * concurrently, and the inbox deduplicates its messages against each other and against provider retries. That holds only
- * while a missing inbox row proves that the event was never applied, so older events are never queued.
+ * Backfill writes nothing itself: an event stops being `ignored` when the worker claims it. A backfill can therefore be
+ * interrupted, rerun and run concurrently, and the inbox deduplicates its messages against each other and against
+ * provider retries. This is safe only within the dedup window, where a missing inbox row proves that the event was
+ * never applied, so older events are never queued.
  */
 import type { Sources } from '../../lambda/authoring/source.ts';
 import type { HistoryRecord } from '../../lambda/core/history/history-record.ts';

@@ -1,14 +1,15 @@
 /**
  * Retries or parks one waiting event.
  *
- * Retry changes nothing itself: it sends a message, and the worker makes an extra attempt if the row is still failed. See
- * `lambda/work/extra-attempt.ts`.
+ * Retrying changes no stored data: it sends a message, and the worker makes an extra attempt if the inbox row is still
+ * failed. See `lambda/work/extra-attempt.ts`.
  *
- * Park sends the dead letter first and changes the row second, as a worker does, so a parked row always has its dead
- * letter. What an interruption leaves behind:
- * - between the two, or if an attempt wins the row: a spare dead letter of an event that is still being retried. The inbox
- *   deduplicates its redrive;
- * - before the history write: a parked event, whose own message updates history when it returns.
+ * Parking sends the dead letter first and updates the inbox row second, as a worker does, so a parked row always has a
+ * dead letter. Parking can stop halfway in two ways:
+ * - If the command is interrupted between those two steps, or an attempt claims the row first, the DLQ has a redundant
+ *   message for an event that is still being retried. Redriving it is safe, because the inbox deduplicates it.
+ * - If the command is interrupted before it updates history, the event is parked. The worker updates history when it
+ *   next receives the event's original queue message.
  */
 import { withExpiry } from '../../lambda/core/history/history-record.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
@@ -22,7 +23,7 @@ import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
 import type { ActionResult } from './resolve-parked.ts';
 import { obstacleOf } from './select-waiting.ts';
 
-/** Acts on one event, or says why it did not. */
+/** Retries or parks one event. The result has the reason if the event was skipped. */
 export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
 
 /**
@@ -64,7 +65,8 @@ export const createPark =
     const { key } = summaryOf(event);
     const obstacle = obstacleOf(event);
     const stored = obstacle === undefined && event.record !== undefined ? await history.load(event.record) : undefined;
-    // Rereading just before the park makes a spare dead letter less likely, and gets the record's current revision.
+    // Reread the record just before parking, to get its current revision and to make it less likely that a redundant
+    // dead letter is sent.
     const record = stored === undefined ? undefined : await history.read(key);
     if (stored === undefined || record === undefined) return skipped(key, obstacle ?? 'history has no payload');
     const seen = await inbox.read(record.rowKey ?? key);
@@ -77,7 +79,8 @@ export const createPark =
     } as const;
     const body = await history.toMessage({ ...stored, parked });
     await (await deployment.queue('eventsDlq')).send({ body, attributes: {}, fifo: undefined });
-    // The park covers the deliveries received up to its time, even if this machine's clock is slow.
+    // Parking applies to the deliveries received up to its timestamp. The timestamp must therefore not precede the last
+    // failure, even if this machine's clock is slow.
     const at = epochMs(Math.max(clock.now(), failedAt));
     if (!(await inbox.park(seen, { at, ...decision })))
       return skipped(
@@ -85,8 +88,8 @@ export const createPark =
         'an attempt or a replay came first. A spare message is left in the DLQ, and is safe to redrive',
       );
 
-    // If the record has changed since it was read, the newer version stays. `changedAt` uses only times from the Lambda
-    // functions' clock, not this machine's.
+    // If the record has changed since it was read, the save does nothing and the newer version is kept. `changedAt`
+    // uses only times from the Lambda functions' clock, not this machine's.
     const changedAt = epochMs(Math.max(record.changedAt ?? 0, failedAt));
     await history.save(withExpiry({ ...record, state: 'parked', parkReason: 'operator', changedAt }, at));
     return { key, ok: true, message: 'parked' };

@@ -1,6 +1,9 @@
 import type { ResponseFacts } from '../console/api.ts';
 
-/** For example `422 application/json in 35 ms, request ID req_7`. It contains the route's text. The browser uses it too. */
+/**
+ * Formats a route's response, such as `422 application/json in 35 ms, request ID req_7`. The result includes untrusted
+ * text from the route. The console's browser app also uses this function.
+ */
 export function describeResponse({ status, contentType, durationMs, requestId }: ResponseFacts): string {
   if (status === null) return `no response after ${durationMs} ms`;
   const type = contentType === null ? '' : ` ${contentType}`;

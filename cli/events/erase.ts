@@ -49,7 +49,7 @@ export async function eraseEvent(
       ? newRecord(inbox.row.key, { types: [inbox.row.type], receivedAt: inbox.row.receivedAt }, TOMBSTONE_DAYS)
       : record;
   const erase = async (current: HistoryRecord): Promise<HistoryRecord> => {
-    // The body goes first: after a crash, a second run still finds the record by its tag.
+    // Erase the body before the record's tags, so that after a crash a second run can still find the record by its tag.
     if (current.bodyId !== undefined) await history.eraseBody(current.bodyId, plus(at, days(TOMBSTONE_DAYS)));
     const removed = { tags: [], failures: undefined, responses: undefined, bodyHash: undefined, bodyId: undefined };
     return withExpiry({ ...current, ...removed, erased: { at, ...decision } }, at);

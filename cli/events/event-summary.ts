@@ -9,7 +9,7 @@ import type { TimelineEntry } from '../console/api.ts';
 import { type Supersession, supersessionsOf } from '../sequence/report.ts';
 import { type OperatorAction, timelineOf } from './timeline.ts';
 
-/** The inbox's statuses, and those that only history knows. An `archived` event no longer has an inbox row. */
+/** The inbox statuses, plus those that exist only in history. An `archived` event no longer has an inbox row. */
 export const EVENT_STATUSES = [...INBOX_STATUSES, 'queued', 'ignored', 'expired', 'discarded', 'archived'] as const;
 export type EventStatus = (typeof EVENT_STATUSES)[number];
 
@@ -46,7 +46,7 @@ export interface EventDetail extends EventSummary {
   readonly nextAttemptAt?: string | undefined;
   /** The sequences that superseded the event. */
   readonly supersededBy: readonly Supersession[];
-  /** The inbox key of the twin that was applied instead. */
+  /** The inbox key of the twin (another event that reports the same change) that was applied instead of this event. */
   readonly appliedAs: string | null;
   /** The handler's return value. It can contain a `bigint`. */
   readonly result: unknown;
@@ -54,7 +54,7 @@ export interface EventDetail extends EventSummary {
   readonly failures: readonly { readonly at: string; readonly attempt: number; readonly error: FailureSummary }[];
   /** Oldest first. */
   readonly actions: readonly OperatorAction[];
-  /** Deliveries, attempts, every application and operator actions, oldest first. */
+  /** The event's deliveries, attempts, completions and operator actions, oldest first. */
   readonly timeline: readonly TimelineEntry[];
   /** The warnings of the attempt that processed the event. */
   readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
@@ -70,7 +70,7 @@ export interface EventDetail extends EventSummary {
     /** The end of the dedup window. */
     readonly expiresAt: string | null;
   } | null;
-  /** When the history record expires, or without one the inbox row. */
+  /** When the history record expires or, if the event has no record, when its inbox row expires. */
   readonly expiresAt: string | null;
 }
 
@@ -157,7 +157,10 @@ const rowFactsOf = ({ status, failures, leaseUntil, steps, bodyHash, expiresAt }
   expiresAt: expiryOf(expiresAt),
 });
 
-/** The inbox can have a later error than history, whose write follows the row's and may be queued. */
+/**
+ * Lists the failures in history, plus the inbox row's last error if that is newer. History can lag, because it is
+ * written after the inbox row and the write may be queued.
+ */
 function failuresOf({ record, inbox }: KnownEvent): EventDetail['failures'] {
   if (record?.erased !== undefined) return [];
   const recorded = (record?.failures ?? []).map((failure) => ({ ...failure, at: toIso(failure.at) }));

@@ -1,6 +1,6 @@
 /**
- * Finds events by the ID that their provider shows, where that is one part of a composite event ID. No index has the part,
- * so this reads the keys of history's time index, or without history the inbox.
+ * Finds events by one part of their composite event ID, typically the ID that the provider shows. ID parts are not
+ * indexed, so the search reads the keys in history's time index, or scans the inbox if history is off.
  */
 import { HISTORY } from '../../lambda/contract.ts';
 import { EVENT_TIMELINES, partitionsOf, positionAt } from '../../lambda/core/history/timeline.ts';
@@ -14,7 +14,10 @@ import type { EventFilter } from './search-history.ts';
 
 const PAGE_SIZE = 1000;
 
-/** A provider's ID belongs to a few events at most. A part with more, such as a topic, is not an ID. */
+/**
+ * The most events to return. A provider's ID matches only a few events, so a part with more matches, such as a topic,
+ * is not an ID.
+ */
 const MAX_MATCHES = 50;
 
 /** The most inbox pages to scan. For a longer scan, use `inbox show`, which asks for confirmation. */
@@ -24,7 +27,10 @@ const MAX_INBOX_PAGES = 5;
 export interface PartSearch extends Pick<EventFilter, 'source' | 'from' | 'to'> {
   /** Pages of 1,000 keys to read from each index partition, newest first. @default all */
   readonly maxPages?: number;
-  /** Scans the inbox if history has no match, because an event can precede history or its write can be queued. */
+  /**
+   * Also scans the inbox if history has no match, because the event may have arrived before history was enabled, or its
+   * history write may still be queued.
+   */
   readonly fallsBackToInbox?: boolean;
 }
 

@@ -13,7 +13,7 @@ export interface EventQuery extends EventFilter {
 
 export interface EventPage {
   readonly events: readonly EventSummary[];
-  /** Absent on the last page. A page can be short or empty and still have one. */
+  /** The cursor of the next page, absent on the last page. Even a short or empty page can have a cursor. */
   readonly cursor: string | undefined;
 }
 
@@ -61,7 +61,8 @@ export async function listParked(
   const found = new Map<string, EventSummary>();
   const { history } = services;
   let hasUnread = false;
-  // Read first, so that a record which is being reindexed is found in one timeline or the other.
+  // Read the index partition of earlier releases first. The scheduled cleanup moves records from there to the `parked`
+  // partition, so in this order a record that is being moved is found in at least one of them.
   for await (const page of history === undefined ? [] : searchLegacy({ ...services, history }, { status: 'parked' })) {
     for (const event of page.events) found.set(event.record.key, summaryOf(event));
     hasUnread = page.cursor !== undefined;
@@ -79,7 +80,8 @@ async function* parkedCandidates(services: EventServices): AsyncIterable<EventSu
     for await (const page of searchHistory({ ...services, history }, { timelines: ['parked'] }))
       yield* page.events.map(summaryOf);
   }
-  // The inbox also knows events parked before history was enabled, and those of sources that opt out.
+  // The inbox also lists the events that were parked before history was enabled, and those of sources that opt out of
+  // history.
   for await (const page of inbox.attention('parked', '')) {
     const rows = eventRows(page);
     const records = await history?.readMany(rows.map(({ row }) => row.key));

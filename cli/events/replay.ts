@@ -1,6 +1,7 @@
 /**
- * Replay applies one stored event again: it clears the inbox row, then queues the stored bytes. The row records who asked
- * and why. After a crash between the two, the row is cleared and a second run only queues the event.
+ * Replay applies one stored event again: it clears the inbox row, then queues the stored payload. The row records who
+ * requested the replay and why. After a crash between the two steps, the row is already cleared, so a second run only
+ * queues the event.
  */
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { fromEnvelope, unpackBody } from '../../lambda/core/queue/envelope.ts';
@@ -47,7 +48,8 @@ export async function replayEvent(
   let { record } = event;
   if (event.inbox === undefined) {
     if (record?.rowKey !== undefined) {
-      // The new row has the current ID. The record changes first, so that a second run finds the row after a crash.
+      // The new inbox row is keyed by the current event ID, so remove the record's pointer to a row under an earlier
+      // ID. The record is updated first, so that a second run after a crash finds the new row.
       const moved = { ...record, rowKey: undefined, rowKeyAt: clock.now() };
       if (!(await history.save(moved))) throw changedMeanwhile();
       record = { ...moved, revision: moved.revision + 1 };

@@ -17,7 +17,10 @@ export async function requireOneTag(history: OperatorHistory, tag: string): Prom
     throw new UserError('No event has this tag. Use one value, not a list.');
 }
 
-/** Enough to recognize a list, while a pasted sentence stays cheap. */
+/**
+ * The most words of a tag to look up. It is enough to recognize a list of tags, and limits the queries for a pasted
+ * sentence.
+ */
 const MAX_WORDS = 5;
 
 /** A tag may contain spaces, so they count as separators only if one of the words is itself a tag. */

@@ -34,7 +34,10 @@ export interface EventFilter {
 }
 
 export interface HistorySearch extends EventFilter {
-  /** Reads only these parts of the time index. */
+  /**
+   * Reads only these timelines. A timeline is the part of history's time index for one group of states, such as
+   * `parked`.
+   */
   readonly timelines?: readonly Timeline[];
   /** Finds the events that share a stored body. */
   readonly bodyId?: string;
@@ -69,12 +72,14 @@ export async function* searchHistory(services: HistoryServices, search: HistoryS
   } while (cursor !== undefined);
 }
 
-/** At most 1,000 records are read. The scheduled cleanup reindexes the rest. */
+/**
+ * Limits `searchLegacy` to 1,000 records. The scheduled cleanup eventually moves the others to the current timelines.
+ */
 const MAX_LEGACY_PAGES = 10;
 
 /**
- * Reads the start of the legacy timeline, where parked records are mixed with the queued backlog.
- * The last page has a cursor if records remain.
+ * Reads the oldest records of the legacy timeline, the index partition in which an earlier release kept both parked and
+ * queued events. The last page has a cursor if records remain.
  */
 export async function* searchLegacy(services: HistoryServices, filter: EventFilter): AsyncIterable<HistoryPage> {
   let pages = 0;
@@ -157,9 +162,11 @@ async function readEvents(
 }
 
 /**
- * Finds failed events through the inbox's attention index, which saves reading the timeline while they are rare.
+ * Finds failed events through the inbox's attention index. While failed events are rare, that is cheaper than reading
+ * history's time index.
  *
- * @returns `undefined` if there are too many, or if a row has no record under its key, as with an earlier event ID.
+ * @returns `undefined` if there are too many, or if history has no record under an inbox row's key, as happens when the
+ * row was created under an earlier event ID rule.
  */
 async function failedEntries({ inbox, history }: HistoryServices): Promise<readonly IndexEntry[] | undefined> {
   const rowKeys = await inbox.attentionKeys('failed', MAX_KEYS_AT_ONCE);

@@ -6,16 +6,17 @@ import { type KnownEvent, splitKey, statusOf } from './event-summary.ts';
 import { type EventFilter, matches, searchHistory } from './search-history.ts';
 
 /**
- * Yields the matching waiting events a page at a time. Neither its memory nor its requests per event grow with the
- * backlog, and it reads no finished event.
+ * Yields the matching waiting events a page at a time. Memory use and the requests per event do not grow with the
+ * backlog, and no finished event is read.
  *
- * Events that wait in the queue come first, oldest first. Those that wait for their provider, and those that history
- * does not know, follow in no order.
+ * Events in the events queue come first, oldest first. They are followed, in no order, by events that wait for their
+ * provider to redeliver them and events that have no history record.
  */
 export async function* selectWaiting(services: HistoryServices, given: EventFilter): AsyncIterable<KnownEvent> {
   const { inbox, history } = services;
   const filter = { ...given, status: 'failed' } as const;
-  // The inbox lists an event with an earlier ID under a key that history does not know. Such events are rare.
+  // The inbox keys of events whose rows were created under an earlier event ID rule. History has these events under
+  // different keys, so the second loop would otherwise yield them again. Such events are rare.
   const earlierKeys = new Set<string>();
   for await (const { events } of searchHistory(services, {
     ...filter,

@@ -8,8 +8,8 @@ import { seconds, toIso } from '../../lambda/core/time.ts';
 import type { ResponseFacts, TimelineEntry } from '../console/api.ts';
 
 /**
- * The longest gap between the processed mark and its recorded response. History timestamps a response at the end of the
- * attempt, which can be a few write retries later.
+ * The longest gap between the time when an inbox row is marked processed and the timestamp of the route's response in
+ * history. History timestamps a response at the end of the attempt, which can be a few write retries later.
  */
 const MARK_TO_RECORD = seconds(30);
 
@@ -19,7 +19,7 @@ export interface OperatorAction {
   readonly at: string;
   readonly by: string;
   readonly reason: string;
-  /** The status that a clear replaced. */
+  /** The event's status before an operator cleared its inbox row. */
   readonly was?: InboxStatus;
 }
 
@@ -51,7 +51,8 @@ export function timelineOf(
       isSuccess(each) && each.at >= markedAt && each.at < markedAt + MARK_TO_RECORD;
     return entry.kind === 'processed' ? { ...take(isOwn), ...entry } : entry;
   });
-  // Responses remain unmatched if later failures displaced theirs, or if the inbox row has expired.
+  // A response gets its own entry if it matches no failure or completion. That happens when history has dropped the
+  // failure to make room for later ones, or when the inbox row has expired.
   const responded = [...unmatched].map(
     (each): TimelineEntry => ({
       at: toIso(each.at),
@@ -72,7 +73,10 @@ export function timelineOf(
   return [{ at: first, kind: 'received' }, ...entries.toSorted((a, b) => a.at.localeCompare(b.at))];
 }
 
-/** Lists each time that the event finished. Clearing a row moves the previous finish into the row's history. */
+/**
+ * Lists each time that the event finished. When an operator clears a row, the time of its previous completion is kept
+ * in the row's `history` attribute.
+ */
 function finishesOf(inbox: InboxRecord | undefined): readonly TimelineEntry[] {
   if (inbox === undefined) return [];
   const { row, processedAt, history } = inbox;

@@ -4,7 +4,10 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import { printable } from '../printable.ts';
 
-/** How often to try the update. A running attempt writes the record at most three times. */
+/**
+ * How many times to try the update. A running attempt writes the record at most three times, so it cannot conflict with
+ * every try.
+ */
 const MAX_ROUNDS = 5;
 
 /** Changes the current version of a record, or creates it from `initial`. @throws UserError if it keeps changing. */
@@ -24,7 +27,8 @@ export async function updateRecord(
 /**
  * Records that an operator queued the event.
  *
- * @param record As read before the message was sent. If a worker has written it since, the worker's outcome stands.
+ * @param record The record as it was read before the message was sent. If a worker has updated it since, nothing is
+ * written, so the worker's outcome is kept.
  */
 export async function markQueued(history: OperatorHistory, record: HistoryRecord, now: EpochMs): Promise<void> {
   await history.save(withExpiry({ ...record, state: 'queued', redrivenAt: now }, now));

@@ -105,7 +105,10 @@ const PROGRESS_EVERY = 100;
 
 type Selection = () => AsyncIterable<KnownEvent> | Iterable<KnownEvent>;
 
-/** The selection can be read twice, which keeps memory constant. It excludes events that arrive after the preview. */
+/**
+ * Returns a function that lists the selected events. It is called once for the preview and again for the action, so the
+ * events need not be kept in memory. The second call excludes events that arrived after the preview.
+ */
 async function select(services: HistoryServices, [source, id]: Named, options: WaitingOptions): Promise<Selection> {
   if (source !== undefined && id !== undefined) {
     const event = await requireEvent(services, source, id);
@@ -165,7 +168,8 @@ async function run(
         if (ok && ++done % PROGRESS_EVERY === 0) terminal.note(`${done} of ${total}`);
       }
       if (isComplete && done < total) terminal.note(`No longer waiting: ${countOf(total - done)}.`);
-      // An event that was being attempted during a park may fail again.
+      // `events park` is incomplete if it missed an event: that event may have been in the middle of an attempt, and
+      // can fail again.
       return isComplete && (kind === 'queued' || done === total) ? EXIT.done : EXIT.unexpected;
     } finally {
       terminal.note(`${countOf(done)} ${kind}.`);

@@ -1,7 +1,8 @@
 /**
- * Counts the events that were received and are neither finished nor parked. The inbox's attention index has those that
- * failed, and history's `queued` timeline adds those without an attempt. One page of each index partition gives the
- * count, and a sample gives the rest, so the number of requests does not grow with the backlog.
+ * Counts the events that were received and are neither finished nor parked. The inbox's attention index lists those
+ * that have failed, and history's `queued` timeline adds those that have had no attempt. The count comes from one page
+ * of each index partition, and the oldest event and latest error come from a sample, so the number of requests does not
+ * grow with the backlog.
  */
 
 import { HISTORY } from '../../lambda/contract.ts';
@@ -73,7 +74,8 @@ async function oldestQueuedKeys({ history }: EventServices) {
 
 /** Reads the events and keeps those that are still waiting, because an index lags behind its table. */
 async function readWaiting({ inbox, history }: EventServices, keys: readonly string[]): Promise<readonly KnownEvent[]> {
-  // Keyed by inbox key, because the two indexes list an event with an earlier ID under different keys.
+  // Deduplicate by inbox key, because the inbox and history use different keys for an event whose row was created under
+  // an earlier event ID rule.
   const events = new Map<string, KnownEvent>();
   for (let n = 0; n < keys.length; n += MAX_KEYS_AT_ONCE) {
     const group = keys.slice(n, n + MAX_KEYS_AT_ONCE);

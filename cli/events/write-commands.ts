@@ -73,7 +73,8 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
   if (total === 0) return done;
   await confirm(terminal, `Queue ${countOf(total)}, oldest first?`, options.yes === true);
 
-  // The second pass keeps memory constant and rechecks each event after the wait for confirmation.
+  // Call `plan()` again instead of storing the previewed events. That keeps memory constant, and rechecks each event
+  // after the wait for confirmation.
   const code = await runBulk(context, options, 'queued', total, plan(), async ({ record, verdict }) =>
     verdict === 'eligible' && (await backfillEvent(services, record)) ? record.key : undefined,
   );
@@ -123,7 +124,8 @@ export async function erase(
     );
   }
 
-  // Siblings go first: after an interruption they can only be found through the selected events.
+  // Erase the other events of each batch first. After an interruption, they can be found only through selected events
+  // that are not erased yet.
   const events = [...siblings, ...selected];
   terminal.note(`${countOf(events.length)} to erase.`);
   terminal.note('Erasure cannot reach:');

@@ -21,7 +21,11 @@ import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { type AuditInfo, requireAuditInfo } from '../confirm.ts';
 import { printable } from '../printable.ts';
 
-/** @throws UserError if the row is a marker, is already cleared, or has an active lease. */
+/**
+ * Checks that an inbox row can be cleared.
+ *
+ * @throws UserError if the row only marks an earlier ID of another event, is already cleared, or has an active lease.
+ */
 export function requireClearable({ row }: InboxRecord, now: number): void {
   if (row.markerOf !== undefined) {
     throw new UserError(`This row marks an earlier ID of ${printable(row.markerOf)}. Clear that event instead.`);

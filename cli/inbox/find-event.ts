@@ -90,7 +90,7 @@ async function findOne(
   throw severalMatches(keys.map((each) => each.slice(prefix.length)));
 }
 
-/** The error for a part that several event IDs share. */
+/** The error for an ID part that matches several events. */
 export function severalMatches(ids: readonly string[]): UserError {
   const shown = ids
     .slice(0, MOST_NAMED)

@@ -1,8 +1,10 @@
 /**
- * Pauses and resumes the worker by disabling its event source mapping. No function reads a flag, and no attempt is used.
+ * Pauses and resumes the worker by disabling and enabling its event source mapping. The functions therefore need not
+ * check a pause flag, and waiting events do not use up their attempts.
  *
- * The note is written before the mapping is disabled and removed after it is enabled, so a pause always has its note. A
- * note beside an enabled mapping means that a command was interrupted, or that a deployment enabled the mapping.
+ * A note records who paused the worker and why. It is written before the mapping is disabled and removed after the
+ * mapping is enabled, so a pause always has a note. If a note exists while the mapping is enabled, a command was
+ * interrupted or a deployment enabled the mapping.
  */
 import type { Clock } from '../../lambda/core/ports.ts';
 import { type DurationMs, milliseconds, plus, seconds, toIso } from '../../lambda/core/time.ts';
@@ -16,7 +18,7 @@ import { requireControl } from './require-control.ts';
 /** Whether a mapping in this state starts no further attempts. */
 export const isStopped = (state: string): boolean => state === 'Disabled' || state === 'Disabling';
 
-/** Whether the worker is paused, and the note of the last pause that nobody resumed. */
+/** Returns whether the worker is paused, and the note of the last pause unless an operator has run `resume` since. */
 export async function readPause(
   deployment: Pick<Deployment, 'worker'>,
 ): Promise<{ readonly isPaused: boolean; readonly note: PauseNote | undefined }> {
@@ -47,7 +49,8 @@ export async function pauseWorker(deployment: Deployment, clock: Clock, decision
     if (!isStopped(await worker.state())) await worker.saveNote(note);
     throw error;
   });
-  // The emulator reports `Disabling` until its attempts have ended. Lambda does not say when they have.
+  // No wait is needed locally, because the emulator reports `Disabling` until its attempts have ended. Lambda does not
+  // report when running attempts have ended.
   return milliseconds(deployment.isLocal ? 0 : timeout + LAST_POLL);
 }
 

@@ -1,6 +1,7 @@
 /**
- * Asks the provider to redeliver events. They arrive signed at the webhook URL, so one that arrived meanwhile is a duplicate.
- * Each request is logged before it is sent, so a rerun within an hour skips it.
+ * Asks the provider to redeliver events. Redeliveries are signed and sent to the webhook URL as usual, so an event that
+ * has arrived in the meantime is deduplicated. Each request is logged before it is sent, so a rerun within an hour
+ * skips that event.
  */
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';

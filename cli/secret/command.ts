@@ -83,7 +83,7 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
   }));
 }
 
-/** Explains where a secret of `forward` is stored, if `name` is the key of one. */
+/** If `name` is the key of a secret that `forward` uses, returns an error that explains where to store that secret. */
 async function forwardingSecretError(name: string, context: Context): Promise<UserError | undefined> {
   const sources = [...((await applicationSources(context))?.values() ?? [])];
   const keys = sources.flatMap(({ rules }) =>

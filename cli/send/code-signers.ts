@@ -28,8 +28,8 @@ export function codeSignerOf({ name, scheme }: ProviderPreset<CodeScheme>): Sign
 }
 
 /**
- * The signing half of a scheme that is implemented in code. The preset has the verifying half. Signers live in the CLI
- * so that they are not bundled into the Lambda functions.
+ * Signs deliveries for a signature scheme that is implemented in code. The provider's preset contains only the
+ * verifier. Signers live in the CLI so that they are not bundled into the Lambda functions.
  */
 interface CodeSigner extends Omit<Signer, 'sign'> {
   /**

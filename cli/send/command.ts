@@ -161,7 +161,10 @@ async function runSend(
   return unexpected === 0 ? EXIT.done : EXIT.unexpected;
 }
 
-/** A queued source acknowledges every delivery, so the responses do not show the deduplication. */
+/**
+ * Explains where to see the deduplication for a queued source. Such a source acknowledges every delivery, so the
+ * responses do not reveal duplicates.
+ */
 function queuedNote({ name }: SignableSource, eventId: string | undefined, { isLocal }: Target): string {
   const log = isLocal ? "the emulator's log" : "the work function's log";
   const command =
@@ -169,7 +172,10 @@ function queuedNote({ name }: SignableSource, eventId: string | undefined, { isL
   return `${name} queues every delivery, and the worker drops the duplicates. See ${log}${isLocal ? command : ''}`;
 }
 
-/** The receiver acknowledges a type without a handler, so a typo in one looks like success. */
+/**
+ * Warns if the event type has no handler. The receiver acknowledges such events, so a misspelled type would otherwise
+ * look like a success.
+ */
 function handlerNotes(source: SignableSource, types: readonly string[]): readonly string[] {
   const [type, ...others] = types;
   if (type === undefined || ruleFor(source, { types: [type, ...others], itemIndex: undefined }) !== undefined)

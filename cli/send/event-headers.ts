@@ -28,7 +28,10 @@ export function typeHeaders(preset: AnyPreset, type: string, event: unknown): He
   return header === undefined || !('header' in header) ? {} : { [header.header]: type.split('.')[0] ?? type };
 }
 
-/** Finds the header value with which `parts`, joined by dots, equal `type`. It solves for at most one header. */
+/**
+ * Finds the header value that makes `parts`, joined by dots, equal `type`. Returns `undefined` if there is no such
+ * value, or if `parts` has more than one header.
+ */
 function solve(parts: readonly Location[], type: string, event: unknown): Headers | undefined {
   const known = parts.map((part) => ('json' in part ? textAt(part, {}, event) : undefined));
   const unknown = parts.flatMap((part) => ('header' in part ? [part.header] : []));
@@ -50,7 +53,8 @@ function solve(parts: readonly Location[], type: string, event: unknown): Header
 }
 
 /**
- * Whether a longer type rule starts with the same location as `parts`. That header's value must then contain no dot.
+ * Whether the preset also builds a type from a longer list of parts that starts with the same location as `parts`. In
+ * that case the first header's value must contain no dot, so the full type cannot be put in that header.
  */
 const isShortFormOfAnother = (preset: AnyPreset, parts: readonly Location[]): boolean =>
   preset.type.some((other) => other.length > parts.length && JSON.stringify(other[0]) === JSON.stringify(parts[0]));

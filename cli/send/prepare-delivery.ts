@@ -54,7 +54,8 @@ export async function prepareDelivery(options: SendOptions): Promise<PreparedDel
   const { source, type, file, fixture } = options;
   const { provider, signer } = source;
   const samples = await samplesOf(provider);
-  // A fixture's event ID differs from the provider's if the source has an `id` function.
+  // Prefer the ID in the exported headers, because the fixture's event ID differs from the provider's ID if the source
+  // has an `id` function.
   const exportedId =
     fixture === undefined ? undefined : (idAt(provider, fixture.headers, undefined) ?? fixture.eventId);
   const id = options.id ?? exportedId ?? samples.newId(options.uuid, type);

@@ -8,7 +8,7 @@ import { jsonBody } from './json-body.ts';
 /**
  * Marks an exported live event as a test event, so that a production failure can be reproduced locally.
  *
- * @returns the new body, or `undefined` unless a test-mode source would reject or ignore the export.
+ * @returns the new body if the source is in test mode and the export is a live event, and otherwise `undefined`.
  */
 export function asTestEvent({ testMode, only }: AnyPreset, fixture: EventFixture | undefined): Uint8Array | undefined {
   if (fixture === undefined || testMode !== true || only === undefined) return undefined;

@@ -23,7 +23,10 @@ interface SampleFacts extends Sample {
   readonly field: (path: string) => string | undefined;
 }
 
-/** The headers besides those of the signature, the event ID and the type. None of them affects the event ID. */
+/**
+ * Builds the provider's usual headers, other than those for the signature, the event ID and the type. None of them
+ * affects the event ID.
+ */
 export function usualHeaders(preset: AnyPreset, { id, body, now }: Sample): Headers {
   const value = readBody(preset, body)?.value;
   const field = (path: string): string | undefined => textAt({ json: path.split('.') }, {}, value);
@@ -49,7 +52,8 @@ export function contentType({ body: format }: AnyPreset, body: Uint8Array): stri
 }
 
 /**
- * The scheme's timestamp header. Signing replaces it, but `testReceiver` does not sign and its handlers can read it.
+ * Builds the scheme's timestamp header. Signing overwrites it, but `testReceiver` does not sign deliveries, and the
+ * handlers under test may read the header.
  */
 function timestampHeader({ scheme }: AnyPreset, now: EpochMs): Headers {
   const timestamp = 'timestamp' in scheme ? scheme.timestamp : undefined;

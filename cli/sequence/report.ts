@@ -8,11 +8,14 @@ export interface Supersession {
   /** The event's number. */
   readonly sequence: string;
   readonly lastSequence: string;
-  /** The inbox key of the event or `alsoOnce` name that set `lastSequence`. */
+  /** The inbox key of whatever set `lastSequence`: an event, or a name that a handler passed to `alsoOnce`. */
   readonly holder: string;
 }
 
-/** Why an event was superseded. Empty for other events, and for rows of releases that did not record it. */
+/**
+ * Lists the sequences that superseded an event. Empty if the event was not superseded, or if its row was written by a
+ * release that did not record them.
+ */
 export const supersessionsOf = (record: Pick<InboxRecord, 'conflicts'> | undefined): readonly Supersession[] =>
   (record?.conflicts ?? []).map(({ key, sequence, last }) => ({
     key,

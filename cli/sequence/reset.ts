@@ -1,9 +1,10 @@
 /**
- * Moves the sequences that superseded an event back to that event's number, so that older events stay superseded.
+ * Moves the sequences that superseded an event back to that event's number, so that the event can be applied while
+ * older events stay superseded.
  *
- * The event's row says which positions rejected it. That is all the CLI can know about a sequence in PostgreSQL, where
- * the next attempt applies the reset (`lambda/postgres/handler/advance-order.ts`). After an interruption, a second run resets
- * the remaining sequences.
+ * The event's inbox row records the sequence values that superseded it. For a sequence stored in PostgreSQL, the CLI
+ * has no other information, and the event's next attempt applies the reset
+ * (`lambda/postgres/handler/advance-order.ts`). After an interruption, a second run resets the remaining sequences.
  */
 
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
@@ -20,7 +21,11 @@ export interface PlannedReset extends SequenceConflict {
   readonly seen: SequenceRow | undefined;
 }
 
-/** @throws UserError for the key of a `serialize` lock, whose epoch fences running attempts. */
+/**
+ * Prevents a reset of a `serialize` lock, whose counter stops an attempt that has lost the lock from committing.
+ *
+ * @throws UserError if `key` is the key of a lock.
+ */
 export function requireNoLock(key: string): void {
   if (key.startsWith(LOCK_PREFIX))
     throw new UserError('Keys that start with lock: are serialize locks, not sequences. Nothing was changed.');

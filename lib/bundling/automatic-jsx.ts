@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { BuildOptions, OnLoadResult, Plugin } from 'esbuild';
 
-/** esbuild's `define` replaces only identifiers that a file does not declare. */
+/**
+ * A placeholder for detecting an undeclared `React`. esbuild's `define` replaces only identifiers that a file does not
+ * declare, so this name appears in the output only if `React` is undeclared.
+ */
 const UNDECLARED = 'oncehookUndeclaredReact';
 
 /** Appends an ordinary reference to `React`, because `define` skips the calls that JSX compiles to. */

@@ -36,13 +36,14 @@ export function buildFunctions(
 }
 
 /**
- * Links the runtime and the entry, so that a function has a single copy of Oncehook, whichever version the app would
- * resolve.
+ * Resolves imports of the user's entry module, and resolves `oncehook` to the prebuilt runtime. A function therefore
+ * contains a single copy of Oncehook, even if the app would resolve a different version.
  */
 const linkRuntime = ({ entry, runtime }: BundleJob): Plugin => ({
   name: 'link-runtime',
   setup({ onResolve, resolve: resolveImport }) {
-    // esbuild's resolver also reads the `sideEffects`, `type` and tsconfig that apply to the file.
+    // Use esbuild's resolver instead of returning the path, so that the file's `sideEffects`, `type` and tsconfig
+    // settings apply.
     const link = (file: string) => resolveImport(file, { kind: 'import-statement', resolveDir: runtime });
 
     onResolve({ filter: new RegExp(`^${ENTRY_NAME}$`) }, () => link(resolve(entry)));
@@ -63,8 +64,10 @@ const linkRuntime = ({ entry, runtime }: BundleJob): Plugin => ({
 });
 
 /**
- * Declares `require` for CommonJS packages, lazily, because creating it slows every cold start. esbuild reserves that name;
- * any other top-level name could collide with the user's. On the host, `nodeModules` come from the app's folder.
+ * Returns a banner that declares `require` for bundled CommonJS packages. The real `require` is created on first use,
+ * because creating it slows every cold start. The banner declares no other top-level name: esbuild reserves `require`,
+ * but any other name could collide with the user's. In functions that run on this machine, `nodeModules` are loaded
+ * from the app's folder.
  */
 function requireBanner({ target, entry, bundling: { nodeModules = [] } }: BundleJob): string {
   const fromApp =

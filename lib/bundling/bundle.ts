@@ -34,7 +34,8 @@ export function bundleFunctions(options: BundleOptions): BundledFunctions {
   const esbuild = findEsbuild([resolve(entry), import.meta.filename]);
   const child = spawnSync(process.execPath, [resolve(runtime, BUNDLER_FILE), esbuild], {
     input: JSON.stringify(job),
-    // The app's options, such as `--import tsx`, would slow the bundler down. Yarn Plug'n'Play needs its own.
+    // Clear `NODE_OPTIONS`, because the app's options, such as `--import tsx`, would slow the bundler down. Under Yarn
+    // Plug'n'Play they are kept, because module resolution depends on them.
     env: { ...process.env, ...(process.versions['pnp'] === undefined && { NODE_OPTIONS: '' }) },
     encoding: 'utf8',
     maxBuffer: Number.POSITIVE_INFINITY,

@@ -73,7 +73,10 @@ const collectPackages = (folder: string, packages: string[]): Plugin => ({
     }),
 });
 
-/** Loads templates and the like when the command does not know the construct's `loader` option. */
+/**
+ * Loads other file types, such as HTML templates, as text. The CLI needs this fallback when it does not know the
+ * construct's `loader` option.
+ */
 const otherFilesAsText = ({ loader = {} }: BundlingOptions): Plugin => ({
   name: 'other-files-as-text',
   setup: ({ onLoad }) =>

@@ -1,11 +1,12 @@
 /**
- * Modules that stay outside the bundle: `externalModules`, `nodeModules` and layer paths.
+ * Handles the modules that stay outside the bundle: `externalModules`, `nodeModules` and layer paths.
  *
- * They are loaded with `require`, as in a NodejsFunction: `import` rejects paths without an extension and many named imports
- * from CommonJS. ES modules keep their `import`, since Lambda disables `require` for them.
+ * They are loaded with `require`, as in a NodejsFunction, because `import` rejects paths without an extension and many
+ * named imports from CommonJS. ES modules are still loaded with `import`, since Lambda disables `require` for them.
  *
- * On the host, a module that Lambda will have is loaded from this machine, or replaced by a placeholder if there is no copy.
- * A module that Lambda will not have fails here as it would there.
+ * When functions run on this machine (the `host` target), a module that will be available in Lambda is loaded from its
+ * local copy, or replaced by a placeholder if there is none. A module that will be missing in Lambda fails to load here
+ * too.
  */
 import { existsSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -38,7 +39,8 @@ export const externalModules = (job: Job): Plugin => ({
     const find = (path: string, resolveDir: string) =>
       resolveImport(path, { kind: 'import-statement', resolveDir, pluginData: OWN_CALL });
 
-    // Next.js's marker package throws in every other environment, although a function is a server.
+    // Replace `server-only` with an empty module. That package throws outside Next.js, although a Lambda function is
+    // server code too.
     onResolve({ filter: /^server-only$/ }, ({ path }) => ({ path, namespace: 'empty' }));
     onLoad({ filter: /./, namespace: 'empty' }, () => ({ contents: '' }));
 
@@ -49,14 +51,16 @@ export const externalModules = (job: Job): Plugin => ({
       async ({ path, kind, resolveDir, pluginData }) => {
         if (pluginData === OWN_CALL || isBuiltin(path) || path.startsWith('.')) return undefined;
         if (kind === 'require-resolve') return { external: true };
-        // The app itself may be in /opt, or map a layer path in its tsconfig.
+        // Bundle a path normally if it exists on this machine or esbuild can resolve it. The app itself may be in /opt,
+        // or may map a layer path in its tsconfig.
         if (path.startsWith('/') && existsSync(path)) return undefined;
         if (!isListed(path) && (await find(path, resolveDir)).errors.length === 0) return undefined;
         if (kind === 'require-call') return virtual('external', path);
 
         const copy = locate(job, path);
         if (typeof copy === 'string') {
-          // A placeholder has no list of names to re-export.
+          // Skip the re-exporting wrapper module, because the placeholder for a missing module has no export names to
+          // re-export.
           if (job.target === 'host') return virtual('external', path);
           return path.endsWith('.mjs') ? { external: true } : virtual('external-import', path);
         }
@@ -67,7 +71,8 @@ export const externalModules = (job: Job): Plugin => ({
       },
     );
 
-    // This step makes a default import honour `__esModule`, whatever the importer's package type.
+    // This wrapper module makes a default import honour `__esModule`, regardless of the `type` of the importing
+    // package.
     onLoad({ filter: /./, namespace: 'external-import' }, ({ pluginData: path }) => ({
       contents: `export * from ${JSON.stringify(path)}; export { default } from ${JSON.stringify(path)};`,
     }));
@@ -90,7 +95,10 @@ interface LocalCopy {
   readonly isEsModule: boolean;
 }
 
-/** Finds this machine's copy of a module. `remote`: only Lambda may have it. `absent`: Lambda will not have it. */
+/**
+ * Finds this machine's copy of a module. Without one, returns `remote` if the module may still exist in Lambda, or
+ * `absent` if it will be missing there too.
+ */
 function locate({ entry, layers, bundling }: Job, path: string): LocalCopy | 'remote' | 'absent' {
   const folders = layers.filter((layer) => layer !== null).toReversed();
   const hasRemoteLayer = layers.includes(null);
@@ -120,7 +128,10 @@ function locate({ entry, layers, bundling }: Job, path: string): LocalCopy | 're
   return 'remote';
 }
 
-/** A module that tolerates any use during synthesis. Elsewhere, calling it throws. */
+/**
+ * Returns the source of a stand-in for a module that only Lambda has. It accepts any use while synthesis checks that
+ * the entry loads. At other times, calling it throws.
+ */
 const placeholderFor = (path: string): string => `
   const call = () => {
     if (process.env.ONCEHOOK_LOAD_CHECK) return anything;

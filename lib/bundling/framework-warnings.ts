@@ -2,13 +2,16 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { Metafile } from 'esbuild';
 import { packageAt } from './packages.ts';
 
-/** The advice for code that needs its web framework. */
+/** The advice to print when handler code depends on its web framework. */
 export const USE_FORWARD =
   'To run this code in your application, use forward(url, { secret }): see node_modules/oncehook/docs/guides/existing-app.md.';
 
 const THROWS = 'throws outside a Next.js request';
 
-/** APIs that bundle and load, but fail in Lambda. `member` is a pattern for the export; without it, any import counts. */
+/**
+ * Framework APIs that bundle and load, but fail in Lambda. `member` is a pattern for the affected export; without
+ * `member`, any import of the module gets the warning.
+ */
 const APIS: readonly { name: string; module: string; member?: string; effect: string }[] = [
   {
     name: 'waitUntil',
@@ -21,7 +24,7 @@ const APIS: readonly { name: string; module: string; member?: string; effect: st
   { name: 'next/headers', module: 'next/headers', effect: THROWS },
 ];
 
-/** Returns a warning for each such API that the application's own files import, by the API's name. */
+/** Returns a warning for each entry of `APIS` that the application's own files import, keyed by the API's name. */
 export function frameworkWarnings({ inputs }: Metafile): Readonly<Record<string, string>> {
   const own = Object.entries(inputs).filter(([file]) => packageAt(file) === undefined && existsSync(file));
   const warnings = APIS.flatMap(({ name, module, member, effect }) => {

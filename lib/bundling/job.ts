@@ -7,7 +7,7 @@ export interface BundleJob {
   readonly entry: string;
   /** The folder that `scripts/build-runtime.ts` wrote. */
   readonly runtime: string;
-  /** Receives one folder per function. */
+  /** The output folder, which gets one subfolder per function. */
   readonly outdir: string;
   readonly bundling: BundlingOptions;
   /** The functions' environment variables; `null` where the value is known only after deployment. */
@@ -16,7 +16,9 @@ export interface BundleJob {
   readonly layers: readonly (string | null)[];
   /** Leaves event history's code out of the functions. */
   readonly omitHistory?: boolean | undefined;
-  /** Lambda's CPU in npm's terms, or `host` for functions that run on this machine and are never deployed. */
+  /**
+   * Lambda's CPU architecture as npm names it, or `host` for functions that run on this machine and are never deployed.
+   */
   readonly target: 'arm64' | 'x64' | 'host';
 }
 
@@ -28,6 +30,6 @@ export interface BundledFunctions {
   readonly entry: string;
   /** The user's files in the bundles, for the local emulator to watch. */
   readonly inputs: readonly string[];
-  /** Synthesis warnings, by the last part of their ID. */
+  /** Synthesis warnings, keyed by the last part of their CDK warning ID. */
   readonly warnings: Readonly<Record<string, string>>;
 }

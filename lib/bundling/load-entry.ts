@@ -77,7 +77,8 @@ function explain(job: BundleJob, { problem, frames }: EntryProblem): string {
   const positions = frames.filter((frame) => !/^[a-z-]{2,}:/.test(frame) && packageAt(frame) !== 'oncehook');
   const own = positions.findIndex((frame) => packageAt(frame) === undefined);
   const position = positions[own] ?? positions[0];
-  // The outermost package is the one that the application imports; helpers such as `bindings` are further in.
+  // Name the outermost package in the stack trace, which is the one that the application imports. Deeper frames can
+  // belong to its helpers, such as `bindings`.
   const library = packageAt(positions.at(own === -1 ? -1 : Math.max(own - 1, 0)) ?? '');
   const [headline, ...details] = problem
     .replace(/\nRequire stack:(\n- .*)+/, '')

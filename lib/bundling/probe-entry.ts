@@ -10,9 +10,12 @@ const MODULE_FIRST = ['module', 'main'];
 const MAIN_FIRST = ['main', 'module'];
 
 /**
- * Loads the entry, and chooses which build of each package to bundle. ES builds can be tree-shaken, which halves an AWS SDK
- * client. But some are meant for browsers, and CommonJS code that requires one gets a namespace instead of `module.exports`.
- * In both cases the whole application uses Node's order, so that no package is bundled twice.
+ * Loads the entry, and chooses whether to bundle the ES or the CommonJS builds of packages.
+ *
+ * ES builds are preferred because they can be tree-shaken, which halves the size of an AWS SDK client. They can fail in
+ * two ways: some are meant for browsers, and CommonJS code that requires an ES build gets a namespace instead of
+ * `module.exports`. In either case, every package is resolved as Node would resolve it (`main` before `module`), so
+ * that no package is bundled twice.
  */
 export async function probeEntry(
   esbuild: Esbuild,
@@ -48,8 +51,9 @@ export async function probeEntry(
 }
 
 /**
- * A variable can enable code that works only in Lambda, such as reading its CA bundle. This omits the variables that
- * hold absolute paths, and then all of them.
+ * Retries loading the entry with fewer environment variables, because a variable can enable code that works only in
+ * Lambda, such as reading Lambda's CA bundle. The first retry omits the variables that hold absolute paths, and the
+ * second omits all variables.
  */
 function loadWithFewerVariables(
   job: BundleJob,

@@ -27,7 +27,10 @@ export function writeFunction(job: BundleJob, { outputFiles, metafile }: Built, 
   }
 }
 
-/** Labels the runtime as a dependency wherever it is installed. On the host, tells debuggers where the sources are. */
+/**
+ * Rewrites a source map so that Oncehook's runtime files appear under `node_modules`, wherever they are installed. For
+ * functions that run on this machine, it also sets `sourceRoot`, so that debuggers find the sources.
+ */
 function relocate({ runtime, target }: BundleJob, text: string): string {
   const map: { readonly sources: readonly string[] } = JSON.parse(text);
   return JSON.stringify({

@@ -31,7 +31,7 @@ function generate(exports: Readonly<Record<string, string>>): string {
     .join('');
   const entry = `dist/entry-${createHash('sha256').update(text).digest('hex').slice(0, 8)}.ts`;
   mkdirSync('dist', { recursive: true });
-  // The local emulator watches this file, and would synthesize again after every write.
+  // Write the file only once, because the local emulator watches it and would synthesize again after every write.
   if (!existsSync(entry)) writeFileSync(entry, text);
   return entry;
 }

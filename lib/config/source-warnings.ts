@@ -48,8 +48,9 @@ export function warnAboutSources(scope: Construct, sources: readonly SourceDescr
 }
 
 /**
- * Warns if several ordered sources share the default scope. Only handlers that call `alsoOnce` use that scope. If fewer
- * than two sources are known to call it, this adds an info message instead, which does not fail `--strict`.
+ * Warns if several sources use `order` without a `scope`, and so share the default scope. That affects only handlers
+ * that call `alsoOnce`. If fewer than two sources are known to call `alsoOnce`, this adds an info message instead of a
+ * warning, so that `--strict` does not fail.
  */
 function warnAboutDefaultScope(scope: Construct, sources: readonly SourceDescription[]): void {
   const unscoped = sources.filter(({ hasUnscopedOrder }) => hasUnscopedOrder);

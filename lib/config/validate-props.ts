@@ -184,7 +184,7 @@ function checkTableLocation(receiver: Construct, name: string, { tableArn, env }
     );
 }
 
-/** Reports the secrets that `forward` reads and the construct lacks. */
+/** Returns an error message for each secret that `forward` reads but that is missing from the `secrets` prop. */
 const forwardProblems = ({
   declarations,
   secrets = {},
@@ -192,7 +192,7 @@ const forwardProblems = ({
   declarations.sources.flatMap(({ name, forwards }) =>
     (forwards?.secrets ?? [])
       .filter((key) => !Object.hasOwn(secrets, key))
-      // A long key may be a secret's value, pasted by mistake.
+      // Truncate a long key in the message, because it may be a secret's value that was pasted by mistake.
       .map((key) => (key.length < 20 ? key : `${key.slice(0, 4)}…`))
       .map((key) => `source "${name}": forward() reads the secret "${key}". Add that key to the \`secrets\` prop`),
   );

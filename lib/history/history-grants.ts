@@ -58,13 +58,14 @@ export function historyGrants({
     reconcile: [withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem'])],
     operator: [
       withoutPayloads(table, ['dynamodb:GetItem', 'dynamodb:BatchGetItem', 'dynamodb:UpdateItem']),
-      // The indexes have only keys. Naming all seven would use a quarter of a managed policy's size.
+      // A wildcard is safe, because the indexes contain only keys. Listing all seven indexes would use a quarter of a
+      // managed policy's size limit.
       query(['*']),
     ],
     payloads: [
       allow(['dynamodb:GetItem', 'dynamodb:UpdateItem'], table.tableArn),
       allow(['s3:GetObject', 's3:DeleteObject'], bucket.arnForObjects('*')),
-      // Without it, S3 reports a missing object as access denied.
+      // Without `s3:ListBucket`, S3 reports a missing object as access denied.
       allow(['s3:ListBucket'], bucket.bucketArn),
       // For `events park`. Operators can read dead letters, so parking an event reveals its payload.
       allow(['sqs:SendMessage'], deadLetters.queueArn),

@@ -66,11 +66,14 @@ export const quietAlarm = ({ named }: OwnMetrics, source: string, hours: number)
   threshold: 1,
   comparisonOperator: ComparisonOperator.LESS_THAN_THRESHOLD,
   evaluationPeriods: hours,
-  // An hour without events has no data point.
+  // An hour without events has no data point, so missing data must count as breaching.
   treatMissingData: TreatMissingData.BREACHING,
 });
 
-/** The threshold ignores one or two forged or misdirected requests. `doctor` uses the same number. */
+/**
+ * The number of wrong signatures that fires the alarm, chosen so that one or two forged or misdirected requests do not.
+ * `doctor` uses the same number.
+ */
 const WRONG_SIGNATURES = 3;
 
 /**

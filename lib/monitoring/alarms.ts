@@ -17,7 +17,10 @@ const MANY_REFUSED = 1000;
 /** The longest delay between a failed attempt and the next one. */
 const EVENTS_QUEUE_AGE_SECONDS = 3600;
 
-/** Half of the queue's 14 days. `EventsQueueAge` fires throughout a pause, so it cannot warn of a forgotten one. */
+/**
+ * Half of the events queue's 14-day retention. This needs its own alarm because `EventsQueueAge` fires throughout any
+ * pause, and so cannot show that a pause has been forgotten.
+ */
 const EVENTS_QUEUE_RETENTION_SECONDS = 7 * 86_400;
 
 /**
@@ -49,7 +52,8 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       name: 'NotAcknowledged',
       severity: 'high',
       meaning: 'A delivery got a 5xx response, so its event was neither applied nor queued.',
-      // The API's metric also counts crashes and timeouts. With an existing API, the function's own alarms cover those.
+      // Prefer API Gateway's metric, which also counts function crashes and timeouts. If the receiver uses an existing
+      // API, the receive function's own alarms cover those.
       metric: api?.metricServerError() ?? total(METRICS.notAcknowledged),
       unit: 'responses',
     },
@@ -201,7 +205,10 @@ const inFlight = (name: string, queue: IQueue): AlarmDefinition => ({
   unit: 'messages',
 });
 
-/** Messages can be retried for days, so the dead-letter queue's alarm would come too late. */
+/**
+ * The alarms for a failing consumer. Its messages can be retried for days, so the dead-letter queue's alarm alone would
+ * fire too late.
+ */
 const consumerAlarms = (
   { lambda }: FunctionWithRole,
   queue: IQueue,

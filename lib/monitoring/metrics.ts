@@ -2,7 +2,7 @@ import { type IMetric, MathExpression, Metric, type MetricOptions, Stats } from 
 import { METRICS, type MetricName, SOURCE_DIMENSION, TOTALS_ONLY } from '../../lambda/contract.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 
-/** Each run reports the current number, so a sum would count one item repeatedly. */
+/** Metrics that report a current total at each run. Summing their data points would count the same item repeatedly. */
 const GAUGES: readonly MetricName[] = [METRICS.outboxStuck, METRICS.missing, METRICS.reconcileProblems];
 
 /** The custom metrics that a receiver's functions emit. */

@@ -65,7 +65,8 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
       }),
     ],
 
-    // Waiting and parked events. Backoff makes failed attempts fall during an outage, so only the queue shows a recovery.
+    // Waiting and parked events. Backoff reduces the number of failed attempts even while an outage continues, so only
+    // the queue depth shows whether it has ended.
     [
       graph(8, 'Events queued, failed and parked', {
         left: [total(METRICS.queued), total(METRICS.failed), total(METRICS.parked)],

@@ -23,7 +23,7 @@ export function addMetadata(scope: Construct, parts: Parts, props: ReceiverProps
     path,
     entry,
     inputs,
-    // For commands that import the entry.
+    // The options with which CLI commands import the entry module.
     loadWith: {
       environment: Object.fromEntries(
         Object.entries(settings.environment).filter(([, value]) => !Token.isUnresolved(value)),

@@ -83,11 +83,11 @@ export class FunctionWithRole extends Construct {
     const { network, tracing } = settings;
     const isInVpc = network.vpc !== undefined;
     const environment = { ...(runsHandlers && settings.environment), ...props.environment };
-    // History adds its variable later.
+    // Include the size of the history variable, which is added to the function later.
     const bytes =
       variableBytes(environment) + (runsHandlers && settings.history !== false ? HISTORY_VARIABLE_BYTES : 0);
     if (bytes > MAX_VARIABLE_BYTES) {
-      // No other part of a function's configuration can be this large.
+      // Name the props to shorten in the error. Only these props can make the variables this large.
       const [whose, advice] = runsHandlers
         ? ['environment, tables and secrets', ': move long values into a secret or a module']
         : ['deliverTo', ''];

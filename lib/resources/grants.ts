@@ -68,7 +68,7 @@ export function workGrants(storage: Storage, queues: EventsQueues): readonly Pol
     allow([...READ_QUEUE, 'sqs:ChangeMessageVisibility', 'sqs:SendMessage'], queues.events.queueArn),
     allow(['sqs:SendMessage'], queues.deadLetters.queueArn),
     allow(['s3:GetObject'], queues.bodies.arnForObjects('*')),
-    // Without it, S3 reports a missing body as access denied.
+    // Without `s3:ListBucket`, S3 reports a missing body as access denied.
     allow(['s3:ListBucket'], queues.bodies.bucketArn),
     ...keyGrants(storage),
   ];

@@ -22,7 +22,7 @@ import { warmThroughputOf } from './warm-throughput.ts';
 export interface StorageProps {
   readonly settings: Settings;
   readonly tables: readonly UserTable[];
-  /** From the deprecated `defineTables`. */
+  /** The tables declared with the deprecated `defineTables`. */
   readonly definedTables: TableDefinitions | undefined;
 }
 

@@ -12,7 +12,10 @@ const MAX_NAME = 80;
 /** The length of the UUID at the end of a stack ID. */
 const ID_LENGTH = 36;
 
-/** The characters that remain beside the UUID, two hyphens and the longest purpose, `deliveries` with `.fifo`. */
+/**
+ * The longest qualifier that fits in a queue name together with the UUID, two hyphens and the longest purpose and
+ * suffix, `deliveries` and `.fifo`.
+ */
 const MAX_QUALIFIER = 27;
 
 /** @see https://docs.aws.amazon.com/AWSCloudFormation/latest/APIReference/API_CreateStack.html */

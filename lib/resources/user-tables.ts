@@ -28,7 +28,10 @@ export const readTables = (tables: OncehookProps['tables'] = {}): readonly UserT
       : { key, table: given.table, actions: given.actions },
   );
 
-/** Creates or imports the tables of `defineTables`, under the construct IDs that deployed stacks have. */
+/**
+ * Creates or imports the tables declared with `defineTables`. Their construct IDs match those in stacks that are
+ * already deployed, so that the tables are not replaced.
+ */
 export function addDefinedTables(
   storage: Construct,
   definitions: TableDefinitions,

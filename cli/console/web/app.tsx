@@ -19,7 +19,7 @@ interface View {
   readonly name: string;
   readonly title: string;
   readonly Component: FunctionComponent<ViewProps>;
-  /** The navigation entry to highlight, for a view that has none. */
+  /** The navigation entry to highlight, for a view that has no entry of its own. */
   readonly parent?: string;
 }
 

@@ -30,8 +30,8 @@ export function describeStatus(event: EventDetails): string | undefined {
   if (status !== 'processed' || !isForwarded) return MEANINGS[status];
 
   const { status: code, guarantee, alreadyApplied } = Object(JSON.parse(result ?? '{}'));
-  // After a replay to a handler that replaced the route, the row is still marked as forwarded but has the handler's
-  // result.
+  // The result has no `guarantee` if the route was replaced by a handler and the event was then replayed. The row is
+  // still marked as forwarded, but has the handler's result.
   if (guarantee === undefined) return MEANINGS[status];
   const responded = `The route responded with ${code}`;
   if (alreadyApplied === true) return `${responded}. db.route already had the event, and did not run the route again.`;

@@ -7,7 +7,7 @@ export interface ErrorGroup {
   readonly location: string | undefined;
   readonly reason: string | undefined;
   readonly events: EventRow[];
-  /** Whether the messages differ in the parts that the title masks. */
+  /** Whether the group's error messages differ in the parts, such as IDs, that the title replaces with `…`. */
   readonly varies: boolean;
 }
 

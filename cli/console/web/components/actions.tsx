@@ -4,7 +4,10 @@ import type { ActionResult, EventRow, Session } from '../../api.ts';
 import { plural, visible } from '../format.ts';
 import { messageOf, post } from '../request.ts';
 
-/** The events are fixed when the dialog opens, so a live update cannot add to what the operator confirms. */
+/**
+ * An operator action that awaits confirmation. Its list of events is fixed when the dialog opens, so a live update
+ * cannot add events to it.
+ */
 export interface Action {
   readonly kind: keyof typeof TEXTS;
   readonly events: readonly EventRow[];
@@ -34,7 +37,9 @@ const TEXTS = {
   },
 };
 
-/** Park reasons that need an explicit decision, as the CLI's flags do. */
+/**
+ * The park reasons for which an action needs the operator's explicit consent. The CLI asks for that consent with flags.
+ */
 const DECISIONS = [
   {
     kind: 'redrive',

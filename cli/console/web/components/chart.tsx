@@ -5,7 +5,7 @@ import type { SourceTraffic } from '../../api.ts';
 import { formatNumber } from '../format.ts';
 import { Time } from './values.tsx';
 
-/** Dashes keep a series visible under another with the same values. */
+/** The chart's series. Some lines are dashed, so that two series with the same values both stay visible. */
 const SERIES = [
   { key: 'received', label: 'Received', dash: [] },
   { key: 'duplicates', label: 'Dedup hits', dash: [] },

@@ -11,7 +11,8 @@ export function SearchBox({ query, hasHistory }: { readonly query: Query; readon
   const label = hasHistory ? 'Search by event ID or tag' : 'Search by event ID';
 
   useLayoutEffect(() => {
-    // Emptying the box clears the search, which must not erase what is typed next.
+    // Do not reset the text when the search was cleared while the box has the focus: the user has emptied the box and
+    // may already be typing a new search.
     if (q !== '' || document.activeElement !== input.current) setText(q);
   }, [q]);
   useLayoutEffect(() => {

@@ -128,7 +128,8 @@ function EventLink({ inboxKey }: { readonly inboxKey: string }): VNode {
 
 function Facts({ event }: { readonly event: EventDetails }): VNode {
   const { source, eventId, tags, parkReason, processedAt, expiresAt } = event;
-  // An extra attempt or a wait has the next number in the timeline, but does not raise the count.
+  // Extra attempts (`events retry`) and attempts that ask to retry later are numbered in the timeline, but are not
+  // included in `event.attempts`.
   const hasUncounted = (event.timeline.findLast(({ attempt }) => attempt !== undefined)?.attempt ?? 0) > event.attempts;
   return (
     <Card title="Details">

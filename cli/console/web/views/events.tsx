@@ -18,7 +18,7 @@ export function Events({ session, query }: ViewProps): VNode {
   // Without history, each refresh is a billed scan of the inbox.
   const [isLive, setLive] = useState(session.isLocal || session.hasHistory);
   const page = useResource<EventPage>(withQuery('api/events', query), isLive ? session.refreshMs : undefined);
-  // Cursors only lead forward, so remember the page that each came from.
+  // A cursor leads only to the next page, so remember each page's predecessor in order to page backward.
   const previous = useRef(new Map<string | undefined, string | undefined>()).current;
 
   function goForward(): void {
