@@ -50,7 +50,6 @@ export async function buildRuntime({ outdir, plugins = [] }: BuildRuntimeOptions
       // Minify the runtime's identifiers here, because the final bundling step leaves identifiers unchanged to keep the
       // user's code readable. Do not minify whitespace, because that would also remove the pure annotations that tree
       // shaking needs.
-      // whitespace, because that would also remove the @__PURE__ comments.
       minifyIdentifiers: true,
       minifySyntax: true,
       plugins: [
