@@ -122,7 +122,7 @@ const contextOf = (
   park: (reason) => deps.deadLetters.send(message, reason),
 });
 
-/** `undefined` if the message is finished. */
+/** Returns why the message must be retried, or `undefined` if it is finished. */
 function retryCauseOf(outcome: EventOutcome): RetryCause | undefined {
   switch (outcome.kind) {
     case 'processed':

@@ -42,7 +42,7 @@ export function messageRule<Payload>(
   };
 }
 
-/** Rejects `emit` at run time too, for JavaScript and for casts. */
+/** Makes `work.emit` throw. The consumer's type omits it, but plain JavaScript or a cast could still call it. */
 function withoutEmit(work: Work): ConsumerWork {
   const restricted: Work = {
     ...work,

@@ -1,6 +1,4 @@
-/**
- * Requests to providers that verification and handshakes make: for certificates, keys and subscription confirmations.
- */
+/** Types for the requests sent to a provider to fetch a certificate or key, or to confirm a subscription. */
 
 /** One request to a provider. It may contain credentials, so only `name` is logged. */
 export interface DocumentRequest {

@@ -30,7 +30,10 @@ const ADVICE = {
 /** A warning that this release can raise. */
 export type EventWarning = keyof typeof ADVICE;
 
-/** Also describes a word that this release does not know, because the application may run a later release. */
+/**
+ * Returns the advice for a warning. An unknown warning gets generic advice, because the application may run a later
+ * release.
+ */
 export const adviceFor = (warning: string): string =>
   Object.entries(ADVICE).find(([word]) => word === warning)?.[1] ??
   'A later release of Oncehook raised this warning. See its manual.';

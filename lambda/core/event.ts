@@ -46,11 +46,15 @@ export interface InboundEvent {
   /** The provider's timestamp for the event, if it sends one. */
   readonly occurredAt?: EpochMs | undefined;
   /**
-   * Version of the ID rule that produced `eventId`; the inbox row records it. Absent where the rule never changed, and for a
-   * queued event that has to keep the ID an unversioned release gave it.
+   * The version of the preset's ID rule (its way of deriving event IDs) that produced `eventId`. The inbox row records
+   * it. Absent if the rule has never changed, and for a queued event that must keep the ID assigned by a release
+   * without rule versions.
    */
   readonly idRule?: number | undefined;
-  /** The event's IDs under earlier rules, newest first. They are distinct, and none equals `eventId`. Never empty. */
+  /**
+   * The IDs that earlier versions of the ID rule give this event, newest first. They are distinct, and none equals
+   * `eventId`. Never empty.
+   */
   readonly earlierIds?: readonly EarlierId[] | undefined;
 }
 
@@ -60,8 +64,8 @@ export interface EarlierId {
   /** The newest rule version that yields this ID. A row that records a higher version belongs to another event. */
   readonly idRule: number;
   /**
-   * How to treat a row with a different body hash: as a changed retry of this event, as another event, or as
-   * undecidable.
+   * How to treat this event if the row under the earlier ID has a different body hash: as a retry whose body has
+   * changed (`duplicate`), as a new event (`distinct`), or as a case for an operator to decide (`ambiguous`).
    */
   readonly onOtherBody: 'duplicate' | 'distinct' | 'ambiguous';
   /** A JSON field that counts the provider's retries, and does not make a body different. */

@@ -16,7 +16,7 @@ export interface FailureSummary {
 /** Longest error name, message or stack frame that is stored or logged, in characters. */
 export const MAX_ERROR_CHARACTERS = 300;
 
-/** These keep a failed row to a few write units, and end a circular `cause` chain. */
+/** These limits keep a failed row to a few write units, and stop the traversal of a circular `cause` chain. */
 const MAX_CAUSES = 5;
 const MAX_FRAMES = 10;
 
@@ -66,10 +66,11 @@ export function decodeFailure(stored: object): FailureSummary {
   };
 }
 
-// DynamoDB cannot store a lone surrogate, and the release must not fail because of the message it records.
+// Replaces lone surrogates, which DynamoDB cannot store. An error message must not make the write that releases the
+// claim fail.
 const bounded = (text: string): string => cutText(text, MAX_ERROR_CHARACTERS).toWellFormed();
 
-/** Under Jest, Node's own errors come from another realm. */
+/** Does not rely on `instanceof` alone, because under Jest, Node's own errors come from another realm. */
 const isError = (value: unknown): value is Error =>
   value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 
@@ -82,7 +83,10 @@ function nameAndMessage(error: unknown): FailureSummary {
   };
 }
 
-/** Lists show only this message, so it starts with the reason. Drizzle's own message has nothing but the statement. */
+/**
+ * Returns the error's message with the reason first, because event listings show only this text. Drizzle's own message
+ * contains just the SQL statement, so the reason is taken from its `cause`.
+ */
 function messageOf(error: Error): string {
   const message = withoutSqlParameters(error);
   const { cause } = error;
@@ -90,7 +94,9 @@ function messageOf(error: Error): string {
   return hidesReason ? `${withRemedy(withoutSqlParameters(cause))} (${message})` : withRemedy(message);
 }
 
-/** Errors that ordinary payloads cause in a library, whose message does not say what to do. */
+/**
+ * Advice to append to library errors that ordinary payloads can cause, because their messages do not say what to do.
+ */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
   [
     /serialize a BigInt$/,
@@ -111,13 +117,16 @@ function withRemedy(message: string): string {
   return remedy === undefined ? message : `${message}. ${remedy}`;
 }
 
-/** SQL parameters are payload data. Drizzle appends them, Prisma prints its arguments, and PostgreSQL quotes bad input. */
+/**
+ * Removes SQL parameters from an error message, because they are payload data. Drizzle appends them, Prisma prints its
+ * arguments, and PostgreSQL quotes invalid input.
+ */
 function withoutSqlParameters(error: Error): string {
   const isPrisma = String(error.name).startsWith('PrismaClient');
   const message = isPrisma ? reasonInPrisma(error.message) : error.message;
   // SQLSTATE class 22 is "data exception".
   const isDataException = 'code' in error && /^22\w{3}$/.test(String(error.code));
-  // Prisma omits the SQLSTATE from the errors that it translates, so any of them may be one.
+  // Prisma omits the SQLSTATE from the errors that it translates, so any such error may be a data exception.
   const mayBeDataException = isPrisma && !/Code: `(?!22)/.test(message);
   const quotesInput =
     isDataException || mayBeDataException || /invalid input (syntax|value)|is out of range for|Code: `22/.test(message);
@@ -126,8 +135,8 @@ function withoutSqlParameters(error: Error): string {
 }
 
 /**
- * Prisma's reason follows its arguments. The default engine of versions 5 and 6 adds PostgreSQL's detail, which quotes the
- * row, and prints unknown errors as a Rust structure.
+ * Extracts the reason from a Prisma error message, where it follows the query's arguments. The default engine of
+ * versions 5 and 6 also adds PostgreSQL's detail, which quotes the row, and prints unknown errors as a Rust structure.
  */
 function reasonInPrisma(message: string): string {
   const lines = message.replace(/\n(DETAIL|HINT): .*/s, '').trim();
@@ -137,7 +146,7 @@ function reasonInPrisma(message: string): string {
   return message.includes('Code: `23505`. Message: `Key (') ? 'Code: `23505`. Unique constraint failed' : reason;
 }
 
-/** Only errors are followed: any other `cause` may be a response or a payload. */
+/** Returns the `cause` chain. It stops at a cause that is not an `Error`, which could be a response or a payload. */
 function causesOf(error: unknown): readonly Error[] {
   const causes: Error[] = [];
   for (let link = error; isError(link) && causes.length < MAX_CAUSES; ) {

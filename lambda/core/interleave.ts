@@ -1,6 +1,6 @@
 /**
- * How `testSchedules` holds a SQL transaction between two statements. It reaches handlers through their invocation, and
- * routes through a global, because HTTP lies between the test and a route. Outside tests, neither is set.
+ * Hooks that let `testSchedules` pause a SQL transaction between two statements. Handlers get the hook from their
+ * invocation. Routes get it from a global, because the test reaches them over HTTP. Outside tests, neither is set.
  */
 
 /** A transaction whose handler is about to start. */
@@ -13,7 +13,10 @@ export interface HeldTransaction {
   readonly isTracked: boolean;
 }
 
-/** Called before each statement of the handler, and without `sql` before the commit. Returns a promise to hold it. */
+/**
+ * Called before each statement of the handler, and without `sql` before the commit. If it returns a promise, the
+ * transaction waits for it.
+ */
 export type Pause = (sql?: string) => Promise<void> | undefined;
 
 /** Called with the inbox key of the event or message. Returns `undefined` if the transaction cannot be held. */

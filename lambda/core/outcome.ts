@@ -44,7 +44,7 @@ export type ParkReason =
   | 'possibly-applied'
   /** With `exactlyOnce`, a 2xx response lacked the mark of `db.route`, so the route may or may not have run. */
   | 'unconfirmed'
-  /** It waited for its route for 24 hours, or a longer `retryFor`, and no request ever carried it. */
+  /** The event waited for its route for 24 hours, or a longer `retryFor`, and was never sent. */
   | 'not-sent'
   /** An operator ran `events park`. */
   | 'operator'
@@ -65,7 +65,10 @@ export type EventOutcome =
   | {
       readonly kind: 'duplicate';
       readonly bodyMismatch: boolean;
-      /** Not a second delivery: an operator's action finished the event before its own message returned. */
+      /**
+       * Set if the provider did not send the event twice: an operator's action finished it while its retry message was
+       * still queued.
+       */
       readonly isLeftover?: true;
     }
   | { readonly kind: 'superseded'; readonly attempt: number }
@@ -114,7 +117,10 @@ export type EventOutcome =
       readonly error: FailureSummary;
       /** Set once an outage or contention has delayed the event for long enough to raise an alarm. */
       readonly isStalled?: true;
-      /** Set if an extra attempt was postponed by contention with another event, so that its message is redelivered. */
+      /**
+       * Set if the extra attempt of `events retry` was postponed by contention with another event. Its message is then
+       * redelivered.
+       */
       readonly isContended?: true;
     }
   | { readonly kind: 'too-little-time' }

@@ -1,4 +1,7 @@
-/** Recognizes what copying and pasting adds to a value. A result never quotes the value. */
+/**
+ * Detects text that was copied by accident along with a value, such as quotes or a variable name. No result quotes the
+ * value.
+ */
 
 /** A text in straight or typographic quotes. The group is the text. */
 export const QUOTED = /^["'`“”‘’„](.*)["'`“”‘’]$/su;
@@ -18,7 +21,10 @@ export function residueOf(text: string): string | undefined {
 export const describePasteMistake = (secret: string): string | undefined =>
   describePossibleMistake(secret) ?? describeClearMistake(secret);
 
-/** The mistakes that a correct secret can also show, such as a generated one with `=` or ` #` in it. */
+/**
+ * Describes what may be a paste mistake, but can also occur in a correct secret, such as a generated one that contains
+ * `=` or ` #`.
+ */
 export function describePossibleMistake(secret: string): string | undefined {
   if (/^\s*\{\s*".*\}\s*$/s.test(secret)) return 'is a JSON object instead of a plaintext value';
   // Base64 padding before a closing quote is not an assignment.

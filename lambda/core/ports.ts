@@ -154,5 +154,8 @@ export interface DeliverTelemetry extends Pick<Telemetry, 'warn'> {
 export const isDelivered = (result: PostResult): boolean =>
   result.kind === 'answered' && result.status >= 200 && result.status <= 299;
 
-/** A point in an attempt. `after-step` precedes a step's record, and `before-mark` follows a commit outside DynamoDB. */
+/**
+ * A point in an attempt at which a test can pause or crash it. `after-step` comes before a step's result is recorded.
+ * `before-mark` comes after a commit outside DynamoDB, before the inbox row is marked as processed.
+ */
 export type Checkpoint = 'after-step' | 'before-transaction' | 'before-commit' | 'before-mark' | 'after-commit';

@@ -9,7 +9,10 @@ export const postponementLimit = (retryFor: DurationMs | undefined): DurationMs 
 export const delayWithin = (delay: DurationMs, now: EpochMs, retryUntil: EpochMs | undefined): DurationMs =>
   retryUntil === undefined || retryUntil <= now ? delay : milliseconds(Math.min(delay, between(now, retryUntil)));
 
-/** Shares of a message's receives. The remaining tenth is for throttled and crashed invocations. */
+/**
+ * The fractions of a message's receive limit that use the normal delay and a lengthened delay; see `paceReceives`. The
+ * remaining tenth is reserved for throttled and crashed invocations.
+ */
 const UNPACED_SHARE = 0.2;
 const PACED_SHARE = 0.7;
 

@@ -14,7 +14,10 @@ export const ECHO_HEADER = 'x-oncehook-echo';
 /** The topic of a synthetic message that may enter the outbox queue, because Oncehook's consumer function reads it. */
 export const CONSUMED_TOPIC = 'consumed';
 
-/** Lambda's recursive loop detection stops a chain after about 16 invocations. */
+/**
+ * How many times the self-test requeues an event. It exceeds the roughly 16 invocations after which Lambda's recursive
+ * loop detection stops a chain.
+ */
 export const REQUEUES = 20;
 
 /** How many times the `duplicates` event is delivered. */
@@ -45,7 +48,7 @@ export interface RouteCheckResult {
   readonly detail: string;
 }
 
-/** The result for the rules of one source that had the same response. */
+/** The probe result shared by those forwarding rules of one source that got the same response. */
 export interface ForwardingResult extends RouteCheckResult {
   readonly source: string;
   /** The rules' keys in `on`. */

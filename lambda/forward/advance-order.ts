@@ -1,23 +1,25 @@
 /**
- * `order` for a forwarded event. A route cannot check a sequence in its commit, so the attempt locks the resource and
- * advances the sequence in DynamoDB before it sends the request.
+ * Implements `order` for a forwarded event. A route cannot check a sequence in its commit, so the attempt locks the
+ * resource and advances the sequence in DynamoDB before it sends the request.
  *
- * From then on the event supersedes older ones, although it has not been applied. That is safe because it is never
- * lost: it is retried, and then parked. Its row names the sequence, so that discarding it can warn.
+ * From then on the event supersedes older ones, although it has not been applied. That is safe because the event is
+ * never lost: it is retried, and then parked. Its inbox row stores the sequence's key, so that an operator who discards
+ * the event can be warned.
  *
  * Races, and what stops them:
  * - The route applies a newer event, its response is lost, and an older one follows. The sequence has already moved.
  * - An older event passes the check, and a newer one overtakes its request. The lock is held until the response.
- * - A request is still running after its attempt has ended. The lock stays until the lease ends, and after that only
- *   `db.route` rejects it, by the lock's epoch.
- * - A frozen attempt resumes after its event was discarded, and takes the sequence. The write requires its claim.
+ * - A request is still running after its attempt has ended. The lock stays until the lease ends. After that, only
+ *   `db.route` can reject the request, by comparing the lock's epoch.
+ * - A frozen attempt resumes after its event was discarded, and tries to advance the sequence. That write requires the
+ *   attempt's claim.
  */
 import { decideOrder, stopOf } from '../process/check-order.ts';
 import { retryWrite } from '../process/retry-write.ts';
 import type { Run } from '../process/store.ts';
 import { retrySoon, type Verdict } from '../process/verdict.ts';
 
-/** Makes the event the holder of its sequences. Returns a verdict if it must not be sent. */
+/** Advances the event's sequences to its own position. Returns a verdict if the event must not be sent. */
 export async function advanceOrder(run: Run): Promise<Verdict | undefined> {
   const { deps, rule, claim, invocation, input } = run;
   const { order } = input;
@@ -30,7 +32,8 @@ export async function advanceOrder(run: Run): Promise<Verdict | undefined> {
     const read = (key: string) => retryWrite(deps, invocation, () => deps.inbox.readSequence(key));
     const stale = stopOf(await decideOrder(run, { order }, read));
     if (stale !== undefined) return stale;
-    // The scope is new, or an operator has just reset the sequence.
+    // The event is not stale, so the write failed because the scope has no row yet or an operator has just reset the
+    // sequence.
     result = await hold(false);
   }
   if (result === 'rejected') return retrySoon('SequenceChanged', 'another event advanced the sequence first');

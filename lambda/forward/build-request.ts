@@ -82,7 +82,10 @@ async function contentOf(event: InboundEvent, { signature, provider }: Route): P
   };
 }
 
-/** The provider's retries were attempts to reach Oncehook. A route that skips retries would lose an event it never applied. */
+/**
+ * Removes or resets the headers that mark a delivery as a retry. The provider's retries were attempts to reach
+ * Oncehook, and a route that skips retries would lose an event that it never applied.
+ */
 const asFirstAttempt = (headers: Headers, { retryHeaders = {} }: Route['provider']): Headers =>
   Object.fromEntries(
     Object.entries(headers).flatMap(([name, received]) => {
@@ -91,13 +94,16 @@ const asFirstAttempt = (headers: Headers, { retryHeaders = {} }: Route['provider
     }),
   );
 
-/** The size limit was enforced when the event was received. */
+/** Decompresses the body. The size limit is not checked again, because it was enforced when the event was received. */
 async function plainBodyOf({ rawBody, contentEncoding }: InboundEvent): Promise<Uint8Array> {
   const plain = await inflate(rawBody, contentEncoding, constants.MAX_STRING_LENGTH);
   if (plain.kind !== 'inflated') throw new Error(`The stored body cannot be decompressed (${plain.kind}).`);
   return plain.bytes;
 }
 
-/** Node.js sends one byte per character of a header, and rejects characters beyond Latin-1. */
+/**
+ * Encodes header values as UTF-8 bytes. Node.js sends one byte per character of a header, and rejects characters beyond
+ * Latin-1.
+ */
 export const asBytes = (headers: Headers): Headers =>
   Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, Buffer.from(value).toString('latin1')]));

@@ -16,7 +16,12 @@ import { CONNECT_SECONDS, type ForwardDeps, resolveTarget, type Target } from '.
 /** Reserved at the end of the invocation for recording the result. */
 const FINISH_SECONDS = 1;
 
-/** Posts the event once, unless its URL has just failed or is not proven. @throws If the URL or a secret is unusable. */
+/**
+ * Posts the event once. Nothing is sent if the URL has just failed or, with `exactlyOnce`, if a probe does not find
+ * `db.route` there.
+ *
+ * @throws If the URL or a secret is unusable.
+ */
 export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Promise<RunResult> {
   const {
     claim,
@@ -34,7 +39,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   await run.recorded;
   if (target.exactlyOnce && timeLeft() > 0) {
     const error = await state.prove(clock.now, async () => {
-      // Half of the time is kept for the event.
+      // The probe may use half of the remaining time, which leaves the rest for sending the event.
       const timeout = timeoutWithin(Math.ceil(timeLeft() / 2));
       return probeFailureOf(await sendProbe(deps, resolved, timeout, invocation.signal), names);
     });

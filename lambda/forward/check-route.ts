@@ -52,7 +52,7 @@ function describeWrapped(response: PostResult, { host }: RouteNames, exactlyOnce
   };
 }
 
-/** Describes an unmarked response that a plain route may have sent. */
+/** Describes a probe response without the `oncehook-route` header, if a route without `db.route` may have sent it. */
 function describePlain(response: PostResult, { host }: RouteNames): RouteCheckResult | undefined {
   if (response.kind === 'no-answer' || markOf(response) !== undefined || firewallOf(response) !== undefined)
     return undefined;
@@ -63,7 +63,7 @@ function describePlain(response: PostResult, { host }: RouteNames): RouteCheckRe
     return { verdict: 'warn', detail };
   }
   if (!isRejection(status)) return undefined;
-  // Express sends any string as HTML, so a 400 is not taken for a page.
+  // A 400 with HTML is not treated as a login or firewall page, because Express sends any string as HTML.
   return status !== 400 && headers?.['content-type']?.includes('html') === true
     ? { verdict: 'warn', detail: `${start} and an HTML page. Check that no login or firewall blocks the route.` }
     : { verdict: 'ok', detail: `${start}, as a route that verifies signatures does. The secret was not checked.` };

@@ -44,7 +44,7 @@ export function explainProbeFailure(response: PostResult, names: RouteNames): st
     : `${start}. ${adviceForStatus(response.status, names)}`;
 }
 
-/** Says why an event that got a 2xx without the mark is parked. */
+/** Explains why an event is parked after a 2xx response that lacked `db.route`'s `oncehook-route` header. */
 export const explainUnconfirmed = (status: number, { host }: RouteNames): string =>
   `${host} responded with ${status}, but without db.route's mark, so the route may or may not have run. If your data shows that it did, discard the event. Otherwise run dlq redrive --process-unconfirmed.`;
 
@@ -126,7 +126,8 @@ function adviceForStatus(status: number, names: RouteNames): string {
 function adviceForMark(mark: RouteMark, response: PostResult, names: RouteNames): string {
   const word = 'reason' in mark ? mark.reason : mark.kind;
   if (word === 'wrong-secret') return `db.route rejected the signature. ${checkSecret(names)}`;
-  // The route's own rejection has the same causes with and without db.route, apart from the firewall.
+  // These statuses come from the route's own code, so they get the same advice as without `db.route`. 401 and 403 are
+  // left out, because their advice mentions a firewall.
   if (word === 'rolled-back' && response.kind === 'answered' && [400, 413, 415, 422].includes(response.status))
     return `db.route rolled back. ${adviceForStatus(response.status, names)}`;
   return `db.route ${Object.hasOwn(MARKS, word) ? MARKS[word] : `reported "${word}". ${SEE_LOG}`}`;

@@ -1,9 +1,10 @@
 /**
  * The store of a forwarded event: the route commits, and its 2xx response lets the driver mark the event as processed.
  *
- * A lost response, or a crash before the mark, repeats the request with the same generation and `Idempotency-Key`.
- * `db.route` then finds its record; a plain route runs again. The claim token cannot fence a route, so `db.route`
- * rejects a late request by its signed deadline, and an overtaken one by its lock's epoch.
+ * If the response is lost, or the worker crashes before marking the event, the request is repeated with the same
+ * generation and `Idempotency-Key`. `db.route` then finds its record of the event, whereas a plain route runs again. A
+ * route cannot check the claim token. Instead, `db.route` rejects a late request by its signed deadline, and a request
+ * whose lock another event has since taken by the lock's epoch.
  */
 
 import { mayBePruned } from '../core/forward/record-life.ts';
@@ -34,7 +35,10 @@ export const createForwardStore = (deps: ForwardDeps, target: Target): Store => 
 
 const failed = (error: unknown): RunResult => ({ verdict: toFailure(error) });
 
-/** The `around` hook sees a failure as an exception. Once it has called `next`, the response decides. */
+/**
+ * Runs the request inside the `around` hook, which sees a failure as an exception. Once the hook has called `next`,
+ * only the route's response determines the result.
+ */
 async function insideHook({ rule, input }: Run, call: () => Promise<RunResult>): Promise<RunResult> {
   if (rule.around === undefined) return call();
   let result: RunResult | undefined;

@@ -11,7 +11,10 @@ import { createForwardStore } from './forward-store.ts';
 import type { ForwardSettings } from './options.ts';
 import type { ForwardDeps, Target } from './target.ts';
 
-/** Remote APIs that the route calls commonly forget an idempotency key after 24 hours. */
+/**
+ * The default retry period. It is under 24 hours, after which many of the APIs that a route may call forget an
+ * idempotency key.
+ */
 const RETRY_HOURS = 20;
 
 /** Creates the handler that `forward` returns. It gets its store from `defineSources`, once for each rule that uses it. */

@@ -72,7 +72,10 @@ export function readForwardOptions(options: unknown): ForwardSettings {
 
 const isSecretKey = (given: unknown): boolean => typeof given === 'string' && /^[A-Za-z][A-Za-z0-9]{0,39}$/.test(given);
 
-/** A `Headers` or `Map` instance has no entries of its own, so it would silently send nothing. */
+/**
+ * Accepts only a plain object. A `Headers` or `Map` instance has no own properties, so its headers would silently be
+ * dropped.
+ */
 const isHeaders = (given: unknown): given is ForwardSettings['headers'] =>
   typeof given === 'object' &&
   given !== null &&

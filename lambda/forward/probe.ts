@@ -38,8 +38,9 @@ export function sendProbe(
 }
 
 /**
- * Why events must not be sent after this response to a probe, or `undefined` if they may. `db.route` verifies the
- * secret before it reports `busy`, or, in release 0.2, rejects the probe as expired.
+ * Returns why events must not be sent after this response to a probe, or `undefined` if they may. A `busy` response
+ * passes, and so does `expired`, which is how release 0.2 responds to a probe. `db.route` sends both only after it has
+ * verified the secret.
  */
 export function probeFailureOf(response: PostResult, names: RouteNames): Error | undefined {
   const mark = markOf(response);

@@ -2,7 +2,7 @@
 import { decodeRouteMark, ROUTE_MARK_HEADER, type RouteMark } from '../core/forward/route-mark.ts';
 import type { PostResult } from '../core/ports.ts';
 
-/** The mark of `db.route`, if it sent the response. */
+/** Parses the `oncehook-route` header (the mark), which is present if `db.route` sent the response. */
 export const markOf = (response: PostResult): RouteMark | undefined =>
   response.kind === 'answered' ? decodeRouteMark(response.headers?.[ROUTE_MARK_HEADER]) : undefined;
 

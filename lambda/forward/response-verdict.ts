@@ -22,12 +22,12 @@ export function verdictOf(
   const { status } = response;
   const mark = markOf(response);
   const isUnmarkedSuccess = isDelivered(response) && mark === undefined && firewallOf(response) === undefined;
-  // A retry could apply the event again, and finishing it could lose it.
+  // The route may or may not have run. A retry could apply the event twice, and marking it as processed could lose it.
   if (isUnmarkedSuccess && call.exactlyOnce) {
     const error = { name: 'Unconfirmed', message: explainUnconfirmed(status, call) };
     return { kind: 'park', reason: 'unconfirmed', error };
   }
-  // Middleware can turn a failure into a 2xx, so a mark must agree with the status.
+  // Middleware can turn a failure into a 2xx, so an `oncehook-route` header, if present, must also report success.
   if (isUnmarkedSuccess || (isDelivered(response) && (mark?.kind === 'applied' || mark?.kind === 'already-applied'))) {
     const result = encodeResult({
       status,
@@ -51,7 +51,10 @@ export function verdictOf(
   return { kind: 'failed', error, retryAfter };
 }
 
-/** A gateway that cannot reach the application says so within milliseconds. One that gave up waiting takes seconds. */
+/**
+ * A 502 or 503 that takes this long is treated as a gateway timeout. A gateway that cannot reach the application
+ * responds within milliseconds.
+ */
 const SLOW_RESPONSE = seconds(1);
 
 /**

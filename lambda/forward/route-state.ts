@@ -1,16 +1,20 @@
 /**
  * The state of a route, as one function instance has observed it.
  *
- * With `exactlyOnce`, an event is sent only while the route is proven: its last response had `db.route`'s mark, and is
- * less than a minute old. Otherwise the event waits for a probe. A route without `db.route` therefore gets no event,
- * and when a page replaces the route, only the events that were already in flight become unconfirmed.
+ * With `exactlyOnce`, an event is sent only while the route is proven: its last response had `db.route`'s
+ * `oncehook-route` header (the mark), and is less than a minute old. Otherwise the event waits for a probe. A route
+ * without `db.route` therefore gets no event. If something else, such as a sign-in page, starts responding at the URL,
+ * only the events that were already in flight become unconfirmed.
  */
 import { type CircuitBreaker, createCircuitBreaker } from '../core/circuit-breaker.ts';
 import type { PostResult } from '../core/ports.ts';
 import { type EpochMs, seconds } from '../core/time.ts';
 import { markOf } from './response-origin.ts';
 
-/** How long a mark proves the route. Marked responses to events renew it, so a busy route is probed only once. */
+/**
+ * How long a response from `db.route` allows events to be sent without a probe. Each such response restarts the period,
+ * so a busy route is probed only once.
+ */
 const PROOF_SECONDS = 60;
 
 /** How long a failing route is skipped. It is long enough to postpone a backlog, and not much longer than a restart. */
@@ -20,7 +24,7 @@ const SKIP_SECONDS = 10;
 export interface RouteState {
   /** Holds the error of an event's request that got no response. */
   readonly outage: CircuitBreaker<unknown>;
-  /** Whether the route has ever sent this instance a mark. */
+  /** Whether this function instance has ever received the `oncehook-route` header from the route. */
   hasSentMark(): boolean;
   /** Records a response, or its absence. */
   observe(response: PostResult, now: EpochMs): void;
@@ -42,7 +46,7 @@ function createRouteState(): RouteState {
   let provenAt: EpochMs | undefined;
   let hasSentMark = false;
   let probing: Promise<Error | undefined> | undefined;
-  // A clock that moves back, as it does between tests, must not extend the proof.
+  // A clock that moves back, as it does between tests, must not extend the time until the next probe.
   const isProven = (now: EpochMs): boolean =>
     provenAt !== undefined && now >= provenAt && now - provenAt < seconds(PROOF_SECONDS);
 

@@ -1,4 +1,4 @@
-/** The provider's signatures on a forwarded request, made with the application's secret. */
+/** Signs a forwarded request in the provider's format, with the application's secret. */
 import type { PostRequest } from '../core/ports.ts';
 import type { Scheme } from '../providers/engine/scheme.ts';
 import { keysOf } from '../providers/engine/secret-key.ts';
@@ -23,7 +23,10 @@ export function signRequest(
   return { url: url.href, headers };
 }
 
-/** A Polar secret can be text or base64, and the route's verifier may try only one of the two keys. */
+/**
+ * Signs with both keys if a secret can be read as either text or base64, as Polar's can. The route's verifier may try
+ * only one of them.
+ */
 function signWithEveryKey(scheme: Scheme, secret: string, delivery: UnsignedDelivery): Headers {
   const headers = signDelivery(scheme, secret, delivery);
   const [, key] = keysOf(scheme.secret, secret);

@@ -3,7 +3,10 @@ import type { RouteResponse } from '../core/history/route-response.ts';
 import type { PostResult } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
 
-/** The application's own ID comes first, then its host's, then that of a proxy in front of it. */
+/**
+ * Response headers that hold a request ID, in order of preference: the application's own, its hosting platform's, then
+ * a proxy's.
+ */
 const REQUEST_ID_HEADERS = [
   'x-request-id',
   'request-id',
@@ -19,7 +22,7 @@ const REQUEST_ID_HEADERS = [
   'cf-ray',
 ];
 
-/** Longer than the IDs of those hosts, and than a content type with its parameters. */
+/** The longest header value that is stored. It fits the request IDs above, and a content type with its parameters. */
 const MAX_HEADER_CHARACTERS = 100;
 
 /** The part of a route's response that history keeps. Other headers are left out, because they may hold secrets. */

@@ -20,7 +20,7 @@ export interface Target extends ForwardSettings, Pick<Route, 'scheme' | 'provide
   readonly url: string | (() => string | undefined);
 }
 
-/** Allows one retransmitted SYN. */
+/** The connection timeout. It is long enough for TCP to retransmit one lost SYN packet. */
 export const CONNECT_SECONDS = 3;
 
 /** A target with its URL and secrets read. */
@@ -32,7 +32,10 @@ export interface ResolvedTarget {
   readonly names: RouteNames;
 }
 
-/** In a serialized URL: whitespace, quotes, brackets and invisible characters, or the end of a sentence. */
+/**
+ * Matches signs of a paste mistake in a serialized URL: whitespace, quotes, brackets, invisible characters or final
+ * punctuation.
+ */
 const SUSPECT_URL = /['`]|%(20|22|3E|60|C2%A0|E2%80%[89]\w|EF%BB%BF)|[.,;)]$/i;
 
 /** @throws If the URL or a secret is unusable. */

@@ -56,7 +56,7 @@ export async function cleanUp(deps: CleanupDeps, { endsAt }: Invocation): Promis
     });
   } finally {
     const overdue = await cleanupDelay(table, startedAt);
-    // The index can still list the bodies that this run has just deleted.
+    // Short delays are not reported, because the index can still list the bodies that this run has just deleted.
     if (overdue > hours(1)) deps.onOverdue?.(overdue);
   }
 }

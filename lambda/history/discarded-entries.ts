@@ -41,14 +41,15 @@ async function isDiscarded({ table, inbox, clock }: DiscardDeps, entry: InboundE
   const record = await table.read(key);
   if (record !== undefined) return isDiscardedDelivery(record, receivedAt);
 
-  // A message that an earlier release parked is discarded under its earlier ID, which other entries may share.
+  // If an earlier release parked the entry, it was discarded under that release's ID, which other entries may share.
   for (const { eventId } of earlierIds) {
     const earlier = await table.read(inboxKey(source, eventId));
     const isSameEntry = earlier?.receivedAt === receivedAt && earlier.itemIndex === itemIndex;
     if (isSameEntry && isDiscardedDelivery(earlier, receivedAt)) return true;
   }
 
-  // A parked batch can outlive the tombstone. A parked entry loses its record only after a discard or an erasure.
+  // A parked batch can outlive the history record of a discarded entry. A parked entry loses its record only after a
+  // discard or an erasure, so an old entry that is parked and has no record counts as discarded.
   if (clock.now() - receivedAt < days(TOMBSTONE_DAYS)) return false;
   const row = await inbox.read(key);
   return row?.status === 'parked' && (row.failedAt ?? 0) >= receivedAt;

@@ -27,11 +27,16 @@ export type DurableWrite = (changes: readonly HistoryChange[]) => Promise<readon
 /** Concurrent writes. Larger batches go through the queue, so the response time does not grow with them. */
 export const WRITES_AT_ONCE = 25;
 
-/** Together less than the two seconds that an attempt is guaranteed. An abandoned write is idempotent. */
+/**
+ * The two timeouts add up to less than the two seconds that an attempt is guaranteed. A write that times out can safely
+ * be repeated.
+ */
 const WRITE_TIMEOUT = milliseconds(700);
 const QUEUE_TIMEOUT = milliseconds(1000);
 
-/** A large delivery takes an upload to S3 or many messages even when nothing is failing. */
+/**
+ * The queue timeout for a large delivery, which needs an upload to S3 or many messages even when nothing is failing.
+ */
 const LARGE_QUEUE_TIMEOUT = seconds(3);
 const LARGE_BODY_BYTES = 64 * 1024;
 

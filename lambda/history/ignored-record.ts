@@ -1,6 +1,7 @@
 /**
- * Decides whether an ignored delivery can be backfilled. If the inbox has the event under any of its IDs, this is a retry
- * whose handler has since been removed, and that row could expire before a backfill.
+ * Decides whether an ignored delivery can be backfilled. It cannot if the inbox has a row under any of the event's IDs.
+ * The delivery is then a retry of an event whose handler has since been removed, and a backfill after that row expires
+ * could apply it twice.
  */
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import type { HistoryChange } from '../core/history/history-change.ts';
@@ -48,7 +49,8 @@ export async function ignoredRecord(
   if (verdict.kind === 'process') return ignored;
   if (verdict.kind !== 'ambiguous') return { ...record, rowKey: verdict.row.key };
 
-  // The worker parks an ambiguous event, but only while the earlier row exists.
+  // The worker parks an ambiguous event only while the row under the earlier ID exists, so backfill must end before
+  // that row expires.
   const { expiresAt } = verdict.row;
   if (expiresAt === undefined) return ignored;
   const lastSafe = expiresAt * 1000 - AGE_MARGIN;

@@ -76,15 +76,18 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       const source = sources.get(event.source);
       if (source === undefined || source.history === false) return processEvent(event, context, invocation);
 
-      // An extra attempt's message is not responsible for the event, so it never makes the record `queued`.
+      // The message of `events retry` asks for one extra attempt and schedules no retries, so it never sets the state
+      // to `queued`.
       const isQueued = isWorker && context.caller.kind !== 'extra';
       let mayBeRetained = Promise.resolve(isQueued);
       let rowKey: string | undefined;
       const onClaimed = async (claim: Claim): Promise<void> => {
-        // After a claim under an earlier ID, a second claim only closes the row under the current one.
+        // `rowKey` is never reset here. A claim under an earlier ID may be followed by one that only closes the row
+        // under the current ID.
         if (claim.event.key !== event.key) rowKey = claim.event.key;
         const change = changeOf(source, event, isQueued ? 'queued' : 'accepted');
-        // A retry is always treated as retained, because an earlier attempt's history write may still be queued.
+        // A retry always assumes that the record's expiry is suspended, because an earlier attempt's history write may
+        // still be queued.
         const isRetry = claim.attempts > 1 || claim.lastError !== undefined;
         mayBeRetained = write([{ ...change, rowKey, claimedHash: event.bodyHash }]).then(
           ([record]) => isRetry || record?.state !== 'accepted',
@@ -117,7 +120,8 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
         const { kind } = outcome;
         if (kind !== 'queued' && kind !== 'ignored' && kind !== 'expired') return [];
         const change = changeOf(source, event, kind, outcome);
-        // The receiver has already sent the message, and a worker may have finished it.
+        // The receive function dates the change at receipt, because it has already queued the event and a worker may
+        // have finished it.
         const at = isWorker ? change.at : event.receivedAt;
         const ignoredHash = kind === 'ignored' ? event.bodyHash : undefined;
         return [{ ...change, at, ignoredHash, backfillUntil: endOfWindow(event, deps.window) }];
@@ -133,7 +137,10 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
   };
 }
 
-/** `undefined` if there is nothing to add. `accepted` adds the failed attempt and leaves the state as it is. */
+/**
+ * The history state to write after an outcome, or `undefined` if there is nothing to add. `accepted` adds the failed
+ * attempt and leaves the state as it is.
+ */
 function stateAfter(
   outcome: EventOutcome,
   isWorker: boolean,

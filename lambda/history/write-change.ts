@@ -30,7 +30,10 @@ export type WriteChange = (change: HistoryChange) => Promise<HistoryRecord>;
 /** Above this compressed size, an S3 object with its bookkeeping costs less than DynamoDB write units. */
 export const MAX_ITEM_BODY_BYTES = 16 * 1024;
 
-/** Conflicts come from concurrent duplicates, which mostly have nothing to add once they have reread. */
+/**
+ * The most tries at saving a record. Conflicts come from concurrent duplicates, which usually have nothing to add once
+ * they have reread it.
+ */
 const MAX_ROUNDS = 4;
 
 /** Event types are truncated to this length, because the sender controls them. */
@@ -85,7 +88,10 @@ function responseBodies(
   ]);
 }
 
-/** A newly claimed event rarely has a record. A separately stored body must wait for the read: it may find a tombstone. */
+/**
+ * Whether to write without reading first, because a newly claimed event rarely has a record. A body that is stored
+ * separately needs the read, which may show that the event was erased.
+ */
 const canSkipRead = ({ state, claimedHash, envelope: { body, itemIndex } }: HistoryChange): boolean =>
   state === 'accepted' &&
   claimedHash !== undefined &&
@@ -102,7 +108,10 @@ async function firstRecord(deps: WriteChangeDeps, key: string, change: HistoryCh
   return state === 'ignored' ? await ignoredRecord(deps, record, change) : record;
 }
 
-/** A retry with a corrected body replaces the first one, unless that is stored separately and would be orphaned. */
+/**
+ * Whether to store the event's body. A retry with a corrected body replaces the first body, unless the first is stored
+ * separately and would be left without a reference.
+ */
 function needsPayload({ erased, bodyHash, bodyId }: HistoryRecord, { claimedHash }: HistoryChange): boolean {
   if (erased !== undefined) return false;
   return bodyHash === undefined || (bodyId === undefined && claimedHash?.startsWith(bodyHash) === false);

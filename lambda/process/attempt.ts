@@ -36,12 +36,12 @@ const MAX_CONDITION_RERUNS = 10;
 const LONGEST_WAIT = seconds(1);
 
 /**
- * The time limit for reruns that cannot be handed to the queue: after the handler's own condition fails, and under
- * `ask-provider`.
+ * The time limit for reruns of the handler. It matters when the event cannot be queued instead: after one of the
+ * handler's own conditions fails, and with `onFailure: 'ask-provider'`.
  */
 const LONGEST_RERUNNING = seconds(10);
 
-/** An attempt as the driver sees it. Its claim gains a lock and recorded steps. */
+/** An attempt in progress. `claim` is replaced as the attempt takes a lock and records steps. */
 interface Running extends Attempt {
   claim: Claim;
 }
@@ -103,7 +103,7 @@ async function runOnce(store: Store, attempt: Running, previous: Rerun | undefin
   if (stale !== undefined) return { verdict: stale };
 
   const { isUnsent } = attempt.claim;
-  // Cleared first, because a run that throws may have sent the event.
+  // `isUnsent` is reset before the run, because a run that throws may have sent the event.
   attempt.claim = { ...attempt.claim, isUnsent: false };
   const result = await store.runOnce(run);
   if (result.isUnsent === true) attempt.claim = { ...attempt.claim, isUnsent };

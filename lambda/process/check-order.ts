@@ -1,12 +1,15 @@
 /**
- * Decides from the stored sequences whether an ordered event may be applied. Both stores use it.
+ * Decides from the stored sequences whether an ordered event may be applied. DynamoDB and SQL handlers both use it.
  *
- * The source's sequence and an explicit scope supersede an older event at once. The default scope cannot: "version 2
- * from A, then version 1 from B" is stale if the sources deliver twins, and new if they are two shops. So it supersedes
- * an event only if a related source is ahead. Otherwise the event waits for a twin to prove the relation, and then
- * skips the default scope.
+ * An event is superseded at once if it is older than its source's sequence, or than the sequence of an explicit
+ * `order.scope`. The default scope, which all sources share when no scope is set, is less conclusive. In "version 2
+ * from A, then version 1 from B", the second event is stale if both sources report the same changes (twin events), and
+ * new if they are two separate shops. So the default scope supersedes an event only if a source that is known to be
+ * related is ahead. Otherwise the event waits for a twin that would show the relation. If none arrives, it is applied
+ * without checking the default scope.
  *
- * These reads are not the fence. The commit's conditions are, and a commit that they reject is decided here again.
+ * These reads do not prevent races. The commit's conditions do, and an event whose commit they reject is checked here
+ * again.
  */
 import { ALSO_SOURCE, type ChangeName } from '../core/inbox/change-name.ts';
 import { sequenceKey } from '../core/inbox/inbox-key.ts';
@@ -25,7 +28,7 @@ import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import type { OutOfOrder } from './verdict.ts';
 
-/** An ordered event's position, and the name of its change if the handler gave one. */
+/** An ordered event's position, and the name that its handler passed to `work.alsoOnce`, if any. */
 export interface OrderedChange {
   readonly order: EventOrder;
   readonly alsoOnce?: ChangeName | undefined;
@@ -35,7 +38,7 @@ export interface OrderedChange {
 
 export type OrderVerdict =
   | OutOfOrder
-  /** Commit with this order, which may waive a tie or the default scope. */
+  /** Commit with this order, which may allow an equal sequence or skip the default scope. */
   | { readonly kind: 'in-order'; readonly order: EventOrder }
   /** Check again once the handler has run. */
   | { readonly kind: 'undecided' };
@@ -66,14 +69,14 @@ export async function decideOrder(
   const sharedConflicts = shared === undefined ? [] : conflictOf(shared, last);
   const peers = rule.orderPeers ?? [];
   if (order.scope !== undefined) {
-    // A new scope starts from what its sources have already applied.
+    // A scope that has no sequence yet is checked against the sequences of its other sources instead.
     conflicts.push(...(last === undefined ? await conflictsWith(peers) : sharedConflicts));
   }
   const isContested = order.scope === undefined && sharedConflicts.length > 0;
   if (isContested) {
     const related = await retryWrite(deps, invocation, () => deps.inbox.readRelated(event.source));
     const ahead = await conflictsWith([...peers, ...related]);
-    // The default sequence is reported as a conflict too, unless an unrelated source has advanced it since.
+    // The default scope's sequence is also reported as a conflict, unless an unrelated source advanced it last.
     const isTheirs = ahead.some((each) => each.last.sequence === last?.sequence);
     conflicts.push(...ahead, ...(isTheirs ? sharedConflicts : []));
   }
@@ -83,8 +86,8 @@ export async function decideOrder(
       claim.wasCleared === true && conflicts.every((each) => compareSequences(each.last.sequence, each.sequence) === 0);
     if (isReplayedTie && isEarly === true && alsoOnce === undefined) return { kind: 'undecided' };
     if (!isReplayedTie && order.scope === undefined && !conflicts.some(({ key }) => key === shared?.key)) {
-      // `sequence reset` resets the sequences listed here. They must include the default sequence that this source set,
-      // or every event after a reset would wait for a twin.
+      // `sequence reset` resets the sequences listed in `conflicts`. The list must include the default scope's sequence
+      // if this source set it, or every event after a reset would wait for a twin.
       const inDefault = shared === undefined ? await conflictsWith([ALSO_SOURCE]) : sharedConflicts;
       conflicts.push(...inDefault.filter((each) => each.last.sequence === conflicts[0]?.last.sequence));
     }
@@ -93,8 +96,8 @@ export async function decideOrder(
       : { kind: 'stale', conflicts };
   }
   if (!isContested) return { kind: 'in-order', order };
-  // `sequence reset` stores the event's key as the default sequence's holder if the event was superseded before its
-  // `alsoOnce` name was known.
+  // An operator has reset the default scope's sequence to this event. `sequence reset` stores the event's key as the
+  // holder if the event was superseded before its `alsoOnce` name was known.
   if (isSamePosition(last, { sequence: order.sequence, holder: event.key }))
     return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };
   const hasWaited = claim.orderWaitUntil !== undefined && claim.orderWaitUntil <= deps.clock.now();
@@ -103,7 +106,10 @@ export async function decideOrder(
   return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };
 }
 
-/** After an operator clears an `alsoOnce` name, the twin that held it must not supersede the replay. */
+/**
+ * Whether every conflicting sequence was set by the twin event whose `alsoOnce` name an operator has since cleared.
+ * That twin must not supersede the replay.
+ */
 async function isHeldByClearedTwin(
   { deps, invocation }: Attempt,
   name: ChangeName | undefined,

@@ -63,7 +63,10 @@ const MAX_ROUNDS = 3;
 export interface ClaimOptions {
   /** Claims the event even if it is older than the dedup window, because the source or an operator allows it. */
   readonly ignoreAge: boolean;
-  /** The name of a store other than DynamoDB. Its unfinished row never expires, because it holds the generation. */
+  /**
+   * The name of the handler's store, unless it is DynamoDB. The inbox row then never expires while the event is
+   * unfinished, because its generation is needed to recognize an earlier commit.
+   */
   readonly store?: string | undefined;
   readonly message: MessageInfo | undefined;
   /** Whether this is the extra attempt of `events retry`. Any row but a failed one gives `claim-lost`. */
@@ -131,7 +134,8 @@ function decide(
   message: MessageInfo | undefined,
 ): ClaimVerdict | typeof ABSENT {
   if (seen === undefined) return ABSENT;
-  // One event's earlier ID can be another's current ID. A marker stops only events identified by an earlier rule.
+  // A marker row reserves one event's ID from an earlier release, which can equal another event's current ID. So a
+  // marker blocks only events that an earlier release identified, which have no `idRule`.
   if (seen.markerOf !== undefined && event.idRule !== undefined) return { kind: 'forgotten' };
   return decideClaim(seen, token, now, message);
 }
@@ -204,7 +208,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     // A redrive or replay resets the counts, which restarts the retry period.
     failingSince: row.failures > 0 ? row.failingSince : undefined,
     retryUntil: row.retryUntil,
-    // An extra attempt leaves the schedule as it is.
+    // The extra attempt of `events retry` does not change the time of the next scheduled retry.
     nextAttemptAt: wanted.isExtra === true ? row.nextAttemptAt : undefined,
     receivedAt: row.receivedAt,
     steps: row.steps,

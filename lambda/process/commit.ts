@@ -107,7 +107,10 @@ function toVerdict(response: CommitResult, { steps }: FinishedWork, chance: Chan
   }
 }
 
-/** Marks an event that another store applied as processed, and publishes its messages. A failure is not counted. */
+/**
+ * Marks an event that another store applied as processed, and publishes its messages. If this fails, the attempt is not
+ * counted.
+ */
 export async function commitOutput(
   attempt: Attempt,
   output: Output,

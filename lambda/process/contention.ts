@@ -10,13 +10,17 @@ import type { Failure } from './verdict.ts';
 export const SHORT_WAIT = milliseconds(1500);
 
 /**
- * Rejected transactions are billed, and do not say how many writers compete. Limits of 0.1, 0.8 and 4 seconds let a few
- * dozen writers through, and send hundreds to the queue after about three requests each.
+ * The wait before resending a commit that met contention. Rejected transactions are billed, and do not reveal how many
+ * writers compete. Waits of up to 0.1, 0.8 and 4 seconds let a few dozen competing events commit. With hundreds, each
+ * is queued after about three requests.
  */
 export const busyWait = (tries: number, random: number): DurationMs =>
   fullJitter(3 * tries, milliseconds(100), seconds(4), random);
 
-/** One item takes about 80 transactions a second, so this spreads several hundred writers. */
+/**
+ * The longest queue delay after contention. One item accepts about 80 transactions a second, so this is enough for
+ * several hundred competing events.
+ */
 const SPREAD_SECONDS = 8;
 
 /** Queues an event whose commit kept conflicting or being throttled. The attempt is not counted. */

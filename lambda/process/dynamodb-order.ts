@@ -17,7 +17,10 @@ export async function findOutOfOrder(run: Run, known: Omit<OrderedChange, 'order
   return order && stopOf(await decide(run, { ...known, order }));
 }
 
-/** Commits the work. If a sequence rejects it but may be waived, commits it once more without rerunning the handler. */
+/**
+ * Commits the work. If a sequence rejects the commit but `decideOrder` allows the event, commits once more without
+ * rerunning the handler.
+ */
 export async function commitInOrder(run: Run, work: FinishedWork): Promise<RunResult> {
   const { deps, claim, invocation } = run;
   const { alsoOnce, writes, guards, messages } = work.unit;
@@ -34,7 +37,8 @@ export async function commitInOrder(run: Run, work: FinishedWork): Promise<RunRe
   let { order } = decision;
   const [, shared] = sequencesOf(claim.event, order, alsoOnce);
   if (isFull && shared !== undefined) {
-    // The default sequence alone never supersedes an event, so it can safely move before the commit.
+    // The transaction has no room for the default scope's sequence. That sequence alone never supersedes an event, so
+    // it can safely be advanced before the commit.
     await retryWrite(deps, invocation, () => deps.inbox.advanceSequence(shared, order));
     order = { ...order, skipsDefaultScope: true };
     const { source, eventId } = claim.event;

@@ -13,7 +13,7 @@ import type { Run, RunResult, Store } from './store.ts';
 import { createUnitOfWork, type UnitOfWork } from './unit-of-work.ts';
 import type { OutOfOrder, Verdict } from './verdict.ts';
 
-/** The store of ordinary handlers. Their writes commit in the same transaction as the processed mark. */
+/** The store of ordinary handlers. Their writes commit in the same transaction that marks the event as processed. */
 export const dynamoDbStore: Store = {
   // An earlier commit would have finished the row.
   findEarlierCommit: async () => undefined,
@@ -46,7 +46,8 @@ async function runOnce(run: Run): Promise<RunResult> {
       retry,
       checkpoint: invocation.checkpoint,
       findTwin: twinOf,
-      // After a stale read the handler runs only to reveal its `alsoOnce` name: a twin may have changed the value.
+      // If a recorded read has changed, no step may start. The handler runs only to reveal its `alsoOnce` name, because
+      // a twin event may have caused the change.
       isStale: async () => staleRead !== undefined || (await checkOrder()) !== undefined,
       reads: () => reads.guards.map(toRecordedRead),
     },
@@ -68,8 +69,8 @@ async function runOnce(run: Run): Promise<RunResult> {
   let twin = steps.twin();
   if (twin === undefined && unit.alsoOnce !== undefined) {
     if (handled.kind !== 'done' || staleRead !== undefined) twin = await onlyIfApplied(twinOf(unit.alsoOnce));
-    // The commit detects most twins. It cannot detect an old event's twin whose row has expired, or a twin stored under
-    // the shared key.
+    // The commit detects most twins. It cannot detect an old event's twin whose row has expired, or a twin that an
+    // earlier release stored under `sharedKey`.
     else if (isOld || unit.alsoOnce.sharedKey !== undefined) twin = await twinOf(unit.alsoOnce);
   }
   if (twin !== undefined) return end(twin);

@@ -6,12 +6,12 @@
  * | finished                       | duplicate                     | park        | process       |
  * | unfinished or cleared          | continue under the earlier ID | park        | process       |
  *
- * The body hash identifies the event, and the preset interprets a different one. Continuing under the earlier ID keeps
- * step keys and outbox IDs, and competes with the earlier release for a single claim.
+ * An equal body hash means the same event. If the hashes differ, the preset's `onOtherBody` decides. Continuing under
+ * the earlier ID keeps the same step keys and outbox IDs, and makes both releases compete for a single claim.
  *
- * Both releases run during a deployment, so an absent row can appear after it was read. The commit therefore writes a
- * marker under each absent ID. If the marker is first, the earlier release sees a duplicate. If not, the commit fails and
- * the next attempt decides again.
+ * Both releases run during a deployment, so a row can be created just after it was found to be absent. The commit
+ * therefore writes a marker row under each earlier ID that had no row. If the marker is written first, the earlier
+ * release sees a duplicate. Otherwise the commit fails, and the next attempt checks again.
  */
 import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import type { EarlierId, InboundEvent } from '../core/event.ts';
@@ -88,7 +88,7 @@ function compare(
   return shared === 'delivery' && isFinished(row) ? 'duplicate' : 'ambiguous';
 }
 
-/** The most retries that HubSpot makes. It is the provider that puts a retry counter in the body. */
+/** The most retries that HubSpot makes. The limit is HubSpot's because its bodies contain a retry counter. */
 const MAX_RETRIES = 10;
 
 /** The row has only a hash, so each value of the retry counter is tried. */

@@ -20,7 +20,10 @@ export type Caller =
   | { readonly kind: 'provider' }
   /** The worker, whose message SQS redelivers. `receives` includes the current receive. */
   | { readonly kind: 'worker'; readonly receives: number }
-  /** The worker, for `events retry`. The attempt is not counted, and the event's own message keeps the schedule. */
+  /**
+   * The worker, running the extra attempt of `events retry`. The attempt is not counted, and scheduled retries continue
+   * as before.
+   */
   | { readonly kind: 'extra' }
   /** A consumer, whose message SQS redelivers. `leaseUntil` is the end of any claim that this invocation makes. */
   | { readonly kind: 'consumer'; readonly receives: number; readonly leaseUntil: EpochMs };

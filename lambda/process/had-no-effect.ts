@@ -4,7 +4,7 @@ import { isRetryLater } from '../core/handler/handler-errors.ts';
 const NEVER_CONNECTED =
   /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|CERT_HAS_EXPIRED|ERR_TLS_CERT_ALTNAME_INVALID)$/;
 
-/** Also ends a circular `cause` chain. */
+/** How many causes are followed. The limit also stops the traversal of a circular `cause` chain. */
 const MAX_DEPTH = 5;
 
 /** Whether a step's error shows that its call had no effect: it threw `RetryLater`, or never connected. */

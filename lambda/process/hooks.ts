@@ -19,7 +19,7 @@ export async function runAround(
   let running: Promise<unknown> | undefined;
   const next = (): Promise<unknown> => {
     running ??= (async () => handler())();
-    // Awaited below. Until then a rejection must not count as unhandled.
+    // The promise is awaited below. Until then, its rejection must not count as unhandled.
     running.catch(() => {});
     return running;
   };
@@ -32,7 +32,10 @@ export async function runAround(
   return running;
 }
 
-/** Enough to flush an error report, and well within the shortest provider deadline of 3 seconds. */
+/**
+ * The time limit for `onOutcome`. It is enough to flush an error report, and well within the shortest provider deadline
+ * of 3 seconds.
+ */
 const TIME_LIMIT = seconds(1);
 
 /** Reserved at the end of the invocation for the response. */

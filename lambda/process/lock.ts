@@ -21,7 +21,10 @@ import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import type { Failure } from './verdict.ts';
 
-/** Mean waits before the event is queued. They outlast a typical holder, which makes one API call. */
+/**
+ * The mean waits between tries at a busy lock, before the event is queued. They outlast a typical holder, which makes
+ * one API call.
+ */
 const WAITS_MS = [150, 450];
 
 /** Takes the lock, with an epoch above `minEpoch`. Returns `undefined` if it stays busy. */
@@ -30,14 +33,15 @@ export async function takeLock(attempt: Attempt, key: string, minEpoch = 0): Pro
   const { clock } = deps;
   const giveUpAt = Math.min(clock.now() + (context.deadline ?? Infinity) / 3, invocation.endsAt - MIN_TIME_TO_CLAIM);
   const waits = [...WAITS_MS];
-  // A provider may retry hours later, so its delivery keeps polling. Most of the time is left for the handler.
+  // With `ask-provider`, the next retry may be hours away, so the attempt keeps polling the lock for up to a third of
+  // the remaining time.
   const pollUntil = context.caller.kind === 'provider' ? clock.now() + between(clock.now(), invocation.endsAt) / 3 : 0;
   let previous = minEpoch;
   for (;;) {
     const epoch = Math.max(previous + 1, Math.floor(clock.now()));
     const wanted = { key, epoch, token: claim.token, leaseUntil: plus(invocation.endsAt, LEASE_MARGIN) };
     const row = await retryWrite(deps, invocation, () => deps.locks.take(wanted, clock.now()));
-    // This includes a request that was applied and then resent.
+    // The row also has this token if an earlier request took the lock, lost its response and was resent.
     if (row?.token === claim.token && row.epoch >= epoch) return { key, epoch: row.epoch };
 
     previous = Math.max(previous, row?.epoch ?? 0);
@@ -61,7 +65,10 @@ export async function releaseLock({ deps, claim: { lock, token, event }, invocat
   );
 }
 
-/** The random delay in the queue is up to the time waited so far, which spreads a backlog of any size in a few rounds. */
+/**
+ * An event whose lock is busy is queued with a random delay. Its upper limit starts here and grows by the time waited
+ * so far, so even a large backlog is spread out after a few retries.
+ */
 const FIRST_SPREAD_SECONDS = 8;
 const MAX_SPREAD_SECONDS = 600;
 

@@ -98,7 +98,8 @@ async function withClaim(
 const apply = (job: Job, event: InboundEvent, found?: Pick<Claim, 'markers' | 'ambiguity'>): Promise<EventOutcome> =>
   withClaim(job, event, async (attempt, fromLapsed) => {
     const { claim, context } = attempt;
-    // An ambiguous event stays ambiguous after the earlier row expires or `legacyIds` is switched off.
+    // The ambiguity stored on the row still applies after the earlier ID's row expires or `legacyIds` is switched off.
+    // Only a forced redrive or `inbox clear` overrides it.
     const isDecided = context.force === true || claim.wasCleared === true;
     const ambiguity = isDecided ? undefined : claim.ambiguity;
     const topics = claim.topics ?? (claim.wasCleared && (await consumedTopics(attempt)));
@@ -114,7 +115,8 @@ async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutco
     case 'process':
       return apply(job, event, { markers: verdict.markers });
     case 'ambiguous':
-      // Only the event's own message knows whether an operator has already decided that it is new.
+      // The extra attempt of `events retry` is skipped. An operator may already have decided that the event is new, but
+      // only the redriven message carries that decision (`force`), so this attempt would park it again.
       if (context.caller.kind === 'extra') return { kind: 'claim-lost' };
       return apply(job, event, { ambiguity: ambiguousWith(verdict.row) });
     case 'duplicate':

@@ -62,7 +62,8 @@ export function createReads({ reader, reservedTables, retry }: ReadDeps): Reads 
     async get(input, check) {
       const target = toTarget(userTable('work.get', input?.TableName), input);
       const read = covering(target) ?? { ...target, item: await retry(() => reader.get(target)) };
-      // Reads are repeatable, and a concurrent call may have read the same item meanwhile.
+      // Checks again, because a concurrent call may have read the same item meanwhile, and repeated reads must return
+      // the same values.
       const { item } = covering(target) ?? add(read, check);
       if (item === undefined) return undefined;
       const listed = Object.entries(decodeItem(item)).filter(([name]) => target.attributes.includes(name));

@@ -33,7 +33,7 @@ export interface ReleaseDeps extends Pick<ClaimDeps, 'inbox' | 'clock' | 'chance
   readonly maxAttempts: number;
   /** The longest wait after the first failed attempt. */
   readonly retryAfterSeconds: number;
-  /** Without it, failures carry no stack or location. */
+  /** Maps stack traces to source positions. Without it, a failure has no stack or location. */
   readonly mapStack?: MapStack | undefined;
 }
 

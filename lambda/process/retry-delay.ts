@@ -40,13 +40,16 @@ export function retryDelay(
   return cause.kind === 'failed' ? delayWithin(delay, deps.clock.now(), cause.retryUntil) : delay;
 }
 
-/** Long enough for the attempt that took the row to finish. */
+/** A short retry delay, long enough for another attempt that has claimed the event to finish. */
 const SOON = seconds(5);
 
 /** Added to a consumer's waits for a lease, because the clocks of SQS and of the functions differ a little. */
 const AFTER_LEASE = seconds(5);
 
-/** While DynamoDB is unavailable, a consumer's delay reaches its maximum at the fourth receive. */
+/**
+ * While DynamoDB is unavailable, a consumer's delay grows by this factor with each receive, and reaches its maximum at
+ * the fourth.
+ */
 const OUTAGE_FACTOR = 12;
 const LONGEST_OUTAGE_WAIT = hours(1);
 
@@ -54,8 +57,8 @@ function waitFor(deps: RetryDelayDeps, caller: Caller, cause: RetryCause): Durat
   const backOff = (attempt: number): DurationMs =>
     retryWait(attempt, seconds(deps.retryAfterSeconds), deps.chance.random());
   const receives = 'receives' in caller ? caller.receives : undefined;
-  // A consumer's message has few receives, so it waits until any lease that began at about the same time as its own has
-  // expired.
+  // A consumer's message has a low receive limit. To avoid wasting a receive, it waits until any lease that began at
+  // about the same time as this invocation's has expired.
   const lease = caller.kind === 'consumer' ? Math.max(0, between(deps.clock.now(), caller.leaseUntil)) : undefined;
   switch (cause.kind) {
     case 'failed': {
@@ -109,7 +112,10 @@ function paced(delay: DurationMs, caller: Caller, cause: RetryCause, retryFor: D
   return paceReceives(delay, caller.receives, MAX_RECEIVES.events, retryFor);
 }
 
-/** The waits for an unavailable store grow with the outage. The cap keeps the alarm firing. */
+/**
+ * The wait for an unavailable store grows with the length of the outage. It is capped so that failures stay frequent
+ * enough to keep the alarm firing.
+ */
 const MIN_UNAVAILABLE_SECONDS = 5;
 const MAX_UNAVAILABLE_SECONDS = 300;
 

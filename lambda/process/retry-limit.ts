@@ -53,7 +53,7 @@ export function decideRetry(
   now: EpochMs,
   maxAttempts: number,
 ): RetryVerdict {
-  // An extra attempt does not count toward the limits. Only scheduled attempts do.
+  // The extra attempt of `events retry` does not count toward the limits. Only scheduled attempts do.
   if (context.caller.kind === 'extra' && failure.kind !== 'permanent')
     return { counts: uncounted(claim), parkReason: undefined };
   const counts = countedAsFailure(claim, context, now);
@@ -66,12 +66,13 @@ export function decideRetry(
       if (retryUntil !== undefined) return { counts, parkReason: hasEnded ? 'retry-period-ended' : undefined };
       return { counts, parkReason: claim.attempts >= maxAttempts ? 'max-attempts' : undefined };
     case 'unanswered':
-      // The event may have been applied, so only a later claim can park it. After the period, this counts as a crash.
+      // The event may have been applied, so only a later claim can park it. Once `retryFor` has ended, the attempt is
+      // counted as a crash, so that `maxAttempts` ends the retries.
       return { counts: hasEnded ? { ...counts, failures: claim.failures } : counts, parkReason: undefined };
     case 'retry-later': {
       const periodEnd = claim.failingSince === undefined || hasEnded ? undefined : retryUntil;
       const waitEnd = plus(context.postponedSince ?? now, Math.round(postponementLimit(context.rule?.retryFor)));
-      // Waits that began before the first failure must not cut the period short.
+      // Uncounted waits that began before the first failure must not end the `retryFor` period early.
       const limit = epochMs(Math.max(waitEnd, periodEnd ?? 0));
       return {
         counts: { ...uncounted(claim), retryUntil: periodEnd ?? limit },

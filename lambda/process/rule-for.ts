@@ -22,8 +22,10 @@ export function ruleFor(source: Source, { types, itemIndex }: Routing): SourceRu
 }
 
 /**
- * A control message is forwarded, because the route received it before Oncehook was added. Ordinary wildcard handlers
- * expect only events, and so do the options that read a body: `order` would let a revocation supersede an event.
+ * Returns the wildcard `forward` rule for a control message, which is a provider's notice instead of an event. It is
+ * forwarded because the route received such messages before Oncehook was added. Ordinary wildcard handlers expect only
+ * events. So do the rule options that read the body, which are removed: with `order`, a revocation notice could
+ * supersede an event.
  */
 function controlRuleFor({ rules }: Source, types: Routing['types']): SourceRule<never> | undefined {
   const forwarding = [...rules].flatMap(([key, { isForwarded }]) => (isForwarded === true ? key : []));
@@ -35,7 +37,8 @@ function controlRuleFor({ rules }: Source, types: Routing['types']): SourceRule<
 }
 
 function wildcardFor(source: Source, types: Routing['types']): string | undefined {
-  // The exact rule applies this change already; a wildcard would apply it a second time.
+  // Some providers send each change in two forms (see `otherFormPrefix`). If the other form has an exact rule, a
+  // wildcard would apply the change a second time.
   const otherForm = otherFormOf(source, types[0]);
   if (otherForm !== undefined && source.rules.has(otherForm)) return undefined;
   return longestWildcard(source.rules.keys(), types);
@@ -46,8 +49,9 @@ export const isWanted = (source: Source, event: Routing): boolean =>
   ruleFor(source, event) !== undefined || isKeptWithoutRule(source, event);
 
 /**
- * Whether an event without a rule is parked: its source parks all such events, or its earlier type or other form has a
- * rule. That rule expects a different body and cannot run, but it shows that the change matters.
+ * Whether an event without a rule is parked instead of ignored. It is parked if its source parks all such events. It is
+ * also parked if a rule exists for the type that an earlier release gave it, or for the provider's other form of the
+ * same event. That rule expects a different body and cannot run, but it shows that the change matters.
  */
 export function isKeptWithoutRule(source: Source, event: Routing): boolean {
   if (ruleFor(source, event) !== undefined) return false;

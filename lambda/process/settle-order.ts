@@ -6,13 +6,18 @@ import { retryWrite } from './retry-write.ts';
 import type { Attempt } from './store.ts';
 import type { FinalVerdict } from './verdict.ts';
 
-/** Long enough for a twin's first retries, and the longest delay of an SQS message. */
+/**
+ * How long an event waits for a twin. It covers the twin's first retries, and is the longest delay of an SQS message.
+ */
 const TWIN_WAIT = seconds(900);
 
 const CONTESTED =
   'another source has an equal or higher sequence for this resource ID, so the event waits 15 minutes. Set order.scope: the same for sources that share resources, different for unrelated ones';
 
-/** Postpones an event that only the default scope rejects. The row keeps the deadline, so duplicates do not move it. */
+/**
+ * Postpones an event that only the default scope rejects; see `check-order.ts`. The deadline is stored on the inbox
+ * row, so duplicates do not extend the wait.
+ */
 export async function waitForTwin({ deps, claim, invocation }: Attempt): Promise<FinalVerdict> {
   const now = deps.clock.now();
   const until = claim.orderWaitUntil ?? plus(now, TWIN_WAIT);
@@ -39,7 +44,7 @@ export async function relateSources({ deps, rule, claim, invocation }: Attempt, 
   });
 }
 
-/** Warns if an event of another type superseded this one, whose handler may write fields that the other does not. */
+/** Warns if the event was superseded by one of another type, because the two handlers may write different fields. */
 export async function warnOfOtherType({ deps, claim }: Attempt, [first]: readonly SequenceConflict[]): Promise<void> {
   if (first === undefined) return;
   const { source, eventId, types } = claim.event;

@@ -37,7 +37,10 @@ const isContention = (verdict: FinalVerdict): boolean => verdict.kind === 'retry
  */
 const STALLED_SECONDS = 600;
 
-/** Each wait sends a new message, so the alarm on the queue's age cannot detect an event that keeps waiting. */
+/**
+ * Whether the event has waited too long for the same unplanned cause. Each wait sends a new message, so the alarm on
+ * the queue's age cannot detect this.
+ */
 function isStalled(attempt: Attempt, verdict: FinalVerdict, cause: string): boolean {
   const isUnplanned = verdict.kind === 'unavailable' || isContention(verdict);
   if (!isUnplanned || waitedSeconds(attempt) < STALLED_SECONDS) return false;

@@ -88,7 +88,10 @@ export function createStepRecorder(deps: RecorderDeps, claim: Claim): StepRecord
   };
 
   let readRecords = 0;
-  /** This run's read records, each with the steps that may have acted on it. An earlier run's records always stay. */
+  /**
+   * The records of reads written in this run, each with the steps that may have acted on those reads. Records from an
+   * earlier run are never removed.
+   */
   const dependents = new Map<string, { readonly steps: Set<string>; readonly written: Promise<unknown> }>();
   return {
     records,

@@ -81,7 +81,7 @@ export function createUnitOfWork(
   };
   const checkFits = (doing: string, more: Addition): void => {
     checkOpen(doing);
-    // The default scope takes an item only if there is room.
+    // The default scope's sequence is not counted, because the commit includes it only if there is room.
     const order = options.order && { ...options.order, skipsDefaultScope: true };
     const ownItems = positionsOf({ order, lock: claim.lock, alsoOnce: more.alsoOnce ?? alsoOnce }).writes;
     const items = guardWrites([...writes.items, ...(more.writes ?? [])], [...guards, ...(more.guards ?? [])]);
@@ -160,7 +160,10 @@ export function createUnitOfWork(
   };
 }
 
-/** Twins share idempotency keys but not step records, so one cannot know which value the other's step acted on. */
+/**
+ * The error for a `work.get` before a step that follows `work.alsoOnce`. Twin events share idempotency keys but not
+ * step records, so neither could tell which value the other's step acted on.
+ */
 const readBeforeNamedStep = (doing: string): Error =>
   invalidWork(
     `${doing}: after work.alsoOnce, steps must finish before any work.get, because a twin could read a different value. Reorder the calls, or move the step to a consumer`,

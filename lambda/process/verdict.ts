@@ -18,7 +18,7 @@ export type Output = Pick<CommitRequest, 'result' | 'messages' | 'alsoOnce'>;
 export type OutOfOrder =
   /** A newer event of the same resource was applied. */
   | { readonly kind: 'stale'; readonly conflicts: readonly SequenceConflict[] }
-  /** Only the default scope rejects it, and the sources are not known to be related. */
+  /** Only the default scope rejects the event, and the sources are not known to be related; see `check-order.ts`. */
   | { readonly kind: 'contested' };
 
 /** A verdict that `settle` can act on. */
@@ -59,16 +59,19 @@ export interface Rerun {
   readonly prepared?: Prepared | undefined;
   /** The store has seen this lock epoch, which the next run must exceed. */
   readonly minEpoch?: number;
-  /** Whether a condition written by the handler failed. Unlike a conflict, it may never hold. */
+  /** Whether one of the handler's own conditions failed. Unlike a conflict, it may fail on every rerun. */
   readonly isOwnCondition?: boolean;
-  /** Applies if there is no time for another run. */
+  /** The verdict to use if there is no time for another run. */
   readonly otherwise: FinalVerdict;
 }
 
 /** The failure of a run whose `serialize` lock has passed to another event. */
 export const lockLost = (): Failure => retrySoon('LockLost', 'another event took the serialize lock before the commit');
 
-/** The result of a run whose lock epoch the store rejected. The next run starts over, and so fetches again. */
+/**
+ * The result of a run that the store rejected because it has seen a higher lock epoch. The handler is rerun from the
+ * start, so that it fetches current data.
+ */
 export const staleEpoch = (minEpoch: number, steps: Claim['steps']): Rerun => ({
   kind: 'rerun',
   steps,

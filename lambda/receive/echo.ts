@@ -4,8 +4,8 @@ import { ECHO_HEADER } from '../core/self-test.ts';
 import type { HttpResponse } from './respond.ts';
 
 /**
- * Shows `doctor --deep` which bytes came through the gateway. The request is unauthenticated, so nothing is read or
- * written, and the status is never an acknowledgement.
+ * Returns the hash of the request body, so that `doctor --deep` can check that the gateway did not change it. The
+ * request is unauthenticated, so no data is read or written, and the status is always 401.
  */
 export const echo = ({ body }: InboundRequest): HttpResponse => ({
   statusCode: 401,

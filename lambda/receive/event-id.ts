@@ -1,11 +1,12 @@
 /**
- * Event IDs under the current rule and under the rules of earlier releases.
+ * Computes an event's current ID, and the IDs that earlier releases gave it.
  *
- * IDs are stored data. A rule version covers all presets; each preset keeps its own changes in `earlierIdRules`, and the
- * changes common to all are here:
+ * IDs are stored data, so the way they are derived (the ID rule) has a version, which all presets share. Each preset
+ * lists its own changes in `earlierIdRules`. These changes apply to all presets:
  *
- * 1. Commit f4b8760. Placeholders such as `null` were IDs. An event without an ID had the hash of the body and its position.
- * 2. Commit 7e2a0ef. Placeholders are skipped. The hash is of the signed text where that is not the body.
+ * 1. Commit f4b8760. Placeholders such as `null` were IDs. An event without an ID had the hash of the body and its
+ *    position.
+ * 2. Commit 7e2a0ef. Placeholders are skipped. If the signed text is not the body, the signed text is hashed.
  * 3. A batch entry without an ID has the hash of its own content, because providers regroup entries when they retry.
  */
 import type { IdentifiableEvent, Source } from '../authoring/define-sources.ts';
@@ -112,7 +113,7 @@ function earlierId(context: IdContext, entry: Entry, version: number): EarlierId
   const hash = version === 1 ? hashes.body : hashes.signed;
   let id = given === undefined ? bodyEventId(hash, isUnsplit ? undefined : entry.itemIndex) : inboxEventId(given);
   if (given === undefined && provider.unnamed === 'delivery' && (version === 1 || entry.occurredAt === undefined)) {
-    // The ID held the time of receipt, so a new delivery cannot have a row under it.
+    // This earlier ID included the time of receipt, so no row can exist under it for a new delivery.
     if (!context.isUpgrade) return undefined;
     id = `${id}_${context.receivedAt}`;
   }

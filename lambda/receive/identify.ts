@@ -97,7 +97,8 @@ export function identify(
     ...(queryHash !== undefined && { queryHash }),
     ...(decoded !== undefined && { packedBody: Buffer.concat([rawBody, decoded]) }),
   };
-  // The wrapper around a decoded payload may be unsigned, or signed again for a retry.
+  // If the verifier decoded a payload, that payload is hashed. The body around it may be unsigned, or signed again for
+  // a retry.
   const content = decoded ?? (provider.scheme.signs === 'inflated' ? plainBytes : undefined);
   const hashes = hashesOf(content === undefined ? bodyHash : sha256Hex(content), options);
   const value = parsed.kind === 'parsed' ? parsed.value : undefined;
@@ -172,7 +173,10 @@ function identifyOne(
   return { kind: 'event', event: { ...delivery, ...entry, ...ids, key: inboxKey(source.name, ids.eventId) } };
 }
 
-/** Whether a default type would hide a body that the preset does not understand, such as a batch sent to a source without `batch`. */
+/**
+ * Whether the event got the preset's default type only because its body has an unexpected shape, such as a batch sent
+ * to a source without `batch`.
+ */
 function lacksRequiredType(provider: AnyPreset, type: string, body: unknown, itemIndex: number | undefined): boolean {
   if (type !== provider.defaultType) return false;
   if (provider.optionalBatch === true) return itemIndex !== undefined;

@@ -9,7 +9,10 @@ export type ParsedBody =
   /** `reason` is only logged. */
   | { readonly kind: 'malformed'; readonly reason: string };
 
-/** A verifier's payload as JSON. Even the first attempt parses these bytes, so that all attempts see the same value. */
+/**
+ * Serializes the payload that a verifier decoded. The first attempt parses these bytes too, so that all attempts see
+ * the same value.
+ */
 export function encodePayload(payload: unknown): Uint8Array | undefined | 'not-json' {
   try {
     if (payload instanceof Promise || payload instanceof Uint8Array) return 'not-json';

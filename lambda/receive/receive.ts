@@ -82,7 +82,7 @@ export function createReceive(deps: ReceiveDeps): Receive {
     };
     const [first] = identified.items;
     if (first?.kind === 'unusable' && first.ignored !== undefined) {
-      // Not reported to the history, where a backfill would find it.
+      // The event is not meant for this source, so it is kept out of history, where a backfill could apply it.
       const outcome = { kind: 'ignored' } as const;
       deps.telemetry.eventEnded({ ...first.ignored, ...delivery }, outcome, milliseconds(0));
       const event = { source: source.name, eventId: first.ignored.eventId, types: [first.ignored.type] as const };

@@ -5,11 +5,12 @@ import type { EventOutcome } from '../core/outcome.ts';
 import { ID_RULE } from './event-id.ts';
 
 /**
- * Decides whether a batch entry that was turned away as a duplicate must still be kept.
+ * Decides whether a batch entry that was rejected as a duplicate must still be kept.
  *
- * An entry without an ID that equals one from another batch is a regrouped retry or a new event, and only the user knows
- * which. Unless the source says so, the entry is queued again under the ID of its position. Its content ID becomes an
- * earlier ID, so the worker parks it as `ambiguous-id`, and a forced redrive applies it once.
+ * An entry without an ID is identified by its content. If it equals an entry from another batch, it is either a
+ * regrouped retry or a new event, and only the user can tell which. Unless the source's options say which, the entry is
+ * queued again with an ID based on its position in the batch. The content-based ID is listed in `earlierIds`, so the
+ * worker parks the entry as `ambiguous-id`, and a forced redrive applies it once.
  *
  * @returns the event to queue, if any.
  */
@@ -18,7 +19,8 @@ export function repeatedEntry(source: Source, event: InboundEvent, outcome: Even
   if (source.provider.parkEqualEntries !== true || typeof itemIndex !== 'number') return undefined;
   const isInDoubt = (outcome.kind === 'already-parked' || outcome.kind === 'duplicate') && outcome.bodyMismatch;
   if (!isInDoubt || earlierIds.some(({ idRule }) => idRule === ID_RULE)) return undefined;
-  // Rule 2 identified entries by position, and its ID has passed through the source's `id` function.
+  // Reuses the ID from version 2 of the ID rule, which is based on position and already includes the source's `id`
+  // override.
   const byPosition =
     earlierIds.find(({ idRule }) => idRule === 2)?.eventId ??
     (eventId.startsWith('body_') ? bodyEventId(bodyHash, itemIndex) : undefined);

@@ -8,7 +8,10 @@ export type CodeVerdict = Verification | { readonly kind: 'key-unavailable'; rea
 
 const unavailable = (what: string): CodeVerdict => ({ kind: 'key-unavailable', reason: `the verifier ${what}` });
 
-/** Runs a user's verifier. One that fails or hangs has not shown a forgery, so the provider is asked to retry. */
+/**
+ * Runs a user's verifier. An error or a timeout does not show that the request is forged, so the provider is asked to
+ * retry.
+ */
 export async function runAsyncVerifier(
   verify: (input: AsyncInput) => Promise<Verification | undefined>,
   input: AsyncInput,

@@ -1,4 +1,7 @@
-/** Verifies a delivery with a code scheme. A synchronous scheme names the certificate or key it needs, and runs again with it. */
+/**
+ * Verifies a delivery with a scheme that is implemented in code. A synchronous scheme can request a certificate or key,
+ * and is called again once it has been fetched.
+ */
 import type { ProviderDocuments } from '../adapters/provider-keys/provider-documents.ts';
 import type { Source } from '../authoring/define-sources.ts';
 import type { DocumentRequest, DocumentResult } from '../core/document.ts';
@@ -7,7 +10,9 @@ import type { Invocation } from '../core/ports.ts';
 import type { CodeScheme } from '../providers/engine/code-scheme.ts';
 import { type CodeVerdict, runAsyncVerifier } from './verify-async.ts';
 
-/** The most documents for one verification: one for each of two secrets, and one spare for each. */
+/**
+ * The most certificates or keys that one verification may fetch: one for each of two secrets, and one spare for each.
+ */
 const MOST_DOCUMENTS = 4;
 
 export async function verifyByCode(

@@ -1,9 +1,9 @@
 /**
  * Runs the extra attempt that `events retry` requests.
  *
- * The retry message is not responsible for the event: the event's own message, or its provider, still drives the
- * scheduled retries. So the retry message can be deleted after any outcome, and sending several creates no additional
- * schedule. The attempt claims only a failed row, and is not counted.
+ * The event does not depend on the retry message: its scheduled retries still come from its original queue message, or
+ * from its provider. So the retry message can be deleted after any outcome, and sending several does not multiply the
+ * scheduled retries. The attempt claims only a failed row, and is not counted.
  *
  * After a crash, SQS redelivers the retry message, which is deleted because the row is no longer failed. The scheduled
  * attempt takes over the lapsed claim, which counts as a crash like any other.

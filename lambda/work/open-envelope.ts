@@ -119,8 +119,8 @@ function tryClone(item: unknown): unknown {
 }
 
 /**
- * Reproduces the IDs from the time of receipt. The envelope keeps the headers that they depend on, and its ID contains
- * the hash of a signed URL.
+ * Computes the same IDs as when the delivery was received. The envelope keeps the headers that they depend on. It does
+ * not keep the URL, so the hash of a signed URL is taken from the envelope's event ID.
  */
 function identifyAgain(
   source: Source,

@@ -48,7 +48,8 @@ export async function splitBatch(
   const isRedrive = parked !== undefined;
   const usable = isRedrive && omitDiscarded !== undefined ? await omitDiscarded(entries) : entries;
   const mark = isRedrive && mayBeForgotten({ receivedAt }, clock.now(), window) ? EXPIRED_BATCH : undefined;
-  // An earlier release accepted the whole batch for one handler. Entries without one now are parked, not ignored.
+  // If an earlier release queued the whole batch as one event, the batch had a handler. Entries that have none now are
+  // therefore parked instead of ignored.
   const wasOneEvent = queuedAs[0] !== whole.types[0];
   const { wanted = [], ignored = [] } = Object.groupBy(usable, (event) =>
     wasOneEvent || isWanted(source, event) ? 'wanted' : 'ignored',

@@ -1,8 +1,8 @@
 /**
  * Re-identifies an event that an earlier release queued.
  *
- * Its message carries an earlier ID and may have no inbox row yet. Processed under that ID, it would not be recognised as the
- * same event as a redelivery, which gets the current ID.
+ * Its message carries the ID from that release, and may have no inbox row yet. If the event were processed under that
+ * ID, a redelivery, which gets the current ID, would not be recognized as a duplicate.
  */
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
@@ -11,7 +11,10 @@ import { hasPlaceholder } from '../providers/engine/event-id.ts';
 import { hasChangedRules } from '../receive/event-id.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
 
-/** Whether the envelope's ID or types may come from an earlier rule. Whole batches are identified when they are split. */
+/**
+ * Whether the envelope's ID or types may come from an earlier version of the ID rule. Whole batches are excluded,
+ * because they are identified when they are split.
+ */
 export const needsUpgrade = ({ provider }: Source, { idRule, itemIndex, eventId }: Envelope): boolean =>
   idRule === undefined && itemIndex !== 'all' && (hasChangedRules(provider) || hasPlaceholder(eventId));
 
@@ -20,8 +23,9 @@ export const hashesUrl = ({ provider: { scheme } }: Source): boolean =>
   scheme.kind === 'code' && scheme.signsUrl === true;
 
 /**
- * The envelope as this release would have queued it. It keeps its ID unless a known rule reproduces that ID, which proves that
- * the event at its position is the same one and that the source still identifies events in the same way.
+ * Returns the envelope as this release would have queued it. The ID is replaced only if a known version of the ID rule
+ * reproduces it. That proves that the entry at this position is the same event, and that the source still identifies
+ * events in the same way.
  */
 export function upgradeEnvelope(
   source: Source,

@@ -162,7 +162,10 @@ async function workOn(
   }
 }
 
-/** An earlier receive may have ended the `ignored` state, after which no backfill would queue the event again. */
+/**
+ * Whether this is the first receive of a backfill message. Only then may an event without a handler stay ignored. An
+ * earlier receive may have changed its history state from `ignored`, after which no backfill would queue it again.
+ */
 const isUnstartedBackfill = ({ attributes, receives }: QueueMessage): boolean =>
   attributes[BACKFILL_ATTRIBUTE] !== undefined && receives <= 1;
 
@@ -243,7 +246,10 @@ async function endMessage(
   }
 }
 
-/** Sends a new message, because a message cannot be changed or hidden for a day. Returns whether the queue has it. */
+/**
+ * Postpones the event by sending a new message, because SQS cannot change a message or hide it for a day. Returns
+ * whether it was sent.
+ */
 async function postpone(deps: WorkDeps, envelope: Envelope, wait: DurationMs): Promise<boolean> {
   const now = deps.clock.now();
   try {

@@ -23,7 +23,10 @@ export function copyValue(value: unknown): unknown {
   return root['value'];
 }
 
-/** Does not compare with `Object.prototype`, because test runners create objects in another realm. */
+/**
+ * Whether the value is a plain object. It is not compared with `Object.prototype`, because test runners create objects
+ * in another realm.
+ */
 function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;

@@ -9,7 +9,10 @@ export const escapeControls = (text: string): string =>
         Array.from({ length: character.length }, (_, n) => escaped(character.charCodeAt(n))).join(''),
       );
 
-/** Not a literal: V8 would load the Unicode property tables at every cold start, and most log lines are ASCII. */
+/**
+ * A string instead of a regex literal, for which V8 would load the Unicode property tables at every cold start. Most
+ * log lines are ASCII and never need them.
+ */
 const CONTROLS = '(?!\\t)[\\p{C}\\p{Zl}\\p{Zp}]';
 
 const escaped = (unit: number): string => `\\u${unit.toString(16).padStart(4, '0')}`;

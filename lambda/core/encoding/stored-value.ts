@@ -7,8 +7,8 @@ import { rawJson } from './json.ts';
 import { encodePayload } from './json-payload.ts';
 
 /**
- * `json` holds valid JSON that DynamoDB cannot represent, such as deep nesting, `1e-200` or a lone surrogate.
- * Neither is present for `undefined`.
+ * An encoded result. `value` normally holds it. `json` holds it instead if it is valid JSON that DynamoDB cannot
+ * represent, such as deep nesting, `1e-200` or a lone surrogate. Neither is present for `undefined`.
  */
 export type EncodedValue = { readonly value?: AttributeValue; readonly json?: { readonly S: string } };
 

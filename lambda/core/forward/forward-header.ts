@@ -28,7 +28,7 @@ export interface ForwardedAttempt {
   readonly generation: number;
   /** Whether an operator asked for the event to be applied again. See `record-life.ts`. */
   readonly replay?: boolean | undefined;
-  /** The receiver's dedup window. Absent, with `replay`, from earlier releases and from `testReceiver`. */
+  /** The receiver's dedup window. Earlier releases and `testReceiver` send neither this field nor `replay`. */
   readonly dedupWindow?: DedupWindow | undefined;
   /** The lock that the attempt holds, for `serialize` or `order`. */
   readonly lock?: { readonly key: string; readonly epoch: number } | undefined;
@@ -43,9 +43,11 @@ export interface ForwardedAttempt {
 }
 
 /**
- * What a probe sends in place of an event. Its deadline of 0 makes a `db.route` that does not know probes reject it
- * as expired, which proves the wrapping and the secret without running the route. The probe's real deadline is in
- * `recordExpiresAt`. No event has its key, because source names have no colon.
+ * Creates the header content of a probe, a request that checks a URL for `db.route` without sending an event.
+ *
+ * The deadline is 0, so an older `db.route` without probe support rejects the request as expired. That still proves
+ * that the route is wrapped and has the right secret, and the route does not run. The probe's real deadline is in
+ * `recordExpiresAt`. The key cannot match an event's, because source names have no colon.
  */
 export const probeAttempt = (deadline: EpochMs): ForwardedAttempt => ({
   key: 'probe:#',
@@ -123,7 +125,10 @@ const rejected = (reason: HeaderRejection): HeaderVerdict => ({ kind: 'rejected'
 
 const sha256 = (data: string | Uint8Array): string => createHash('sha256').update(data).digest('base64url');
 
-/** HTTP parsers strip the whitespace around a value, and proxies drop empty headers. */
+/**
+ * Trims values and treats a missing header as empty, because HTTP parsers strip whitespace and proxies drop empty
+ * headers.
+ */
 const hashHeaders = (names: readonly string[], header: ReadHeader): string =>
   sha256(JSON.stringify(names.map((name) => header(name)?.trim() ?? '')));
 

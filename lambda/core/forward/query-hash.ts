@@ -7,7 +7,7 @@ import { sha256Hex } from '../inbox/inbox-key.ts';
 export function hashQuery(query: string): string | undefined {
   if (query === '') return undefined;
   const parameters = new URLSearchParams(query);
-  // Part of Twilio's signature, which `forward` computes again.
+  // This parameter is part of Twilio's signature, and `forward` computes it again, so the URL need not contain it.
   parameters.delete('bodySHA256');
   parameters.sort();
   return parameters.size === 0 ? undefined : sha256Hex(parameters.toString()).slice(0, 8);

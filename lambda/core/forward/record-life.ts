@@ -1,6 +1,8 @@
 /**
- * `db.route` cannot ask the inbox whether an event is finished, so it deletes its records by age. While the inbox row is
- * unfinished, the record is the only proof of a commit. Once it may be gone, only an operator can send the event again.
+ * `db.route` stores a record of each applied event in the application's database. It cannot ask the inbox whether an
+ * event is finished, so it deletes those records by age. For an event that the inbox still shows as unfinished, that
+ * record is the only evidence that the route committed. Once the record may have been deleted, the event is therefore
+ * sent again only if an operator asks for it.
  */
 
 import type { Claim } from '../inbox/claim.ts';
@@ -9,15 +11,17 @@ import { days, type EpochMs } from '../time.ts';
 import type { ForwardedAttempt } from './forward-header.ts';
 
 /**
- * Outlasts the longest `retryFor` plus 14 days in the dead-letter queue. It is not a setting, and must never grow:
- * records that already exist would expire earlier than the check below assumes.
+ * How long `db.route` keeps a record: longer than the longest `retryFor` plus 14 days in the dead-letter queue. It is
+ * not configurable and must never be increased, because existing records would then expire earlier than `mayBePruned`
+ * assumes.
  */
 export const RECORD_LIFE = /* @__PURE__ */ days(30);
 
 /**
- * Whether an earlier attempt's record may have been deleted. The period starts at the first claim, whose time is the
- * generation. A replay restarts it, and so does a clear after it has ended. An earlier clear does not, because the
- * operator was still relying on the record.
+ * Whether `db.route` may have deleted its record of an earlier attempt. The record's lifetime is counted from the first
+ * claim, whose time is stored as `generation`. A replay restarts the count, and so does running `inbox clear` after the
+ * lifetime has ended. Clearing an unfinished event before then does not, because the operator was still relying on the
+ * record to prevent a duplicate.
  */
 export function mayBePruned({ generation, clears = [] }: Pick<Claim, 'generation' | 'clears'>, now: EpochMs): boolean {
   const hasEnded = (start: number, at: number): boolean => at - start >= RECORD_LIFE - AGE_MARGIN;
@@ -29,11 +33,12 @@ export function mayBePruned({ generation, clears = [] }: Pick<Claim, 'generation
 }
 
 /**
- * How far an attempt's generation must exceed a record's to replace it, or `undefined` if any higher one does.
+ * The amount by which an attempt's generation must exceed that of an existing record for the event to be applied again,
+ * or `undefined` if any higher generation is enough.
  *
- * A generation is the time at which its inbox row was created, so a second receiver or a recreated inbox has a different
- * one for the same event. That must not apply the event again. Only a replay may, or a row that was created after the
- * first one had expired.
+ * A generation is the creation time of the inbox row, so a second receiver or a recreated inbox gives the same event a
+ * different one. That difference must not cause the event to be applied again. Only a replay may do so, or an inbox row
+ * that was created after the original row had expired.
  */
 export function minGapToReplace({ replay, dedupWindow }: ForwardedAttempt): number | undefined {
   if (replay === true || dedupWindow === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * The response header by which `db.route` tells `forward` what happened: `v1 <kind> [<detail>]`. It holds fixed words
- * and numbers only, so `forward` can log it without logging the application's data.
+ * The route mark is the response header by which `db.route` tells `forward` what happened: `v1 <kind> [<detail>]`. It
+ * holds fixed words and numbers only, so `forward` can log it without logging the application's data.
  */
 
 /** The name of the response header. */

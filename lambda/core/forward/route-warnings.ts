@@ -1,6 +1,7 @@
 /**
- * The response headers by which `db.route` reports how a route behaved. They are separate from the mark, which earlier
- * releases of `forward` parse strictly. They hold fixed words only, so `forward` can store and log them.
+ * The response headers by which `db.route` reports how a route behaved. They are separate from the `oncehook-route`
+ * header, which earlier releases of `forward` parse strictly. They hold fixed words only, so `forward` can store and
+ * log them.
  */
 
 /** The name of the response header that lists an event's warnings, separated by commas. */
@@ -8,7 +9,7 @@ export const ROUTE_WARNINGS_HEADER = 'oncehook-warnings';
 
 /**
  * The name of the response header that is present, with the value `writes`, if the route's writes did not commit.
- * `forward` remembers it, and tells the later attempts, which may reach another instance of the application.
+ * `forward` stores this fact and includes it in later requests, which may reach another instance of the application.
  */
 export const ROUTE_ROLLBACK_HEADER = 'oncehook-rollback';
 
@@ -18,7 +19,10 @@ const MAX_WARNINGS = 16;
 /** Returns the header's value. */
 export const encodeRouteWarnings = (warnings: Iterable<string>): string => [...new Set(warnings)].join(',');
 
-/** Keeps unknown words, because the application may run a later release. Drops anything that is not a word. */
+/**
+ * Parses the header's value. Unknown warnings are kept, because the application may run a later release. Malformed
+ * entries are dropped.
+ */
 export function decodeRouteWarnings(value: string | undefined): readonly string[] {
   const words = (value ?? '').split(',').map((word) => word.trim());
   return [...new Set(words.filter((word) => /^[a-z][a-z0-9-]{0,39}$/.test(word)))].slice(0, MAX_WARNINGS);

@@ -211,13 +211,19 @@ export interface BodyVersion {
 export interface SourceRule<Body = unknown> extends EventRule<Body> {
   /** The rule's key in `on`, for error messages. */
   readonly name?: string;
-  /** Whether it sends events to an application's route. */
+  /** Whether the rule forwards events to an application's route. */
   readonly isForwarded?: boolean;
   /** An event with any other API version is parked. */
   readonly version?: BodyVersion;
-  /** For a store that calls the user's code itself: turns a function of a consumed message into a handler. */
+  /**
+   * Converts a consumer function, which takes a message, to an event handler. Used by stores that call the user's code
+   * themselves.
+   */
   readonly toHandler?: (run: (message: object) => HandlerAnswer) => Handler<Body>;
-  /** The other sources in the rule's scope that are known to update the same resources. Absent if it shares none. */
+  /**
+   * The other sources in the rule's `order` scope that are known to update the same resources. Absent if there are
+   * none.
+   */
   readonly orderPeers?: readonly string[];
   /** The receiver's `around` hook. */
   readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;

@@ -4,6 +4,9 @@ interface WithStore<Store> {
   readonly oncehookStore?: Store | undefined;
 }
 
-/** The store that a handler commits to, or `undefined` for DynamoDB. Stores are bundled separately, so it is a property. */
+/**
+ * Returns the store that a handler commits to, or `undefined` for DynamoDB. The store is a property of the handler
+ * because stores are bundled separately.
+ */
 export const storeOf = <Store extends { readonly name?: string }>(handler: WithStore<Store>): Store | undefined =>
   handler.oncehookStore;

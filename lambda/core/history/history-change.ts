@@ -23,7 +23,10 @@ export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | '
   readonly response?: AttemptResponse | undefined;
   /** Set when an attempt started: the SHA-256 of the body that the handler received. */
   readonly claimedHash?: string | undefined;
-  /** Set for an ignored event: the SHA-256 of its body, which identifies it under an earlier ID. */
+  /**
+   * Set for an ignored event: the SHA-256 of its body, used to recognize the event in an inbox row that has an earlier
+   * ID.
+   */
   readonly ignoredHash?: string | undefined;
 }
 
@@ -45,7 +48,7 @@ export function applyChange(record: HistoryRecord, change: HistoryChange): Histo
   const { failures = [] } = next;
   if (failure !== undefined && !failures.some(({ at, attempt }) => at === failure.at && attempt === failure.attempt)) {
     const all = [...failures, failure].toSorted((a, b) => a.at - b.at);
-    // Waits for a lock recur within seconds and would displace the real errors.
+    // Only the latest `LockBusy` failure is kept. They recur within seconds and would push real errors out of the list.
     const earlierWaits = all.filter(({ error }) => error.name === 'LockBusy').slice(0, -1);
     next = { ...next, failures: all.filter((each) => !earlierWaits.includes(each)).slice(-MAX_FAILURES) };
   }
@@ -57,7 +60,10 @@ export function applyChange(record: HistoryRecord, change: HistoryChange): Histo
   return next === record ? record : applyDelivery(next, change.envelope.receivedAt);
 }
 
-/** Retries, redrives and replays keep the time of their delivery, so another time means another delivery. */
+/**
+ * Records a redelivery. Retries, redrives and replays keep their original `receivedAt`, so a different time means that
+ * the provider sent the event again.
+ */
 function applyDelivery(record: HistoryRecord, receivedAt: EpochMs): HistoryRecord {
   const { redeliveredAt = [] } = record;
   if (receivedAt === record.receivedAt || redeliveredAt.includes(receivedAt)) return record;
@@ -65,14 +71,15 @@ function applyDelivery(record: HistoryRecord, receivedAt: EpochMs): HistoryRecor
   return { ...record, redeliveredAt: all.slice(-MAX_REDELIVERIES) };
 }
 
-/** Sets `rowKey` from the latest claim. A claim under the current ID removes it. */
+/** Sets `rowKey` from the latest claim. If that claim used the event's current ID, `rowKey` is removed. */
 function applyRowKey(record: HistoryRecord, { claimedHash, rowKey, at }: HistoryChange): HistoryRecord {
   if (claimedHash === undefined || rowKey === record.rowKey || at < (record.rowKeyAt ?? 0)) return record;
   return { ...record, rowKey, rowKeyAt: at };
 }
 
 function applyState(record: HistoryRecord, { state, at, parkReason, envelope }: HistoryChange): HistoryRecord {
-  // These two only ever describe a new record: an event that was once handled must not become eligible for backfill.
+  // `ignored` and `expired` apply only to a new record: an event that was once handled must not become eligible for
+  // backfill.
   if (state === 'ignored' || state === 'expired') return record;
   if (state === 'accepted') return ['ignored', 'expired'].includes(record.state) ? { ...record, state } : record;
   const { changedAt = 0 } = record;

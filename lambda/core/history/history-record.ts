@@ -14,7 +14,9 @@ import type { RecordedResponse } from './route-response.ts';
  */
 export type HistoryState = 'accepted' | 'queued' | 'parked' | 'finished' | 'ignored' | 'expired' | 'discarded';
 
-/** Retention, counted from receipt or from the end of the event's last wait. */
+/**
+ * How many days a record is kept, counted from the event's receipt or from when it last stopped being queued or parked.
+ */
 export type HistoryDays = number | 'forever';
 
 export interface FailedAttempt {
@@ -48,7 +50,7 @@ export interface HistoryRecord {
   readonly bodyHash?: string | undefined;
   /** Set if the body is large or shared by a batch, and therefore stored separately. */
   readonly bodyId?: string | undefined;
-  /** The inbox key, if the event continued under an earlier ID rule. */
+  /** The key of the event's inbox row, if processing continued on a row with an ID from an earlier release. */
   readonly rowKey?: string | undefined;
   /** When `rowKey` was last set or removed. Earlier claims that arrive late do not override it. */
   readonly rowKeyAt?: EpochMs | undefined;
@@ -60,24 +62,33 @@ export interface HistoryRecord {
   readonly failures?: readonly FailedAttempt[] | undefined;
   /** The route's responses to forwarded attempts, oldest first. */
   readonly responses?: readonly RecordedResponse[] | undefined;
-  /** When other deliveries of the event were received, oldest first. Only those that caused a write are known. */
+  /**
+   * When other deliveries of the event were received, oldest first. A delivery is listed only if it also changed
+   * something else in the record.
+   */
   readonly redeliveredAt?: readonly EpochMs[] | undefined;
   readonly discarded?: OperatorNote | undefined;
   readonly erased?: OperatorNote | undefined;
 }
 
-/** A tombstone outlives every message that could bring the event back: 14 days in a queue, then 14 in its DLQ. */
+/**
+ * The minimum retention of a discarded or erased event's record (its tombstone). It must outlast every message that
+ * could still carry the event: 14 days in a queue, then 14 in the dead-letter queue.
+ */
 export const TOMBSTONE_DAYS = 30;
 
 /** Whether the record is exempt from expiry. */
 export const isRetained = ({ state, erased }: HistoryRecord): boolean =>
   erased === undefined && (state === 'queued' || state === 'parked');
 
-/** Whether a discard covers a delivery. One that the provider sent afterwards is a new request to apply the event. */
+/**
+ * Whether the delivery was received before an operator discarded the event. A later delivery is a new request to apply
+ * it.
+ */
 export const isDiscardedDelivery = ({ state, discarded }: HistoryRecord, receivedAt: EpochMs): boolean =>
   state === 'discarded' && receivedAt <= (discarded?.at ?? 0);
 
-/** DynamoDB deletes items up to several days after their TTL. */
+/** Whether the record's TTL has passed. DynamoDB can take several days to delete an expired item. */
 export const hasExpired = ({ expiresAt }: HistoryRecord, now: EpochMs): boolean =>
   expiresAt !== undefined && expiresAt * 1000 <= now;
 

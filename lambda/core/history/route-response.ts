@@ -28,12 +28,12 @@ export interface RecordedResponse extends Omit<RouteResponse, 'bodyBase64'> {
 export type AttemptResponse = RouteResponse & Pick<RecordedResponse, 'at' | 'attempt'>;
 
 /**
- * One slot for each failure that a record keeps. The number is limited because every write is billed for the size of
- * the whole item.
+ * The numbers of the attributes (slots) that hold response bodies, one for each failure that a record keeps. There are
+ * few of them because every write is billed for the size of the whole item.
  */
 export const RESPONSE_SLOTS: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
 
-/** New content by slot. `undefined` empties the slot. */
+/** The response body to write to each numbered attribute (slot). `undefined` empties the slot. */
 export type SlotWrites = ReadonlyMap<number, Uint8Array | undefined>;
 
 export const EMPTY_ALL_SLOTS: SlotWrites = new Map(RESPONSE_SLOTS.map((slot) => [slot, undefined]));

@@ -1,14 +1,20 @@
 import { sha256Hex } from '../inbox/inbox-key.ts';
 import { type HistoryRecord, isRetained } from './history-record.ts';
 
-/** Release 0daabcc indexed queued and parked records together. The scheduled cleanup empties this timeline. */
+/**
+ * The part of the time index in which release 0daabcc kept both queued and parked records. The scheduled cleanup
+ * empties it.
+ */
 export const LEGACY_TIMELINE = 'unfinished';
 
 /** Parts of the time index, so that backfill and redrive read neither finished events nor the queued backlog. */
 export const EVENT_TIMELINES = ['ignored', 'queued', 'parked', 'other', LEGACY_TIMELINE] as const;
 export type Timeline = (typeof EVENT_TIMELINES)[number] | 'bodies';
 
-/** An index partition takes 1,000 writes a second, and a rising sort key keeps DynamoDB from splitting the load. */
+/**
+ * Spreads each timeline over several partitions. One index partition allows 1,000 writes a second, and DynamoDB cannot
+ * split its load while the sort key keeps increasing.
+ */
 const SHARDS = 4;
 
 export function timelineOf(record: HistoryRecord): Timeline {

@@ -6,7 +6,10 @@ export interface ChangeName {
   readonly eventId: string;
   /** The key of its inbox row. */
   readonly key: string;
-  /** For a consumer's name: the key under which earlier releases stored it, together with the names of events. */
+  /**
+   * Set if a consumer called `alsoOnce`: the key that earlier releases used, when consumers and event handlers shared
+   * one namespace.
+   */
   readonly sharedKey?: string;
 }
 
@@ -15,12 +18,15 @@ export interface ChangeName {
  */
 export const ALSO_SOURCE = 'also:';
 
-/** The key prefix of the names that consumers give. A message is never the twin of an event. */
+/**
+ * The key prefix for names that consumers pass to `alsoOnce`. It is separate so that a message never counts as a
+ * duplicate of an event.
+ */
 export const ALSO_MESSAGE_SOURCE = 'also:outbox';
 
 /**
- * Identifies a change that a consumer named with `alsoOnce`. Only its key differs from an event's name, because
- * idempotency keys derive from `source` and `eventId`.
+ * Identifies a change that a consumer named with `alsoOnce`. Only `key` differs from the result of `changeNamed`.
+ * `source` and `eventId` stay the same, because idempotency keys are derived from them.
  */
 export function messageNamed(name: string): ChangeName {
   const shared = changeNamed(name);

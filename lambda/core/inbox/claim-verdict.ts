@@ -28,7 +28,9 @@ export interface MessageInfo {
   readonly isRedrive: boolean;
   /** When the event's delivery was received. Unlike `sentAt`, it stays the same when the event is postponed. */
   readonly receivedAt?: EpochMs | undefined;
-  /** An operator redrove it with `--process-unconfirmed`. Other overrides do not cover an unconfirmed event. */
+  /**
+   * Whether an operator redrove the event with `--process-unconfirmed`. No other override resends an unconfirmed event.
+   */
   readonly resendsUnconfirmed?: boolean;
 }
 
@@ -90,12 +92,17 @@ function decideParked(row: InboxRow, message: MessageInfo | undefined): ClaimVer
 }
 
 /**
- * The message that holds an event's schedule is still queued when an operator parks it, and may be an earlier redrive. A
- * redrive without an attempt so far always counts, because it may have consumed the operator's dead letter.
+ * Whether a message may restart an event that an operator parked with `events park`. The message for the event's next
+ * retry is still in the queue at that time, and must not restart it, even if it came from an earlier redrive. A later
+ * delivery does restart it. So does any redrive that has not been attempted yet, because that redrive may have removed
+ * the operator's dead letter from the dead-letter queue.
  */
 const liftsOperatorPark = (row: InboxRow, parkedAt: EpochMs, message: MessageInfo): boolean =>
   message.isRedrive ? isNewRedrive(row, message.sentAt) : (message.receivedAt ?? 0) > parkedAt;
 
-/** An extra attempt claims only a failed row, so it cannot repeat an applied event or restart a parked one. */
+/**
+ * The extra attempt of `events retry` claims only a failed row, so it cannot repeat an applied event or restart a
+ * parked one.
+ */
 export const allowsExtraAttempt = (row: InboxRow | undefined, token: string): boolean =>
   row?.status === 'failed' || (row?.status === 'claimed' && row.claimToken === token);

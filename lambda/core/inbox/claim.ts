@@ -26,7 +26,7 @@ export interface Claim extends RetryTimes {
   readonly isNew: boolean;
   /** Set if the event may have been committed outside DynamoDB. */
   readonly store?: string | undefined;
-  /** The deadline of the event's wait for a twin in the default scope; see `process/check-order.ts`. */
+  /** Until when this ordered event waits for a twin event from another source; see `process/check-order.ts`. */
   readonly orderWaitUntil?: EpochMs | undefined;
   /** Set if an operator has ever cleared the row. */
   readonly wasCleared?: true | undefined;
@@ -43,7 +43,10 @@ export interface Claim extends RetryTimes {
   readonly topics?: readonly string[] | undefined;
   /** The `serialize` lock, once it is taken. */
   readonly lock?: Lock | undefined;
-  /** Unused earlier IDs of the event, under which the commit writes markers. */
+  /**
+   * The event's IDs from earlier releases that have no inbox row. The commit writes a marker row under each; see
+   * `process/earlier-ids.ts`.
+   */
   readonly markers?: readonly ChangeName[];
 }
 

@@ -36,8 +36,14 @@ export interface CommitRequest {
   readonly lock?: Lock | undefined;
   readonly writes: readonly EncodedWrite[];
   readonly messages: readonly OutboxMessage[];
-  /** The `ClientRequestToken`. DynamoDB rejects a changed request under a used one. @default the claim token */
+  /**
+   * The `ClientRequestToken`. DynamoDB rejects a request that reuses a token with different content.
+   *
+   * @default the claim token
+   */
   readonly requestToken?: string | undefined;
-  /** PostgreSQL has already applied the event, so only the claim's fence may reject this commit. */
+  /**
+   * Set if PostgreSQL has already applied the event. This commit may then be rejected only because the claim was lost.
+   */
   readonly isApplied?: boolean | undefined;
 }

@@ -17,7 +17,10 @@ export const generationOf = (row: Row): number => row.generation ?? row.received
 /** The generation to store when clearing a row. An unfinished row keeps its own: its SQL commit may have happened. */
 export const generationAfterClear = (row: Row): number => generationOf(row) + (isFinished(row) ? 1 : 0);
 
-/** Whether another store may have applied an unfinished event. A store that finds commits was asked before an attempt parked it. */
+/**
+ * Whether a store other than DynamoDB may have applied an unfinished event. If an attempt parked the event, a store
+ * with the `findsCommits` capability was checked first, so the event is known to be unapplied unless that check failed.
+ */
 export const isPossiblyApplied = (row: Row): boolean =>
   row.store !== undefined &&
   !isFinished(row) &&

@@ -20,7 +20,10 @@ export interface InboxRecord {
   readonly processedAt: string | undefined;
   /** The handler's result as a JSON value. Absent until the event is applied. */
   readonly result: unknown;
-  /** The warnings of the attempt that processed the event. They are also in `result.warnings`, unless the handler set that. */
+  /**
+   * The warnings of the attempt that processed the event. They also appear in `result.warnings`, unless the handler's
+   * result has its own `warnings` field.
+   */
   readonly warnings?: readonly string[] | undefined;
   readonly lastError: (FailureSummary & { readonly at: string }) | undefined;
   /** The sequences that superseded the event. */

@@ -29,7 +29,7 @@ export interface OperatorPark {
   readonly at: EpochMs;
   readonly by: string;
   readonly reason: string;
-  /** False once an attempt or a replay has followed it. */
+  /** Whether the event is still parked by this action. False once an attempt or a replay has followed. */
   readonly isCurrent: boolean;
 }
 
@@ -63,7 +63,10 @@ export interface InboxRow extends RetryTimes {
   readonly store?: string | undefined;
   /** The version of the ID rule that produced the key, for presets whose rule has changed. */
   readonly idRule?: number | undefined;
-  /** Set on a marker: the key of the event that the row stands in for. See `process/earlier-ids.ts`. */
+  /**
+   * Set on a marker row, which reserves an ID from an earlier release: the key of the event's real row. See
+   * `process/earlier-ids.ts`.
+   */
   readonly markerOf?: string | undefined;
   /** The topics of the event's messages so far; see `outbox/message-numbers.ts`. */
   readonly topics?: readonly string[] | undefined;
@@ -75,7 +78,7 @@ export interface InboxRow extends RetryTimes {
   readonly isUnsent?: true | undefined;
   /** Set if an attempt of an unfinished event made SQL writes that were rolled back. */
   readonly followsRollback?: true | undefined;
-  /** The deadline of the event's wait for a twin in the default scope; see `process/check-order.ts`. */
+  /** Until when this ordered event waits for a twin event from another source; see `process/check-order.ts`. */
   readonly orderWaitUntil?: EpochMs | undefined;
   /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */
   readonly heldSequence?: string | undefined;
@@ -84,7 +87,9 @@ export interface InboxRow extends RetryTimes {
   readonly operatorPark?: OperatorPark | undefined;
   /** Set if an operator has ever cleared the row. */
   readonly wasCleared?: true | undefined;
-  /** Each time that an operator cleared the row, oldest first. `wasFinished` makes the clear a replay. */
+  /**
+   * Each time that an operator cleared the row, oldest first. Clearing a finished event (`wasFinished`) is a replay.
+   */
   readonly clears?: readonly { readonly at: EpochMs; readonly wasFinished: boolean }[] | undefined;
 }
 

@@ -4,7 +4,10 @@ import type { EpochMs } from '../time.ts';
 import { sequenceKey } from './inbox-key.ts';
 import { type EventOrder, MAX_RESOURCE_BYTES } from './order.ts';
 
-/** Locks share the sequences tables. No sequence has this prefix, because source names have no colon. */
+/**
+ * The key prefix of locks, which are stored in the same tables as sequences. No sequence key has this prefix, because
+ * source names have no colon.
+ */
 export const LOCK_PREFIX = 'lock:';
 
 /**
@@ -34,14 +37,20 @@ export function readLockKey<Event>(serialize: (event: Event) => unknown, event: 
   );
 }
 
-/** The row key of the lock on an ordered event's resource. No `serialize` key has text between the prefix and `#`. */
+/**
+ * The row key of the lock on an ordered event's resource. It cannot collide with a `serialize` lock, whose key has no
+ * text between the prefix and `#`.
+ */
 export const resourceLockKey = (source: string, { scope, resource }: EventOrder): string =>
   sequenceKey(`${LOCK_PREFIX}${scope === undefined ? source : `scope:${scope}`}`, resource);
 
 /** A lock held by a claim; see `process/lock.ts`. */
 export interface Lock {
   readonly key: string;
-  /** Increases each time the lock is taken. It fences stores that cannot check the claim token. */
+  /**
+   * Increases each time the lock is taken. A store that cannot check the claim token uses it to reject an earlier
+   * holder's write.
+   */
   readonly epoch: number;
 }
 

@@ -9,7 +9,7 @@ export interface EventOrder {
   readonly sequence: string;
   readonly tie: 'drop' | 'apply';
   readonly scope?: string | undefined;
-  /** Whether the commit leaves the default scope's sequence alone. */
+  /** Whether the commit skips the sequence that all sources share when a rule has no `scope`. */
   readonly skipsDefaultScope?: boolean;
 }
 

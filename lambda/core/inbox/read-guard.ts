@@ -33,7 +33,10 @@ export function digestOf({ table, key, attributes, item }: ReadGuard): string {
 export const holdsFor = (guard: ReadGuard, item: Item | undefined): boolean =>
   digestOf(guard) === digestOf({ ...guard, item });
 
-/** DynamoDB returns the members of maps and sets in no fixed order. */
+/**
+ * Returns a form of the value that can be compared, by sorting maps and sets. DynamoDB returns their members in no
+ * fixed order.
+ */
 function canonical(value: AttributeValue | undefined): unknown {
   if (value === undefined) return null;
   if ('M' in value)

@@ -1,9 +1,11 @@
 /**
- * The sequences that an ordered event must pass and advance.
+ * A sequence stores the version of the last event that was applied to a resource. An ordered event is checked against
+ * its sequences, and advances them.
  *
- * Each source has its own sequence per resource. Twins can arrive through different sources, and only the winner
- * commits, so neither source's sequence sees every change. An event therefore also uses the sequence of its rule's
- * scope. Without a scope, one that calls `alsoOnce` uses a sequence that all sources share; see `process/check-order.ts`.
+ * Each source has its own sequence per resource. Events that report the same change (twins) can arrive through
+ * different sources, and only the first one commits, so neither source's sequence sees every change. An event therefore
+ * also uses the sequence of its rule's scope. Without a scope, an event whose handler calls `alsoOnce` uses a sequence
+ * that all sources share; see `process/check-order.ts`.
  */
 import type { ChangeName } from './change-name.ts';
 import { inboxKey, sequenceKey, sourceOfMessage } from './inbox-key.ts';

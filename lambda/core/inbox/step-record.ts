@@ -19,13 +19,14 @@ export interface StepRecord {
   readonly finishedAt: string;
   /** Why the result could not be stored. The step ran, so it must not run again. */
   readonly unstorable?: string;
-  /** Reads that the step may have acted on, except those recorded with an earlier step. */
+  /** The `work.get` reads that the step may have acted on, except those recorded with an earlier step. */
   readonly reads?: readonly RecordedRead[];
 }
 
 /**
- * The name of a record that holds only reads, written before a step's call can act on them. No step name has a space.
- * Earlier releases read it as another step, and check its reads too.
+ * The name of an entry in `steps` that holds only `work.get` reads. It is written before the step runs, because the
+ * step may act on them. It cannot collide with a step's name, which has no space. Earlier releases treat the entry as
+ * another step, and so check its reads too.
  */
 export const readsRecordName = (step: string, n: number): string => `${step} reads ${n}`;
 

@@ -8,13 +8,16 @@ export type StoreName = 'postgres' | 'forward';
 
 /** The capabilities that the attempt driver and the operator commands can rely on. */
 export interface StoreCapabilities {
-  /** It can be asked whether an event was committed, without applying it. The driver does so before parking. */
+  /**
+   * Whether the store can report that an event was committed, without applying it. The driver checks this before
+   * parking.
+   */
   readonly findsCommits: boolean;
-  /** Its commit holds the event's outbox messages until the driver publishes them. */
+  /** Whether the store's commit saves the event's outbox messages, which stay there until the driver publishes them. */
   readonly holdsMessages: boolean;
-  /** It keeps the sequences of ordered events. Otherwise DynamoDB does. */
+  /** Whether the store keeps the sequences of ordered events. Otherwise DynamoDB does. */
   readonly holdsSequences: boolean;
-  /** Its commit checks the sequences. Otherwise the attempt locks the resource of an ordered event. */
+  /** Whether the store's commit checks the sequences. Otherwise the attempt locks the resource of an ordered event. */
   readonly checksOrder: boolean;
   /** The function that runs its handlers connects to a SQL database. */
   readonly usesSql: boolean;
@@ -45,12 +48,18 @@ const FORWARD: StoreCapabilities = {
 /** The capabilities of a named store. A name from a later release is treated as a SQL database. */
 export const capabilitiesOf = (store: string): StoreCapabilities => (store === 'forward' ? FORWARD : POSTGRES);
 
-/** Whether a store has a capability. DynamoDB, which has no name, needs none: it commits with the inbox row. */
+/**
+ * Whether a store has a capability. DynamoDB (`undefined`) needs none, because it commits the handler's writes together
+ * with the inbox row.
+ */
 export const hasCapability = (
   store: string | undefined,
   capability: Exclude<keyof StoreCapabilities, 'changedStoreAdvice'>,
 ): boolean => store !== undefined && capabilitiesOf(store)[capability];
 
-/** Whether a sequence moves only with an event's commit, as in DynamoDB. Otherwise its holder may still be unapplied. */
+/**
+ * Whether a sequence advances only when an event commits, as in DynamoDB. Otherwise the event that last advanced it may
+ * not have been applied yet.
+ */
 export const checksOrderAtCommit = (store: string | undefined): boolean =>
   store === undefined || capabilitiesOf(store).checksOrder;

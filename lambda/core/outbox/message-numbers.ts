@@ -1,7 +1,7 @@
 /**
- * A message's ID is its event's key and a number, and consumers deduplicate by it. A replay can run a changed handler,
- * so the inbox row lists the topic of every number used so far: the nth message of a topic keeps its number, and any
- * other message gets an unused one.
+ * A message's ID is its event's key and a number, and consumers deduplicate by that ID. A replay can run a changed
+ * handler that emits different messages, so the inbox row lists the topic of every number used so far. The nth message
+ * with a given topic gets the same number as before, and any additional message gets an unused number.
  */
 import { numberOfMessage } from '../inbox/inbox-key.ts';
 import { storedType } from '../inbox/inbox-row.ts';

@@ -86,7 +86,7 @@ export const largestRowBytes = (message: OutboxMessage): number =>
 export const decodeOutboxRow = (item: Item): OutboxRow =>
   decodeOrDescribe(() => decodeItem(item), textIn(item, 'id'), textIn(item, 'state'));
 
-/** The same for a row from the document client. */
+/** Like {@link decodeOutboxRow}, for a row from the document client. */
 export const decodeOutboxDocument = (row: Fields): OutboxRow =>
   decodeOrDescribe(() => row, String(row['id']), row['state']);
 

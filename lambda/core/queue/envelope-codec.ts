@@ -4,10 +4,16 @@ import type { EarlierId } from '../event.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import type { Envelope, EnvelopeBody } from './envelope.ts';
 
-/** Raise it for a change that older code must not read, and keep reading every older version. */
+/**
+ * The envelope's format version. Increase it for a change that older code must not read, and keep reading every older
+ * version.
+ */
 const VERSION = 1;
 
-/** Used only with `decodedOffset`, because older code would take the decoded payload for part of the raw body. */
+/**
+ * The version of an envelope that has `decodedOffset`. Older code must reject it, or it would treat the decoded payload
+ * as part of the raw body.
+ */
 const DECODED_VERSION = 2;
 
 const unreadable = (what: string): OncehookError =>
@@ -15,7 +21,7 @@ const unreadable = (what: string): OncehookError =>
 
 const { text: textIn, count: countIn, time: timeIn, optional } = createFieldReader(unreadable);
 
-/** JSON text; the raw bytes in it as base64. */
+/** Serializes an envelope as JSON, with the raw bytes in base64. */
 export function encodeEnvelope(envelope: Envelope): string {
   const { types, body, parked } = envelope;
   const [type, ...baseTypes] = types;
@@ -87,8 +93,8 @@ function recordOf(value: unknown, problem: string): Fields {
 }
 
 /**
- * A release that does not know `all` rejects it as not a number, and leaves the message in the queue for a later
- * release.
+ * Reads `itemIndex`. A release that does not support the value `all` rejects it as not a number, and leaves the message
+ * in the queue for a later release.
  */
 const itemIndexIn = (fields: Fields, name: string): number | 'all' =>
   fields[name] === 'all' ? 'all' : countIn(fields, name);

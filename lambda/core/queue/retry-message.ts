@@ -3,7 +3,7 @@
  * payload from history, so sending it needs no access to payloads.
  */
 
-/** Raise it when the message changes, and keep reading every older version. */
+/** The message's format version. Increase it when the format changes, and keep reading every older version. */
 const VERSION = 1;
 
 /** @param key The key of the event's history record. */
