@@ -93,7 +93,7 @@ const MAX_SPREAD = seconds(300);
 function withJitter(retryAfter: DurationMs, chance: RetryDelayDeps['chance']): number {
   if (retryAfter === 0) return 0;
   const spread = Math.min(MAX_SPREAD, Math.max(MIN_SPREAD, retryAfter / 4));
-  // Uniform, and zero for the fixed 0.5 of `testReceiver`, so that users' tests see exactly the requested wait.
+  // The jitter is uniform. `testReceiver` always draws 0.5, which gives none, so tests see the requested wait.
   return retryAfter + Math.floor(spread * Math.abs(2 * chance.random() - 1));
 }
 

@@ -1,5 +1,5 @@
 /**
- * The SQL budgets, on a real PostgreSQL server with durable commits. Oncehook and a hand-written inbox credit one
+ * Measures SQL handlers on a real PostgreSQL server with durable commits. Oncehook and a hand-written inbox credit one
  * account through one `pg` connection, alternating event by event. Time runs from checking the connection out to
  * releasing it. Each round compares medians. `node test/bench/postgres.ts` prints only these rows.
  */

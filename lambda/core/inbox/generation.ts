@@ -14,7 +14,8 @@ type Row = InboxRow & { readonly generation?: number | undefined; readonly store
 /** The generation of a row. A row that a DynamoDB handler created stores none and uses its receipt time. */
 export const generationOf = (row: Row): number => row.generation ?? row.receivedAt;
 
-/** The generation to store when clearing a row. An unfinished row keeps its own: its SQL commit may have happened. */
+/** The generation to store when a row is cleared. It grows only for a finished row: an unfinished event may already be
+ * committed in SQL, and a higher generation would apply it again. */
 export const generationAfterClear = (row: Row): number => generationOf(row) + (isFinished(row) ? 1 : 0);
 
 /**

@@ -30,8 +30,8 @@ export async function findAdapted(connect: () => unknown): Promise<ClientSet> {
   try {
     await adapted().byCaller.run(created, connect);
   } catch {
-    // Assume that `connect` failed because the test lacks a secret. A function that needs a secret creates its own
-    // client, so it shares none with the application.
+    // Assume that `connect` threw because it reads a secret that the user's test does not provide. Such a `connect`
+    // creates its own database client, so it shares no client with the application.
     return created;
   }
   // If `connect` created no adapter, it returned an existing one, which may use any client that was ever adapted.
