@@ -61,7 +61,7 @@ describe('a message that no consumer could handle', () => {
     });
   });
 
-  it("has a visibility timeout of six times the consumer's 30-second timeout", () => {
+  it("stays hidden in the outbox queue for six times the consumer's 30-second timeout", () => {
     expect(queue(template, 'OutboxQueuesQueue').Properties.VisibilityTimeout).toBe(6 * 30);
   });
 });

@@ -72,7 +72,7 @@ describe('events backfill', () => {
     expect([h.parked(), await h.json('events list')]).toMatchObject([[], [{ status: 'ignored' }]]);
   });
 
-  it('parks an event whose handler is rolled back after a failed attempt', async () => {
+  it('parks an event if a deployment removes its handler after a failed attempt', async () => {
     const h = await aHistory();
     await h.deliver('e1', 'new');
     h.deployFailing('new');

@@ -15,7 +15,7 @@ async function largest(stage: DynamoStage, table: 'inbox' | 'outbox' | 'accounts
 }
 
 describe('the DynamoDB cost of an event', () => {
-  it('is seven write units before dispatch for one write and one message', async () => {
+  it('is seven write units, excluding outbox dispatch, if the handler writes one item and emits one message', async () => {
     const { stage, process } = createProtocol(await createMemoryStage());
     let claimBytes = 0;
 
