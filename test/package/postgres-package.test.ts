@@ -41,7 +41,7 @@ describe('oncehook-postgres', () => {
     const source = `import { type Database, postgres } from 'oncehook-postgres';
       declare const database: Database<object>;
       export const POST = postgres(() => database).route(() => new Response(), { secret: 'x' });
-      // @ts-expect-error
+      // @ts-expect-error An invalid option must fail, which shows that the types did not resolve to any.
       postgres(() => database, { isolation: 'none' });`;
     writeFileSync(join(app, 'route.ts'), source);
     const types = `--types node --typeRoots '${root}/node_modules/@types'`;
