@@ -4,7 +4,7 @@ import { APP_SETTINGS, SETTINGS } from '../lib/config/known-settings.ts';
 
 const INTRODUCTION = `# Settings
 
-Settings are props of [the construct](../guides/construct.md). Invalid values fail synthesis, with all problems listed.
+Settings are props of [the construct](../guides/getting-started.md#the-cdk-construct). Invalid values fail synthesis, with all problems listed.
 [\`OncehookProps\`](api/oncehook-cdk.md#oncehookprops) has the types and the remaining props.
 
 In a clone of this repository, set them under \`context\` in \`cdk.json\`, or override them with \`npx cdk deploy -c stage=prod\`.

@@ -27,14 +27,16 @@ describe('the manual in the package', () => {
   it('has TypeScript samples that compile against the package', () => {
     const samples = shipped
       .filter((page) => !generatedPages.includes(page))
-      // test/official-sdks and test/apps/frameworks compile these against the libraries that they import.
-      .filter((page) => !/^docs\/guides\/(app-stores|existing-app|frameworks)\.md$/.test(page))
+      // test/apps/frameworks compiles these against the libraries that they import.
+      .filter((page) => !/^docs\/guides\/(existing-app|frameworks)\.md$/.test(page))
       .flatMap((page) =>
         [...read(page).matchAll(/```(?:ts|typescript)\n(.+?)```/gs)].map(([, code = ''], index) => ({
           name: `${page.replaceAll('/', '-')}-${index + 1}.ts`,
           code,
         })),
-      );
+      )
+      // test/official-sdks compiles the app store recipes, and test/apps/frameworks the files of an application.
+      .filter(({ code }) => !code.includes('asyncScheme(') && !code.startsWith('// src/'));
     const folder = join(project.folder, 'lambda');
     // Copy a new project's files, because samples may import them. A sample whose first line is a comment with a file
     // path is written to that path, or beside it if the file exists.

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { textOf } from '../unit/docs/pages.ts';
 import { receiver, theirStack } from './user-app.ts';
 
-it.each(['docs/guides/construct.md', 'lib/receiver.ts'])(
+it.each(['docs/guides/getting-started.md', 'lib/receiver.ts'])(
   'the connections sample in %s lets the functions reach a database in another stack',
   (file) => {
     const [, call = ''] = /`(\w+\.connections\.[^`]+)`/.exec(textOf(file)) ?? [];

@@ -12,8 +12,8 @@ import { blocksOf } from '../../unit/docs/pages.ts';
 import { run, TARBALL } from '../build.ts';
 import { deploy } from '../deployment.ts';
 
-const BLOCKS = ['existing-app', 'frameworks']
-  .flatMap((page) => blocksOf(`docs/guides/${page}.md`))
+const BLOCKS = ['guides/existing-app', 'guides/frameworks', 'operations/operate']
+  .flatMap((page) => blocksOf(`docs/${page}.md`))
   .filter(({ language }) => language === 'ts');
 
 /** Inside this package, so that the samples find its dependencies. */

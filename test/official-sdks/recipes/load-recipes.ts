@@ -8,8 +8,10 @@ import * as oncehook from '../../../lambda/oncehook.ts';
 const root = resolve(import.meta.dirname, '../../..');
 const folder = resolve(import.meta.dirname, '../node_modules/.cache/recipes');
 const require = createRequire(import.meta.url);
-const guide = readFileSync(join(root, 'docs/guides/app-stores.md'), 'utf8');
-const blocks = [...guide.matchAll(/```ts\n(.+?)```/gs)].map(([, code = '']) => code);
+const guide = readFileSync(join(root, 'docs/guides/custom-providers.md'), 'utf8');
+const blocks = [...guide.matchAll(/```ts\n(.+?)```/gs)]
+  .map(([, code = '']) => code)
+  .filter((code) => code.includes('asyncScheme('));
 
 /** Type-checks the guide's code against the vendors' libraries. @throws if it does not compile. */
 export function compileRecipes(): void {

@@ -24,7 +24,9 @@ it('each sample in the ambient reference produces the data and warnings that the
   };
   const results: unknown[] = [];
 
-  for (const [, code] of textOf('docs/reference/ambient.md').matchAll(/```js\n(.+?)```/gs)) {
+  const [, section = ''] = textOf('docs/reference/database-clients.md').split('\n## `ambient` and `db.route`\n');
+
+  for (const [, code] of section.matchAll(/```js\n(.+?)```/gs)) {
     await app.pool.query("update accounts set plan = 'free'");
     const run = compileFunction(`return (async () => { ${code} })()`, Object.keys(names));
     const summary = await app.deliver(() => run(...Object.values(names)), { key: String(results.length) });

@@ -56,10 +56,10 @@ describe.each(pages)('%s', (page) => {
   });
 });
 
-describe('docs/guides/deploy-ci.md', () => {
+describe('docs/guides/deploy.md', () => {
   it('has a check that matches only changes that replace or remove a stateful resource', () => {
-    const [, data = ''] = /data='([^']+)'/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
-    const [, pattern = ''] = /grep -E "([^"]+)" diff\.txt/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
+    const [, data = ''] = /data='([^']+)'/.exec(textOf('docs/guides/deploy.md')) ?? [];
+    const [, pattern = ''] = /grep -E "([^"]+)" diff\.txt/.exec(textOf('docs/guides/deploy.md')) ?? [];
     const guard = new RegExp(pattern.replace('$data', data));
     const table = 'AWS::DynamoDB::GlobalTable Storage/Inbox StorageInbox618003E1';
 
@@ -74,7 +74,7 @@ describe('docs/guides/deploy-ci.md', () => {
   });
 
   it('has a workflow that uses no stored access key or signing secret', () => {
-    const [, workflow = ''] = /```yaml\n([\s\S]+?)\n```\n/.exec(textOf('docs/guides/deploy-ci.md')) ?? [];
+    const [, workflow = ''] = /```yaml\n([\s\S]+?)\n```\n/.exec(textOf('docs/guides/deploy.md')) ?? [];
 
     expect(workflow).toContain('id-token: write');
     expect(workflow).not.toMatch(/secrets\.|aws-access-key-id|oncehook secret/);
@@ -83,9 +83,17 @@ describe('docs/guides/deploy-ci.md', () => {
 
 describe('docs/README.md', () => {
   it('links to every page', () => {
-    const others = pages.filter((page) => /^docs\/(?!README)/.test(page));
+    const others = pages.filter((page) => /^docs\/(guides|operations|reference)\//.test(page));
 
     expect(others.filter((page) => !textOf('docs/README.md').includes(`](${page.slice('docs/'.length)})`))).toEqual([]);
+  });
+});
+
+describe('CONTRIBUTING.md', () => {
+  it("links to every contributor's page", () => {
+    const others = pages.filter((page) => page.startsWith('docs/contributing/'));
+
+    expect(others.filter((page) => !textOf('CONTRIBUTING.md').includes(`](${page})`))).toEqual([]);
   });
 });
 
@@ -126,7 +134,7 @@ describe('the README', () => {
 
 describe('the manual', () => {
   it('names a commit only in the changelog, the upgrade guide and the list of formats', () => {
-    const others = pages.filter((page) => !/CHANGELOG|upgrade\.md|reference\/data\.md/.test(page));
+    const others = pages.filter((page) => !/CHANGELOG|upgrade\.md|stored-formats\.md/.test(page));
 
     expect(others.filter((page) => /f4b8760|7e2a0ef|0daabcc|3031d77/.test(textOf(page)))).toEqual([]);
   });

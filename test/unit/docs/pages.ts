@@ -75,6 +75,17 @@ export const commandsOf = (page: string): readonly string[] =>
     .flatMap(({ code }) => code.trim().split(/\n\s*| && /))
     .filter((line) => !line.startsWith('#'));
 
-/** The cells of every table row on a page. */
-export const rowsOf = (page: string): readonly (readonly string[])[] =>
-  (textOf(page).match(/(?<=^\| ).+(?= \|$)/gm) ?? []).map((row) => row.split(' | '));
+/** The text from a heading to the next one. @throws if the page has no such heading. */
+export function sectionOf(page: string, heading: string): string {
+  const section = textOf(page)
+    .split(/^#{2,} /m)
+    .find((text) => text.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
+  return section;
+}
+
+/** The cells of every table row on a page, or in one of its sections. */
+export const rowsOf = (page: string, heading?: string): readonly (readonly string[])[] =>
+  ((heading === undefined ? textOf(page) : sectionOf(page, heading)).match(/(?<=^\| ).+(?= \|$)/gm) ?? []).map((row) =>
+    row.split(' | '),
+  );

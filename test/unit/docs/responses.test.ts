@@ -34,8 +34,8 @@ const DELIVERIES: Record<EventOutcome['kind'] | Rejection['kind'] | 'handshake',
   'wrong-method': rejected,
 };
 
-it('the responses page lists exactly the outcomes and statuses that the receiver sends', () => {
-  const documented = rowsOf('docs/reference/responses.md').flatMap(([outcomes = '', status]) =>
+it('the table of HTTP responses lists exactly the outcomes and statuses that the receiver sends', () => {
+  const documented = rowsOf('docs/reference/glossary.md', 'HTTP responses').flatMap(([outcomes = '', status]) =>
     [...outcomes.matchAll(/`([a-z-]+)`/g)].map(([, outcome]) => `${outcome} ${status}`),
   );
 

@@ -1,0 +1,96 @@
+/** Deployed alarms and installed packages name pages of the manual, and cannot be changed afterward. Only add to these lists. */
+import { globSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+import { anchorOf, root, textOf } from './pages.ts';
+
+/** The alarms of f4b8760 and 7e2a0ef, whose descriptions name `docs/runbook.md`. */
+const FIRST_ALARMS = [
+  'NotAcknowledged',
+  'ManyRefused',
+  'Parked',
+  'EventsDlq',
+  'EventsDlqAge',
+  'EventsQueueAge',
+  'Failed',
+  'ReceiveErrors',
+  'ReceiveThrottles',
+  'WorkErrors',
+  'WorkThrottles',
+  'OutboxStuck',
+  'OutboxOldest',
+  'DispatchIteratorAge',
+  'OutboxDlq',
+  'StreamFailures',
+  'DeliveriesDlq',
+  'Quiet',
+  'Missing',
+  'ReconcileErrors',
+];
+
+const ALARMS = [
+  ...FIRST_ALARMS,
+  'ReconcileProblems',
+  'DatabaseUnavailable',
+  'HistoryBacklog',
+  'ConsumerFailed',
+  'ConsumerErrors',
+  'EventsInFlight',
+  'ConsumerInFlight',
+  'DeliveriesInFlight',
+  'HistoryOverdue',
+  'WrongSignature',
+  'EventsQueueRetention',
+];
+
+/** Each link in a released alarm, message, template or docstring, and the heading of its subject. */
+const RELEASED: Readonly<Record<string, string>> = {
+  // f4b8760 and 7e2a0ef
+  ...Object.fromEntries(FIRST_ALARMS.map((name) => [`docs/runbook.md#${name.toLowerCase()}`, name])),
+  'docs/deliver.md': 'Send outbound webhooks',
+  'docs/providers.md': 'Providers',
+  'docs/retained-tables.md': 'Delete or recreate a stack',
+  'docs/runbook.md': 'Alarm runbook',
+  'docs/settings.md': 'Settings',
+  'docs/upgrade.md': 'Upgrade',
+  // Later releases
+  ...Object.fromEntries(ALARMS.map((name) => [`docs/operations/runbook.md#${name.toLowerCase()}`, name])),
+  'docs/guides/bundling.md#environment-variables-from-a-secret': 'Environment variables from a secret',
+  'docs/guides/existing-app.md': 'Use Oncehook with an existing application',
+  'docs/guides/getting-started.md': 'Install and configure',
+  'docs/guides/hosts.md': 'Forward through hosts and firewalls',
+  'docs/guides/postgres.md': 'PostgreSQL',
+  'docs/operations/runbook.md': 'Alarm runbook',
+  'docs/reference/database-clients.md': 'Database clients and transactions',
+  'docs/reference/metrics.md': 'Metrics and log fields',
+  'docs/reference/providers.md': 'Providers',
+};
+
+/** The heading at which a reader of `link` arrives, after following a page that has moved. */
+function headingAt(link: string): string | undefined {
+  const [page = '', anchor] = link.split('#');
+  const text = textOf(page);
+  if (text.startsWith('Moved to ')) {
+    const line = text.split('\n').find((each) => anchor === undefined || each.includes(`<a id="${anchor}">`));
+    const target = /\]\((.+)\)/.exec(line ?? '')?.[1];
+    return target === undefined ? undefined : headingAt(join(dirname(page), target));
+  }
+  return text.match(/(?<=^#+ ).+/gm)?.find((heading) => anchor === undefined || anchorOf(heading) === anchor);
+}
+
+it.each(Object.entries(RELEASED))('%s leads to "%s"', (link, heading) => {
+  expect(headingAt(link)).toBe(heading);
+});
+
+it('every page and anchor that the code and the templates name exists', () => {
+  const files = globSync('{bin,cli,examples,lambda,lib,packages,scripts}/**/*.{ts,cjs,md}', {
+    cwd: root,
+    exclude: ['**/node_modules'],
+  });
+  const links = new Set(
+    files.flatMap((file) => textOf(file).match(/(?<!https:\S+)\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []),
+  );
+
+  expect(links).toContain('docs/guides/hosts.md');
+  expect([...links].filter((link) => headingAt(link) === undefined)).toEqual([]);
+});
