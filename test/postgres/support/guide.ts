@@ -4,9 +4,10 @@ import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { root, textOf } from '../../unit/docs/pages.ts';
 
-/** The first code block of the PostgreSQL guide that contains `text`. */
+/** The first code block of the PostgreSQL guide, or of the page on erasing and restoring, that contains `text`. */
 export function sampleWith(text: string): string {
-  const blocks = [...textOf('docs/guides/postgres.md').matchAll(/```\w+\n(.+?)```/gs)];
+  const guides = textOf('docs/guides/postgres.md') + textOf('docs/operations/data.md');
+  const blocks = [...guides.matchAll(/```\w+\n(.+?)```/gs)];
   const code = blocks.map(([, block = '']) => block).find((block) => block.includes(text));
   if (code === undefined) throw new Error(`The guide has no sample with ${text}`);
   return code;
