@@ -154,6 +154,8 @@ await rm(folder, { recursive: true });
 // Each of these benchmarks prints its own table.
 execFileSync(process.execPath, [join(import.meta.dirname, 'route.ts')], { stdio: 'inherit' });
 execFileSync(process.execPath, [join(import.meta.dirname, 'probes.ts')], { stdio: 'inherit' });
+const comparison = values.baseline === undefined ? [] : ['--baseline', values.baseline];
+execFileSync(process.execPath, [join(import.meta.dirname, 'flow/main.ts'), ...comparison], { stdio: 'inherit' });
 await import('./history/main.ts');
 await import('./history/retry.ts');
 await import('./sizes.ts');

@@ -1,0 +1,179 @@
+/**
+ * Runs the real receive and work functions on a simulated clock. It stands in for API Gateway, Lambda's SQS poller, SQS
+ * and DynamoDB, so its results depend on the seed and not on the machine.
+ */
+import { createHmac } from 'node:crypto';
+import type { ChangeMessageVisibilityRequest, SendMessageBatchRequest, SendMessageRequest } from '@aws-sdk/client-sqs';
+import type { Sources } from '../../../lambda/authoring/source.ts';
+import { MAX_RECEIVES } from '../../../lambda/contract.ts';
+import type { Clock, Invocation } from '../../../lambda/core/ports.ts';
+import { milliseconds, plus } from '../../../lambda/core/time.ts';
+import type { ReceiveParts } from '../../../lambda/function-parts.ts';
+import { createStore } from '../../../packages/local/dynamodb/embedded/store.ts';
+import { toApiEvent } from '../../support/api-event.ts';
+import { CONFIG } from '../../support/config.ts';
+import { HISTORY_CONFIG, HISTORY_TABLE } from '../../support/history-table.ts';
+import { T0 } from '../../support/manual-clock.ts';
+import { createMemoryBodies } from '../../support/memory-bodies.ts';
+import { createSimulatedTime, seededRandom } from '../../support/simulated-time.ts';
+import { tables } from '../tables.ts';
+import type { Checkout } from './checkout.ts';
+import { createFairQueue, type Message, toRecord } from './queue.ts';
+
+export const SECRET = Buffer.alloc(24, 'bench').toString('base64');
+
+/** The duration of each request to DynamoDB or SQS. */
+const REQUEST = milliseconds(10);
+
+/** The construct's defaults. */
+const SETTINGS = { ...CONFIG, retryAfterSeconds: 60 };
+const [WORKERS, RECEIVE_TIMEOUT_MS, WORK_TIMEOUT_MS, VISIBILITY_MS] = [50, 10_000, 120_000, 720_000];
+
+export interface Delivery {
+  readonly id: string;
+  /** Counted from the start of the simulation. */
+  readonly atMs: number;
+  readonly tenant?: string;
+}
+
+export interface Scenario {
+  /** In order of arrival. All go to the source `shop`. */
+  readonly deliveries: readonly Delivery[];
+  /** Called once for each function instance, because instances share no memory. */
+  readonly sources: (clock: Clock) => Sources;
+  readonly workers?: number;
+  /** Each message goes to a random idle instance, and another one starts when all are busy. @default 5 */
+  readonly warmInstances?: number;
+  readonly hasHistory?: boolean;
+}
+
+export interface Simulation {
+  /** When each event was processed, counted from the start. */
+  readonly processedAtMs: ReadonlyMap<string, number>;
+  readonly dynamodbRequests: number;
+  readonly sqsRequests: number;
+  readonly peakInFlight: number;
+}
+
+/** @throws If an event is parked, lost or processed twice. */
+export async function simulate(checkout: Checkout, seed: number, scenario: Scenario): Promise<Simulation> {
+  const { deliveries, workers = WORKERS, warmInstances = 5 } = scenario;
+  const clock = createSimulatedTime(T0);
+  const [random, pick] = [seededRandom(seed), seededRandom(seed + 1)];
+  const store = createStore({ now: clock.now });
+  for (const table of [...tables, HISTORY_TABLE]) store.run('CreateTable', table);
+  const queue = createFairQueue(clock);
+  const hiddenUntilMs = new Map<string, number>();
+  const processedAtMs = new Map<string, number>();
+  const problems: string[] = [];
+  let [dynamodbRequests, sqsRequests, tokens, responses] = [0, 0, 0, 0];
+  let wake = (): void => {};
+
+  function serveSqs(input: SendMessageRequest & SendMessageBatchRequest & ChangeMessageVisibilityRequest): object {
+    const { QueueUrl, ReceiptHandle, VisibilityTimeout = 0, Entries } = input;
+    sqsRequests += 1;
+    if (QueueUrl !== SETTINGS.eventsQueueUrl) problems.push(`a message was sent to ${QueueUrl}`);
+    else if (ReceiptHandle !== undefined) hiddenUntilMs.set(ReceiptHandle, clock.now() + VisibilityTimeout * 1000);
+    else for (const entry of Entries ?? [input]) queue.send(entry);
+    wake();
+    return { Successful: Entries };
+  }
+
+  function serveDynamoDb(command: { readonly input: object }): object {
+    dynamodbRequests += 1;
+    return store.run(command.constructor.name.replace(/Command$/, ''), command.input);
+  }
+
+  const { objects } = createMemoryBodies();
+  const createParts = (): ReceiveParts => ({
+    sources: scenario.sources(clock),
+    clock,
+    chance: { token: () => `token-${++tokens}`, random },
+    telemetry: {
+      eventEnded({ eventId }, { kind }) {
+        if (kind !== 'processed') return;
+        if (processedAtMs.has(eventId)) problems.push(`${eventId} was processed twice`);
+        processedAtMs.set(eventId, clock.now() - T0);
+      },
+      deliveryRejected: () => void problems.push('a delivery was rejected'),
+      attemptMeasured() {},
+      warn() {},
+    },
+    dynamodb: { send: (command: never) => clock.sleep(REQUEST).then(() => serveDynamoDb(command)) },
+    sqs: { send: ({ input }: { readonly input: never }) => clock.sleep(REQUEST).then(() => serveSqs(input)) } as never,
+    secretsManager: { send: async () => ({ SecretString: JSON.stringify({ shop: [SECRET] }) }) },
+    bodies: objects,
+    history: scenario.hasHistory === true ? { ...HISTORY_CONFIG, objects, withTimeout: (work) => work } : undefined,
+    exchange: () => Promise.reject(new Error('the provider has no documents')),
+  });
+  const invocation = (ms: number): Invocation => ({
+    endsAt: plus(clock.now(), ms),
+    signal: new AbortController().signal,
+  });
+  const receive = checkout.createReceiveFunction(SETTINGS, createParts());
+  const startInstance = (): ReturnType<Checkout['createWorkFunction']> =>
+    checkout.createWorkFunction(SETTINGS, createParts());
+  const idle = Array.from({ length: warmInstances }, startInstance);
+  let busy = 0;
+
+  async function deliverAll(): Promise<void> {
+    for (const delivery of deliveries) {
+      if (T0 + delivery.atMs > clock.now()) await clock.sleep(milliseconds(T0 + delivery.atMs - clock.now()));
+      void receive(sign(delivery, clock.now()), invocation(RECEIVE_TIMEOUT_MS)).then(() => {
+        responses += 1;
+        wake();
+      });
+    }
+  }
+
+  async function invoke(message: Message): Promise<void> {
+    busy += 1;
+    const [work = startInstance()] = idle.splice(Math.floor(pick() * idle.length), 1);
+    hiddenUntilMs.set(message.id, clock.now() + VISIBILITY_MS);
+    await clock.sleep(REQUEST);
+    const { batchItemFailures } = await work({ Records: [toRecord(message)] }, invocation(WORK_TIMEOUT_MS));
+    const isKept = batchItemFailures.length > 0;
+    sqsRequests += isKept ? 1 : 2;
+    if (isKept && message.receives < MAX_RECEIVES.events) queue.hide(message, hiddenUntilMs.get(message.id) ?? 0);
+    else queue.delete(message);
+    hiddenUntilMs.delete(message.id);
+    idle.push(work);
+    busy -= 1;
+    wake();
+  }
+
+  async function poll(): Promise<void> {
+    const timers = new Set<number>();
+    while (responses < deliveries.length || queue.size() > 0) {
+      const message = busy < workers ? queue.receive() : undefined;
+      if (message !== undefined) {
+        void invoke(message);
+        continue;
+      }
+      const dueAtMs = queue.nextVisibleAtMs() ?? 0;
+      if (dueAtMs > clock.now() && !timers.has(dueAtMs)) {
+        timers.add(dueAtMs);
+        void clock.sleep(milliseconds(dueAtMs - clock.now())).then(() => wake());
+      }
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+      });
+    }
+  }
+
+  await clock.run(Promise.all([deliverAll(), poll()]));
+  const lost = deliveries.find(({ id }) => !processedAtMs.has(id));
+  const [problem = lost && `${lost.id} was not processed`] = problems;
+  if (problem !== undefined) throw new Error(problem);
+  return { processedAtMs, dynamodbRequests, sqsRequests, peakInFlight: queue.peakInFlight() };
+}
+
+/** Builds a Standard Webhooks delivery. */
+function sign({ id, tenant = 'only' }: Delivery, nowMs: number): object {
+  const body = JSON.stringify({ type: 'order.paid', data: { tenant } });
+  const timestamp = String(Math.floor(nowMs / 1000));
+  const hmac = createHmac('sha256', Buffer.from(SECRET, 'base64')).update(`${id}.${timestamp}.${body}`);
+  const signature = `v1,${hmac.digest('base64')}`;
+  const headers = { 'webhook-id': id, 'webhook-timestamp': timestamp, 'webhook-signature': signature };
+  return toApiEvent('shop', { body, headers: { 'content-type': 'application/json', ...headers } });
+}
