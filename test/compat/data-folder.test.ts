@@ -7,7 +7,7 @@ import { buildStartCommand, toOptions } from '../../packages/local/start-command
 import { startLocalAws } from '../../packages/local/start-local-aws.ts';
 import { deliver, OPTIONS, readAccount, scan } from './data-folder/scenario.ts';
 
-describe.each(['f4b8760', '7e2a0ef', '0daabcc', '3031d77'])('a --data folder written by %s', (release) => {
+describe.each(['f4b8760', '7e2a0ef', '0daabcc', '3031d77', 'a26802f7'])('a --data folder written by %s', (release) => {
   const fixtures = join(import.meta.dirname, 'fixtures', release);
   const recorded = JSON.parse(readFileSync(join(fixtures, 'data-items.json'), 'utf8'));
   const folder = mkdtempSync(join(tmpdir(), 'oncehook-data-'));

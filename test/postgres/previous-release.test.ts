@@ -1,4 +1,4 @@
-/** `forward` and `db.route`, each with the other's previous release. */
+/** `forward` and `db.route`, each with the other's earlier releases. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { defineSources, forward, stripe } from '../../lambda/oncehook.ts';
 import * as currentPostgres from '../../lambda/postgres.ts';
 import { testReceiver } from '../../packages/local/testing.ts';
-import { forwardAsPrevious, previousPostgres } from '../compat/peers/previous-release.ts';
+import { forwardAsPrevious, loadPeer, PEER_RELEASES, type previousPostgres } from '../compat/peers/previous-release.ts';
 import { SECRET } from './ambient/forwarded.ts';
 import { useServers } from './support/conformance.ts';
 import { resetDatabase, runSql } from './support/fixture.ts';
@@ -43,8 +43,8 @@ async function startRoute({ ambient, fromPg, postgres }: typeof previousPostgres
   return `http://127.0.0.1:${Object(server.address()).port}/webhook`;
 }
 
-it("applies an event once through the previous release's db.route", async () => {
-  const handle = forward(await startRoute(previousPostgres), { secret: 'app' });
+it.each(PEER_RELEASES)('applies an event once through the db.route of %s', async (release) => {
+  const handle = forward(await startRoute(await loadPeer('postgres', release)), { secret: 'app' });
   const sources = defineSources({ shop: { provider: stripe(), on: { '*': { handle, serialize: () => 'cus_1' } } } });
   await using receiver = await testReceiver({ sources, secrets: { app: SECRET } });
 
@@ -57,8 +57,8 @@ it("applies an event once through the previous release's db.route", async () => 
   expect(receiver.outcomes.at(-1)).toMatchObject({ outcome: 'duplicate' });
 });
 
-it("applies an event from the previous release's forward once, and again for a replay", async () => {
-  const attempt = { url: await startRoute(currentPostgres), secret: SECRET };
+it.each(PEER_RELEASES)('applies an event from the forward of %s once, and again for a replay', async (release) => {
+  const attempt = { release, url: await startRoute(currentPostgres), secret: SECRET };
   const kinds = [];
 
   for (const generation of [1, 1, 1, 2]) kinds.push((await forwardAsPrevious({ ...attempt, generation })).kind);

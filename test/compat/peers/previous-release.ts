@@ -3,18 +3,23 @@ import { request } from 'node:http';
 import type * as Postgres from '../../../lambda/postgres.ts';
 import { anEvent } from '../../support/events.ts';
 
-const load = (name: string) => import(new URL(`../fixtures/3031d77/peers/${name}.mjs`, import.meta.url).href);
+/** The releases that have `forward` and `db.route`. */
+export const PEER_RELEASES = ['3031d77', 'a26802f7'] as const;
+
+/** Loads one of a release's two bundles. */
+export const loadPeer = (name: 'postgres' | 'forward', release: string = PEER_RELEASES[0]) =>
+  import(new URL(`../fixtures/${release}/peers/${name}.mjs`, import.meta.url).href);
 
 /**
  * The previous release's `oncehook/postgres`. Give its `ambient` a separate pool, not one that the current release has
  * wrapped.
  */
 export const previousPostgres: Pick<typeof Postgres, 'ambient' | 'fromPg' | 'fromPglite' | 'postgres' | 'schemaSql'> =
-  await load('postgres');
-
-const previous = await load('forward');
+  await loadPeer('postgres');
 
 interface PreviousAttempt {
+  /** @default 3031d77 */
+  readonly release?: string;
   readonly url: string;
   readonly secret: string;
   readonly event?: Parameters<typeof anEvent>[0];
@@ -23,17 +28,25 @@ interface PreviousAttempt {
 }
 
 /** Posts one Stripe event as the previous release's worker does, and returns its verdict, such as `applied` or `failed`. */
-export async function forwardAsPrevious({ url, secret, event, generation = 1, lock }: PreviousAttempt) {
+export async function forwardAsPrevious({ release, url, secret, event, generation = 1, lock }: PreviousAttempt) {
+  const previous = await loadPeer('forward', release);
   const clock = { now: Date.now };
   const post = previous.createHttpPost({ isAllowed: (address: string) => address === '127.0.0.1', open: request });
   const settings = previous.readForwardOptions({ secret: 'app' });
   const { verdict } = await previous.callRoute(
     { post, secret: async () => secret, wallClock: clock },
-    { ...settings, url, scheme: previous.chooseScheme(previous.stripe(), settings.signature) },
+    { ...settings, url, provider: previous.stripe(), scheme: previous.chooseScheme(previous.stripe(), settings.signature) },
     {
-      claim: { event: anEvent({ source: 'stripe', ...event }), generation, lock },
+      claim: {
+        event: anEvent({ source: 'stripe', ...event }),
+        generation,
+        lock,
+        clears: generation > 1 ? [{ wasFinished: true }] : [],
+      },
       invocation: { endsAt: Date.now() + 60_000, signal: new AbortController().signal },
-      deps: { clock, chance: { random: () => 0.5 } },
+      deps: { clock, chance: { random: () => 0.5 }, window: 14 * 86_400_000 },
+      context: {},
+      warnings: new Set(),
     },
   );
   return verdict;

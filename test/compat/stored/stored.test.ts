@@ -18,7 +18,7 @@ import { createSqlSender, decodeDump } from './scenario.ts';
 const pglite = new PGlite();
 afterAll(() => pglite.close());
 
-describe.each(['0daabcc', '3031d77'])('data stored by %s', (release) => {
+describe.each(['0daabcc', '3031d77', 'a26802f7'])('data stored by %s', (release) => {
   const folder = join(import.meta.dirname, '../fixtures', release);
   const read = (name: string) => readFileSync(join(folder, name), 'utf8');
 
