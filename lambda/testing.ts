@@ -20,12 +20,12 @@ import type { EventOrder } from './core/inbox/order.ts';
 import { decodeStepRecord, encodeStepRecord, finishedSteps, type StepRecord } from './core/inbox/step-record.ts';
 import type { Invocation } from './core/ports.ts';
 import { epochMs, milliseconds, plus, toIso } from './core/time.ts';
-import { handle } from './process/handle.ts';
-import { readInput } from './process/handler-input.ts';
-import { createReads } from './process/reads.ts';
-import { createSteps } from './process/steps.ts';
-import { createUnitOfWork } from './process/unit-of-work.ts';
-import { invalidWork, isSameKey } from './process/writes.ts';
+import { handle } from './process/handler/handle.ts';
+import { readInput } from './process/handler/handler-input.ts';
+import { createReads } from './process/handler/reads.ts';
+import { createSteps } from './process/handler/steps.ts';
+import { createUnitOfWork } from './process/handler/unit-of-work.ts';
+import { invalidWork, isSameKey } from './process/handler/writes.ts';
 
 /** A test event. Only `body` is required. */
 export interface Sample<Body> {

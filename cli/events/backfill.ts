@@ -11,7 +11,7 @@ import type { HistoryRecord } from '../../lambda/core/history/history-record.ts'
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../../lambda/history/backfill-attribute.ts';
-import { ruleFor } from '../../lambda/process/rule-for.ts';
+import { ruleFor } from '../../lambda/receive/rule-for.ts';
 import { deployedSources } from '../deployed-sources.ts';
 import type { HistoryServices } from './event-services.ts';
 import { splitKey } from './event-summary.ts';

@@ -1,9 +1,9 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { readFixture } from '../../lambda/history/fixture.ts';
-import { ruleFor } from '../../lambda/process/rule-for.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
 import { readBody } from '../../lambda/receive/parse-body.ts';
+import { ruleFor } from '../../lambda/receive/rule-for.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { knownSource } from '../known-source.ts';
 import { wholeNumber } from '../options.ts';

@@ -1,5 +1,5 @@
 import type { Sources } from '../../lambda/authoring/source.ts';
-import { ruleFor } from '../../lambda/process/rule-for.ts';
+import { ruleFor } from '../../lambda/receive/rule-for.ts';
 
 /** Whether the deployed rule for an event has `order`. False if the source definitions are unavailable. */
 export function isOrdered(sources: Sources | undefined, name: string, types: readonly [string, ...string[]]): boolean {

@@ -27,7 +27,7 @@ import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.t
 import { between, days, milliseconds, plus } from '../core/time.ts';
 import { LEASE_MARGIN } from '../process/claim.ts';
 import type { EventContext } from '../process/event-context.ts';
-import { reportOutcomes } from '../process/hooks.ts';
+import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { type BatchResponse, processBatch } from '../work/process-batch.ts';

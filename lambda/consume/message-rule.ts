@@ -3,7 +3,7 @@ import type { Handler, SourceRule, Work } from '../core/handler/handler.ts';
 import { isRetryLater, RetryLater } from '../core/handler/handler-errors.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
-import { invalidWork } from '../process/writes.ts';
+import { invalidWork } from '../process/handler/writes.ts';
 
 /**
  * The maximum visibility timeout of SQS.

@@ -4,8 +4,8 @@ import { createTableReader } from '../adapters/dynamodb/table-reader.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Environment } from '../environment.ts';
 import type { ApplyParts } from '../function-parts.ts';
+import type { KeysOf } from '../process/handler/writes.ts';
 import { createProcessEvent, type ProcessDeps, type ProcessEvent } from '../process/process-event.ts';
-import type { KeysOf } from '../process/writes.ts';
 
 type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
   Partial<Pick<Environment<'work'>, 'outboxTable' | 'sequencesTable'>> &

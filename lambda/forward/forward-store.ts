@@ -9,8 +9,8 @@
 
 import { mayBePruned } from '../core/forward/record-life.ts';
 import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
-import { toFailure } from '../process/handle.ts';
-import { runAround } from '../process/hooks.ts';
+import { toFailure } from '../process/handler/handle.ts';
+import { runAround } from '../process/handler/hooks.ts';
 import type { Run, RunResult, Store } from '../process/store.ts';
 import { advanceOrder } from './advance-order.ts';
 import { callRoute } from './call-route.ts';

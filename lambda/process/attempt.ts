@@ -18,7 +18,7 @@ import { commitOutput } from './commit.ts';
 import { SHORT_WAIT } from './contention.ts';
 import { dynamoDbStore } from './dynamodb-store.ts';
 import { errorOutcome } from './error-outcome.ts';
-import { readInput } from './handler-input.ts';
+import { readInput } from './handler/handler-input.ts';
 import { lockBusy, takeLock } from './lock.ts';
 import { exhaustedAttempts } from './release.ts';
 import { hasAttemptLeft } from './retry-limit.ts';

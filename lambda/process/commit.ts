@@ -21,12 +21,12 @@ import { expiryOf } from '../core/inbox/dedup-window.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
 import { busyWait, commitBusy, SHORT_WAIT } from './contention.ts';
-import { toFailure } from './handle.ts';
-import { guardWrites } from './reads.ts';
+import { toFailure } from './handler/handle.ts';
+import { guardWrites } from './handler/reads.ts';
+import type { Steps } from './handler/steps.ts';
+import type { UnitOfWork } from './handler/unit-of-work.ts';
 import { RETRY_BASE } from './retry-write.ts';
-import type { Steps } from './steps.ts';
 import type { Attempt, Run, RunResult } from './store.ts';
-import type { UnitOfWork } from './unit-of-work.ts';
 import { type FinalVerdict, lockLost, type Output, type Rerun, retrySoon } from './verdict.ts';
 
 /** Reserved for the release and the response. */

@@ -3,7 +3,7 @@ import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../core/inbox/commit-position
 import { sequencesOf } from '../core/inbox/sequence.ts';
 import { decideOrder, type OrderedChange, type OrderVerdict, stopOf } from './check-order.ts';
 import { commit, type FinishedWork } from './commit.ts';
-import { guardWrites } from './reads.ts';
+import { guardWrites } from './handler/reads.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Run, RunResult } from './store.ts';
 import { type OutOfOrder, retrySoon } from './verdict.ts';

@@ -4,13 +4,13 @@ import { mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import { type FailureSummary, summarise } from '../core/outcome.ts';
 import { between } from '../core/time.ts';
 import { commitInOrder, findOutOfOrder } from './dynamodb-order.ts';
-import { findTwin, type TwinFound } from './find-twin.ts';
-import { handle, toFailure } from './handle.ts';
-import { createReads, findStaleRead, type StaleRead, toRecordedRead } from './reads.ts';
+import { findTwin, type TwinFound } from './handler/find-twin.ts';
+import { handle, toFailure } from './handler/handle.ts';
+import { createReads, findStaleRead, type StaleRead, toRecordedRead } from './handler/reads.ts';
+import { createSteps } from './handler/steps.ts';
+import { createUnitOfWork, type UnitOfWork } from './handler/unit-of-work.ts';
 import { retryWrite } from './retry-write.ts';
-import { createSteps } from './steps.ts';
 import type { Run, RunResult, Store } from './store.ts';
-import { createUnitOfWork, type UnitOfWork } from './unit-of-work.ts';
 import type { OutOfOrder, Verdict } from './verdict.ts';
 
 /** The store of ordinary handlers. Their writes commit in the same transaction that marks the event as processed. */

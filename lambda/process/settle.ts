@@ -6,7 +6,7 @@ import { expiryOf } from '../core/inbox/dedup-window.ts';
 import type { SequenceConflict } from '../core/inbox/sequence.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import { between } from '../core/time.ts';
-import { TWIN_FORGOTTEN } from './find-twin.ts';
+import { TWIN_FORGOTTEN } from './handler/find-twin.ts';
 import { releaseLock } from './lock.ts';
 import { park, releaseClaim, withdraw, wouldPark } from './release.ts';
 import { uncountedSeconds } from './retry-delay.ts';

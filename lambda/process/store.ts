@@ -10,11 +10,11 @@ import type { AttemptMeasures, Invocation, Telemetry } from '../core/ports.ts';
 import type { DatabaseHealth, RouteCheckResult } from '../core/self-test.ts';
 import type { DurationMs, EpochMs } from '../core/time.ts';
 import type { EventContext } from './event-context.ts';
-import type { HandlerInput } from './handler-input.ts';
+import type { HandlerInput } from './handler/handler-input.ts';
+import type { KeysOf } from './handler/writes.ts';
 import type { JoinDeps } from './join.ts';
 import type { ReleaseDeps } from './release.ts';
 import type { Rerun, Verdict } from './verdict.ts';
-import type { KeysOf } from './writes.ts';
 
 export interface ProcessDeps extends JoinDeps, ReleaseDeps {
   readonly telemetry: Pick<Telemetry, 'warn' | 'attemptMeasured'>;

@@ -2,8 +2,8 @@ import type { Claim } from '../core/inbox/claim.ts';
 import type { CommitRequest } from '../core/inbox/commit-request.ts';
 import type { SequenceConflict } from '../core/inbox/sequence.ts';
 import type { EventOutcome, FailureSummary, ParkReason } from '../core/outcome.ts';
-import type { TwinFound } from './find-twin.ts';
-import type { AttemptFailure } from './handle.ts';
+import type { TwinFound } from './handler/find-twin.ts';
+import type { AttemptFailure } from './handler/handle.ts';
 
 /** A failure of the handler or of its commit. */
 export type Failure =

@@ -22,10 +22,10 @@ import { between, type DurationMs, seconds } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryDelayDeps, retryDelay } from '../process/retry-delay.ts';
-import { isKeptWithoutRule, isWanted, ruleFor } from '../process/rule-for.ts';
-import { redeliveryInfo } from '../process/whole-delivery.ts';
 import type { IdentifiedDelivery } from './identify.ts';
 import { repeatedEntry } from './repeated-entry.ts';
+import { isKeptWithoutRule, isWanted, ruleFor } from './rule-for.ts';
+import { redeliveryInfo } from './whole-delivery.ts';
 
 export interface ReceiveEventsDeps extends Pick<RetryDelayDeps, 'chance' | 'retryAfterSeconds'> {
   readonly processEvent: ProcessEvent;

@@ -10,7 +10,7 @@ import { hashQuery } from '../core/forward/query-hash.ts';
 import type { DeliveryOutcome, Rejection } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { milliseconds } from '../core/time.ts';
-import { reportOutcomes } from '../process/hooks.ts';
+import { reportOutcomes } from '../process/handler/hooks.ts';
 import { MAX_EVENTS } from '../providers/engine/batch.ts';
 import { type HandshakeDeps, hasSignedHandshake, respondToSigned, respondToUnsigned } from './handshake.ts';
 import { identify } from './identify.ts';

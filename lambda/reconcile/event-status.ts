@@ -7,7 +7,7 @@ import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts'
 import type { ListedRow } from '../core/inbox/inbox-record.ts';
 import { checksOrderAtCommit } from '../core/inbox/store-capabilities.ts';
 import { type EpochMs, toIso } from '../core/time.ts';
-import { isWanted } from '../process/rule-for.ts';
+import { isWanted } from '../receive/rule-for.ts';
 
 /** In the order of the summary line. */
 export const RECONCILE_STATUSES = [

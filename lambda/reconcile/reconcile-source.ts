@@ -12,7 +12,7 @@ import type { DedupWindow } from '../core/inbox/dedup-window.ts';
 import type { Invocation } from '../core/ports.ts';
 import { between, hours } from '../core/time.ts';
 import { oneLine, UserError } from '../core/user-error.ts';
-import { isKeptWithoutRule } from '../process/rule-for.ts';
+import { isKeptWithoutRule } from '../receive/rule-for.ts';
 import { chooseApi, lookBackOf } from './choose-api.ts';
 import type { OtherPlaces } from './event-status.ts';
 import { periodUntil } from './period.ts';

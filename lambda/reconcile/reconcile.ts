@@ -9,9 +9,9 @@ import type { InboundEvent } from '../core/event.ts';
 import { type ListedRow, MAX_KEYS_AT_ONCE } from '../core/inbox/inbox-record.ts';
 import type { Clock } from '../core/ports.ts';
 import type { EpochMs } from '../core/time.ts';
-import { isKeptWithoutRule, isWanted } from '../process/rule-for.ts';
 import type { Period, ProviderApi, SentEvent } from '../providers/engine/provider-api.ts';
 import { identify } from '../receive/identify.ts';
+import { isKeptWithoutRule, isWanted } from '../receive/rule-for.ts';
 import { type Coverage, coverageOf } from './coverage.ts';
 import type { Endpoints } from './endpoint.ts';
 import {

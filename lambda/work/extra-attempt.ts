@@ -15,9 +15,9 @@ import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.t
 import { decodeRetryMessage } from '../core/queue/retry-message.ts';
 import { between } from '../core/time.ts';
 import type { EventContext } from '../process/event-context.ts';
-import { reportOutcomes } from '../process/hooks.ts';
+import { reportOutcomes } from '../process/handler/hooks.ts';
 import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
-import { ruleFor } from '../process/rule-for.ts';
+import { ruleFor } from '../receive/rule-for.ts';
 import type { Work, WorkDeps } from './work.ts';
 
 export interface ExtraAttemptDeps extends Omit<WorkDeps, 'events' | 'window'> {

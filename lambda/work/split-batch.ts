@@ -5,10 +5,10 @@ import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts'
 import type { Clock, Telemetry } from '../core/ports.ts';
 import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { epochMs, milliseconds } from '../core/time.ts';
-import { reportOutcomes } from '../process/hooks.ts';
-import { isWanted } from '../process/rule-for.ts';
+import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
 import type { RecordOutcomes } from '../receive/receive-events.ts';
+import { isWanted } from '../receive/rule-for.ts';
 
 export interface SplitBatchDeps {
   readonly events: Pick<EventsQueue, 'sendAll'>;

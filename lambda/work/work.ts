@@ -28,12 +28,12 @@ import { between, type DurationMs, hours, plus, seconds } from '../core/time.ts'
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
 import type { EventContext } from '../process/event-context.ts';
-import { reportOutcomes } from '../process/hooks.ts';
+import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
-import { ruleFor } from '../process/rule-for.ts';
-import { redeliveryInfo } from '../process/whole-delivery.ts';
 import { repeatedEntry } from '../receive/repeated-entry.ts';
+import { ruleFor } from '../receive/rule-for.ts';
+import { redeliveryInfo } from '../receive/whole-delivery.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
 import { isFromExpiredBatch, type SplitBatchDeps, splitBatch } from './split-batch.ts';
 

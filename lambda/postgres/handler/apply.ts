@@ -1,8 +1,8 @@
 import type { HandlerAnswer } from '../../core/handler/handler.ts';
 import { Permanent } from '../../core/handler/handler-errors.ts';
 import { OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
-import type { Steps } from '../../process/steps.ts';
-import { createUnitOfWork, encodeResult, type UnitOfWork } from '../../process/unit-of-work.ts';
+import type { Steps } from '../../process/handler/steps.ts';
+import { createUnitOfWork, encodeResult, type UnitOfWork } from '../../process/handler/unit-of-work.ts';
 import { type Rerun, staleEpoch, type Verdict } from '../../process/verdict.ts';
 import { transactOnce } from '../transaction/retry.ts';
 import type { Observer } from '../transaction/warnings.ts';

@@ -8,7 +8,7 @@ import { decideClaim } from '../../core/inbox/claim-verdict.ts';
 import { expiryOf, mayBeForgotten } from '../../core/inbox/dedup-window.ts';
 import type { EventOrder } from '../../core/inbox/order.ts';
 import type { EpochMs } from '../../core/time.ts';
-import { findTwin, type TwinFound } from '../../process/find-twin.ts';
+import { findTwin, type TwinFound } from '../../process/handler/find-twin.ts';
 import { retryWrite } from '../../process/retry-write.ts';
 import { possiblyApplied } from '../../process/settle.ts';
 import type { Attempt, ProcessDeps } from '../../process/store.ts';

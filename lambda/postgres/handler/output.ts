@@ -1,6 +1,6 @@
 import { largestRowBytes } from '../../core/outbox/outbox-row.ts';
+import { invalidWork } from '../../process/handler/writes.ts';
 import type { Output } from '../../process/verdict.ts';
-import { invalidWork } from '../../process/writes.ts';
 
 /**
  * The limit for an event's messages: DynamoDB's 4 MB per transaction, minus room for the inbox rows.

@@ -1,11 +1,11 @@
 import type { ChangeName } from '../../core/inbox/change-name.ts';
-import { type AttemptFailure, handle, toFailure } from '../../process/handle.ts';
+import { type AttemptFailure, handle, toFailure } from '../../process/handler/handle.ts';
+import { createSteps } from '../../process/handler/steps.ts';
+import { createUnitOfWork } from '../../process/handler/unit-of-work.ts';
+import { invalidWork } from '../../process/handler/writes.ts';
 import { retryWrite } from '../../process/retry-write.ts';
-import { createSteps } from '../../process/steps.ts';
 import type { Run } from '../../process/store.ts';
-import { createUnitOfWork } from '../../process/unit-of-work.ts';
 import type { Prepared, Rerun, Verdict } from '../../process/verdict.ts';
-import { invalidWork } from '../../process/writes.ts';
 import { namedError } from '../transaction/errors.ts';
 import { DATABASE_BUSY } from '../transaction/retry.ts';
 import type { Observer } from '../transaction/warnings.ts';

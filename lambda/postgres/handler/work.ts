@@ -1,5 +1,5 @@
 import type { Work } from '../../core/handler/handler.ts';
-import { invalidWork } from '../../process/writes.ts';
+import { invalidWork } from '../../process/handler/writes.ts';
 import type { PrepareWork, SqlWork } from './types.ts';
 
 const unavailable = (member: string, advice: string) => (): never => {

@@ -22,7 +22,7 @@ import {
   twitch,
   zoom,
 } from '../../../lambda/oncehook.ts';
-import { ruleFor } from '../../../lambda/process/rule-for.ts';
+import { ruleFor } from '../../../lambda/receive/rule-for.ts';
 import { testReceiver } from '../../../packages/local/testing/test-receiver.ts';
 import { aForwarder, attemptOf, publicUrlFor, SECRET } from './a-forwarder.ts';
 

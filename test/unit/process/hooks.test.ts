@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import type { SourceRule } from '../../../lambda/core/handler/handler.ts';
 import type { Hooks, Outcome } from '../../../lambda/core/handler/hooks.ts';
-import { reportOutcomes } from '../../../lambda/process/hooks.ts';
+import { reportOutcomes } from '../../../lambda/process/handler/hooks.ts';
 import { TABLES } from '../../support/config.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';

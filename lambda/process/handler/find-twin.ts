@@ -6,14 +6,14 @@
  *   says nothing about its twin. The row of the `alsoOnce` name may be missing only because it has expired.
  */
 
-import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
-import type { ChangeName } from '../core/inbox/change-name.ts';
-import type { Claim } from '../core/inbox/claim.ts';
-import { decideClaim } from '../core/inbox/claim-verdict.ts';
-import { OUTBOX_SOURCE } from '../core/inbox/inbox-key.ts';
-import type { InboxRow } from '../core/inbox/inbox-row.ts';
-import type { FailureSummary } from '../core/outcome.ts';
-import type { Clock } from '../core/ports.ts';
+import type { InboxStore } from '../../adapters/dynamodb/inbox-store.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
+import type { Claim } from '../../core/inbox/claim.ts';
+import { decideClaim } from '../../core/inbox/claim-verdict.ts';
+import { OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
+import type { InboxRow } from '../../core/inbox/inbox-row.ts';
+import type { FailureSummary } from '../../core/outcome.ts';
+import type { Clock } from '../../core/ports.ts';
 
 /** The reason why a twin prevents the event from being applied. */
 export type TwinFound =

@@ -13,13 +13,13 @@
  * released or committed only after every running step has ended. Otherwise the next attempt could repeat a step that is
  * still running.
  */
-import { OncehookError } from '../core/errors.ts';
-import type { StepOptions } from '../core/handler/handler.ts';
-import type { ChangeName } from '../core/inbox/change-name.ts';
-import type { Claim } from '../core/inbox/claim.ts';
-import { sha256Hex } from '../core/inbox/inbox-key.ts';
-import type { StepRecord } from '../core/inbox/step-record.ts';
-import type { Invocation, Telemetry } from '../core/ports.ts';
+import { OncehookError } from '../../core/errors.ts';
+import type { StepOptions } from '../../core/handler/handler.ts';
+import type { ChangeName } from '../../core/inbox/change-name.ts';
+import type { Claim } from '../../core/inbox/claim.ts';
+import { sha256Hex } from '../../core/inbox/inbox-key.ts';
+import type { StepRecord } from '../../core/inbox/step-record.ts';
+import type { Invocation, Telemetry } from '../../core/ports.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import type { TwinFound } from './find-twin.ts';
 import { hadNoEffect } from './had-no-effect.ts';

@@ -1,4 +1,4 @@
-import { isRetryLater } from '../core/handler/handler-errors.ts';
+import { isRetryLater } from '../../core/handler/handler-errors.ts';
 
 /** Failures of the DNS lookup, the TCP connection or the certificate check, all of which precede the request. */
 const NEVER_CONNECTED =

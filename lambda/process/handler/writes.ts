@@ -1,7 +1,7 @@
-import { type AttributeValue, encodeItem } from '../core/encoding/attribute-value.ts';
-import { OncehookError } from '../core/errors.ts';
-import type { TransactWriteItem } from '../core/handler/handler.ts';
-import type { EncodedWrite } from '../core/inbox/commit-request.ts';
+import { type AttributeValue, encodeItem } from '../../core/encoding/attribute-value.ts';
+import { OncehookError } from '../../core/errors.ts';
+import type { TransactWriteItem } from '../../core/handler/handler.ts';
+import type { EncodedWrite } from '../../core/inbox/commit-request.ts';
 
 /** Returns a table's key attributes. They are known for tables defined in the stack, but not for imported ones. */
 export type KeysOf = (table: string) => readonly string[] | undefined;

@@ -1,11 +1,11 @@
-import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
-import { decodeItem, encodeItem, type Item } from '../core/encoding/attribute-value.ts';
-import { copyValue } from '../core/encoding/copy-value.ts';
-import type { GetInput, QueryInput, QueryOutput } from '../core/handler/reads.ts';
-import type { Claim } from '../core/inbox/claim.ts';
-import type { EncodedWrite } from '../core/inbox/commit-request.ts';
-import { digestOf, type ReadGuard, type ReadTarget } from '../core/inbox/read-guard.ts';
-import { type RecordedRead, stepOf } from '../core/inbox/step-record.ts';
+import type { TableReader } from '../../adapters/dynamodb/table-reader.ts';
+import { decodeItem, encodeItem, type Item } from '../../core/encoding/attribute-value.ts';
+import { copyValue } from '../../core/encoding/copy-value.ts';
+import type { GetInput, QueryInput, QueryOutput } from '../../core/handler/reads.ts';
+import type { Claim } from '../../core/inbox/claim.ts';
+import type { EncodedWrite } from '../../core/inbox/commit-request.ts';
+import { digestOf, type ReadGuard, type ReadTarget } from '../../core/inbox/read-guard.ts';
+import { type RecordedRead, stepOf } from '../../core/inbox/step-record.ts';
 import { invalidWork, isSameKey, tableName } from './writes.ts';
 
 /**

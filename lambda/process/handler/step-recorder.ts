@@ -1,10 +1,10 @@
-import type { InboxStore } from '../adapters/dynamodb/inbox-store.ts';
-import { sizeOfItem } from '../core/encoding/attribute-size.ts';
-import { type AttributeValue, decodeValue } from '../core/encoding/attribute-value.ts';
-import { copyValue } from '../core/encoding/copy-value.ts';
-import { OncehookError } from '../core/errors.ts';
-import { summarise } from '../core/failure.ts';
-import type { Claim } from '../core/inbox/claim.ts';
+import type { InboxStore } from '../../adapters/dynamodb/inbox-store.ts';
+import { sizeOfItem } from '../../core/encoding/attribute-size.ts';
+import { type AttributeValue, decodeValue } from '../../core/encoding/attribute-value.ts';
+import { copyValue } from '../../core/encoding/copy-value.ts';
+import { OncehookError } from '../../core/errors.ts';
+import { summarise } from '../../core/failure.ts';
+import type { Claim } from '../../core/inbox/claim.ts';
 import {
   decodeStepRecord,
   encodeStepRecord,
@@ -12,9 +12,9 @@ import {
   readsRecordName,
   type StepRecord,
   stepOf,
-} from '../core/inbox/step-record.ts';
-import type { Clock } from '../core/ports.ts';
-import { toIso } from '../core/time.ts';
+} from '../../core/inbox/step-record.ts';
+import type { Clock } from '../../core/ports.ts';
+import { toIso } from '../../core/time.ts';
 import { invalidWork } from './writes.ts';
 
 /** The limit for all step results of one event, which keeps the row far below DynamoDB's 400 KB. */

@@ -1,8 +1,8 @@
-import type { AttributeValue } from '../core/encoding/attribute-value.ts';
-import { isOncehookError, isStoreThrottled } from '../core/errors.ts';
-import type { SourceRule, WebhookEvent } from '../core/handler/handler.ts';
-import { isPermanent, isRetryLater } from '../core/handler/handler-errors.ts';
-import type { DurationMs } from '../core/time.ts';
+import type { AttributeValue } from '../../core/encoding/attribute-value.ts';
+import { isOncehookError, isStoreThrottled } from '../../core/errors.ts';
+import type { SourceRule, WebhookEvent } from '../../core/handler/handler.ts';
+import { isPermanent, isRetryLater } from '../../core/handler/handler-errors.ts';
+import type { DurationMs } from '../../core/time.ts';
 import { runAround } from './hooks.ts';
 import { encodeResult, type UnitOfWork } from './unit-of-work.ts';
 import { invalidWork } from './writes.ts';

@@ -1,10 +1,10 @@
-import type { InboundEvent } from '../core/event.ts';
-import { originalOf, summarise } from '../core/failure.ts';
-import type { WebhookEvent } from '../core/handler/handler.ts';
-import type { Hooks, Outcome } from '../core/handler/hooks.ts';
-import type { EventOutcome } from '../core/outcome.ts';
-import type { Clock, Invocation, Telemetry } from '../core/ports.ts';
-import { between, milliseconds, seconds } from '../core/time.ts';
+import type { InboundEvent } from '../../core/event.ts';
+import { originalOf, summarise } from '../../core/failure.ts';
+import type { WebhookEvent } from '../../core/handler/handler.ts';
+import type { Hooks, Outcome } from '../../core/handler/hooks.ts';
+import type { EventOutcome } from '../../core/outcome.ts';
+import type { Clock, Invocation, Telemetry } from '../../core/ports.ts';
+import { between, milliseconds, seconds } from '../../core/time.ts';
 import { invalidWork } from './writes.ts';
 
 /**

@@ -1,20 +1,20 @@
 /** Collects a handler's writes and messages until the commit, which sends them. */
 
-import { sizeOfValue } from '../core/encoding/attribute-size.ts';
-import type { AttributeValue } from '../core/encoding/attribute-value.ts';
-import { encodePayload } from '../core/encoding/json-payload.ts';
-import { encodeStoredValue } from '../core/encoding/stored-value.ts';
-import type { StepOptions, Work } from '../core/handler/handler.ts';
-import { type ChangeName, changeNamed, messageNamed } from '../core/inbox/change-name.ts';
-import type { Claim } from '../core/inbox/claim.ts';
-import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../core/inbox/commit-positions.ts';
-import type { EncodedWrite } from '../core/inbox/commit-request.ts';
-import { OUTBOX_SOURCE, outboxId, sha256Hex } from '../core/inbox/inbox-key.ts';
-import type { EventOrder } from '../core/inbox/order.ts';
-import type { ReadGuard } from '../core/inbox/read-guard.ts';
-import { nextMessageNumber } from '../core/outbox/message-numbers.ts';
-import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../core/outbox/outbox-row.ts';
-import type { Invocation } from '../core/ports.ts';
+import { sizeOfValue } from '../../core/encoding/attribute-size.ts';
+import type { AttributeValue } from '../../core/encoding/attribute-value.ts';
+import { encodePayload } from '../../core/encoding/json-payload.ts';
+import { encodeStoredValue } from '../../core/encoding/stored-value.ts';
+import type { StepOptions, Work } from '../../core/handler/handler.ts';
+import { type ChangeName, changeNamed, messageNamed } from '../../core/inbox/change-name.ts';
+import type { Claim } from '../../core/inbox/claim.ts';
+import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../../core/inbox/commit-positions.ts';
+import type { EncodedWrite } from '../../core/inbox/commit-request.ts';
+import { OUTBOX_SOURCE, outboxId, sha256Hex } from '../../core/inbox/inbox-key.ts';
+import type { EventOrder } from '../../core/inbox/order.ts';
+import type { ReadGuard } from '../../core/inbox/read-guard.ts';
+import { nextMessageNumber } from '../../core/outbox/message-numbers.ts';
+import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../../core/outbox/outbox-row.ts';
+import type { Invocation } from '../../core/ports.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import { guardWrites, type Reads } from './reads.ts';
 import type { Steps } from './steps.ts';

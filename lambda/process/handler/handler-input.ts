@@ -1,15 +1,15 @@
-import { copyValue } from '../core/encoding/copy-value.ts';
-import { summarise, withOriginal } from '../core/failure.ts';
-import { describeIssues } from '../core/handler/describe-issues.ts';
-import type { EventRule, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
-import { isPermanent, isRetryLater, Permanent } from '../core/handler/handler-errors.ts';
-import { storeOf } from '../core/handler/store-of.ts';
-import type { Claim } from '../core/inbox/claim.ts';
-import { readLockKey, resourceLockKey } from '../core/inbox/lock.ts';
-import { type EventOrder, readOrder } from '../core/inbox/order.ts';
-import { checksOrderAtCommit } from '../core/inbox/store-capabilities.ts';
-import { toIso } from '../core/time.ts';
-import { textAt } from '../providers/engine/read-location.ts';
+import { copyValue } from '../../core/encoding/copy-value.ts';
+import { summarise, withOriginal } from '../../core/failure.ts';
+import { describeIssues } from '../../core/handler/describe-issues.ts';
+import type { EventRule, SourceRule, WebhookEvent } from '../../core/handler/handler.ts';
+import { isPermanent, isRetryLater, Permanent } from '../../core/handler/handler-errors.ts';
+import { storeOf } from '../../core/handler/store-of.ts';
+import type { Claim } from '../../core/inbox/claim.ts';
+import { readLockKey, resourceLockKey } from '../../core/inbox/lock.ts';
+import { type EventOrder, readOrder } from '../../core/inbox/order.ts';
+import { checksOrderAtCommit } from '../../core/inbox/store-capabilities.ts';
+import { toIso } from '../../core/time.ts';
+import { textAt } from '../../providers/engine/read-location.ts';
 import { type AttemptFailure, toFailure } from './handle.ts';
 
 /** A validated event, and what its rule derives from it. */
