@@ -30,8 +30,7 @@ import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import { hasCapability } from '../core/inbox/store-capabilities.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, epochMs, milliseconds, plus } from '../core/time.ts';
-import { SHORT_WAIT } from './contention.ts';
-import { retryWrite } from './retry-write.ts';
+import { retryWrite, SHORT_WAIT } from './retry-write.ts';
 
 export interface ClaimDeps {
   readonly inbox: InboxStore;

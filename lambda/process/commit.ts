@@ -20,12 +20,11 @@ import type { CommitRequest } from '../core/inbox/commit-request.ts';
 import { expiryOf } from '../core/inbox/dedup-window.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
-import { busyWait, commitBusy, SHORT_WAIT } from './contention.ts';
 import { toFailure } from './handler/handle.ts';
 import { guardWrites } from './handler/reads.ts';
 import type { Steps } from './handler/steps.ts';
 import type { UnitOfWork } from './handler/unit-of-work.ts';
-import { RETRY_BASE } from './retry-write.ts';
+import { busyWait, commitBusy, RETRY_BASE, SHORT_WAIT } from './retry-write.ts';
 import type { Attempt, Run, RunResult } from './store.ts';
 import { type FinalVerdict, lockLost, type Output, type Rerun, retrySoon } from './verdict.ts';
 
