@@ -97,15 +97,10 @@ export const environmentCredentials: Plugin = requireMatches({
     })),
 });
 
-/** The path by which the functions import the user's module in this repository. */
-const ENTRY = join(root, 'lambda/webhooks.ts');
-
+/** The functions import the user's module as `#entry`. In this repository, package.json maps it to the example. */
 const leaveEntry: Plugin = {
   name: 'leave-entry',
-  setup: ({ onResolve }) =>
-    onResolve({ filter: /\.ts$/ }, ({ path, resolveDir }) =>
-      resolve(resolveDir, path) === ENTRY ? { path: ENTRY_NAME, external: true } : undefined,
-    ),
+  setup: ({ onResolve }) => onResolve({ filter: /^#entry$/ }, () => ({ path: ENTRY_NAME, external: true })),
 };
 
 /**

@@ -1,4 +1,6 @@
 /** Entry point of the consume function, which applies messages from the outbox queue. */
+
+import { consumer } from '#entry';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { mapStack } from '../adapters/source-map.ts';
 import { createSqsClient } from '../adapters/sqs/client.ts';
@@ -7,7 +9,6 @@ import { createConsumerTelemetry } from '../adapters/telemetry/consumer-telemetr
 import { isSyntheticMessage } from '../core/self-test.ts';
 import { UserError } from '../core/user-error.ts';
 import { readEnvironment } from '../environment.ts';
-import { consumer } from '../webhooks.ts';
 import { createConsumeFunction } from './consume-function.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';

@@ -11,7 +11,7 @@ import { checkReconcile } from '../reconcile/choose-api.ts';
 
 async function describe(): Promise<EntryDescription | EntryProblem> {
   try {
-    const module = await import('../webhooks.ts');
+    const module = await import('#entry');
     const described = describeEntry(module);
     // Checked here instead of in `defineSources`, so that only the reconcile function has to bundle the providers' API
     // clients.

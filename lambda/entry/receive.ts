@@ -1,5 +1,6 @@
 /** Entry point of the receive function, which handles providers' deliveries. */
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { sources } from '#entry';
 import { clientLimits } from '../adapters/client-limits.ts';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createHttpsExchange } from '../adapters/provider-keys/https-request.ts';
@@ -11,7 +12,6 @@ import { createTelemetry } from '../adapters/telemetry/telemetry.ts';
 import { summarise } from '../core/outcome.ts';
 import { readEnvironment, readHistoryConfig } from '../environment.ts';
 import { unexpected } from '../receive/respond.ts';
-import { sources } from '../webhooks.ts';
 import { createReceiveFunction } from './receive-function.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';

@@ -3,6 +3,7 @@
  * never received.
  */
 import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { sources } from '#entry';
 import { clientLimits } from '../adapters/client-limits.ts';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createGet, createPost } from '../adapters/http/request.ts';
@@ -11,7 +12,6 @@ import { systemClock } from '../adapters/system.ts';
 import { createReconcileTelemetry } from '../adapters/telemetry/reconcile-telemetry.ts';
 import { seconds } from '../core/time.ts';
 import { readEnvironment, readHistoryConfig } from '../environment.ts';
-import { sources } from '../webhooks.ts';
 import { createReconcileFunction } from './reconcile-function.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';

@@ -1,4 +1,6 @@
 /** Entry point of the work function, which processes messages from the events queue. */
+
+import { sources } from '#entry';
 import { createDynamoClient } from '../adapters/dynamodb/client.ts';
 import { createBodyStore } from '../adapters/s3/body-store.ts';
 import { mapStack } from '../adapters/source-map.ts';
@@ -9,7 +11,6 @@ import { createTelemetry } from '../adapters/telemetry/telemetry.ts';
 import { METRICS } from '../contract.ts';
 import { SELF_TEST_SOURCE } from '../core/self-test.ts';
 import { readEnvironment, readHistoryConfig } from '../environment.ts';
-import { sources } from '../webhooks.ts';
 import { serve } from './serve.ts';
 import { withSelfTest } from './with-self-test.ts';
 import { createWorkFunction } from './work-function.ts';
