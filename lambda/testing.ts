@@ -205,6 +205,7 @@ function claimFor(sample: Sample<unknown>, options: AttemptOptions): Claim {
     lastError: undefined,
     generation: 0,
     isNew: true,
+    notes: {},
     receivedAt: epochMs(receivedAt.getTime()),
     steps: Object.fromEntries(finished),
     event: {

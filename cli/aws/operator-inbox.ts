@@ -1,6 +1,5 @@
-import { randomUUID } from 'node:crypto';
-import { QueryCommand, ScanCommand, UpdateItemCommand, type UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
-import { encodeFreshRow } from '../../lambda/adapters/dynamodb/inbox-item.ts';
+import { QueryCommand, ScanCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
+import { buildClear, buildCreateCleared, buildPark } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';
 import { createReadRecords } from '../../lambda/adapters/dynamodb/read-records.ts';
 import { itemOf } from '../../lambda/adapters/dynamodb/send-commit.ts';
@@ -9,10 +8,7 @@ import type { WireItem } from '../../lambda/adapters/dynamodb/wire-item.ts';
 import { ATTENTION_SHARDS, INBOX } from '../../lambda/contract.ts';
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import type { InboundEvent } from '../../lambda/core/event.ts';
-import { generationAfterClear } from '../../lambda/core/inbox/generation.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
-import { epochMs } from '../../lambda/core/time.ts';
-import { buildPark } from './build-park.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 /** How many rows to read concurrently for a page of the attention index, which contains only their keys. */
@@ -187,69 +183,6 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
           return item !== undefined && isOwnClear(decodeRecord(item), seen, entry) ? 'cleared' : 'changed';
         }
       }),
-  };
-}
-
-/** Builds the update that clears a row. It keeps the claim token, because the next claim's condition checks it. */
-export const buildClear = (table: string, { row }: InboxRecord, entry: HistoryEntry): UpdateItemCommandInput => ({
-  TableName: table,
-  Key: encodeItem({ id: row.key }),
-  UpdateExpression:
-    'SET #status = :cleared, generation = :generation, #history = list_append(if_not_exists(#history, :none), :entry) ' +
-    'REMOVE #attention, #expiresAt, leaseUntilMs, steps, #result, warnings, processedAt',
-  ConditionExpression: 'claimToken = :token AND #status = :seen',
-  ExpressionAttributeNames: {
-    '#status': 'status',
-    '#history': 'history',
-    '#attention': INBOX.attentionAttribute,
-    '#expiresAt': INBOX.ttlAttribute,
-    '#result': 'result',
-  },
-  ExpressionAttributeValues: encodeItem({
-    ':cleared': 'cleared',
-    ':generation': generationAfterClear(row),
-    ':none': [],
-    ':entry': [
-      {
-        at: entry.at,
-        by: entry.by,
-        reason: entry.reason,
-        was: entry.was,
-        ...(entry.processedAt === undefined ? {} : { processedAt: entry.processedAt }),
-      },
-    ],
-    ':token': row.claimToken,
-    ':seen': row.status,
-  }),
-  ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
-});
-
-/**
- * Builds the update that creates a cleared row. Its condition protects the row of a delivery that arrived while the
- * operator was confirming, but accepts an SDK retry of this same request. It uses UpdateItem because operators may not
- * call PutItem.
- */
-function buildCreateCleared(
-  table: string,
-  event: InboundEvent,
-  { at, by, reason, was }: HistoryEntry,
-): UpdateItemCommandInput {
-  const claim = { event, token: randomUUID(), leaseUntil: epochMs(0), expiresAt: undefined, redrivenAt: undefined };
-  const { id: _key, leaseUntilMs: _lease, ...fresh } = encodeFreshRow(claim);
-  const cleared = encodeItem({
-    status: 'cleared',
-    attempts: 0,
-    generation: Date.parse(at),
-    history: [{ at, by, reason, was }],
-  });
-  const attributes = Object.entries({ ...fresh, ...cleared });
-  return {
-    TableName: table,
-    Key: encodeItem({ id: event.key }),
-    UpdateExpression: `SET ${attributes.map(([name]) => `#${name} = :${name}`).join(', ')}`,
-    ConditionExpression: 'attribute_not_exists(id) OR #claimToken = :claimToken',
-    ExpressionAttributeNames: Object.fromEntries(attributes.map(([name]) => [`#${name}`, name])),
-    ExpressionAttributeValues: Object.fromEntries(attributes.map(([name, value]) => [`:${name}`, value])),
   };
 }
 

@@ -28,11 +28,12 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
     invocation,
     deps: { clock, chance },
   } = run;
+  const unsent = { isUnsent: claim.notes.isUnsent };
   const resolved = await resolveTarget(deps, target);
   const { href, route, names } = resolved;
   const state = stateOf(resolved.key);
   const skipped = state.outage.check(clock.now());
-  if (skipped !== undefined) return { verdict: { kind: 'unavailable', error: skipped.cause }, isUnsent: true };
+  if (skipped !== undefined) return { verdict: { kind: 'unavailable', error: skipped.cause }, notes: unsent };
 
   const timeLeft = (): number => between(clock.now(), invocation.endsAt) - seconds(FINISH_SECONDS);
   const timeoutWithin = (limit: number): DurationMs => milliseconds(Math.min(seconds(target.timeoutSeconds), limit));
@@ -43,12 +44,12 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
       const timeout = timeoutWithin(Math.ceil(timeLeft() / 2));
       return probeFailureOf(await sendProbe(deps, resolved, timeout, invocation.signal), names);
     });
-    if (error !== undefined) return { verdict: { kind: 'unavailable', error }, isUnsent: true };
+    if (error !== undefined) return { verdict: { kind: 'unavailable', error }, notes: unsent };
   }
   const remaining = timeLeft();
   // A worker that resumes after its lease must not call the route: another may have finished the event.
   if (remaining <= 0)
-    return { verdict: retrySoon('TooLittleTime', 'Too little time was left to forward the event.'), isUnsent: true };
+    return { verdict: retrySoon('TooLittleTime', 'Too little time was left to forward the event.'), notes: unsent };
 
   const timeout = timeoutWithin(remaining);
   const now = deps.wallClock.now();
@@ -57,7 +58,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
     generation: claim.generation,
     ...(run.deps.reusesEventIds !== true && { replay: isReplay(claim), dedupWindow: run.deps.window }),
     lock: claim.lock,
-    followsRollback: claim.followsRollback,
+    followsRollback: claim.notes.followsRollback,
     deadline: plus(now, timeout),
     recordExpiresAt: toEpochSeconds(plus(now, RECORD_LIFE)),
   };
@@ -80,7 +81,8 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const isDown = response.kind === 'no-answer' && (isUnsent || response.reason !== 'ECONNRESET');
   if (isDown && 'error' in verdict) state.outage.trip(clock.now(), verdict.error);
   const rolledBackWrites = response.kind !== 'no-answer' && response.headers?.[ROUTE_ROLLBACK_HEADER] === 'writes';
-  return { verdict, leavesLock: mayStillRun(response), isUnsent, rolledBackWrites };
+  const notes = { ...(isUnsent && unsent), ...(rolledBackWrites && { followsRollback: true }) };
+  return { verdict, leavesLock: mayStillRun(response), notes };
 }
 
 /** The warnings of a response that finished its event. */

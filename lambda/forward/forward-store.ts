@@ -25,7 +25,7 @@ export const createForwardStore = (deps: ForwardDeps, target: Target): Store => 
   name: 'forward',
   // The only way to ask a route about an earlier commit is to send the event again.
   findEarlierCommit: async ({ claim, deps: { clock } }) =>
-    claim.isUnsent !== true && mayBePruned(claim, clock.now())
+    claim.notes.isUnsent !== true && mayBePruned(claim, clock.now())
       ? { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message: PRUNED } }
       : undefined,
   checkOrder: advanceOrder,

@@ -10,6 +10,7 @@ import { fullJitter } from '../core/backoff.ts';
 import { POSSIBLY_APPLIED } from '../core/handler/sql-handler.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { Claim } from '../core/inbox/claim.ts';
+import { notesOfRun } from '../core/inbox/row-notes.ts';
 import { capabilitiesOf } from '../core/inbox/store-capabilities.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import { between, type DurationMs, milliseconds, seconds } from '../core/time.ts';
@@ -101,12 +102,10 @@ async function runOnce(store: Store, attempt: Running, previous: Rerun | undefin
   const stale = input.order === undefined ? undefined : await store.checkOrder?.(run);
   if (stale !== undefined) return { verdict: stale };
 
-  const { isUnsent } = attempt.claim;
-  // `isUnsent` is reset before the run, because a run that throws may have sent the event.
-  attempt.claim = { ...attempt.claim, isUnsent: false };
+  const notes = notesOfRun(attempt.claim.notes);
+  attempt.claim = { ...attempt.claim, notes };
   const result = await store.runOnce(run);
-  if (result.isUnsent === true) attempt.claim = { ...attempt.claim, isUnsent };
-  if (result.rolledBackWrites === true) attempt.claim = { ...attempt.claim, followsRollback: true };
+  if (result.notes !== undefined) attempt.claim = { ...attempt.claim, notes: { ...notes, ...result.notes } };
   if (result.leavesLock === true) attempt.claim = { ...attempt.claim, lock: undefined };
   return result;
 }
@@ -122,12 +121,12 @@ async function lock(attempt: Running, key: string | undefined, minEpoch?: number
 /** Returns a verdict if the handler must not run. */
 async function check(store: Store, attempt: Attempt): Promise<Verdict | undefined> {
   const { deps, claim, invocation } = attempt;
-  const { ambiguity } = claim;
+  const { ambiguity, unconfirmed } = claim.notes;
   if (between(deps.clock.now(), invocation.endsAt) < MIN_TIME_TO_CLAIM) {
     const error = new Error('too little time was left after the claim');
     return { kind: 'withdraw', error, outcome: { kind: 'too-little-time' } };
   }
-  if (claim.unconfirmed !== undefined) return { kind: 'park', reason: 'unconfirmed', error: claim.unconfirmed };
+  if (unconfirmed !== undefined) return { kind: 'park', reason: 'unconfirmed', error: unconfirmed };
   if (claim.store !== undefined && claim.store !== store.name && ambiguity === undefined) {
     const message = capabilitiesOf(claim.store).changedStoreAdvice;
     return { kind: 'park', reason: 'possibly-applied', error: { name: POSSIBLY_APPLIED, message } };

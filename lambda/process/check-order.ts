@@ -83,7 +83,8 @@ export async function decideOrder(
 
   if (conflicts.length > 0) {
     const isReplayedTie =
-      claim.wasCleared === true && conflicts.every((each) => compareSequences(each.last.sequence, each.sequence) === 0);
+      claim.notes.wasCleared === true &&
+      conflicts.every((each) => compareSequences(each.last.sequence, each.sequence) === 0);
     if (isReplayedTie && isEarly === true && alsoOnce === undefined) return { kind: 'undecided' };
     if (!isReplayedTie && order.scope === undefined && !conflicts.some(({ key }) => key === shared?.key)) {
       // `sequence reset` resets the sequences listed in `conflicts`. The list must include the default scope's sequence
@@ -100,7 +101,7 @@ export async function decideOrder(
   // holder if the event was superseded before its `alsoOnce` name was known.
   if (isSamePosition(last, { sequence: order.sequence, holder: event.key }))
     return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };
-  const hasWaited = claim.orderWaitUntil !== undefined && claim.orderWaitUntil <= deps.clock.now();
+  const hasWaited = claim.notes.orderWaitUntil !== undefined && claim.notes.orderWaitUntil <= deps.clock.now();
   if (!hasWaited) return { kind: 'contested' };
   attempt.warnings.add('order-unverified');
   return { kind: 'in-order', order: { ...order, skipsDefaultScope: true } };

@@ -27,7 +27,7 @@ import { allowsExtraAttempt, type ClaimVerdict, decideClaim, type MessageInfo } 
 import { type DedupWindow, expiryOf, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import { generationOf } from '../core/inbox/generation.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
-import { hasCapability } from '../core/inbox/store-capabilities.ts';
+import { notesOfClaim } from '../core/inbox/row-notes.ts';
 import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type DurationMs, type EpochMs, epochMs, milliseconds, plus } from '../core/time.ts';
 import { retryWrite, SHORT_WAIT } from './retry-write.ts';
@@ -166,24 +166,24 @@ async function act(
     case 'forgotten':
       if (unproven) return { kind: 'expired' };
       return afterWrite(wanted, await send(() => inbox.replaceForgotten(wanted, seen)), 'new');
-    case 'take-over':
-      return afterWrite(
-        wanted,
-        await send(() => inbox.takeOver(wanted, seen, decision)),
-        seen.status === 'claimed' ? 'lapsed' : seen.isUnsent === true ? 'unsent' : 'existing',
-      );
+    case 'take-over': {
+      const result = await send(() => inbox.takeOver(wanted, seen, decision));
+      return seen.status === 'claimed'
+        ? afterWrite(wanted, result, 'lapsed')
+        : afterWrite(wanted, result, 'existing', seen);
+    }
     default:
       return assertNever(decision);
   }
 }
 
-/** `unsent` is an existing row whose event has never been sent to its route. */
-type RowOrigin = 'new' | 'existing' | 'unsent' | 'lapsed';
+type RowOrigin = 'new' | 'existing' | 'lapsed';
 
-function afterWrite(wanted: WantedClaim, result: WriteResult, origin: RowOrigin): Step {
+/** `released` is the row as it was before this claim took it over, if no attempt held it. */
+function afterWrite(wanted: WantedClaim, result: WriteResult, origin: RowOrigin, released?: InboxRow): Step {
   switch (result.kind) {
     case 'written':
-      return claimedBy(wanted, result.row, origin);
+      return claimedBy(wanted, result.row, origin, released);
     case 'exists':
       return { kind: 'look-again', row: result.row };
     case 'gone':
@@ -195,7 +195,7 @@ function afterWrite(wanted: WantedClaim, result: WriteResult, origin: RowOrigin)
   }
 }
 
-const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step => ({
+const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin, released?: InboxRow): Step => ({
   kind: 'claimed',
   fromLapsed: origin === 'lapsed',
   claim: {
@@ -214,15 +214,6 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin): Step 
     generation: generationOf(row),
     isNew: origin === 'new',
     store: row.store,
-    topics: row.topics,
-    ambiguity: row.ambiguity,
-    unconfirmed: row.unconfirmed,
-    followsRollback: row.followsRollback,
-    // A store that can look up its own commits does not need to track whether the event was sent.
-    isUnsent:
-      (origin === 'new' || origin === 'unsent') && row.store !== undefined && !hasCapability(row.store, 'findsCommits'),
-    wasCleared: row.wasCleared,
-    orderWaitUntil: row.orderWaitUntil,
-    clears: row.clears,
+    notes: notesOfClaim(row, origin === 'new' ? origin : released),
   },
 });

@@ -29,6 +29,7 @@ import type { InboundEvent } from '../core/event.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId } from '../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
+import type { RowNotes } from '../core/inbox/row-notes.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import type { Invocation } from '../core/ports.ts';
 import { runAttempt } from './attempt.ts';
@@ -95,15 +96,23 @@ async function withClaim(
   }
 }
 
-const apply = (job: Job, event: InboundEvent, found?: Pick<Claim, 'markers' | 'ambiguity'>): Promise<EventOutcome> =>
+const apply = (
+  job: Job,
+  event: InboundEvent,
+  found: Pick<Claim, 'markers'> & Pick<RowNotes, 'ambiguity'> = {},
+): Promise<EventOutcome> =>
   withClaim(job, event, async (attempt, fromLapsed) => {
     const { claim, context } = attempt;
+    const { notes } = claim;
     // The ambiguity stored on the row still applies after the earlier ID's row expires or `legacyIds` is switched off.
     // Only a forced redrive or `inbox clear` overrides it.
-    const isDecided = context.force === true || claim.wasCleared === true;
-    const ambiguity = isDecided ? undefined : claim.ambiguity;
-    const topics = claim.topics ?? (claim.wasCleared && (await consumedTopics(attempt)));
-    return runAttempt({ ...attempt, claim: { ...claim, ambiguity, topics, ...found } }, fromLapsed);
+    const isDecided = context.force === true || notes.wasCleared === true;
+    const { ambiguity = isDecided ? undefined : notes.ambiguity, ...markers } = found;
+    const topics = notes.topics ?? (notes.wasCleared && (await consumedTopics(attempt)));
+    return runAttempt(
+      { ...attempt, claim: { ...claim, ...markers, notes: { ...notes, ambiguity, topics } } },
+      fromLapsed,
+    );
   });
 
 async function withEarlierIds(job: Job, event: InboundEvent): Promise<EventOutcome> {

@@ -20,8 +20,8 @@ const CONTESTED =
  */
 export async function waitForTwin({ deps, claim, invocation }: Attempt): Promise<FinalVerdict> {
   const now = deps.clock.now();
-  const until = claim.orderWaitUntil ?? plus(now, TWIN_WAIT);
-  if (claim.orderWaitUntil === undefined) {
+  const until = claim.notes.orderWaitUntil ?? plus(now, TWIN_WAIT);
+  if (claim.notes.orderWaitUntil === undefined) {
     await retryWrite(deps, invocation, () => deps.inbox.recordOrderWait(claim, until));
     deps.telemetry.warn(CONTESTED, { source: claim.event.source, eventId: claim.event.eventId });
   }

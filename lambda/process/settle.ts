@@ -74,7 +74,7 @@ async function endClaim(attempt: Attempt, verdict: FinalVerdict): Promise<EventO
       return postpone(attempt, verdict.error);
     case 'park': {
       const { reason, error } = verdict;
-      const parked = reason === 'unconfirmed' ? { ...claim, unconfirmed: error } : claim;
+      const parked = reason === 'unconfirmed' ? { ...claim, notes: { ...claim.notes, unconfirmed: error } } : claim;
       return park(deps, parked, context, invocation, reason, error);
     }
     case 'withdraw':
@@ -112,7 +112,7 @@ async function postpone(attempt: Attempt, error: unknown): Promise<EventOutcome>
   const seconds = uncountedSeconds(deps, context, { kind: 'unavailable' });
   const failure = { kind: 'retry-later', error, seconds } as const;
   if (!wouldPark(deps, claim, context, failure)) return endClaim(attempt, failure);
-  return claim.isUnsent === true
+  return claim.notes.isUnsent === true
     ? endClaim(attempt, { kind: 'park', reason: 'not-sent', error: describeFailure(error, deps.mapStack) })
     : endClaim(attempt, possiblyApplied(attempt, error));
 }

@@ -5,6 +5,7 @@ import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
 import type { EventWarning } from '../core/event-warning.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { Claim } from '../core/inbox/claim.ts';
+import type { RowNotes } from '../core/inbox/row-notes.ts';
 import type { StoreName } from '../core/inbox/store-capabilities.ts';
 import type { AttemptMeasures, Invocation, Telemetry } from '../core/ports.ts';
 import type { DatabaseHealth, RouteCheckResult } from '../core/self-test.ts';
@@ -52,10 +53,8 @@ export interface RunResult extends Partial<Pick<AttemptMeasures, 'handler' | 'co
   readonly verdict: Verdict | Rerun;
   /** Skips the release of the lock: the commit released it, or the handler may still be running elsewhere. */
   readonly leavesLock?: boolean;
-  /** Set if no request carried the event during this run. */
-  readonly isUnsent?: boolean;
-  /** The run made SQL writes that are not known to have committed. Later runs see this as `followsRollback`. */
-  readonly rolledBackWrites?: boolean;
+  /** Changes to the row's notes. */
+  readonly notes?: RowNotes;
 }
 
 /** Runs handlers and commits their work. A store reports what happened; it never releases, parks or queues an event. */

@@ -31,6 +31,7 @@ export const heldBy = (token: string, changes: Partial<Claim> = {}): Claim => ({
   lastError: undefined,
   generation: 0,
   isNew: true,
+  notes: {},
   receivedAt: T0,
   steps: {},
   ...changes,

@@ -17,8 +17,8 @@ const GUARDS: readonly Guard[] = [
   ['../process/attempt', 'claim.isNew ?', 'true ?', 'sends the stored messages and result after a crash, without running the handler'],
   ['../process/attempt', 'earlier !== undefined', 'false', 'finishes an applied event whose attempts are used up'],
   ['../process/attempt', 'earlier !== undefined', 'false', 'finishes an ambiguous event that a forced redrive applied'],
-  ['../adapters/dynamodb/inbox-item', "row['ambiguity'] ??", '', 'keeps an event ambiguous across a database outage'],
-  ['../process/process-event', ': claim.ambiguity', ': undefined', 'keeps an event ambiguous when its claim uses up the invocation'],
+  ['../adapters/dynamodb/row-notes', "row['ambiguity'] ??", '', 'keeps an event ambiguous across a database outage'],
+  ['../process/process-event', ': notes.ambiguity', ': undefined', 'keeps an event ambiguous when its claim uses up the invocation'],
   ['handler/postgres-store', 'attempt.claim.generation', '1', 'replays an applied event after inbox clear'],
   ['handler/postgres-store', 'attempt.claim.generation', '1', 'treats an ID that returns after the dedup window as a new event'],
   ['transaction/tables', 'e.generation < excluded.generation', 'true', 'stops a frozen attempt after its successor applied the event'],
@@ -80,7 +80,7 @@ async function buildEntry(file: string, code: string, replacement: string) {
       {
         name: 'remove-guard',
         setup: ({ onLoad }) =>
-          onLoad({ filter: /postgres|process|inbox-item/ }, ({ path }) => (path === target ? altered : undefined)),
+          onLoad({ filter: /postgres|process|row-notes/ }, ({ path }) => (path === target ? altered : undefined)),
       },
     ],
   });

@@ -11,10 +11,10 @@ import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { isPossiblyApplied } from '../../core/inbox/generation.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { SequenceConflict } from '../../core/inbox/sequence.ts';
-import { topicsAfter } from '../../core/outbox/message-numbers.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import { type EpochMs, type EpochSeconds, toIso } from '../../core/time.ts';
 import { attentionOf, encodeFreshRow } from './inbox-item.ts';
+import { buildNoteUpdate } from './row-notes.ts';
 
 const RETURN_OLD = { ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;
 
@@ -59,6 +59,8 @@ export function buildTakeOver(
   seen: InboxRow,
   counts: AttemptCounts,
 ): UpdateItemCommandInput {
+  const isRedrive = isNewRedrive(seen, wanted.redrivenAt);
+  const notes = buildNoteUpdate('takeOver', { wanted, isRedrive });
   const sets = [
     '#status = :claimed',
     'claimToken = :mine',
@@ -67,10 +69,9 @@ export function buildTakeOver(
     'failures = :failures',
     'bodyHash = :bodyHash',
     'steps = if_not_exists(steps, :noSteps)',
+    ...notes.sets,
   ];
-  const isRedrive = isNewRedrive(seen, wanted.redrivenAt);
   if (isRedrive) sets.push('redrivenAtMs = :redrivenAt');
-  if (wanted.isExtra === true) sets.push('wasRetried = :wasRetried');
   const expires = seen.expiresAt !== undefined && wanted.expiresAt !== undefined;
   if (expires) sets.push('expiresAt = :expiresAt');
   // If the event may have been applied in another store, such as PostgreSQL, the row keeps naming that store. The
@@ -79,19 +80,17 @@ export function buildTakeOver(
   const setsStore = wanted.store !== undefined;
   if (setsStore) sets.push('#store = :store');
   const removesStore = store === undefined && seen.store !== undefined;
-  const removes = [
-    ...(setsStore ? ['expiresAt'] : []),
-    ...(removesStore ? ['#store'] : []),
-    // Remove the `unconfirmed` attribute, so that a redrive with `--process-unconfirmed` overrides only one unconfirmed
-    // response, even if SQS delivers its message again.
-    ...(isRedrive && wanted.resendsUnconfirmed === true ? ['unconfirmed'] : []),
-  ];
+  const removes = [...(setsStore ? ['expiresAt'] : []), ...(removesStore ? ['#store'] : []), ...notes.removes];
   return {
     TableName: table,
     Key: encodeItem({ id: seen.key }),
     UpdateExpression: `SET ${sets.join(', ')}${removes.length === 0 ? '' : ` REMOVE ${removes.join(', ')}`}`,
     ConditionExpression: 'claimToken = :old AND #status = :seen',
-    ExpressionAttributeNames: { '#status': 'status', ...(setsStore || removesStore ? { '#store': 'store' } : {}) },
+    ExpressionAttributeNames: {
+      '#status': 'status',
+      ...notes.names,
+      ...(setsStore || removesStore ? { '#store': 'store' } : {}),
+    },
     ExpressionAttributeValues: encodeItem({
       ':claimed': 'claimed',
       ':mine': wanted.token,
@@ -103,7 +102,7 @@ export function buildTakeOver(
       ':old': seen.claimToken,
       ':seen': seen.status,
       ...(isRedrive ? { ':redrivenAt': wanted.redrivenAt } : {}),
-      ...(wanted.isExtra === true ? { ':wasRetried': true } : {}),
+      ...notes.values,
       ...(expires ? { ':expiresAt': wanted.expiresAt } : {}),
       ...(setsStore ? { ':store': store } : {}),
     }),
@@ -151,42 +150,44 @@ export const buildRecordStep = (
  * because the row is the proof that the event did not finish. The condition ensures that only the claim's holder writes
  * the counts.
  */
-export const buildRelease = (
+export function buildRelease(
   table: string,
   claim: Claim,
   status: 'failed' | 'parked',
   at: EpochMs,
   error: FailureSummary,
   counts: AttemptCounts,
-): UpdateItemCommandInput => ({
-  TableName: table,
-  Key: encodeItem({ id: claim.event.key }),
-  UpdateExpression:
-    'SET #status = :status, attempts = :attempts, failures = :failures, lastError = :error, attention = :attention' +
-    (claim.unconfirmed === undefined ? '' : ', unconfirmed = :unconfirmed') +
-    (claim.isUnsent === true ? ', unsentBy = :mine' : '') +
-    (claim.followsRollback === true ? ', rolledBackBy = if_not_exists(rolledBackBy, :mine)' : '') +
-    `${claim.ambiguity === undefined ? ' REMOVE ambiguity,' : ', ambiguity = :ambiguity REMOVE'} leaseUntilMs, expiresAt`,
-  ConditionExpression: STILL_MINE,
-  ExpressionAttributeNames: { '#status': 'status' },
-  ExpressionAttributeValues: encodeItem({
-    ...fence(claim),
-    ':status': status,
-    ':attempts': counts.attempts,
-    ':failures': counts.failures,
-    ':error': {
-      ...error,
-      at: toIso(at),
-      ...(counts.failingSince !== undefined && { failingSince: toIso(counts.failingSince) }),
-      ...(counts.retryUntil !== undefined && status === 'failed' && { retryUntil: toIso(counts.retryUntil) }),
-      ...(counts.nextAttemptAt !== undefined && status === 'failed' && { nextAttemptAt: toIso(counts.nextAttemptAt) }),
-    },
-    ...(claim.ambiguity === undefined ? {} : { ':ambiguity': { ...claim.ambiguity } }),
-    ...(claim.unconfirmed === undefined ? {} : { ':unconfirmed': { ...claim.unconfirmed } }),
-    ':attention': attentionOf(status, claim.event.key),
-  }),
-  ...RETURN_OLD,
-});
+): UpdateItemCommandInput {
+  const notes = buildNoteUpdate('release', claim);
+  const sets = [
+    '#status = :status, attempts = :attempts, failures = :failures, lastError = :error, attention = :attention',
+    ...notes.sets,
+  ];
+  return {
+    TableName: table,
+    Key: encodeItem({ id: claim.event.key }),
+    UpdateExpression: `SET ${sets.join(', ')} REMOVE ${['leaseUntilMs', 'expiresAt', ...notes.removes].join(', ')}`,
+    ConditionExpression: STILL_MINE,
+    ExpressionAttributeNames: { '#status': 'status', ...notes.names },
+    ExpressionAttributeValues: encodeItem({
+      ...fence(claim),
+      ':status': status,
+      ':attempts': counts.attempts,
+      ':failures': counts.failures,
+      ':error': {
+        ...error,
+        at: toIso(at),
+        ...(counts.failingSince !== undefined && { failingSince: toIso(counts.failingSince) }),
+        ...(counts.retryUntil !== undefined && status === 'failed' && { retryUntil: toIso(counts.retryUntil) }),
+        ...(counts.nextAttemptAt !== undefined &&
+          status === 'failed' && { nextAttemptAt: toIso(counts.nextAttemptAt) }),
+      },
+      ...notes.values,
+      ':attention': attentionOf(status, claim.event.key),
+    }),
+    ...RETURN_OLD,
+  };
+}
 
 /**
  * Finishes an event without applying it, because it is out of order or its twin was applied.
@@ -204,11 +205,7 @@ export const buildSupersede = (
 
 /** Marks the event as processed, either as a single update or as the first item of the transaction. */
 export const buildProcessed = (table: string, request: CommitRequest): Update =>
-  finish(table, request.claim, 'processed', request.committedAt, request.expiresAt, {
-    result: request.result,
-    warnings: request.warnings ?? [],
-    topics: topicsAfter(request.claim.topics ?? [], request.messages),
-  });
+  finish(table, request.claim, 'processed', request.committedAt, request.expiresAt, { commit: request });
 
 function finish(
   table: string,
@@ -217,29 +214,23 @@ function finish(
   at: EpochMs,
   expiresAt: EpochSeconds | undefined,
   {
-    result,
+    commit,
     appliedAs,
     conflicts,
-    topics = [],
-    warnings = [],
   }: {
-    readonly conflicts?: readonly SequenceConflict[] | undefined;
-    readonly topics?: readonly string[];
-    readonly warnings?: readonly string[];
-    readonly result?: CommitRequest['result'];
+    readonly commit?: CommitRequest;
     readonly appliedAs?: string | undefined;
+    readonly conflicts?: readonly SequenceConflict[] | undefined;
   },
 ): Update {
-  const sets = ['#status = :status', 'processedAt = :at'];
-  const removes = ['leaseUntilMs', 'steps', 'lastError', 'ambiguity', 'attention', 'redrivenAtMs', 'heldSequence'];
-  if (claim.store !== undefined) removes.push('unsentBy');
-  if (claim.followsRollback === true) removes.push('rolledBackBy');
+  const result = commit?.result;
+  const notes = buildNoteUpdate('finish', { claim, commit });
+  const sets = ['#status = :status', 'processedAt = :at', ...notes.sets];
+  const removes = ['leaseUntilMs', 'steps', 'lastError', 'attention', 'redrivenAtMs', ...notes.removes];
   if (expiresAt === undefined) removes.push('expiresAt');
   else sets.push('expiresAt = :expiresAt');
   if (result !== undefined) sets.push('#result = :result');
   if (conflicts !== undefined) sets.push('conflicts = :conflicts');
-  if (topics.length > 0) sets.push('topics = :topics');
-  if (warnings.length > 0) sets.push('warnings = :warnings');
   // A superseded twin that an operator cleared, and that is now applied, must lose its `appliedAs`.
   if (appliedAs === undefined) removes.push('appliedAs');
   else sets.push('appliedAs = :appliedAs');
@@ -248,15 +239,18 @@ function finish(
     Key: encodeItem({ id: claim.event.key }),
     UpdateExpression: `SET ${sets.join(', ')} REMOVE ${removes.join(', ')}`,
     ConditionExpression: STILL_MINE,
-    ExpressionAttributeNames: { '#status': 'status', ...(result === undefined ? {} : { '#result': 'result' }) },
+    ExpressionAttributeNames: {
+      '#status': 'status',
+      ...notes.names,
+      ...(result === undefined ? {} : { '#result': 'result' }),
+    },
     ExpressionAttributeValues: {
       ...encodeItem({
         ...fence(claim),
         ':status': status,
         ':at': toIso(at),
         ...(conflicts === undefined ? {} : { ':conflicts': conflicts }),
-        ...(topics.length === 0 ? {} : { ':topics': topics }),
-        ...(warnings.length === 0 ? {} : { ':warnings': warnings }),
+        ...notes.values,
         ...(expiresAt === undefined ? {} : { ':expiresAt': expiresAt }),
         ...(appliedAs === undefined ? {} : { ':appliedAs': appliedAs }),
       }),

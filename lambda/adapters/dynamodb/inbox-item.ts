@@ -6,31 +6,22 @@
 import { createHash } from 'node:crypto';
 import { ATTENTION_SHARDS } from '../../contract.ts';
 import { decodeItem, encodeItem, type Item } from '../../core/encoding/attribute-value.ts';
-import { createFieldReader, type Fields } from '../../core/encoding/fields.ts';
-import { OncehookError } from '../../core/errors.ts';
+import { createFieldReader } from '../../core/encoding/fields.ts';
 import type { InboundEvent } from '../../core/event.ts';
 import { decodeFailure } from '../../core/failure.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
-import {
-  AMBIGUOUS_ID,
-  INBOX_STATUSES,
-  type InboxRow,
-  type RetryTimes,
-  storedType,
-} from '../../core/inbox/inbox-row.ts';
+import { INBOX_STATUSES, type InboxRow, type RetryTimes, storedType } from '../../core/inbox/inbox-row.ts';
 import { decodeStepRecord, type StepRecord } from '../../core/inbox/step-record.ts';
 import { type EpochMs, type EpochSeconds, epochMs, toIso } from '../../core/time.ts';
+import { decodeNotes, instant, unreadableRow } from './row-notes.ts';
 import { fromWire, type WireItem } from './wire-item.ts';
 
 /** Raise it when the stored shape changes, and keep reading every older one. */
 export const SCHEMA_VERSION = 1;
 
-const unreadable = (what: string): OncehookError =>
-  new OncehookError('ROW_UNREADABLE', `an inbox row has ${what}`, { retryable: false });
-
-const { text, count, time, optional } = createFieldReader(unreadable);
+const { text, count, time, optional } = createFieldReader(unreadableRow);
 
 export const encodeFreshRow = (wanted: WantedClaim): Item =>
   encodeItem({
@@ -85,9 +76,9 @@ const described = ({ key, source, eventId, types, receivedAt, bodyHash }: Inboun
 export function decodeRow(item: WireItem): InboxRow {
   const row = decodeItem(fromWire(item));
   if (row['v'] !== SCHEMA_VERSION)
-    throw unreadable(`schema version ${String(row['v'])}; this code reads ${SCHEMA_VERSION}`);
+    throw unreadableRow(`schema version ${String(row['v'])}; this code reads ${SCHEMA_VERSION}`);
   const status = INBOX_STATUSES.find((known) => known === row['status']);
-  if (status === undefined) throw unreadable('an unknown status');
+  if (status === undefined) throw unreadableRow('an unknown status');
   return {
     key: text(row, 'id'),
     source: text(row, 'source'),
@@ -108,20 +99,8 @@ export function decodeRow(item: WireItem): InboxRow {
     generation: optional(row, 'generation', count),
     store: optional(row, 'store', text),
     idRule: optional(row, 'idRule', count),
-    orderWaitUntil: optional(row, 'orderWaitUntilMs', time),
-    heldSequence: optional(row, 'heldSequence', text),
     markerOf: optional(row, 'markerOf', text),
-    topics: Array.isArray(row['topics']) ? row['topics'].map(String) : undefined,
-    ambiguity: ambiguityOf(row),
-    unconfirmed: failureOf(row['unconfirmed']).lastError,
-    // The "not sent" mark is valid only for the claim that wrote it. Any later claim, even by an earlier release,
-    // changes the token and may have sent the event.
-    isUnsent: row['unsentBy'] === row['claimToken'] ? true : undefined,
-    followsRollback: row['rolledBackBy'] === undefined ? undefined : true,
-    wasRetried: row['wasRetried'] === true ? true : undefined,
-    operatorPark: operatorParkOf(row),
-    clears: clearsOf(row['history']),
-    wasCleared: status === 'cleared' || row['history'] !== undefined ? true : undefined,
+    ...decodeNotes(row),
   };
 }
 
@@ -129,12 +108,6 @@ export function decodeRow(item: WireItem): InboxRow {
 export function attentionOf(status: 'failed' | 'parked', key: string): string {
   const shard = createHash('sha256').update(key).digest().readUInt32BE(0) % ATTENTION_SHARDS;
   return `${status}#${shard}`;
-}
-
-function instant(row: Fields, name: string): EpochMs {
-  const at = Date.parse(text(row, name));
-  if (Number.isNaN(at)) throw unreadable(`no valid timestamp in ${name}`);
-  return epochMs(at);
 }
 
 /** A missing or unreadable part is omitted, because it must not make the row unreadable. */
@@ -153,44 +126,8 @@ function failureOf(value: unknown): Pick<InboxRow, 'failedAt' | 'lastError' | ke
   };
 }
 
-/**
- * Reads the `ambiguous-id` error of a row. Earlier releases stored it only as `lastError`, without an `ambiguity`
- * attribute.
- */
-function ambiguityOf(row: Fields): InboxRow['ambiguity'] {
-  const { lastError } = failureOf(row['ambiguity'] ?? row['lastError']);
-  return lastError?.name === AMBIGUOUS_ID ? lastError : undefined;
-}
-
-/**
- * Reads the record of an operator parking the event. It is current if its claim token equals the row's: parking keeps
- * the token, and every later attempt replaces it.
- */
-function operatorParkOf(row: Fields): InboxRow['operatorPark'] {
-  if (row['operatorPark'] === undefined) return undefined;
-  const park: Fields = Object(row['operatorPark']);
-  return {
-    at: instant(park, 'at'),
-    by: text(park, 'by'),
-    reason: String(park['reason'] ?? ''),
-    isCurrent: row['status'] === 'parked' && park['claimToken'] === row['claimToken'],
-  };
-}
-
-/** An entry without a readable time is omitted. */
-function clearsOf(history: unknown): InboxRow['clears'] {
-  if (!Array.isArray(history)) return undefined;
-  return history
-    .map((entry) => ({
-      at: epochMs(Date.parse(entry?.at)),
-      // `cleared` counts as finished, because replaying an event that has no row creates a row with that status.
-      wasFinished: ['processed', 'superseded', 'cleared'].includes(entry?.was),
-    }))
-    .filter(({ at }) => !Number.isNaN(at));
-}
-
 function stepsOf(value: unknown): Readonly<Record<string, StepRecord>> {
   if (value === undefined) return {};
-  if (typeof value !== 'object' || value === null) throw unreadable('no map in steps');
+  if (typeof value !== 'object' || value === null) throw unreadableRow('no map in steps');
   return Object.fromEntries(Object.entries(value).map(([name, step]) => [name, decodeStepRecord(step)]));
 }

@@ -12,7 +12,7 @@ export function decodeRecord(item: WireItem): InboxRecord {
   const fields = decodeItem(fromWire(item));
   // A replayed event keeps the `conflicts` of its earlier outcome, so they are reported only while it is superseded.
   const isStale = row.status === 'superseded' && row.appliedAs === undefined;
-  const warnings = Array.isArray(fields['warnings']) ? fields['warnings'].map(String) : undefined;
+  const { warnings } = row;
   const result = asJson(fields['result']);
   return {
     row,

@@ -23,7 +23,10 @@ export const RECORD_LIFE = /* @__PURE__ */ days(30);
  * lifetime has ended. Clearing an unfinished event before then does not, because the operator was still relying on the
  * record to prevent a duplicate.
  */
-export function mayBePruned({ generation, clears = [] }: Pick<Claim, 'generation' | 'clears'>, now: EpochMs): boolean {
+export function mayBePruned(
+  { generation, notes: { clears = [] } }: Pick<Claim, 'generation' | 'notes'>,
+  now: EpochMs,
+): boolean {
   const hasEnded = (start: number, at: number): boolean => at - start >= RECORD_LIFE - AGE_MARGIN;
   const start = clears.reduce(
     (from, { at, wasFinished }) => (wasFinished || hasEnded(from, at) ? at : from),
@@ -46,5 +49,5 @@ export function minGapToReplace({ replay, dedupWindow }: ForwardedAttempt): numb
 }
 
 /** Whether an operator has cleared the event after it was finished. Clearing an unfinished one only retries it. */
-export const isReplay = ({ clears = [] }: Pick<Claim, 'clears'>): boolean =>
+export const isReplay = ({ notes: { clears = [] } }: Pick<Claim, 'notes'>): boolean =>
   clears.some(({ wasFinished }) => wasFinished);

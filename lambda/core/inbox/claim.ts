@@ -2,8 +2,9 @@ import type { InboundEvent } from '../event.ts';
 import type { FailureSummary } from '../outcome.ts';
 import type { EpochMs, EpochSeconds } from '../time.ts';
 import type { ChangeName } from './change-name.ts';
-import type { InboxRow, RetryTimes } from './inbox-row.ts';
+import type { RetryTimes } from './inbox-row.ts';
 import type { Lock } from './lock.ts';
+import type { RowNotes } from './row-notes.ts';
 import type { StepRecord } from './step-record.ts';
 
 /**
@@ -26,21 +27,8 @@ export interface Claim extends RetryTimes {
   readonly isNew: boolean;
   /** Set if the event may have been committed outside DynamoDB. */
   readonly store?: string | undefined;
-  /** Until when this ordered event waits for a twin event from another source; see `process/check-order.ts`. */
-  readonly orderWaitUntil?: EpochMs | undefined;
-  /** Set if an operator has ever cleared the row. */
-  readonly wasCleared?: true | undefined;
-  readonly clears?: InboxRow['clears'];
-  /** Set if the event may duplicate one stored under an earlier ID rule. It is then parked without running the handler. */
-  readonly ambiguity?: FailureSummary | undefined;
-  /** Set if a route may have applied the event without confirming it. It is then parked without another request. */
-  readonly unconfirmed?: FailureSummary | undefined;
-  /** Set while it is certain that no attempt, including this one, has sent the event to its route. */
-  readonly isUnsent?: boolean | undefined;
-  /** Set once a run of the handler has made SQL writes that were rolled back. A later run should repeat them. */
-  readonly followsRollback?: boolean | undefined;
-  /** The topics of the messages that the event committed before it was replayed. */
-  readonly topics?: readonly string[] | undefined;
+  /** The row's notes, with this attempt's changes. They are stored when the claim ends. */
+  readonly notes: RowNotes;
   /** The `serialize` lock, once it is taken. */
   readonly lock?: Lock | undefined;
   /**

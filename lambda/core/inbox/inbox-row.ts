@@ -1,6 +1,7 @@
 import { cutText } from '../encoding/cut-text.ts';
 import type { FailureSummary } from '../outcome.ts';
 import type { EpochMs, EpochSeconds } from '../time.ts';
+import type { RowNotes } from './row-notes.ts';
 import type { StepRecord } from './step-record.ts';
 
 /**
@@ -24,17 +25,8 @@ export interface RetryTimes {
   readonly nextAttemptAt?: EpochMs | undefined;
 }
 
-/** The latest `events park` of an event. */
-export interface OperatorPark {
-  readonly at: EpochMs;
-  readonly by: string;
-  readonly reason: string;
-  /** Whether the event is still parked by this action. False once an attempt or a replay has followed. */
-  readonly isCurrent: boolean;
-}
-
 /** A decoded inbox row. */
-export interface InboxRow extends RetryTimes {
+export interface InboxRow extends RetryTimes, RowNotes {
   readonly key: string;
   readonly source: string;
   readonly eventId: string;
@@ -68,29 +60,6 @@ export interface InboxRow extends RetryTimes {
    * `process/earlier-ids.ts`.
    */
   readonly markerOf?: string | undefined;
-  /** The topics of the event's messages so far; see `outbox/message-numbers.ts`. */
-  readonly topics?: readonly string[] | undefined;
-  /** Why the event needs an operator's decision before it is applied. */
-  readonly ambiguity?: FailureSummary | undefined;
-  /** Why a route may have applied the event. It stays until a redrive with `--process-unconfirmed` claims the row. */
-  readonly unconfirmed?: FailureSummary | undefined;
-  /** Set if the last claim was released before any request had carried the event to its route. */
-  readonly isUnsent?: true | undefined;
-  /** Set if an attempt of an unfinished event made SQL writes that were rolled back. */
-  readonly followsRollback?: true | undefined;
-  /** Until when this ordered event waits for a twin event from another source; see `process/check-order.ts`. */
-  readonly orderWaitUntil?: EpochMs | undefined;
-  /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */
-  readonly heldSequence?: string | undefined;
-  /** Set if `events retry` has ever claimed the row. */
-  readonly wasRetried?: true | undefined;
-  readonly operatorPark?: OperatorPark | undefined;
-  /** Set if an operator has ever cleared the row. */
-  readonly wasCleared?: true | undefined;
-  /**
-   * Each time that an operator cleared the row, oldest first. Clearing a finished event (`wasFinished`) is a replay.
-   */
-  readonly clears?: readonly { readonly at: EpochMs; readonly wasFinished: boolean }[] | undefined;
 }
 
 /** The error name of an event that is parked as `ambiguous-id`. */

@@ -38,7 +38,7 @@ export async function applyInTransaction(
       attempt.warnings.add(warning);
       deps.telemetry.warn(message, { source, eventId, warning });
     },
-    followsRollback: claim.followsRollback === true,
+    followsRollback: claim.notes.followsRollback === true,
     onRollback: attempt.onRollback,
   };
   const ended = await transactOnce<Verdict | Rerun>({ ...deps, observer }, deadline, async ({ store, runHandler }) => {
@@ -73,7 +73,7 @@ export async function applyInTransaction(
     // Check again if the handler has given a new `alsoOnce` name or the event is a replay. The check before the handler
     // lets a replay with an equal sequence run, because the replay may be a twin of the applied event.
     const after =
-      isNewName || claim.wasCleared === true ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
+      isNewName || claim.notes.wasCleared === true ? await checkChange(attempt, store, { order, alsoOnce }) : undefined;
     if (after !== undefined) return { end: 'rollback', value: after };
     return { end: 'commit', value: { kind: 'applied', output } };
   });

@@ -21,6 +21,7 @@
  */
 import { isOncehookError } from '../../core/errors.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
+import type { RowNotes } from '../../core/inbox/row-notes.ts';
 import { plus, seconds } from '../../core/time.ts';
 import { wouldPark } from '../../process/release.ts';
 import { possiblyApplied } from '../../process/settle.ts';
@@ -54,13 +55,13 @@ export function createPostgresStore(connection: Connection, prune: Prune, phases
         : inspect(toSql(run), { order: run.input.order, isEarly: true }).catch(unavailable),
     async runOnce(given) {
       const run = toSql(given);
-      let rolledBackWrites = false;
+      let notes: RowNotes = {};
       const onRollback = (): void => {
-        rolledBackWrites = true;
+        notes = { followsRollback: true };
       };
       const ended = await runHandler({ ...run, onRollback }, phases);
-      if (ended.kind === 'failure') return { verdict: await confirmFailure(run, ended), rolledBackWrites };
-      return { verdict: ended, conflicts: ended.kind === 'rerun' ? 1 : 0, rolledBackWrites };
+      if (ended.kind === 'failure') return { verdict: await confirmFailure(run, ended), notes };
+      return { verdict: ended, conflicts: ended.kind === 'rerun' ? 1 : 0, notes };
     },
     afterCommit: ({ deps, invocation }) => prune({ ...deps, connection }, invocation),
   };

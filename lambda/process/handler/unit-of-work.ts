@@ -119,7 +119,7 @@ export function createUnitOfWork(
     },
     emit(topic, payload, { group } = {}) {
       checkFits('work.emit', { messages: 1 });
-      const number = nextMessageNumber(claim.topics ?? [], messages, String(topic));
+      const number = nextMessageNumber(claim.notes.topics ?? [], messages, String(topic));
       messages.push(toMessage(outboxId(claim.event.key, number), topic, payload, group));
     },
     async step<T>(name: string, run: (key: string) => Promise<T>, stepOptions: StepOptions<T> = {}) {

@@ -1,6 +1,6 @@
 import { UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { Client, type PoolConfig } from 'pg';
-import { buildClear } from '../../../cli/aws/operator-inbox.ts';
+import { buildClear } from '../../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeRecord } from '../../../lambda/adapters/dynamodb/inbox-record.ts';
 import type { InboundEvent } from '../../../lambda/core/event.ts';
 import type { EventRule, Handler, WebhookEvent } from '../../../lambda/core/handler/handler.ts';

@@ -13,6 +13,7 @@ const request = (changes: Partial<CommitRequest>): CommitRequest => ({
     lastError: undefined,
     generation: 0,
     isNew: true,
+    notes: {},
     receivedAt: T0,
     steps: {},
   },

@@ -106,7 +106,7 @@ it.each([
   (_case, entries, startDay) => {
     const claim = {
       generation: 0,
-      clears: entries.map(({ day, wasFinished }) => ({ at: epochMs(days(day)), wasFinished })),
+      notes: { clears: entries.map(({ day, wasFinished }) => ({ at: epochMs(days(day)), wasFinished })) },
     };
     const end = days(startDay + 30) - hours(1);
 

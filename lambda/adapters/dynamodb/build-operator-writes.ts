@@ -1,0 +1,111 @@
+/** Builds the SDK input of each write that an operator makes to the inbox. */
+
+import { randomUUID } from 'node:crypto';
+import type { UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
+import { INBOX } from '../../contract.ts';
+import { encodeItem } from '../../core/encoding/attribute-value.ts';
+import type { InboundEvent } from '../../core/event.ts';
+import { generationAfterClear } from '../../core/inbox/generation.ts';
+import type { HistoryEntry, InboxRecord } from '../../core/inbox/inbox-record.ts';
+import type { InboxRow } from '../../core/inbox/inbox-row.ts';
+import type { OperatorPark } from '../../core/inbox/row-notes.ts';
+import { epochMs, toIso } from '../../core/time.ts';
+import { attentionOf, encodeFreshRow } from './inbox-item.ts';
+import { buildNoteUpdate } from './row-notes.ts';
+
+/**
+ * Builds the update that parks a failed row for an operator. The status condition stops the update from overwriting a
+ * replay. The claim token condition stops it from parking an event that was attempted in the meantime: the row would
+ * record an outdated token with the park, so messages already in the queue would unpark the event.
+ */
+export const buildPark = (
+  table: string,
+  { key, claimToken }: InboxRow,
+  { at, by, reason }: Omit<OperatorPark, 'isCurrent'>,
+): UpdateItemCommandInput => ({
+  TableName: table,
+  Key: encodeItem({ id: key }),
+  UpdateExpression:
+    'SET #status = :parked, attention = :attention, operatorPark = :park REMOVE lastError.nextAttemptAt, lastError.retryUntil',
+  ConditionExpression: 'claimToken = :token AND #status = :failed',
+  ExpressionAttributeNames: { '#status': 'status' },
+  ExpressionAttributeValues: encodeItem({
+    ':parked': 'parked',
+    ':attention': attentionOf('parked', key),
+    ':park': { at: toIso(at), by, reason, claimToken },
+    ':token': claimToken,
+    ':failed': 'failed',
+  }),
+  ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
+});
+
+/** Builds the update that clears a row. It keeps the claim token, because the next claim's condition checks it. */
+export function buildClear(table: string, { row }: InboxRecord, entry: HistoryEntry): UpdateItemCommandInput {
+  const notes = buildNoteUpdate('clear', undefined);
+  const sets = [
+    '#status = :cleared, generation = :generation, #history = list_append(if_not_exists(#history, :none), :entry)',
+    ...notes.sets,
+  ];
+  const removes = ['#attention, #expiresAt, leaseUntilMs, steps, #result, processedAt', ...notes.removes];
+  return {
+    TableName: table,
+    Key: encodeItem({ id: row.key }),
+    UpdateExpression: `SET ${sets.join(', ')} REMOVE ${removes.join(', ')}`,
+    ConditionExpression: 'claimToken = :token AND #status = :seen',
+    ExpressionAttributeNames: {
+      '#status': 'status',
+      '#history': 'history',
+      '#attention': INBOX.attentionAttribute,
+      '#expiresAt': INBOX.ttlAttribute,
+      '#result': 'result',
+      ...notes.names,
+    },
+    ExpressionAttributeValues: encodeItem({
+      ':cleared': 'cleared',
+      ':generation': generationAfterClear(row),
+      ':none': [],
+      ':entry': [
+        {
+          at: entry.at,
+          by: entry.by,
+          reason: entry.reason,
+          was: entry.was,
+          ...(entry.processedAt === undefined ? {} : { processedAt: entry.processedAt }),
+        },
+      ],
+      ':token': row.claimToken,
+      ':seen': row.status,
+      ...notes.values,
+    }),
+    ReturnValuesOnConditionCheckFailure: 'ALL_OLD',
+  };
+}
+
+/**
+ * Builds the update that creates a cleared row. Its condition protects the row of a delivery that arrived while the
+ * operator was confirming, but accepts an SDK retry of this same request. It uses UpdateItem because operators may not
+ * call PutItem.
+ */
+export function buildCreateCleared(
+  table: string,
+  event: InboundEvent,
+  { at, by, reason, was }: HistoryEntry,
+): UpdateItemCommandInput {
+  const claim = { event, token: randomUUID(), leaseUntil: epochMs(0), expiresAt: undefined, redrivenAt: undefined };
+  const { id: _key, leaseUntilMs: _lease, ...fresh } = encodeFreshRow(claim);
+  const cleared = encodeItem({
+    status: 'cleared',
+    attempts: 0,
+    generation: Date.parse(at),
+    history: [{ at, by, reason, was }],
+  });
+  const attributes = Object.entries({ ...fresh, ...cleared });
+  return {
+    TableName: table,
+    Key: encodeItem({ id: event.key }),
+    UpdateExpression: `SET ${attributes.map(([name]) => `#${name} = :${name}`).join(', ')}`,
+    ConditionExpression: 'attribute_not_exists(id) OR #claimToken = :claimToken',
+    ExpressionAttributeNames: Object.fromEntries(attributes.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeValues: Object.fromEntries(attributes.map(([name, value]) => [`:${name}`, value])),
+  };
+}

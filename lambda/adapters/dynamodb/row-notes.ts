@@ -1,0 +1,179 @@
+/** How each note of an inbox row is stored: its attributes, and what each transition of the row does to them. */
+
+import { createFieldReader, type Fields } from '../../core/encoding/fields.ts';
+import { OncehookError } from '../../core/errors.ts';
+import { decodeFailure } from '../../core/failure.ts';
+import type { Claim, WantedClaim } from '../../core/inbox/claim.ts';
+import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import { AMBIGUOUS_ID } from '../../core/inbox/inbox-row.ts';
+import type { RowNotes } from '../../core/inbox/row-notes.ts';
+import { topicsAfter } from '../../core/outbox/message-numbers.ts';
+import type { FailureSummary } from '../../core/outcome.ts';
+import { type EpochMs, epochMs } from '../../core/time.ts';
+
+const REMOVE = 'remove';
+
+/** `first` sets an attribute only if it is absent. `undefined` leaves the attribute as it is. */
+type AttributeChange = { readonly set: unknown } | { readonly first: unknown } | typeof REMOVE | undefined;
+
+/** What each transition knows. */
+interface Transitions {
+  readonly takeOver: { readonly wanted: WantedClaim; readonly isRedrive: boolean };
+  /** The row becomes `failed` or `parked`. */
+  readonly release: Claim;
+  /** The row becomes `processed`, or `superseded` if there is no commit. */
+  readonly finish: { readonly claim: Claim; readonly commit: CommitRequest | undefined };
+  readonly clear: undefined;
+}
+
+/** For each transition that affects a note, the changes by attribute name. */
+type Changes = {
+  readonly [T in keyof Transitions]?: (given: Transitions[T]) => Readonly<Record<string, AttributeChange>>;
+};
+
+const setIf = (isSet: boolean | undefined, value: unknown): AttributeChange =>
+  isSet === true ? { set: value } : undefined;
+const setList = (list: readonly string[] = []): AttributeChange => setIf(list.length > 0, list);
+
+const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row: Fields) => RowNotes[N] } } = {
+  topics: {
+    read: (row) => textsOf(row['topics']),
+    finish: ({ claim, commit }) => ({
+      topics: commit && setList(topicsAfter(claim.notes.topics ?? [], commit.messages)),
+    }),
+  },
+  warnings: {
+    read: (row) => textsOf(row['warnings']),
+    finish: ({ commit }) => ({ warnings: setList(commit?.warnings) }),
+    clear: () => ({ warnings: REMOVE }),
+  },
+  ambiguity: {
+    read: ambiguityOf,
+    release: ({ notes: { ambiguity } }) => ({
+      ambiguity: ambiguity === undefined ? REMOVE : { set: { ...ambiguity } },
+    }),
+    finish: () => ({ ambiguity: REMOVE }),
+  },
+  unconfirmed: {
+    read: (row) => failureIn(row['unconfirmed']),
+    // A redrive with `--process-unconfirmed` overrides only one unconfirmed response, even if SQS delivers its message
+    // again.
+    takeOver: ({ wanted, isRedrive }) =>
+      isRedrive && wanted.resendsUnconfirmed === true ? { unconfirmed: REMOVE } : {},
+    release: ({ notes: { unconfirmed } }) => ({ unconfirmed: unconfirmed && { set: { ...unconfirmed } } }),
+  },
+  isUnsent: {
+    // The mark is valid only for the claim that wrote it. Any later claim, even by an earlier release, changes the
+    // token and may have sent the event.
+    read: (row) => (row['unsentBy'] === row['claimToken'] ? true : undefined),
+    release: ({ notes, token }) => ({ unsentBy: setIf(notes.isUnsent, token) }),
+    finish: ({ claim }) => (claim.store === undefined ? {} : { unsentBy: REMOVE }),
+  },
+  followsRollback: {
+    read: (row) => (row['rolledBackBy'] === undefined ? undefined : true),
+    release: ({ notes, token }) => (notes.followsRollback === true ? { rolledBackBy: { first: token } } : {}),
+    finish: ({ claim }) => (claim.notes.followsRollback === true ? { rolledBackBy: REMOVE } : {}),
+  },
+  orderWaitUntil: { read: (row) => optional(row, 'orderWaitUntilMs', time) },
+  heldSequence: {
+    read: (row) => optional(row, 'heldSequence', text),
+    finish: () => ({ heldSequence: REMOVE }),
+  },
+  wasRetried: {
+    read: (row) => (row['wasRetried'] === true ? true : undefined),
+    takeOver: ({ wanted }) => ({ wasRetried: setIf(wanted.isExtra, true) }),
+  },
+  operatorPark: { read: operatorParkOf },
+  wasCleared: { read: (row) => (row['status'] === 'cleared' || row['history'] !== undefined ? true : undefined) },
+  clears: { read: (row) => clearsOf(row['history']) },
+};
+
+const ENTRIES = Object.entries(NOTES);
+
+/** @throws OncehookError `ROW_UNREADABLE` */
+export function decodeNotes(row: Fields): RowNotes {
+  const notes: Record<string, unknown> = {};
+  for (const [name, { read }] of ENTRIES) notes[name] = read(row);
+  return notes;
+}
+
+/** The parts of an update expression. `values` are not yet encoded. */
+export interface NoteUpdate {
+  readonly sets: string[];
+  readonly removes: string[];
+  readonly names: Record<string, string>;
+  readonly values: Record<string, unknown>;
+}
+
+/** Builds what a transition does to the notes. */
+export function buildNoteUpdate<T extends keyof Transitions>(transition: T, given: Transitions[T]): NoteUpdate {
+  const update: NoteUpdate = { sets: [], removes: [], names: {}, values: {} };
+  for (const [, note] of ENTRIES) {
+    const changes: Changes = note;
+    for (const [name, change] of Object.entries(changes[transition]?.(given) ?? {})) {
+      if (change === undefined) continue;
+      update.names[`#${name}`] = name;
+      if (change === REMOVE) {
+        update.removes.push(`#${name}`);
+        continue;
+      }
+      update.sets.push(`#${name} = ${'set' in change ? `:${name}` : `if_not_exists(#${name}, :${name})`}`);
+      update.values[`:${name}`] = 'set' in change ? change.set : change.first;
+    }
+  }
+  return update;
+}
+
+export const unreadableRow = (what: string): OncehookError =>
+  new OncehookError('ROW_UNREADABLE', `an inbox row has ${what}`, { retryable: false });
+
+const { text, time, optional } = createFieldReader(unreadableRow);
+
+/** Reads an ISO 8601 attribute. */
+export function instant(row: Fields, name: string): EpochMs {
+  const at = Date.parse(text(row, name));
+  if (Number.isNaN(at)) throw unreadableRow(`no valid timestamp in ${name}`);
+  return epochMs(at);
+}
+
+const textsOf = (value: unknown): readonly string[] | undefined =>
+  Array.isArray(value) ? value.map(String) : undefined;
+
+const failureIn = (value: unknown): FailureSummary | undefined =>
+  typeof value === 'object' && value !== null ? decodeFailure(value) : undefined;
+
+/**
+ * Reads the `ambiguous-id` error of a row. Earlier releases stored it only as `lastError`, without an `ambiguity`
+ * attribute.
+ */
+function ambiguityOf(row: Fields): RowNotes['ambiguity'] {
+  const error = failureIn(row['ambiguity'] ?? row['lastError']);
+  return error?.name === AMBIGUOUS_ID ? error : undefined;
+}
+
+/**
+ * Reads the record of an operator parking the event. It is current if its claim token equals the row's: parking keeps
+ * the token, and every later attempt replaces it.
+ */
+function operatorParkOf(row: Fields): RowNotes['operatorPark'] {
+  if (row['operatorPark'] === undefined) return undefined;
+  const park: Fields = Object(row['operatorPark']);
+  return {
+    at: instant(park, 'at'),
+    by: text(park, 'by'),
+    reason: String(park['reason'] ?? ''),
+    isCurrent: row['status'] === 'parked' && park['claimToken'] === row['claimToken'],
+  };
+}
+
+/** An entry without a readable time is omitted. */
+function clearsOf(history: unknown): RowNotes['clears'] {
+  if (!Array.isArray(history)) return undefined;
+  return history
+    .map((entry) => ({
+      at: epochMs(Date.parse(entry?.at)),
+      // `cleared` counts as finished, because replaying an event that has no row creates a row with that status.
+      wasFinished: ['processed', 'superseded', 'cleared'].includes(entry?.was),
+    }))
+    .filter(({ at }) => !Number.isNaN(at));
+}

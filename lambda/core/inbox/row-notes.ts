@@ -1,0 +1,71 @@
+/**
+ * The state that features keep on an inbox row. The claim carries it and a store returns changes to it, so the attempt
+ * driver passes it on without knowing its fields.
+ *
+ * To add a note, declare it here, and say how it is stored in `adapters/dynamodb/row-notes.ts`.
+ */
+
+import type { FailureSummary } from '../outcome.ts';
+import type { EpochMs } from '../time.ts';
+import { hasCapability } from './store-capabilities.ts';
+
+/** The latest `events park` of an event. */
+export interface OperatorPark {
+  readonly at: EpochMs;
+  readonly by: string;
+  readonly reason: string;
+  /** Whether the event is still parked by this action. False once an attempt or a replay has followed. */
+  readonly isCurrent: boolean;
+}
+
+export interface RowNotes {
+  /** The topics of the event's messages so far; see `outbox/message-numbers.ts`. */
+  readonly topics?: readonly string[] | undefined;
+  /** The warnings of the attempt that processed the event; see `core/event-warning.ts`. */
+  readonly warnings?: readonly string[] | undefined;
+  /** Set if the event may duplicate one stored under an earlier ID rule. It is then parked without running the handler. */
+  readonly ambiguity?: FailureSummary | undefined;
+  /**
+   * Set if a route may have applied the event without confirming it. The event is then parked without another request,
+   * until a redrive with `--process-unconfirmed` claims the row.
+   */
+  readonly unconfirmed?: FailureSummary | undefined;
+  /** Set while it is certain that no attempt has sent the event to its route. */
+  readonly isUnsent?: boolean | undefined;
+  /** Set once a run of an unfinished event has made SQL writes that were rolled back. A later run should repeat them. */
+  readonly followsRollback?: boolean | undefined;
+  /** Until when this ordered event waits for a twin event from another source; see `process/check-order.ts`. */
+  readonly orderWaitUntil?: EpochMs | undefined;
+  /** The key of the sequence that an unfinished forwarded event has advanced; see `forward/advance-order.ts`. */
+  readonly heldSequence?: string | undefined;
+  /** Set if `events retry` has ever claimed the row. */
+  readonly wasRetried?: true | undefined;
+  readonly operatorPark?: OperatorPark | undefined;
+  /** Set if an operator has ever cleared the row. */
+  readonly wasCleared?: true | undefined;
+  /**
+   * Each time that an operator cleared the row, oldest first. Clearing a finished event (`wasFinished`) is a replay.
+   */
+  readonly clears?: readonly { readonly at: EpochMs; readonly wasFinished: boolean }[] | undefined;
+}
+
+/**
+ * The notes that a claim starts with.
+ *
+ * @param row The row as the claim left it.
+ * @param before The notes of the released row that the claim took over, or `new` if the claim created the row.
+ */
+export const notesOfClaim = (
+  row: RowNotes & { readonly store?: string | undefined },
+  before: RowNotes | 'new' | undefined,
+): RowNotes => ({
+  ...row,
+  // A store that can look up its own commits does not need to track whether the event was sent.
+  isUnsent:
+    (before === 'new' || before?.isUnsent === true) &&
+    row.store !== undefined &&
+    !hasCapability(row.store, 'findsCommits'),
+});
+
+/** The notes that hold from the start of a run. They are stored if the run throws, and so may have sent the event. */
+export const notesOfRun = (notes: RowNotes): RowNotes => ({ ...notes, isUnsent: false });
