@@ -14,10 +14,11 @@
 import { withExpiry } from '../../lambda/core/history/history-record.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
 import { encodeRetryMessage } from '../../lambda/core/queue/retry-message.ts';
-import { epochMs, milliseconds } from '../../lambda/core/time.ts';
+import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { AuditInfo } from '../confirm.ts';
 import { requireControl } from '../pause/require-control.ts';
+import { createPace } from './bulk.ts';
 import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
 import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
 import type { ActionResult } from './resolve-parked.ts';
@@ -25,12 +26,6 @@ import { obstacleOf } from './select-waiting.ts';
 
 /** Retries or parks one event. The result has the reason if the event was skipped. */
 export type WaitingAction = (event: KnownEvent) => Promise<ActionResult>;
-
-/**
- * Events per second. It is half of the default `workConcurrency`, so a route that takes a second still leaves capacity
- * for new events.
- */
-export const DEFAULT_RATE = 25;
 
 /** @throws UserError without history, or for a stack that an earlier release deployed. */
 export async function openControl(services: EventServices, command: 'retry' | 'park'): Promise<HistoryServices> {
@@ -45,14 +40,12 @@ export async function openControl(services: EventServices, command: 'retry' | 'p
 
 /** @param rate The most messages to send per second. */
 export function createRetry({ deployment }: HistoryServices, clock: Clock, rate: number): WaitingAction {
-  let nextAt = 0;
+  const pace = createPace(clock, rate);
   return async (event) => {
     const { key } = summaryOf(event);
     const obstacle = obstacleOf(event);
     if (obstacle !== undefined) return skipped(key, obstacle);
-    const now = clock.now();
-    if (nextAt > now) await clock.sleep(milliseconds(Math.ceil(nextAt - now)));
-    nextAt = Math.max(nextAt, now) + 1000 / rate;
+    await pace();
     const queue = await deployment.queue('events');
     await queue.send({ body: encodeRetryMessage(key), attributes: {}, fifo: undefined, tenant: splitKey(key).source });
     return { key, ok: true, message: 'queued for an extra attempt' };

@@ -1,24 +1,22 @@
 import { type Command, Option } from 'commander';
-import { epochMs } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { confirm, requireAuditInfo } from '../confirm.ts';
-import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { requireAuditInfo } from '../confirm.ts';
+import type { Context, ExitCode } from '../context.ts';
 import { openTarget, wholeNumber, withTargetOptions } from '../options.ts';
 import { isStopped } from '../pause/pause.ts';
-import { printable } from '../printable.ts';
-import { createPark, createRetry, DEFAULT_RATE, openControl, type WaitingAction } from './control-waiting.ts';
+import { type BulkOptions, type Candidate, DEFAULT_RATE, previewAndRun, type Selection, selectionOf } from './bulk.ts';
+import { createPark, createRetry, openControl } from './control-waiting.ts';
 import { type HistoryServices, openEventServices } from './event-services.ts';
-import { type KnownEvent, splitKey, summaryOf } from './event-summary.ts';
+import type { KnownEvent } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from './filter-options.ts';
-import { asJsonLine, countOf, nameOf, summaryAsLine } from './report.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
 import { requireEvent } from './show-event.ts';
 
-interface WaitingOptions extends FilterOptions {
+interface WaitingOptions extends FilterOptions, BulkOptions {
   readonly all?: true;
-  readonly limit?: number;
-  readonly yes?: true;
 }
+
+const NO_LONGER_WAITING = 'No longer waiting';
 
 type Named = readonly [source: string | undefined, id: string | undefined];
 
@@ -44,8 +42,10 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
       const services = await open('retry', [source, id], options, context);
       if (isStopped(await (await services.deployment.worker()).state()))
         context.terminal.note('The worker is paused, so the attempts will run after: oncehook resume');
-      const retry = createRetry(services, context.clock, options.rate);
-      end(await run({ verb: 'Retry', kind: 'queued', act: retry }, services, [source, id], options, context));
+      const selection = await select(services, [source, id], options);
+      const act = createRetry(services, context.clock, options.rate);
+      const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
+      end(await previewAndRun({ verb: 'Retry', kind: 'queued', selection, act, missed }, options, context));
     });
 
   add('park')
@@ -65,15 +65,11 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
         const decision = { by: options.by ?? context.operatorName(), reason: options.reason ?? 'no reason given' };
         requireAuditInfo(decision);
         const services = await open('park', [source, id], options, context);
-        end(
-          await run(
-            { verb: 'Park', kind: 'parked', act: createPark(services, decision) },
-            services,
-            [source, id],
-            options,
-            context,
-          ),
-        );
+        const selection = await select(services, [source, id], options);
+        const act = createPark(services, decision);
+        // A missed event may have been in the middle of an attempt, and can fail again.
+        const missed = { why: NO_LONGER_WAITING };
+        end(await previewAndRun({ verb: 'Park', kind: 'parked', selection, act, missed }, options, context));
       },
     );
 }
@@ -93,88 +89,19 @@ async function open(
   return openControl(await openEventServices(await openTarget(options, context), context.clock), command);
 }
 
-interface Plan {
-  readonly verb: 'Retry' | 'Park';
-  readonly kind: 'queued' | 'parked';
-  readonly act: WaitingAction;
-}
-
-/** How many events to preview: about one screen. */
-const PREVIEWED = 20;
-const PROGRESS_EVERY = 100;
-
-type Selection = () => AsyncIterable<KnownEvent> | Iterable<KnownEvent>;
-
-/**
- * Returns a function that lists the selected events. It is called once for the preview and again for the action, so the
- * events need not be kept in memory. The second call excludes events that arrived after the preview.
- */
 async function select(services: HistoryServices, [source, id]: Named, options: WaitingOptions): Promise<Selection> {
   if (source !== undefined && id !== undefined) {
     const event = await requireEvent(services, source, id);
-    return () => [event];
+    return () => [candidateOf(event)];
   }
-  const filter = await filterOf(options, services);
-  let to = epochMs(0);
-  let isPreview = true;
-  return async function* () {
-    for await (const event of selectWaiting(services, isPreview ? filter : { ...filter, to })) {
-      to = epochMs(Math.max(to, event.record?.receivedAt ?? 0));
-      yield event;
-    }
-    isPreview = false;
-  };
+  return selectionOf(await filterOf(options, services), async function* (filter) {
+    for await (const event of selectWaiting(services, filter)) yield candidateOf(event);
+  });
 }
 
-async function run(
-  { verb, kind, act }: Plan,
-  services: HistoryServices,
-  named: Named,
-  options: WaitingOptions,
-  context: Context,
-): Promise<ExitCode> {
-  const { terminal } = context;
-  const selection = await select(services, named, options);
-  const { limit = Number.POSITIVE_INFINITY } = options;
-  const obstacles = new Map<string, number>();
-  let eligible = 0;
-  for await (const event of selection()) {
-    const obstacle = obstacleOf(event);
-    if (obstacle !== undefined) obstacles.set(obstacle, (obstacles.get(obstacle) ?? 0) + 1);
-    else if (++eligible <= Math.min(limit, PREVIEWED)) terminal.note(summaryAsLine(summaryOf(event)));
-  }
-  const total = Math.min(eligible, limit);
-  if (total > PREVIEWED) terminal.note(`… and ${total - PREVIEWED} more`);
-  for (const [obstacle, count] of obstacles) terminal.note(`Skipping ${countOf(count)}: ${obstacle}`);
-  terminal.note(`${countOf(total)} to ${verb.toLowerCase()}.`);
-  let isComplete = obstacles.size === 0;
-  if (total === 0) return isComplete ? EXIT.done : EXIT.unexpected;
-  await confirm(terminal, `${verb} ${countOf(total)}?`, options.yes === true);
-
-  return context.untilInterrupted(async (interruption) => {
-    let done = 0;
-    try {
-      for await (const event of selection()) {
-        if (done === total) break;
-        if (interruption.aborted) {
-          terminal.note('Interrupted. It is safe to run the command again.');
-          return EXIT.unexpected;
-        }
-        if (obstacleOf(event) !== undefined) continue;
-        const { key, ok, message } = await act(event);
-        const result = { kind: ok ? kind : 'skipped', ...splitKey(key), message };
-        terminal.print(options.json === true ? asJsonLine(result) : `${nameOf(result)}  ${printable(message)}`);
-        isComplete &&= ok;
-        if (ok && ++done % PROGRESS_EVERY === 0) terminal.note(`${done} of ${total}`);
-      }
-      if (isComplete && done < total) terminal.note(`No longer waiting: ${countOf(total - done)}.`);
-      // `events park` is incomplete if it missed an event: that event may have been in the middle of an attempt, and
-      // can fail again.
-      return isComplete && (kind === 'queued' || done === total) ? EXIT.done : EXIT.unexpected;
-    } finally {
-      terminal.note(`${countOf(done)} ${kind}.`);
-    }
-  });
+function candidateOf(event: KnownEvent): Candidate {
+  const why = obstacleOf(event);
+  return { event, skip: why === undefined ? undefined : { why } };
 }
 
 const EXIT_CODES = `

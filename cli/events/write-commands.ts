@@ -6,6 +6,7 @@ import { visibleWindow } from '../doctor/checks.ts';
 import { openTarget, type TargetOptions } from '../options.ts';
 import { isOrdered } from '../sequence/is-ordered.ts';
 import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
+import { PREVIEWED, runBulk } from './bulk.ts';
 import { eraseEvent, findBatchSiblings, unerasableLocations } from './erase.ts';
 import { type HistoryServices, openEventServices, requireHistory } from './event-services.ts';
 import { detailOf, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
@@ -29,11 +30,6 @@ export interface AuditOptions extends TargetOptions {
 export interface EraseOptions extends FilterOptions, AuditOptions {
   readonly wholeBatch?: true;
 }
-
-const PROGRESS_EVERY = 100;
-
-/** How many events to preview: about one screen. */
-const PREVIEWED = 20;
 
 const SKIPPED: readonly (readonly [BackfillVerdict, string])[] = [
   ['no-handler', 'the deployment has no handler for their type'],
@@ -75,8 +71,8 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
 
   // Call `plan()` again instead of storing the previewed events. That keeps memory constant, and rechecks each event
   // after the wait for confirmation.
-  const code = await runBulk(context, options, 'queued', total, plan(), async ({ record, verdict }) =>
-    verdict === 'eligible' && (await backfillEvent(services, record)) ? record.key : undefined,
+  const { code } = await runBulk(context, options, 'queued', total, plan(), async ({ record, verdict }) =>
+    verdict === 'eligible' && (await backfillEvent(services, record)) ? { key: record.key, ok: true } : undefined,
   );
   return code === EXIT.done ? done : code;
 }
@@ -143,45 +139,11 @@ export async function erase(
     `Permanently erase the payload, errors, responses and tags of ${countOf(events.length)}?`,
     options.yes === true,
   );
-  return runBulk(context, options, 'erased', events.length, events, async (event) => {
+  const { code } = await runBulk(context, options, 'erased', events.length, events, async (event) => {
     await eraseEvent(services, event, decision);
-    return summaryOf(event).key;
+    return { key: summaryOf(event).key, ok: true };
   });
-}
-
-/**
- * Acts on at most `total` items, in order, reporting progress. Ctrl-C stops it between two items.
- *
- * @param act Returns the event's key, or `undefined` if it skipped the item.
- */
-function runBulk<Item>(
-  { terminal, untilInterrupted }: Context,
-  { json }: TargetOptions,
-  kind: 'queued' | 'erased',
-  total: number,
-  items: AsyncIterable<Item> | Iterable<Item>,
-  act: (item: Item) => Promise<string | undefined>,
-): Promise<ExitCode> {
-  return untilInterrupted(async (interruption) => {
-    let done = 0;
-    try {
-      for await (const item of items) {
-        if (done === total) break;
-        if (interruption.aborted) {
-          terminal.note('Interrupted. Run the command again to continue.');
-          return EXIT.unexpected;
-        }
-        const key = await act(item);
-        if (key === undefined) continue;
-        done += 1;
-        terminal.print(json === true ? asJsonLine({ kind, ...splitKey(key) }) : `${nameOf(splitKey(key))}  ${kind}`);
-        if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of ${total}`);
-      }
-      return EXIT.done;
-    } finally {
-      terminal.note(`${countOf(done)} ${kind}.`);
-    }
-  });
+  return code;
 }
 
 const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>

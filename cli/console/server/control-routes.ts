@@ -3,13 +3,8 @@ import { HTTPException } from 'hono/http-exception';
 import type { Clock } from '../../../lambda/core/ports.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import { requireAuditInfo } from '../../confirm.ts';
-import {
-  createPark,
-  createRetry,
-  DEFAULT_RATE,
-  openControl,
-  type WaitingAction,
-} from '../../events/control-waiting.ts';
+import { DEFAULT_RATE } from '../../events/bulk.ts';
+import { createPark, createRetry, openControl, type WaitingAction } from '../../events/control-waiting.ts';
 import { type EventServices, openEventServices } from '../../events/event-services.ts';
 import { splitKey, summaryOf } from '../../events/event-summary.ts';
 import { obstacleOf, selectWaiting } from '../../events/select-waiting.ts';
