@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
 import { wholeNumber, withTargetOptions } from '../options.ts';
+import { eventNameOf, withEventArguments, withOptionalEventArguments } from './event-arguments.ts';
 import { statusOption, withFilterOptions } from './filter-options.ts';
 import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { addWaitingCommands } from './waiting-commands.ts';
@@ -25,9 +26,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
   const forMany = (name: string): Command =>
     withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line'));
   const forOne = (name: string): Command =>
-    withTargetOptions(events.command(name), 'print one JSON object')
-      .argument('<source>', 'source name')
-      .argument('<id>', 'event ID');
+    withEventArguments(withTargetOptions(events.command(name), 'print one JSON object'));
   const withAuditOptions = (command: Command): Command =>
     command
       .requiredOption('--reason <text>', 'reason to record with the event')
@@ -42,12 +41,9 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
 
-  withTargetOptions(events.command('show'), 'print one JSON object')
+  forOne('show')
     .summary("show an event's status, attempts or payload")
     .description("Shows an event's status, result and warnings, and each known delivery, attempt and application.")
-    .usage('[options] [source] <id>')
-    .argument('<source>', 'source name, which can be omitted')
-    .argument('[id]', 'event ID')
     .option('--body', 'print only the payload')
     .addOption(
       new Option('--responses', "also print the first 1 KB of each of the route's responses").conflicts('body'),
@@ -62,8 +58,8 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .description("Writes an event's payload and headers to a file that `send --file` and testReceiver accept.")
     .option('--output <file>', 'new file to write, or - for standard output (default: SOURCE-ID.json)')
     .addHelpText('after', EXPORT_HELP)
-    .action(async (source: string, id: string, options: ExportOptions) =>
-      end(await exportEvent(source, id, options, context)),
+    .action(async (first: string, second: string | undefined, options: ExportOptions) =>
+      end(await exportEvent(eventNameOf(first, second), options, context)),
     );
 
   addWaitingCommands(events, context, end);
@@ -80,21 +76,19 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .summary('apply one event again')
     .description("Clears an event's inbox row and queues its stored payload. The handler's writes are made again.")
     .addHelpText('after', REPLAY_HELP)
-    .action(async (source: string, id: string, options: AuditOptions) =>
-      end(await replay(source, id, options, context)),
+    .action(async (first: string, second: string | undefined, options: AuditOptions) =>
+      end(await replay(eventNameOf(first, second), options, context)),
     );
 
-  withAuditOptions(forMany('erase').addOption(statusOption()))
+  withAuditOptions(withOptionalEventArguments(forMany('erase')).addOption(statusOption()))
     .summary('delete payloads, errors and tags from history')
     .description(
       'Permanently deletes the payload, errors, responses and tags of one event, or of all that match the filters.',
     )
-    .argument('[source]', 'source name')
-    .argument('[id]', 'event ID')
     .option('--whole-batch', 'also erase the other events that arrived in the same batch')
     .addHelpText('after', ERASE_HELP)
-    .action(async (source: string | undefined, id: string | undefined, options: EraseOptions) =>
-      end(await erase(source, id, options, context)),
+    .action(async (first: string | undefined, second: string | undefined, options: EraseOptions) =>
+      end(await erase(eventNameOf(first, second), options, context)),
     );
 }
 

@@ -5,6 +5,7 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openTarget, type TargetOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
+import { type EventName, requireNamedEvent } from './event-arguments.ts';
 import { HISTORY_IS_OFF, openEventServices, requireHistory } from './event-services.ts';
 import { detailOf } from './event-summary.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
@@ -69,16 +70,11 @@ export interface ExportOptions extends TargetOptions {
   readonly output?: string;
 }
 
-export async function exportEvent(
-  source: string,
-  id: string,
-  options: ExportOptions,
-  context: Context,
-): Promise<ExitCode> {
+export async function exportEvent(name: EventName, options: ExportOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const services = requireHistory(await openEventServices(await openTarget(options, context), clock));
-  const stored = await requireStored(services, await requireEvent(services, source, id));
-  const { eventId, types, receivedAt } = stored;
+  const stored = await requireStored(services, await requireNamedEvent(services, name));
+  const { source, eventId, types, receivedAt } = stored;
   const { bytes, received, headers, itemIndex: position } = await payloadOf(stored);
   const content = received === undefined ? { body: bytes } : { body: received, decoded: Buffer.from(bytes).toString() };
   const itemIndex = position === 'all' ? undefined : position;

@@ -6,11 +6,11 @@ import { openTarget, wholeNumber, withTargetOptions } from '../options.ts';
 import { isStopped } from '../pause/pause.ts';
 import { type BulkOptions, type Candidate, DEFAULT_RATE, previewAndRun, type Selection, selectionOf } from './bulk.ts';
 import { createPark, createRetry, openControl } from './control-waiting.ts';
+import { type EventName, eventNameOf, requireNamedEvent, withOptionalEventArguments } from './event-arguments.ts';
 import { type HistoryServices, openEventServices } from './event-services.ts';
 import type { KnownEvent } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter, withFilterOptions } from './filter-options.ts';
 import { obstacleOf, selectWaiting } from './select-waiting.ts';
-import { requireEvent } from './show-event.ts';
 
 interface WaitingOptions extends FilterOptions, BulkOptions {
   readonly all?: true;
@@ -18,14 +18,14 @@ interface WaitingOptions extends FilterOptions, BulkOptions {
 
 const NO_LONGER_WAITING = 'No longer waiting';
 
-type Named = readonly [source: string | undefined, id: string | undefined];
+type Argument = string | undefined;
 
 /** Adds `events retry` and `events park`. */
 export function addWaitingCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
   const add = (name: string): Command =>
-    withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line'))
-      .argument('[source]', 'source name')
-      .argument('[id]', 'event ID')
+    withOptionalEventArguments(
+      withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line')),
+    )
       .addOption(
         new Option('--status <status>', 'accepted as in `events list`; only failed events wait').choices(['failed']),
       )
@@ -38,11 +38,12 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
     .description('Queues one extra attempt for each event that is waiting for a retry, oldest first.')
     .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE)
     .addHelpText('after', RETRY_HELP)
-    .action(async (source: Named[0], id: Named[1], options: WaitingOptions & { readonly rate: number }) => {
-      const services = await open('retry', [source, id], options, context);
+    .action(async (first: Argument, second: Argument, options: WaitingOptions & { readonly rate: number }) => {
+      const name = eventNameOf(first, second);
+      const services = await open('retry', name, options, context);
       if (isStopped(await (await services.deployment.worker()).state()))
         context.terminal.note('The worker is paused, so the attempts will run after: oncehook resume');
-      const selection = await select(services, [source, id], options);
+      const selection = await select(services, name, options);
       const act = createRetry(services, context.clock, options.rate);
       const missed = { why: NO_LONGER_WAITING, isExpected: true } as const;
       end(await previewAndRun({ verb: 'Retry', kind: 'queued', selection, act, missed }, options, context));
@@ -58,14 +59,15 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
     .addHelpText('after', PARK_HELP)
     .action(
       async (
-        source: Named[0],
-        id: Named[1],
+        first: Argument,
+        second: Argument,
         options: WaitingOptions & { readonly reason?: string; readonly by?: string },
       ) => {
         const decision = { by: options.by ?? context.operatorName(), reason: options.reason ?? 'no reason given' };
         requireAuditInfo(decision);
-        const services = await open('park', [source, id], options, context);
-        const selection = await select(services, [source, id], options);
+        const name = eventNameOf(first, second);
+        const services = await open('park', name, options, context);
+        const selection = await select(services, name, options);
         const act = createPark(services, decision);
         // A missed event may have been in the middle of an attempt, and can fail again.
         const missed = { why: NO_LONGER_WAITING };
@@ -76,22 +78,23 @@ export function addWaitingCommands(events: Command, context: Context, end: (code
 
 async function open(
   command: 'retry' | 'park',
-  [source, id]: Named,
+  name: EventName | undefined,
   options: WaitingOptions,
   context: Context,
 ): Promise<HistoryServices> {
-  const ways = [source !== undefined, hasFilter(options) || options.all === true].filter(Boolean);
-  if (ways.length !== 1 || (source !== undefined && id === undefined)) {
-    throw new UserError(
-      `Select the events to ${command} with either a source and an event ID, filters such as --source, or --all.`,
-    );
+  if ((name !== undefined) === (hasFilter(options) || options.all === true)) {
+    throw new UserError(`Select the events to ${command} with either an event ID, filters such as --source, or --all.`);
   }
   return openControl(await openEventServices(await openTarget(options, context), context.clock), command);
 }
 
-async function select(services: HistoryServices, [source, id]: Named, options: WaitingOptions): Promise<Selection> {
-  if (source !== undefined && id !== undefined) {
-    const event = await requireEvent(services, source, id);
+async function select(
+  services: HistoryServices,
+  name: EventName | undefined,
+  options: WaitingOptions,
+): Promise<Selection> {
+  if (name !== undefined) {
+    const event = await requireNamedEvent(services, name);
     return () => [candidateOf(event)];
   }
   return selectionOf(await filterOf(options, services), async function* (filter) {

@@ -8,13 +8,14 @@ import { isOrdered } from '../sequence/is-ordered.ts';
 import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
 import { PREVIEWED, runBulk } from './bulk.ts';
 import { eraseEvent, findBatchSiblings, unerasableLocations } from './erase.ts';
+import { type EventName, requireNamedEvent } from './event-arguments.ts';
 import { type HistoryServices, openEventServices, requireHistory } from './event-services.ts';
 import { detailOf, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
 import { checkReplay, replayEvent } from './replay.ts';
 import { asJsonLine, countOf, detailAsLines, nameOf, summaryAsLine } from './report.ts';
 import { searchHistory } from './search-history.ts';
-import { requireEvent, requireStored } from './show-event.ts';
+import { requireStored } from './show-event.ts';
 
 export interface BackfillOptions extends FilterOptions {
   readonly limit?: number;
@@ -77,12 +78,13 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
   return code === EXIT.done ? done : code;
 }
 
-export async function replay(source: string, id: string, options: AuditOptions, context: Context): Promise<ExitCode> {
+export async function replay(name: EventName, options: AuditOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const decision = auditInfoOf(options, context);
   const services = await openHistory(options, context);
-  const event = await requireEvent(services, source, id);
+  const event = await requireNamedEvent(services, name);
   const stored = await requireStored(services, event);
+  const { source } = stored;
   const hasOrder = isOrdered(await deployedSources(services.deployment), source, stored.types);
   const consequences = checkReplay(event, clock.now(), hasOrder);
 
@@ -95,20 +97,15 @@ export async function replay(source: string, id: string, options: AuditOptions, 
   return EXIT.done;
 }
 
-export async function erase(
-  source: string | undefined,
-  id: string | undefined,
-  options: EraseOptions,
-  context: Context,
-): Promise<ExitCode> {
+export async function erase(name: EventName | undefined, options: EraseOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const decision = auditInfoOf(options, context);
-  if (hasFilter(options) ? source !== undefined : id === undefined) {
-    throw new UserError('Select the events to erase with either a source and an event ID, or filters such as --tag.');
+  if (hasFilter(options) === (name !== undefined)) {
+    throw new UserError('Select the events to erase with either an event ID or filters such as --tag.');
   }
   const services = await openHistory(options, context);
   const found: KnownEvent[] = [];
-  if (source !== undefined && id !== undefined) found.push(await requireEvent(services, source, id));
+  if (name !== undefined) found.push(await requireNamedEvent(services, name));
   else for await (const page of searchHistory(services, await filterOf(options, services))) found.push(...page.events);
   // An erased record can still have responses, if it was erased with a CLI from before responses were stored.
   const selected = found.filter(({ record }) => record?.erased === undefined || record.responses !== undefined);

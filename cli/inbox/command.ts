@@ -1,12 +1,16 @@
 import { type Command, Option } from 'commander';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { INBOX_STATUSES, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import { describeScan } from '../aws/scan-cost.ts';
 import { confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { deployedSources } from '../deployed-sources.ts';
+import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../events/event-arguments.ts';
+import { openEventServices } from '../events/event-services.ts';
+import { summaryOf } from '../events/event-summary.ts';
 import { requireSourceName } from '../known-source.ts';
 import { openTarget, type TargetOptions, wholeNumber, withTargetOptions } from '../options.ts';
 import { residueOf } from '../pasted-text.ts';
@@ -27,15 +31,13 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
     .description('Inspect the processing status of events, or clear an event so that it can be applied again.')
     .addHelpText('after', HELP);
 
-  withTargetOptions(inbox.command('show'), 'print one JSON object')
+  withEventArguments(withTargetOptions(inbox.command('show'), 'print one JSON object'), SOURCE)
     .summary('show the status of an event')
     .description('Show the status, attempts, result and last error of an event.')
-    .argument('<source>', SOURCE)
-    .argument('<event-id>', "the provider's event ID")
     .option('--yes', 'skip the confirmation before a table scan')
     .addHelpText('after', SHOW_HELP)
-    .action(async (source: string, eventId: string, options: ScanOptions) =>
-      end(await show(source, eventId, options, context)),
+    .action(async (first: string, second: string | undefined, options: ScanOptions) =>
+      end(await show(eventNameOf(first, second), options, context)),
     );
 
   withTargetOptions(inbox.command('list'), 'print one JSON object per line')
@@ -54,23 +56,21 @@ export function addInboxCommand(program: Command, context: Context, end: (code: 
     .addHelpText('after', LIST_HELP)
     .action(async (options: ListOptions) => end(await list(options, context)));
 
-  withTargetOptions(inbox.command('clear'), 'print one JSON object')
+  withEventArguments(withTargetOptions(inbox.command('clear'), 'print one JSON object'), SOURCE)
     .summary('allow an event to be applied again')
     .description(
       'Clear an event so that its next delivery is applied. Runs no handler, and fails if the record changes before you confirm.',
     )
-    .argument('<source>', SOURCE)
-    .argument('<event-id>', "the provider's event ID")
     .requiredOption('--reason <text>', 'reason to store in the inbox record')
     .option('--by <name>', 'operator name (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', CLEAR_HELP)
-    .action(async (source: string, eventId: string, options: ClearOptions) =>
-      end(await clear(source, eventId, options, context)),
+    .action(async (first: string, second: string | undefined, options: ClearOptions) =>
+      end(await clear(eventNameOf(first, second), options, context)),
     );
 }
 
-const SOURCE = 'source name, "outbox:" for a consumed message, or "also:" for a work.alsoOnce name';
+const SOURCE = 'source name, which can be omitted; "outbox:" for a consumed message; "also:" for a work.alsoOnce name';
 
 const EXIT_CODES = `
 Exit codes:
@@ -118,12 +118,9 @@ Examples:
   npx oncehook inbox clear stripe evt_1PqZ --reason 'wrong amount, fixed in 4f1c2d'
   npx oncehook inbox clear github 6f1a0f2e --reason 'replay' --stack Webhooks --yes --json`;
 
-async function show(source: string, eventId: string, options: ScanOptions, context: Context): Promise<ExitCode> {
+async function show(name: EventName, options: ScanOptions, context: Context): Promise<ExitCode> {
   const deployment = await openTarget(options, context);
-  const record = await findEvent(deployment, source, eventId, (why) => {
-    context.terminal.note(why);
-    return agreeToScan(deployment, options, context);
-  });
+  const record = await findRecord(deployment, name, options, context);
   const { print } = context.terminal;
   if (options.json === true) print(stringifyJson(rowAsJson(record)));
   else for (const line of rowAsText(record)) print(line);
@@ -132,6 +129,24 @@ async function show(source: string, eventId: string, options: ScanOptions, conte
 
 interface ScanOptions extends TargetOptions {
   readonly yes?: true;
+}
+
+/** @throws UserError unless exactly one inbox row matches. */
+async function findRecord(
+  deployment: Deployment,
+  name: EventName,
+  options: ScanOptions,
+  context: Context,
+): Promise<InboxRecord> {
+  const find = (source: string, eventId: string): Promise<InboxRecord> =>
+    findEvent(deployment, source, eventId, (why) => {
+      context.terminal.note(why);
+      return agreeToScan(deployment, options, context);
+    });
+  if (name.source !== undefined) return find(name.source, name.id);
+  const event = await requireNamedEvent(await openEventServices(deployment, context.clock), name);
+  const { source, eventId } = summaryOf(event);
+  return event.inbox ?? find(source, eventId);
 }
 
 /** Prints the cost of a table scan and asks for confirmation. @throws UserError if the operator declines. */
@@ -179,15 +194,13 @@ interface ClearOptions extends ScanOptions {
   readonly by?: string;
 }
 
-async function clear(sourceName: string, eventId: string, options: ClearOptions, context: Context): Promise<ExitCode> {
+async function clear(named: EventName, options: ClearOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const audit = { by: options.by ?? context.operatorName(), reason: options.reason };
   requireAuditInfo(audit);
   const deployment = await openTarget(options, context);
-  const record = await findEvent(deployment, sourceName, eventId, (why) => {
-    terminal.note(why);
-    return agreeToScan(deployment, options, context);
-  });
+  const record = await findRecord(deployment, named, options, context);
+  const sourceName = named.source ?? record.row.source;
   // Clearing an event of a removed source is pointless, because it can never be delivered again.
   if (!isOwnSource(sourceName)) requireSourceName(deployment, sourceName);
   // The provider only selects the redelivery advice, so a guess is safe. Sources are usually named after their

@@ -6,9 +6,10 @@ import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { type EventName, eventNameOf, requireNamedEvent, withEventArguments } from '../events/event-arguments.ts';
 import { openEventServices } from '../events/event-services.ts';
+import { summaryOf } from '../events/event-summary.ts';
 import { asJsonLine, nameOf } from '../events/report.ts';
-import { requireEvent } from '../events/show-event.ts';
 import type { AuditOptions } from '../events/write-commands.ts';
 import { requireSourceName } from '../known-source.ts';
 import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
@@ -33,17 +34,15 @@ export function addSequenceCommand(program: Command, context: Context, end: (cod
       end(await show(source, resource, options, context)),
     );
 
-  withTargetOptions(sequence.command('reset'), 'print one JSON object per line')
+  withEventArguments(withTargetOptions(sequence.command('reset'), 'print one JSON object per line'))
     .summary('move a sequence back to a superseded event')
     .description("Move the sequences that superseded an event back to that event's number. Runs no handler.")
-    .argument('<source>', 'source name')
-    .argument('<event-id>', 'ID of the superseded event')
     .requiredOption('--reason <text>', 'reason to store with the sequence')
     .option('--by <name>', 'operator name (default: ONCEHOOK_OPERATOR, or your user name)')
     .option('--yes', 'skip the confirmation')
     .addHelpText('after', `${EXIT_CODES}\n\nExamples:\n${RESET_EXAMPLE}`)
-    .action(async (source: string, eventId: string, options: AuditOptions) =>
-      end(await reset(source, eventId, options, context)),
+    .action(async (first: string, second: string | undefined, options: AuditOptions) =>
+      end(await reset(eventNameOf(first, second), options, context)),
     );
 }
 
@@ -78,18 +77,19 @@ async function show(source: string, resource: string, options: TargetOptions, co
   return EXIT.done;
 }
 
-async function reset(source: string, eventId: string, options: AuditOptions, context: Context): Promise<ExitCode> {
+async function reset(named: EventName, options: AuditOptions, context: Context): Promise<ExitCode> {
   const { terminal, clock } = context;
   const decision = { by: options.by ?? context.operatorName(), reason: options.reason };
   requireAuditInfo(decision);
-  requireNoLock(source);
+  requireNoLock(named.source ?? named.id);
   const deployment = await openTarget(options, context);
   const services = await openEventServices(deployment, clock);
-  const { inbox: record } = await requireEvent(services, source, eventId);
+  const event = await requireNamedEvent(services, named);
+  const { inbox: record } = event;
   const sequences = await deployment.sequences();
   const planned = await planReset(sequences, record);
 
-  const name = nameOf({ source, eventId });
+  const name = nameOf(summaryOf(event));
   for (const each of supersessionsOf(record)) terminal.note(`${name}: ${printable(describeSupersession(each))}`);
   const question = 'This event and any with a higher number can then overwrite the current state. Reset?';
   await confirm(terminal, question, options.yes === true);

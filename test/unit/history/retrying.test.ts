@@ -182,7 +182,7 @@ describe('events retry', () => {
 describe.each(['retry', 'park'])('events %s changes nothing', (command) => {
   it.each([
     ['without a selection', '--yes', /Select the events/],
-    ['with a source but no ID', 'app --yes', /Select the events/],
+    ['with a source but no ID', 'app --yes', /is a source/],
     ['with an ID and --all', 'app e1 --all --yes', /Select the events/],
     ['without confirmation', '--all', /e1 \(paid\).*Add --yes/s],
     ['without history', '--all --yes', /needs event history.*Nothing was changed/],
