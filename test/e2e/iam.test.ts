@@ -276,6 +276,20 @@ const USES: Readonly<Record<string, (() => Promise<unknown>) | undefined>> = {
   reconcile: useReconcile,
 };
 
+/**
+ * Runs a scheduled function again if `isDue`. The other functions are retried by their queue or stream, but no timer
+ * runs here. If a busy machine makes the sweep's send time out, it reschedules its rows and never tries to delete one.
+ */
+async function repeatSchedules(isDue: (functionKey: string) => boolean): Promise<void> {
+  for (const key of ['sweep', 'reconcile']) if (isDue(key)) await USES[key]?.();
+}
+
+async function unusedGrants(): Promise<readonly Access[]> {
+  const unused = () => aws.gateway.iam.unusedGrants().filter(isUsedHere);
+  await repeatSchedules((key) => unused().some(({ functionKey }) => functionKey === key));
+  return unused();
+}
+
 describe('the functions on the local emulator', () => {
   it('use every permission in their policies and are never denied access', async () => {
     const [responses] = await Promise.all([
@@ -288,7 +302,7 @@ describe('the functions on the local emulator', () => {
     ]);
 
     expect(outcomes(responses)).toEqual(['processed', 'duplicate', 'queued', 'processed', 'superseded', 'expired']);
-    await expect.poll(() => aws.gateway.iam.unusedGrants().filter(isUsedHere)).toEqual([]);
+    await expect.poll(unusedGrants).toEqual([]);
     expect(aws.gateway.iam.denied).toEqual([]);
   });
 
@@ -329,7 +343,11 @@ async function withhold(grant: Access): Promise<void> {
   try {
     const responses = await USES[functionKey]?.();
     const message = `${JSON.stringify(grant)} was withheld, but no call was denied`;
-    await expect.poll(refused, { message, interval: 20 }).not.toEqual([]);
+    const eventuallyRefused = async () => {
+      await repeatSchedules((key) => key === functionKey && refused().length === 0);
+      return refused();
+    };
+    await expect.poll(eventuallyRefused, { message, interval: 20 }).not.toEqual([]);
     if (functionKey === 'receive' && !isOfLogs) {
       // A denied logging permission is exempt from this check, because Lambda drops the log lines and continues.
       expect(responses, JSON.stringify(grant)).toContainEqual(
