@@ -19,7 +19,11 @@ const servers = useServers();
 const SECTIONS = textOf('docs/guides/route-checklist.md')
   .split(/^## /m)
   .slice(1)
-  .map((text) => ({ title: text.split('\n')[0] ?? '', samples: [...text.matchAll(/```js\n(.+?)```/gs)] }));
+  .map((text) => ({ title: text.split('\n')[0] ?? '', diffs: text.match(/(?<=```diff\n).+?(?=```)/gs) ?? [] }));
+
+/** The code before and after a diff is applied. */
+const sidesOf = (diff: string): readonly string[] =>
+  [/^\+.*\n/gm, /^-.*\n/gm].map((otherSide) => diff.replaceAll(otherSide, '').replaceAll(/^[-+]/gm, ' '));
 
 type Handle = (event: { id: string }) => Promise<void>;
 
@@ -157,9 +161,9 @@ const PATTERNS: Readonly<Record<string, readonly [unknown, unknown, Scenario]>> 
   'A response before the work is done': ['10 none', '10 pro', withPlan],
 };
 
-it('each section of the checklist has two code samples and a test scenario', () => {
-  expect(SECTIONS.map(({ title, samples }) => [title, samples.length])).toEqual(
-    Object.keys(PATTERNS).map((title) => [title, 2]),
+it('each section of the checklist has one diff and a test scenario', () => {
+  expect(SECTIONS.map(({ title, diffs }) => [title, diffs.length])).toEqual(
+    Object.keys(PATTERNS).map((title) => [title, 1]),
   );
 });
 
@@ -169,7 +173,7 @@ it.each(
     [title, 'works with the fix', 1] as const,
   ]),
 )('the sample in the checklist section "%s" %s', async (title, _ending, index) => {
-  const sample = SECTIONS.find((section) => section.title === title)?.samples[index]?.[1] ?? '';
+  const sample = sidesOf(SECTIONS.find((section) => section.title === title)?.diffs[0] ?? '')[index] ?? '';
   const pattern = PATTERNS[title];
 
   expect(await pattern?.[2](await start(sample))).toEqual(pattern?.[index]);
