@@ -7,8 +7,8 @@ const INTRODUCTION = `# Settings
 Settings are props of [the construct](../guides/getting-started.md#the-cdk-construct). Invalid values fail synthesis, with all problems listed.
 [\`OncehookProps\`](api/oncehook-cdk.md#oncehookprops) has the types and the remaining props.
 
-In a clone of this repository, set them under \`context\` in \`cdk.json\`, or override them with \`npx cdk deploy -c stage=prod\`.
-Misspelled settings are errors. \`stage\` exists only there.
+The example app in a clone of this repository reads them from \`context\` in \`cdk.json\`, or from \`-c NAME=VALUE\`. Misspelled settings are errors.
+\`stage\` is not a prop, and its entry below describes only that app. A project from \`init\` has the [stages \`test\` and \`live\`](../guides/deploy.md#stages) instead.
 `;
 
 /** Matches a setting's doc comment and the setting name that follows it. */

@@ -56,10 +56,12 @@ describe.each(pages)('%s', (page) => {
   });
 });
 
-describe('docs/guides/deploy.md', () => {
+describe('the deployment workflow', () => {
+  const workflow = textOf('docs/guides/deploy-workflow.yml');
+
   it('has a check that matches only changes that replace or remove a stateful resource', () => {
-    const [, data = ''] = /data='([^']+)'/.exec(textOf('docs/guides/deploy.md')) ?? [];
-    const [, pattern = ''] = /grep -E "([^"]+)" diff\.txt/.exec(textOf('docs/guides/deploy.md')) ?? [];
+    const [, data = ''] = /data='([^']+)'/.exec(workflow) ?? [];
+    const [, pattern = ''] = /grep -E "([^"]+)" diff\.txt/.exec(workflow) ?? [];
     const guard = new RegExp(pattern.replace('$data', data));
     const table = 'AWS::DynamoDB::GlobalTable Storage/Inbox StorageInbox618003E1';
 
@@ -73,9 +75,7 @@ describe('docs/guides/deploy.md', () => {
     expect(guard.test('[-] AWS::Lambda::Function Old Old1 destroy')).toBe(false);
   });
 
-  it('has a workflow that uses no stored access key or signing secret', () => {
-    const [, workflow = ''] = /```yaml\n([\s\S]+?)\n```\n/.exec(textOf('docs/guides/deploy.md')) ?? [];
-
+  it('uses no stored access key or signing secret', () => {
     expect(workflow).toContain('id-token: write');
     expect(workflow).not.toMatch(/secrets\.|aws-access-key-id|oncehook secret/);
   });
@@ -106,7 +106,7 @@ describe('the README', () => {
 
   it.each(['README.md', 'cli/init/project/README.md'])('%s has only commands that CI runs', (page) => {
     const executed = [
-      ...(textOf('.ci/run').match(/(?<=^step ).+/gm) ?? []),
+      ...(textOf('.ci/run').match(/(?<=^ *step ).+/gm) ?? []),
       // test/deploy/tutorial.test.ts and test/package/examples.test.ts read these from the pages, and run them.
       ...commandsOf('docs/guides/tutorial.md'),
       ...commandsOf('cli/init/project/README.md').filter((line) => /^npx oncehook(?!.*--stack)/.test(line)),

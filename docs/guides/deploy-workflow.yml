@@ -1,0 +1,82 @@
+# Copy this file to .github/workflows/deploy.yml. deploy.md explains the roles and environments that it needs.
+name: deploy
+on:
+  push:
+    branches: [main]
+concurrency: deploy # one deployment at a time
+permissions: {}
+
+jobs:
+  check:
+    runs-on: ubuntu-latest
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with: { node-version: 24, cache: npm }
+      - run: npm ci && npm test
+
+  test:
+    needs: check
+    runs-on: ubuntu-latest
+    environment: test
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with: { node-version: 24 }
+      - run: npm ci --ignore-scripts # an install script could assume the role
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - run: npx cdk deploy --require-approval never
+
+  live-diff:
+    needs: test
+    runs-on: ubuntu-latest
+    environment: live-diff
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with: { node-version: 24 }
+      - run: npm ci --ignore-scripts
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - name: Show changes
+        shell: bash # with pipefail
+        # --method=template needs only the lookup role. A change set would need the deploy role.
+        run: |
+          npx cdk diff -c stage=live --method=template --no-color 2>&1 | tee diff.txt
+          { echo '```'; cat diff.txt; echo '```'; } >> "$GITHUB_STEP_SUMMARY"
+      # A replaced inbox is empty, so retried events would be applied again. Deploy an intentional removal by hand.
+      - name: Protect stateful resources
+        run: |
+          data='DynamoDB::(Global)?Table|SQS::Queue|S3::Bucket|SecretsManager::Secret'
+          ! grep -E "^\[[~-]\] AWS::($data) .* (replace|may be replaced|destroy|orphan)$" diff.txt
+
+  live:
+    needs: live-diff
+    runs-on: ubuntu-latest
+    environment: live # waits for approval
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with: { node-version: 24 }
+      - run: npm ci --ignore-scripts
+      - uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - run: npx cdk deploy -c stage=live --require-approval never
