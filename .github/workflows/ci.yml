@@ -12,12 +12,16 @@ permissions:
 jobs:
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [quick, slow, package, postgres]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with: { node-version: 24, cache: npm }
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.group }}
 
   macos:
     runs-on: macos-latest

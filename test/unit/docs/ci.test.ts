@@ -1,0 +1,43 @@
+/** Runs a copy of `.ci/run` in which every command only prints itself. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { textOf } from './pages.ts';
+
+function runCi(args: readonly string[], failing = '') {
+  const folder = mkdtempSync(join(tmpdir(), 'oncehook-ci-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, '.ci'));
+  writeFileSync(join(folder, '.ci/run'), textOf('.ci/run'));
+  // `java` reports no version, so the script always has a package to install.
+  for (const name of ['npm', 'npx', 'dedup-hit', 'sudo', 'apt-get', 'java', 'python3']) {
+    const script = `#!/bin/sh\n[ "${name} $*" != '${failing}' ] || exit 1\n${name === 'sudo' ? '"$@"' : ''}`;
+    writeFileSync(join(folder, '.ci', name), script, { mode: 0o755 });
+  }
+  const env = { PATH: `${join(folder, '.ci')}:${process.env['PATH']}` };
+  const { status, stdout } = spawnSync('bash', [join(folder, '.ci/run'), ...args], { env, encoding: 'utf8' });
+  return { status, steps: stdout.match(/(?<=^== ).+(?=: \d+ s$)/gm) ?? [] };
+}
+
+it("the workflow's groups together run every step that .ci/run runs without a name", () => {
+  const groups = /group: \[(.+)\]/.exec(textOf('.github/workflows/ci.yml'))?.[1]?.split(', ') ?? [];
+
+  const everything = runCi([]);
+
+  expect(everything.status).toBe(0);
+  expect(everything.steps.slice(0, 2)).toEqual(['npm ci', 'npm test']);
+  expect([...new Set(groups.flatMap((group) => runCi([group]).steps))]).toEqual(everything.steps);
+});
+
+it('.ci/run rejects an unknown group before it runs anything', () => {
+  expect(runCi(['unit'])).toEqual({ status: 2, steps: [] });
+});
+
+it.each([
+  ['npm test', ['npm ci']],
+  ['apt-get update -qq', ['npm ci', 'npm test', '.ci/dedup-hit']],
+])('.ci/run stops and fails if "%s" fails', (command, steps) => {
+  expect(runCi([], command)).toEqual({ status: 1, steps });
+});
