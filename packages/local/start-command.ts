@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Notice } from './follow-changes.ts';
 import type { LocalAwsOptions } from './local-aws-options.ts';
 import { DEFAULT_SECRETS_FILE, readDefaultSecretValues, readSecretValues } from './secrets/read-secret-values.ts';
-import { attributeType, type TableKeys } from './template/table-specs.ts';
+import { parseTableFlag, type TableFlag, toImportedTables } from './table-flag.ts';
 
 /** The parsed flags of `oncehook start`. */
 export interface StartFlags {
@@ -14,7 +14,7 @@ export interface StartFlags {
   readonly dynamodbEndpoint?: string;
   readonly sources?: string;
   readonly receiver?: string;
-  readonly table?: Readonly<Record<string, TableKeys>>;
+  readonly table?: readonly TableFlag[];
   readonly secrets?: string;
   readonly context?: Readonly<Record<string, string>>;
   readonly console: boolean;
@@ -43,8 +43,8 @@ export const buildStartCommand = (name = 'npx oncehook start'): Command =>
     .option('--receiver <path>', 'construct path of the receiver, if the app has several: Shop/Webhooks')
     .option(
       '--table <key=keys>',
-      'key schema of an imported table: orders=customerId,placedAt:N; repeatable',
-      parseTable,
+      'key schema of an imported table or its index: orders=customerId,placedAt:N or orders/byStatus=status; repeatable',
+      parseTableFlag,
     )
     .option(
       '--secrets <file>',
@@ -67,7 +67,7 @@ While it runs, send an event from another terminal:
 /**
  * Converts flags to emulator options, and reports deprecated ones through `onNotice`.
  *
- * @throws UserError if the file of `--secrets` is unreadable.
+ * @throws UserError if the file of `--secrets` is unreadable, or the `--table` flags do not fit together.
  */
 export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void): LocalAwsOptions {
   const warn = (text: string): void => onNotice({ kind: 'warning', text });
@@ -85,7 +85,7 @@ export function toOptions(flags: StartFlags, onNotice: (notice: Notice) => void)
     ...(flags.inspect !== undefined && { inspectPort: flags.inspect }),
     ...(flags.receiver !== undefined && { receiver: flags.receiver }),
     ...(flags.sources !== undefined && { sourcesFile: resolve(flags.sources) }),
-    ...(flags.table !== undefined && { tables: flags.table }),
+    ...(flags.table !== undefined && { tables: toImportedTables(flags.table) }),
     ...(secrets !== undefined && { secrets }),
     secretsFile: flags.secrets ?? DEFAULT_SECRETS_FILE,
     ...(flags.context !== undefined && { context: flags.context }),
@@ -99,29 +99,6 @@ function parsePort(text: string): number {
   if (text === '' || !Number.isInteger(port) || port < 0 || port > 65_535)
     throw new InvalidArgumentError('Expected a port from 0 to 65535.');
   return port;
-}
-
-const KEY = '([^,:=]+)(?::([SNB]))?';
-const TABLE = new RegExp(`^([^=]+)=${KEY}(?:,${KEY})?$`);
-
-function parseTable(
-  text: string,
-  before: Readonly<Record<string, TableKeys>> = {},
-): Readonly<Record<string, TableKeys>> {
-  const [, table, partition, partitionType, sort, sortType] = TABLE.exec(text) ?? [];
-  if (table === undefined || partition === undefined) {
-    throw new InvalidArgumentError(
-      'Expected a value like orders=customerId,placedAt:N. Use :N for number and :B for binary.',
-    );
-  }
-  const keyOf = (name: string, type = 'S') => ({ name, type: attributeType(type) });
-  return {
-    ...before,
-    [table]: {
-      partition: keyOf(partition, partitionType),
-      sort: sort === undefined ? undefined : keyOf(sort, sortType),
-    },
-  };
 }
 
 function parseContext(text: string, before: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {

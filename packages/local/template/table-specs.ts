@@ -54,10 +54,16 @@ export function readTableSpecs(template: Template, resolver: Resolver, location:
   });
 }
 
-/** Key attributes of a table, each with its type. */
-export interface TableKeys {
+/** Key attributes of a table or index, each with its type. */
+export interface KeySchema {
   readonly partition: KeyAttribute;
   readonly sort: KeyAttribute | undefined;
+}
+
+/** The keys of an imported table. */
+export interface TableKeys extends KeySchema {
+  /** Global secondary indexes by name. They project all attributes. */
+  readonly indexes?: Readonly<Record<string, KeySchema>>;
 }
 
 interface KeyAttribute {
@@ -65,9 +71,21 @@ interface KeyAttribute {
   readonly type: 'S' | 'N' | 'B';
 }
 
+export const keyAttributesOf = ({ partition, sort }: KeySchema): readonly KeyAttribute[] =>
+  sort === undefined ? [partition] : [partition, sort];
+
+const toElements = (keys: KeySchema): KeySchemaElement[] =>
+  keyAttributesOf(keys).map(({ name }, n) => ({ AttributeName: name, KeyType: n === 0 ? 'HASH' : 'RANGE' }));
+
 /** Builds the definition of an imported table from its key schema. */
-export function importedTable(name: string, { partition, sort }: TableKeys): TableSpec {
-  const attributes = sort === undefined ? [partition] : [partition, sort];
+export function importedTable(name: string, { indexes = {}, ...keys }: TableKeys): TableSpec {
+  const attributes = [keys, ...Object.values(indexes)].flatMap(keyAttributesOf);
+  const types = new Map(attributes.map((each) => [each.name, each.type]));
+  const globalIndexes = Object.entries(indexes).map(([IndexName, index]) => ({
+    IndexName,
+    KeySchema: toElements(index),
+    Projection: { ProjectionType: 'ALL' as const },
+  }));
   return {
     logicalId: name,
     name,
@@ -76,11 +94,9 @@ export function importedTable(name: string, { partition, sort }: TableKeys): Tab
     create: {
       TableName: name,
       BillingMode: 'PAY_PER_REQUEST',
-      AttributeDefinitions: attributes.map((each) => ({ AttributeName: each.name, AttributeType: each.type })),
-      KeySchema: attributes.map((each, index) => ({
-        AttributeName: each.name,
-        KeyType: index === 0 ? 'HASH' : 'RANGE',
-      })),
+      AttributeDefinitions: [...types].map(([AttributeName, AttributeType]) => ({ AttributeName, AttributeType })),
+      KeySchema: toElements(keys),
+      ...(globalIndexes.length > 0 && { GlobalSecondaryIndexes: globalIndexes }),
     },
   };
 }

@@ -121,8 +121,10 @@ export function findTable(tables: Tables, name: string | undefined): Table {
 export function findView(table: Table, indexName: string | undefined): View {
   if (indexName === undefined) return table.view;
   const index = table.indexes.find(({ name }) => name === indexName);
-  if (index === undefined) throw validationException(`The table does not have the specified index: ${indexName}`);
-  return index.view;
+  if (index !== undefined) return index.view;
+  throw validationException(
+    `The table does not have the specified index: ${indexName}. For an imported table, pass --table KEY/${indexName}=PARTITION,SORT. In testReceiver, list it in indexes`,
+  );
 }
 
 /**
