@@ -5,7 +5,7 @@ import type { Claim, WantedClaim } from '../../lambda/core/inbox/claim.ts';
 import type { CommitRequest, EncodedWrite } from '../../lambda/core/inbox/commit-request.ts';
 import { type EpochSeconds, plus } from '../../lambda/core/time.ts';
 import { encodeResult } from '../../lambda/process/handler/unit-of-work.ts';
-import { createWrites } from '../../lambda/process/handler/writes.ts';
+import { encodeWrite } from '../../lambda/process/handler/write-input.ts';
 import { TABLES } from '../support/config.ts';
 import type { DynamoStage } from '../support/dynamodb-stage.ts';
 import { anEvent } from '../support/events.ts';
@@ -55,13 +55,7 @@ export const request = (token: string, { writes = [], result, ...changes }: Comm
 });
 
 /** Encodes one write in isolation, so that DynamoDB, not Oncehook's validation, rejects two writes to one item. */
-export function encoded(write: TransactWriteItem): EncodedWrite {
-  const { add, items } = createWrites([], () => undefined);
-  add(write);
-  const [first] = items;
-  if (first === undefined) throw new Error('nothing was encoded');
-  return first;
-}
+export const encoded: (write: TransactWriteItem) => EncodedWrite = encodeWrite;
 
 export const stepOf = (value: unknown, finishedAt: string) =>
   encodeValue(value === undefined ? { finishedAt } : { value, finishedAt }, 'step');

@@ -1,5 +1,6 @@
 import { type DynamoDBClient, GetItemCommand, QueryCommand } from '@aws-sdk/client-dynamodb';
-import { decodeItem, encodeItem, type Item } from '../../core/encoding/attribute-value.ts';
+import { decodeItem, type Item } from '../../core/encoding/attribute-value.ts';
+import { encodeRequestItem } from '../../core/encoding/low-level.ts';
 import { OncehookError } from '../../core/errors.ts';
 import type { QueryInput, QueryOutput } from '../../core/handler/reads.ts';
 import type { ReadTarget } from '../../core/inbox/read-guard.ts';
@@ -43,10 +44,13 @@ export const createTableReader = (client: Pick<DynamoDBClient, 'send'>): TableRe
         new QueryCommand({
           ...input,
           ConsistentRead: input.ConsistentRead ?? input.IndexName === undefined,
+          // The values include the partition key. A start key is plain if it comes from an earlier page.
           ...(values === undefined
             ? {}
-            : { ExpressionAttributeValues: encodeItem(values, 'work.query: ExpressionAttributeValues') }),
-          ...(start === undefined ? {} : { ExclusiveStartKey: encodeItem(start, 'work.query: ExclusiveStartKey') }),
+            : { ExpressionAttributeValues: encodeRequestItem(values, 'work.query: ExpressionAttributeValues') }),
+          ...(start === undefined
+            ? {}
+            : { ExclusiveStartKey: encodeRequestItem(start, 'work.query: ExclusiveStartKey') }),
         }),
       );
       return {

@@ -95,6 +95,7 @@ function encodeObject(value: object, path: string, depth: number): AttributeValu
   const prototype: unknown = Object.getPrototypeOf(value);
   // Not compared with `Object.prototype`, which differs between realms such as Jest's sandbox.
   if (prototype !== null && !Object.hasOwn(Object(prototype), 'isPrototypeOf')) {
+    if (isWrappedSet(value)) return encodeSet(new Set(value.values), path);
     return refuse(path, `is ${nameOfClass(prototype)}; store a string, a number or a plain object`);
   }
   return { M: encodeMembers(value, path, depth + 1) };
@@ -125,6 +126,10 @@ function encodeSet(set: ReadonlySet<unknown>, path: string): AttributeValue {
 export const isNumberValue = (value: object): value is { toAttributeValue(): { readonly N: string } } =>
   'toAttributeValue' in value && typeof value.toAttributeValue === 'function';
 
+/** Recognizes the set class of ElectroDB and of version 2 of the AWS SDK. */
+const isWrappedSet = (value: object): value is { readonly values: readonly unknown[] } =>
+  'wrapperName' in value && value.wrapperName === 'Set' && 'values' in value && Array.isArray(value.values);
+
 /** Describes an object's class for an error message, such as "a Date". */
 const nameOfClass = (prototype: unknown): string =>
   typeof prototype === 'object' &&
@@ -134,7 +139,8 @@ const nameOfClass = (prototype: unknown): string =>
     ? `a ${prototype.constructor.name}`
     : 'an object of a class';
 
-function refuse(path: string, what: string): never {
+/** @throws OncehookError `INVALID_WORK`, always. */
+export function refuse(path: string, what: string): never {
   throw new OncehookError('INVALID_WORK', `${path === '' ? 'the value' : path} ${what}`, { retryable: false });
 }
 

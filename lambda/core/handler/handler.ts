@@ -2,7 +2,7 @@ import type { DurationMs } from '../time.ts';
 import type { GetInput, GetOutput, QueryInput, QueryOutput } from './reads.ts';
 import type { StandardSchema } from './standard-schema.ts';
 import type { IfConverted, Stored } from './stored.ts';
-import type { TransactWriteItem } from './transact-write-item.ts';
+import type { LowLevelUpdate, TransactWriteItem } from './transact-write-item.ts';
 
 export type { TransactWriteItem };
 
@@ -80,13 +80,15 @@ export interface Work {
    */
   query(input: QueryInput): Promise<QueryOutput>;
   /**
-   * Adds a DynamoDB write to the commit. If its condition fails, nothing is committed and the attempt fails; see
+   * Adds DynamoDB writes to the commit. If a condition fails, nothing is committed and the attempt fails; see
    * {@link EventRule.onConditionFailed}.
    *
    * @throws OncehookError `INVALID_WORK` for a second write to an item, a write to one of Oncehook's tables, too many
-   * items, or a value that DynamoDB cannot store.
+   * items, or a value that DynamoDB cannot store. None of the call's items is then added.
    */
-  write(item: TransactWriteItem): void;
+  write(...items: readonly (TransactWriteItem | LowLevelUpdate)[]): void;
+  /** Adds one write. With this signature, `work.write` can be a callback, as in `items.forEach(work.write)`. */
+  write(item: TransactWriteItem | LowLevelUpdate): void;
   /**
    * Adds a message to the transactional outbox. It is sent only after the commit succeeds.
    *

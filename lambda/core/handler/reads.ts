@@ -6,7 +6,7 @@ type ReadValue = any;
 export interface GetInput<Attribute extends string = string> {
   /** The table's name or ARN. */
   readonly TableName: string | undefined;
-  /** The item's primary key. */
+  /** The item's primary key, as plain values or in the low-level format. The result always has plain values. */
   readonly Key: Readonly<Record<string, unknown>>;
   /** The top-level attributes to return and guard, at most 50 per item. An empty list guards only the item's existence. */
   readonly attributes: readonly Attribute[];
@@ -16,7 +16,8 @@ export interface GetInput<Attribute extends string = string> {
 export type GetOutput<Attribute extends string = string> = { [Name in Attribute]?: ReadValue } | undefined;
 
 /**
- * The input of `work.query`, in the shape of the AWS document client.
+ * The input of `work.query`, in the format of the AWS document client or of the low-level client. The results always have
+ * plain values.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_Query.html
  */

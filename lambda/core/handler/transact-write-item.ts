@@ -1,5 +1,6 @@
 /**
- * One write of a transaction, in the format of the AWS document client. Set exactly one of the four operations.
+ * One write of a transaction, in the format of the AWS document client or of the low-level client. Set exactly one of
+ * the four operations.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItem.html
  */
@@ -11,6 +12,20 @@ export interface TransactWriteItem {
   readonly Delete?: KeyedFields | undefined;
   /** Makes the commit conditional on an item without writing it. */
   readonly ConditionCheck?: (KeyedFields & { readonly ConditionExpression: string | undefined }) | undefined;
+}
+
+/**
+ * An update from a library, such as Dynamoose, whose type makes `UpdateExpression` optional. An index signature stands
+ * for `Update`, so that this type remains assignable to {@link TransactWriteItem}.
+ */
+export interface LowLevelUpdate {
+  readonly [update: `Update${string}`]: WriteFields & {
+    readonly Key: Readonly<Record<string, object>> | undefined;
+    readonly UpdateExpression?: string | undefined;
+  };
+  readonly Put?: undefined;
+  readonly Delete?: undefined;
+  readonly ConditionCheck?: undefined;
 }
 
 /** Attribute values: strings, numbers, bigints, booleans, null, bytes, arrays, plain objects or sets. */

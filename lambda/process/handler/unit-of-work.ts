@@ -18,6 +18,7 @@ import type { Invocation } from '../../core/ports.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import { guardWrites, type Reads } from './reads.ts';
 import type { Steps } from './steps.ts';
+import { encodeWrite, itemsAmong } from './write-input.ts';
 import { createWrites, invalidWork, type KeysOf } from './writes.ts';
 
 /** The size limit for a handler's result, which is stored on the inbox row for the whole dedup window. */
@@ -66,9 +67,7 @@ export function createUnitOfWork(
   steps: Steps,
   options: UnitOfWorkOptions,
 ): UnitOfWork {
-  const writes = createWrites(options.reservedTables, options.keysOf, (write) =>
-    checkFits('work.write', { writes: [write] }),
-  );
+  const writes = createWrites(options.reservedTables, options.keysOf);
   const guards = options.reads?.guards ?? [];
   const messages: OutboxMessage[] = [];
   let alsoOnce: ChangeName | undefined;
@@ -113,9 +112,11 @@ export function createUnitOfWork(
       return read;
     },
     query: (input) => readsFor('work.query').query(input),
-    write(item) {
+    write(...args) {
       checkOpen('work.write');
-      writes.add(item);
+      const added = itemsAmong(args).map(encodeWrite);
+      checkFits('work.write', { writes: added });
+      writes.add(added, callerOf(work.write));
     },
     emit(topic, payload, { group } = {}) {
       checkFits('work.emit', { messages: 1 });
@@ -158,6 +159,13 @@ export function createUnitOfWork(
       return steps.settle();
     },
   };
+}
+
+/** Returns an error whose stack starts where `method` was called. */
+function callerOf(method: (...args: never[]) => unknown): Error {
+  const call = new Error();
+  Error.captureStackTrace(call, method);
+  return call;
 }
 
 /**
