@@ -22,6 +22,7 @@ import type { Chance, Clock, Invocation } from '../core/ports.ts';
 import { between, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
 import { toFailure } from './handler/handle.ts';
 import { guardWrites } from './handler/reads.ts';
+import { rejectedCommit } from './handler/rejected-commit.ts';
 import type { Steps } from './handler/steps.ts';
 import type { UnitOfWork } from './handler/unit-of-work.ts';
 import { busyWait, commitBusy, RETRY_BASE, SHORT_WAIT } from './retry-write.ts';
@@ -58,7 +59,7 @@ export async function commit(run: Run, work: FinishedWork): Promise<RunResult> {
   const requestToken = previous === undefined && work.isResent !== true ? claim.token : deps.chance.token();
   try {
     const sent = await send(run, { result, order, alsoOnce, writes, messages, requestToken, lock: claim.lock });
-    const verdict = toVerdict(sent.response, work, deps.chance);
+    const verdict = toVerdict(run, sent.response, work);
     return {
       verdict: verdict.kind === 'rerun' && !sent.isDefinite ? verdict.otherwise : verdict,
       leavesLock: verdict.kind === 'committed',
@@ -71,7 +72,7 @@ export async function commit(run: Run, work: FinishedWork): Promise<RunResult> {
   }
 }
 
-function toVerdict(response: CommitResult, { steps }: FinishedWork, chance: Chance): FinalVerdict | Rerun {
+function toVerdict({ deps, claim }: Run, response: CommitResult, { steps, unit }: FinishedWork): FinalVerdict | Rerun {
   const conflict = (): Rerun => ({
     kind: 'rerun',
     steps: steps.recorded(),
@@ -96,9 +97,12 @@ function toVerdict(response: CommitResult, { steps }: FinishedWork, chance: Chan
     case 'earlier-id-taken':
       return retrySoon('EarlierIdTaken', "an earlier release claimed the event's previous ID");
     case 'invalid':
-      return { kind: 'permanent', error: commitError(response.message) };
+      return {
+        kind: 'permanent',
+        error: rejectedCommit(deps, claim.event, guardWrites(unit.writes, unit.guards), response),
+      };
     case 'busy':
-      return commitBusy(busyError(response.reason), chance.random());
+      return commitBusy(busyError(response.reason), deps.chance.random());
     case 'unknown':
       return { kind: 'unanswered', error: commitError(`the commit got no response: ${response.message}`) };
     default:

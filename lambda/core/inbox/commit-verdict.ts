@@ -31,8 +31,11 @@ export type CommitVerdict =
   | { readonly kind: 'condition-failed'; readonly index: number }
   /** A transaction conflict or throttling. The same commit may succeed if it is retried. */
   | { readonly kind: 'busy'; readonly reason: 'conflict' | 'throttled' }
-  /** The request is invalid, so a retry cannot succeed. */
-  | { readonly kind: 'invalid'; readonly message: string }
+  /**
+   * The request is invalid, so a retry cannot succeed. `index` is the position of the rejected item relative to the
+   * handler's first write, if DynamoDB reported it.
+   */
+  | { readonly kind: 'invalid'; readonly message: string; readonly index?: number }
   /** The commit may or may not have been applied. */
   | { readonly kind: 'unknown'; readonly message: string };
 
@@ -99,7 +102,12 @@ export function readCancellation(
   const invalid = causes.find(
     (reason) => reason.code === 'ValidationError' || reason.code === 'ItemCollectionSizeLimitExceeded',
   );
-  if (invalid !== undefined) return { kind: 'invalid', message: invalid.message ?? invalid.code };
+  if (invalid !== undefined)
+    return {
+      kind: 'invalid',
+      message: invalid.message ?? invalid.code,
+      index: reasons.indexOf(invalid) - positions.writes,
+    };
   return {
     kind: 'unknown',
     message: `the transaction was cancelled: ${causes.map((reason) => reason.code).join(', ')}`,
