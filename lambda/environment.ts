@@ -107,14 +107,20 @@ type Values = {
 
 type FunctionName = keyof typeof NEEDS;
 
-export type Environment<Name extends FunctionName> = Pick<Values, (typeof NEEDS)[Name][number]>;
+/** Names the deployed code. Set on the functions that run it. */
+export const RELEASE_VARIABLE = 'ONCEHOOK_RELEASE';
+
+export type Environment<Name extends FunctionName> = Pick<Values, (typeof NEEDS)[Name][number]> & {
+  /** The value of {@link RELEASE_VARIABLE}. Without it, commits record no release. */
+  readonly release?: string | undefined;
+};
 
 /** Returns a function's environment variables. Values that the function does not need are omitted. */
 export function writeEnvironment<Name extends FunctionName>(
   name: Name,
   values: Environment<Name>,
 ): Readonly<Record<string, string>> {
-  const given: Partial<Values> = values;
+  const given: Partial<Values & Pick<Environment<Name>, 'release'>> = values;
   return Object.assign({}, ...NEEDS[name].map((key) => VARIABLES[key].write(given[key] as never)));
 }
 
@@ -125,7 +131,9 @@ export function readEnvironment<Name extends FunctionName>(name: Name, variables
     known[key] === undefined ? [`${VARIABLES[key].name} must be ${VARIABLES[key].allowed}`] : [],
   );
   if (problems.length > 0) throw new UserError(problems.join('\n'));
-  return Object.fromEntries(NEEDS[name].map((key) => [key, known[key]])) as Environment<Name>;
+  const needed = Object.fromEntries(NEEDS[name].map((key) => [key, known[key]]));
+  const { [RELEASE_VARIABLE]: release } = variables;
+  return { ...needed, ...(release !== undefined && { release }) } as Environment<Name>;
 }
 
 /** Reads all known variables without requiring any, for tools that inspect a function's environment. */

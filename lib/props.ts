@@ -147,6 +147,13 @@ export interface SettingsProps {
    */
   readonly history?: boolean | { readonly days: number };
   /**
+   * A short name for the deployed code, such as a git hash. Each processed event records it, so that you can find the
+   * events that one release applied.
+   *
+   * @default a hash of your bundled code
+   */
+  readonly release?: string;
+  /**
    * The timeout of one delivery, including its handler, and so the length of its lease. No event is claimed with less
    * than 2 seconds left, and API Gateway times out at 30.
    *

@@ -24,6 +24,8 @@ export interface ProcessDeps extends JoinDeps, ReleaseDeps {
   /** Names of the inbox, outbox and sequences tables. */
   readonly reservedTables: readonly string[];
   readonly keysOf: KeysOf;
+  /** Names the deployed code. */
+  readonly release?: string | undefined;
   /** Set by `testReceiver`. Tests send one event ID through many new inboxes, and expect a route to run each time. */
   readonly reusesEventIds?: boolean | undefined;
 }

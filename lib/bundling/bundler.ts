@@ -1,4 +1,5 @@
 /** The child process of `bundleFunctions`: `node bundler.mjs <path of esbuild>`, with JSON on stdin and stdout. */
+import { createHash } from 'node:crypto';
 import { cpSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
@@ -10,7 +11,7 @@ import { FUNCTIONS, type FunctionName } from './functions.ts';
 import { installModules, pinModules } from './install-modules.ts';
 import type { BundledFunctions, BundleJob } from './job.ts';
 import { probeEntry } from './probe-entry.ts';
-import { type Esbuild, findEntry } from './run-esbuild.ts';
+import { type Built, type Esbuild, findEntry } from './run-esbuild.ts';
 import { writeFunction } from './write-function.ts';
 
 async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunctions> {
@@ -43,7 +44,14 @@ async function bundle(esbuild: Esbuild, job: BundleJob): Promise<BundledFunction
     ...frameworkWarnings(application.metafile),
     ...(warning !== undefined && { 'load-check': warning }),
   };
-  return { bundles: job.outdir, declarations, entry, inputs, warnings };
+  return { bundles: job.outdir, declarations, codeHash: hashCode(application, pinned), entry, inputs, warnings };
+}
+
+/** @param pinned The versions of the packages that are installed beside the bundles. */
+function hashCode({ outputFiles }: Built, pinned: Readonly<Record<string, string>>): string {
+  const hash = createHash('sha256').update(JSON.stringify(pinned));
+  for (const { path, contents } of outputFiles) if (!path.endsWith('.map')) hash.update(contents);
+  return hash.digest('hex').slice(0, 8);
 }
 
 try {

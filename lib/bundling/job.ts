@@ -26,6 +26,8 @@ export interface BundledFunctions {
   /** Contains one folder per function. */
   readonly bundles: string;
   readonly declarations: EntryDescription;
+  /** A short hash of the functions that run the user's code. Comments and source maps do not affect it. */
+  readonly codeHash: string;
   /** The absolute path of the user's entry module. */
   readonly entry: string;
   /** The user's files in the bundles, for the local emulator to watch. */

@@ -6,6 +6,8 @@ export interface ReceiverProps extends Partial<OncehookProps> {
   readonly declarations: EntryDescription;
   /** Contains one folder per function. */
   readonly bundles: string;
+  /** The default of `release`. */
+  readonly codeHash?: string;
   /** The user's files in the bundles, for the local emulator to watch. */
   readonly inputs?: readonly string[];
 }

@@ -143,3 +143,8 @@ export const namespace = textOf(
   'up to 255 letters, digits, spaces and `.-_/#:`, starting with a letter or digit but not `AWS/`',
   (text) => /^(?!AWS\/)[A-Za-z0-9][\w./#: -]{0,254}$/.test(text),
 );
+
+/** The limit fits a SHA-256 git hash. Every processed inbox row stores the name, and operators type it in commands. */
+export const releaseName = textOf('up to 64 letters, digits and `.-_+/@:`, starting with a letter or digit', (text) =>
+  /^[A-Za-z0-9][\w.+/@:-]{0,63}$/.test(text),
+);

@@ -26,6 +26,7 @@ const NON_SETTING_PROPS: ReadonlySet<string> = new Set([
   'architecture',
   'bundles',
   'bundling',
+  'codeHash',
   'customerKey',
   'declarations',
   'domainCertificate',

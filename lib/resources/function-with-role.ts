@@ -14,6 +14,7 @@ import {
 import { LogGroup } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { RELEASE_VARIABLE } from '../../lambda/environment.ts';
 import { type FunctionName, HANDLER } from '../bundling/functions.ts';
 import type { Settings } from '../config/settings.ts';
 import { MAX_VARIABLE_BYTES, variableBytes } from '../config/variable-bytes.ts';
@@ -80,9 +81,13 @@ export class FunctionWithRole extends Construct {
   constructor(scope: Construct, id: string, props: FunctionWithRoleProps) {
     super(scope, id);
     const { settings, reservedConcurrency, recursiveLoop, runsHandlers = false } = props;
-    const { network, tracing } = settings;
+    const { network, tracing, release } = settings;
     const isInVpc = network.vpc !== undefined;
-    const environment = { ...(runsHandlers && settings.environment), ...props.environment };
+    const environment = {
+      ...(runsHandlers && settings.environment),
+      ...(runsHandlers && release !== undefined && { [RELEASE_VARIABLE]: release }),
+      ...props.environment,
+    };
     // Include the size of the history variable, which is added to the function later.
     const bytes =
       variableBytes(environment) + (runsHandlers && settings.history !== false ? HISTORY_VARIABLE_BYTES : 0);

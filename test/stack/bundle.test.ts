@@ -44,6 +44,12 @@ function bundleEntry(entry: string, others: Readonly<Record<string, string>> = {
 }
 
 describe('the bundled functions', () => {
+  it('have a hash that changes with the code, but not with its folder or comments', () => {
+    expect(plain.codeHash).toMatch(/^[0-9a-f]{8}$/);
+    expect(bundleEntry(`// A comment.\n${SOURCES}`).codeHash).toBe(plain.codeHash);
+    expect(bundleEntry(SOURCES.replace('async () => {}', 'async () => 10')).codeHash).not.toBe(plain.codeHash);
+  });
+
   it('each have a folder that contains only the files to deploy', () => {
     const { bundles } = bundleEntry(SOURCES + CONSUMER);
 
