@@ -167,7 +167,9 @@ async function send(
   await invocation.checkpoint?.(work.isApplied === true ? 'before-mark' : 'before-commit', claim.event);
   const committedAt = deps.clock.now();
   const expiresAt = expiryOf(committedAt, deps.window);
-  const request = { ...work, claim, committedAt, expiresAt, warnings: [...warnings] };
+  const application = { token: claim.token, at: committedAt, release: deps.release };
+  const notes = { ...claim.notes, application };
+  const request = { ...work, claim: { ...claim, notes }, committedAt, expiresAt, warnings: [...warnings] };
   // A worker keeps trying to mark an applied event, because giving up would call a forwarded route again.
   const mustWait = caller.kind === 'provider' || (work.isApplied === true && caller.kind !== 'receiver');
   const queueAt = mustWait ? undefined : plus(committedAt, SHORT_WAIT);

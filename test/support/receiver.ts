@@ -40,6 +40,8 @@ export interface Receiver {
   work(queue?: string): Promise<MessageOutcome | 'nothing'>;
   /** Gives the worker every visible message. */
   workAll(queue?: string): Promise<void>;
+  /** Replaces both functions with those of another release. `undefined` records none, as version 0.3.0 did. */
+  setRelease(release: string | undefined): void;
   /** Runs the scheduled history cleanup. */
   cleanUp(): Promise<unknown>;
   readonly warnings: readonly string[];
@@ -115,8 +117,8 @@ export async function createReceiver(
     history: given.history,
     exchange,
   };
-  const receive = createReceiveFunction(config, parts);
-  const work = createWorkFunction(config, parts);
+  let receive = createReceiveFunction(config, parts);
+  let work = createWorkFunction(config, parts);
   const living = (ms: number) => ({ endsAt: plus(clock.now(), ms), signal: new AbortController().signal });
   const receiver: Receiver = {
     stage,
@@ -125,6 +127,10 @@ export async function createReceiver(
     queued: () => queues.messages(EVENTS).map(({ body }) => decodeEnvelope(body)),
     parked: () => queues.messages(DEAD_LETTERS).map(({ body }) => decodeEnvelope(body)),
     warnings,
+    setRelease(release) {
+      receive = createReceiveFunction({ ...config, release }, parts);
+      work = createWorkFunction({ ...config, release }, parts);
+    },
     cleanUp: () => work(HISTORY.cleanupEvent, living(120_000)),
     async work(queue = EVENTS) {
       const message = queues.receive(queue, 720_000);

@@ -3,13 +3,14 @@
 import { createFieldReader, type Fields } from '../../core/encoding/fields.ts';
 import { OncehookError } from '../../core/errors.ts';
 import { decodeFailure } from '../../core/failure.ts';
+import type { Application } from '../../core/inbox/application.ts';
 import type { Claim, WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import { AMBIGUOUS_ID } from '../../core/inbox/inbox-row.ts';
 import type { RowNotes } from '../../core/inbox/row-notes.ts';
 import { topicsAfter } from '../../core/outbox/message-numbers.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
-import { type EpochMs, epochMs } from '../../core/time.ts';
+import { type EpochMs, epochMs, toIso } from '../../core/time.ts';
 
 const REMOVE = 'remove';
 
@@ -36,6 +37,10 @@ const setIf = (isSet: boolean | undefined, value: unknown): AttributeChange =>
 const setList = (list: readonly string[] = []): AttributeChange => setIf(list.length > 0, list);
 
 const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row: Fields) => RowNotes[N] } } = {
+  application: {
+    read: applicationOf,
+    finish: ({ commit }) => ({ applied: commit && encodeApplication(commit) }),
+  },
   topics: {
     read: (row) => textsOf(row['topics']),
     finish: ({ claim, commit }) => ({
@@ -164,6 +169,32 @@ function operatorParkOf(row: Fields): RowNotes['operatorPark'] {
     reason: String(park['reason'] ?? ''),
     isCurrent: row['status'] === 'parked' && park['claimToken'] === row['claimToken'],
   };
+}
+
+/** Stores only what the row's `claimToken` and `processedAt` do not say, which may be nothing. */
+function encodeApplication({ claim, committedAt }: CommitRequest): AttributeChange {
+  const { release, at = committedAt } = claim.notes.application ?? {};
+  const known = { ...(release !== undefined && { release }), ...(at !== committedAt && { at: toIso(at) }) };
+  return setIf(Object.keys(known).length > 0, { by: claim.token, ...known });
+}
+
+/**
+ * `applied` counts only with the claim token of its commit, because an earlier release that replays the event leaves
+ * the attribute in place. A clear keeps the token, and moves `processedAt` to the row's last `history` entry.
+ */
+function applicationOf(row: Fields): Application | undefined {
+  const { status, history, appliedAs, claimToken } = row;
+  const finish: Fields =
+    status === 'cleared' && Array.isArray(history)
+      ? Object(history.at(-1))
+      : { was: status, processedAt: row['processedAt'] };
+  // Marker and `alsoOnce` rows are also `processed`, but belong to another event.
+  if (finish['was'] !== 'processed' || appliedAs !== undefined) return undefined;
+  const stored: Fields = Object(row['applied']);
+  const { at = finish['processedAt'], release }: Fields = stored['by'] === claimToken ? stored : {};
+  const time = Date.parse(String(at));
+  if (Number.isNaN(time)) return undefined;
+  return { token: String(claimToken), at: epochMs(time), release: typeof release === 'string' ? release : undefined };
 }
 
 /** An entry without a readable time is omitted. */

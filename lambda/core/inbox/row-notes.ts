@@ -7,6 +7,7 @@
 
 import type { FailureSummary } from '../outcome.ts';
 import type { EpochMs } from '../time.ts';
+import type { Application } from './application.ts';
 import { hasCapability } from './store-capabilities.ts';
 
 /** The latest `events park` of an event. */
@@ -19,6 +20,8 @@ export interface OperatorPark {
 }
 
 export interface RowNotes {
+  /** The commit that processed the event. A row that an operator has cleared keeps it until the next claim. */
+  readonly application?: Application | undefined;
   /** The topics of the event's messages so far; see `outbox/message-numbers.ts`. */
   readonly topics?: readonly string[] | undefined;
   /** The warnings of the attempt that processed the event; see `core/event-warning.ts`. */
