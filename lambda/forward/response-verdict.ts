@@ -34,7 +34,9 @@ export function verdictOf(
       guarantee: mark === undefined ? 'at-least-once' : 'exactly-once',
       ...(mark?.kind === 'already-applied' && { alreadyApplied: true }),
     });
-    return { kind: 'applied', output: { result, messages: [], alsoOnce: undefined } };
+    // If the route already had the event, an unknown release sent it.
+    const applied = mark?.kind === 'already-applied' ? {} : undefined;
+    return { kind: 'applied', output: { result, messages: [], alsoOnce: undefined, applied } };
   }
 
   if (mark?.kind === 'lower-epoch') return staleEpoch(mark.epoch, {});

@@ -160,14 +160,17 @@ interface Sent {
 
 async function send(
   { deps, claim, context: { caller }, invocation, recorded, warnings }: Attempt,
-  work: Omit<CommitRequest, 'claim' | 'committedAt' | 'expiresAt'>,
+  {
+    applied = { release: deps.release },
+    ...work
+  }: Omit<CommitRequest, 'claim' | 'committedAt' | 'expiresAt'> & Pick<Output, 'applied'>,
 ): Promise<Sent & Pick<RunResult, 'commit'>> {
   await recorded;
   await invocation.checkpoint?.('before-transaction', claim.event);
   await invocation.checkpoint?.(work.isApplied === true ? 'before-mark' : 'before-commit', claim.event);
   const committedAt = deps.clock.now();
   const expiresAt = expiryOf(committedAt, deps.window);
-  const application = { token: claim.token, at: committedAt, release: deps.release };
+  const application = { token: claim.token, at: applied.at ?? committedAt, release: applied.release };
   const notes = { ...claim.notes, application };
   const request = { ...work, claim: { ...claim, notes }, committedAt, expiresAt, warnings: [...warnings] };
   // A worker keeps trying to mark an applied event, because giving up would call a forwarded route again.

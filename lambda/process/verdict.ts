@@ -1,3 +1,4 @@
+import type { Applied } from '../core/inbox/application.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { CommitRequest } from '../core/inbox/commit-request.ts';
 import type { SequenceConflict } from '../core/inbox/sequence.ts';
@@ -12,7 +13,10 @@ export type Failure =
   | { readonly kind: 'unanswered'; readonly error: unknown };
 
 /** The data that is written to the inbox and the outbox after a commit outside DynamoDB. */
-export type Output = Pick<CommitRequest, 'result' | 'messages' | 'alsoOnce'>;
+export type Output = Pick<CommitRequest, 'result' | 'messages' | 'alsoOnce'> & {
+  /** Absent if this attempt has just applied the event. */
+  readonly applied?: Applied | undefined;
+};
 
 /** Why an ordered event is not applied. */
 export type OutOfOrder =

@@ -9,3 +9,6 @@ export interface Application {
   /** The deployment's `release` at that time. Absent if it was not recorded. */
   readonly release: string | undefined;
 }
+
+/** What a commit records about the code that made its writes. `at` is needed only if they preceded the processed mark. */
+export type Applied = Partial<Pick<Application, 'at' | 'release'>>;

@@ -65,7 +65,8 @@ export async function applyInTransaction(
     );
     const { alsoOnce, messages } = unit;
     const isNewName = alsoOnce !== undefined && preparedName === undefined;
-    const output = { result: encodeResult(returned), messages, alsoOnce };
+    const applied = { release: deps.release, at: deps.clock.now() };
+    const output = { result: encodeResult(returned), messages, alsoOnce, applied };
     // This statement fails in an aborted transaction. COMMIT would not: it rolls back and reports no error.
     const isComplete = await store.completeRecord(attempt.record, encodeOutput(output, attempt.warnings));
     if (!isComplete)

@@ -61,7 +61,8 @@ export async function checkRecord(
   if (found.output !== undefined) {
     const { warnings: stored = [], ...output } = decodeOutput(found.output);
     for (const warning of stored) warnings.add(warning);
-    return { kind: 'applied', output };
+    // The record of an earlier version does not name its release, which must not be taken for this one.
+    return { kind: 'applied', output: { applied: {}, ...output } };
   }
   const message =
     "The handler ran COMMIT on work.tx and did not finish. Undo its writes, delete the event's row from oncehook_events, then redrive.";

@@ -10,12 +10,12 @@ import type { Output } from '../../process/verdict.ts';
 export const MAX_MESSAGES_BYTES = 3_500_000;
 
 /** @throws OncehookError `INVALID_WORK` for messages that DynamoDB would reject after PostgreSQL has committed. */
-export function encodeOutput({ result, messages, alsoOnce }: Output, warnings: ReadonlySet<string>): string {
+export function encodeOutput({ result, messages, alsoOnce, applied }: Output, warnings: ReadonlySet<string>): string {
   const bytes = messages.reduce((sum, message) => sum + largestRowBytes(message), 0);
   if (bytes > MAX_MESSAGES_BYTES) {
     throw invalidWork(`work.emit: the messages total ${bytes} bytes; the limit per event is ${MAX_MESSAGES_BYTES}`);
   }
-  const stored = { result, messages, alsoOnce, warnings: warnings.size === 0 ? undefined : [...warnings] };
+  const stored = { result, messages, alsoOnce, applied, warnings: warnings.size === 0 ? undefined : [...warnings] };
   return JSON.stringify(stored, function (this: Record<string, unknown>, key, value: unknown) {
     // `value` has already been through Buffer's toJSON.
     const original = this[key];

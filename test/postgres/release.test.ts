@@ -1,0 +1,57 @@
+import { Pool } from 'pg';
+import { expect, it, onTestFinished } from 'vitest';
+import { hours } from '../../lambda/core/time.ts';
+import { defineSources, hmac } from '../../lambda/oncehook.ts';
+import { fromPg, postgres } from '../../lambda/postgres.ts';
+import { aHistory } from '../unit/history/a-history.ts';
+import { SHOP } from '../unit/receive/a-receiver.ts';
+import { useServers } from './support/conformance.ts';
+import { resetDatabase, runSql } from './support/fixture.ts';
+import { urlOf } from './support/servers.ts';
+
+const servers = useServers();
+
+/** Release v1 commits an event to PostgreSQL but cannot mark it. The result lets release v2 do that an hour later. */
+async function anUnmarkedEvent() {
+  await resetDatabase(servers());
+  const pool = new Pool({ connectionString: urlOf(servers().port) });
+  onTestFinished(() => pool.end());
+  const paid = postgres(() => fromPg(pool)).handler(async (_event, work) => {
+    await work.tx.query('insert into accounts (id) values (gen_random_uuid())');
+    work.emit('receipt', { amount: 10 });
+  });
+  const h = await aHistory({ sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }) });
+  h.setRelease('v1');
+  let committedAt: number | undefined;
+  h.stage.intercept(({ name }) => {
+    if (name !== 'TransactWriteItemsCommand') return undefined;
+    committedAt ??= h.clock.now();
+    return { before: Object.assign(new Error('denied'), { name: 'AccessDeniedException' }) };
+  });
+  await h.deliver('e1');
+  h.stage.intercept(undefined);
+  return {
+    ...h,
+    committedAt,
+    async finish() {
+      h.clock.advance(hours(1));
+      h.setRelease('v2');
+      await h.workAll();
+      return (await h.services.inbox.read('shop#e1'))?.row.application;
+    },
+  };
+}
+
+it('keeps the release and time of the SQL commit when a later release marks the event', async () => {
+  const { finish, committedAt } = await anUnmarkedEvent();
+
+  expect(await finish()).toMatchObject({ release: 'v1', at: committedAt });
+  expect(await runSql(servers(), 'select from accounts')).toHaveLength(1);
+});
+
+it('names no release for the SQL record of a version that stored none', async () => {
+  const { finish, clock } = await anUnmarkedEvent();
+  await runSql(servers(), `update oncehook.oncehook_events set output = '{"messages":[]}'`);
+
+  expect(await finish()).toMatchObject({ release: undefined, at: clock.now() });
+});
