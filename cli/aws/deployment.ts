@@ -1,5 +1,6 @@
 import { once } from '../../lambda/core/once.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
+import { RELEASE_VARIABLE } from '../../lambda/environment.ts';
 import { type Account, clientConfig, type DeploymentTarget } from './deployment-target.ts';
 import { discover } from './discover.ts';
 import type { Resources } from './resources.ts';
@@ -31,6 +32,10 @@ export async function openDeployment(target: DeploymentTarget) {
   const lambda = once(async () => {
     const { LambdaClient } = await import('@aws-sdk/client-lambda');
     return new LambdaClient(clientConfig(target, 'lambda'));
+  });
+  const inspection = once(async () => {
+    const { createInspection } = await import('./inspection.ts');
+    return createInspection({ dynamodb: await dynamodb(), lambda, resources, isLocal });
   });
 
   return {
@@ -97,10 +102,10 @@ export async function openDeployment(target: DeploymentTarget) {
         isLocal,
       );
     }),
-    inspection: once(async () => {
-      const { createInspection } = await import('./inspection.ts');
-      return createInspection({ dynamodb: await dynamodb(), lambda, resources, isLocal });
-    }),
+    inspection,
+    /** The worker's `release`. `undefined` if an earlier version of Oncehook deployed it. */
+    release: async (): Promise<string | undefined> =>
+      (await (await inspection()).workEnvironment())?.[RELEASE_VARIABLE],
     worker: once(async () => {
       const { createOperatorWorker } = await import('./operator-worker.ts');
       const sequences = { client: await dynamodb(), table: resources.sequencesTable, isLocal };

@@ -101,6 +101,7 @@ export interface EventRow extends EventKey {
   readonly lastError: Failure | null;
   readonly parkReason: string | null;
   readonly payload: 'stored' | 'erased' | 'none';
+  readonly release?: string | undefined;
 }
 
 export interface EventPage {

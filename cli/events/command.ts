@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
 import { wholeNumber, withTargetOptions } from '../options.ts';
 import { eventNameOf, withEventArguments, withOptionalEventArguments } from './event-arguments.ts';
-import { statusOption, withFilterOptions } from './filter-options.ts';
+import { statusOption, withApplicationOptions, withFilterOptions } from './filter-options.ts';
 import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { addWaitingCommands } from './waiting-commands.ts';
 import {
@@ -33,7 +33,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
       .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
       .option('--yes', 'skip the confirmation');
 
-  forMany('list')
+  withApplicationOptions(forMany('list'))
     .summary('list events, newest first')
     .description('Lists events with their status and tags, newest first. Payloads are not read.')
     .addOption(statusOption())
@@ -105,12 +105,13 @@ Exit codes:
 const LIST_HELP = `
 --tag and the time filters use an index. Combine them with the others to search a large history quickly.
 Each filter takes one value. Times are ISO 8601 or Unix time; --to includes the whole last unit typed.
-An "archived" event no longer has an inbox row. An "expired" event was dropped as too old.
+An "archived" event no longer has an inbox row, and so no release. An "expired" event was dropped as too old.
 ${EXIT_CODES}
 
 Examples:
   npx oncehook events list --tag cus_7
-  npx oncehook events list --source stripe --type 'invoice.*' --status failed --last 24h`;
+  npx oncehook events list --source stripe --type 'invoice.*' --status failed --last 24h
+  npx oncehook events list --release 3f9a1c --last 7d`;
 
 const SHOW_HELP = `
 --body and --responses need the policy in the stack output HistoryPayloadPolicyArn.

@@ -36,10 +36,14 @@ export interface EventSummary {
   readonly lastError: FailureSummary | null;
   readonly parkReason: string | null;
   readonly payload: 'stored' | 'erased' | 'none';
+  /** The release that applied the event. Absent unless it is processed and the release was recorded. */
+  readonly release?: string | undefined;
 }
 
 export interface EventDetail extends EventSummary {
   readonly processedAt: string | null;
+  /** When a SQL handler's transaction committed. Absent if that is `processedAt`. */
+  readonly appliedAt?: string | undefined;
   /** When automatic retries end. Present only while a time limit applies. */
   readonly retryUntil?: string | undefined;
   /** When the scheduled retry is due. Present only while the event waits for one. */
@@ -114,6 +118,7 @@ export function summaryOf(event: KnownEvent): EventSummary {
     lastError: isErased ? null : (lastFailureOf(inbox)[0]?.error ?? null),
     parkReason: status === 'parked' ? (record?.parkReason ?? null) : null,
     payload: isErased ? 'erased' : stored,
+    release: status === 'processed' ? inbox?.row.application?.release : undefined,
   };
 }
 
@@ -131,6 +136,7 @@ export function detailOf(event: KnownEvent): EventDetail {
   return {
     ...summary,
     processedAt: inbox?.processedAt ?? null,
+    appliedAt: appliedAtOf(inbox),
     retryUntil: retryUntilOf(statusOf(event), inbox?.row),
     nextAttemptAt: nextAttemptOf(summary.status, inbox?.row),
     supersededBy: supersessionsOf(inbox),
@@ -144,6 +150,11 @@ export function detailOf(event: KnownEvent): EventDetail {
     inbox: inbox === undefined ? null : rowFactsOf(inbox.row),
     expiresAt: expiryOf(expiresAt),
   };
+}
+
+function appliedAtOf(inbox: InboxRecord | undefined): string | undefined {
+  const at = inbox?.row.status === 'processed' ? inbox.row.application?.at : undefined;
+  return at === undefined || toIso(at) === inbox?.processedAt ? undefined : toIso(at);
 }
 
 const expiryOf = (at: EpochSeconds | undefined): string | null => (at === undefined ? null : toIso(epochMs(at * 1000)));

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { type DurationMs, days, plus } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
-import { parseText, parseTime, parseType } from '../filter-values.ts';
+import { parseName, parseText, parseTime, parseType } from '../filter-values.ts';
 import { requireSourceName } from '../known-source.ts';
 import { lastOption, type TargetOptions } from '../options.ts';
 import type { HistoryServices } from './event-services.ts';
@@ -14,7 +14,7 @@ export interface FilterOptions extends EventFilter, TargetOptions {
   readonly last?: DurationMs;
 }
 
-/** Adds every filter except `--status`. */
+/** Adds the filters on how an event was received. */
 export const withFilterOptions = (command: Command): Command =>
   command
     .option('--source <source>', 'only events of this source')
@@ -32,6 +32,21 @@ export const withFilterOptions = (command: Command): Command =>
       (text) => parseTime(text).last,
     );
 
+/** Adds the filters on an event's application. They need its inbox row, so they never match an archived event. */
+export const withApplicationOptions = (command: Command): Command =>
+  command
+    .option('--release <release>', 'only events that this release applied', parseName)
+    .option(
+      '--applied-after <time>',
+      'only events applied at or after this date or time (UTC)',
+      (text) => parseTime(text).first,
+    )
+    .option(
+      '--applied-before <time>',
+      'only events applied up to and including this date or time (UTC)',
+      (text) => parseTime(text).last,
+    );
+
 export const statusOption = (): Option =>
   new Option('--status <status>', 'only events with this status').choices(EVENT_STATUSES);
 
@@ -41,14 +56,17 @@ export const hasFilter = ({ source, type, status, tag, last, from, to }: FilterO
 /** @throws UserError for an unknown source, a list of tags or types, or a period that ends before it starts. */
 export async function filterOf(options: FilterOptions, services: HistoryServices): Promise<EventFilter> {
   const { deployment, clock, history } = services;
-  const { source, status, last, to } = options;
+  const { source, status, last, to, release, appliedAfter, appliedBefore } = options;
   requireSourceName(deployment, source);
   const from = last === undefined ? options.from : plus(clock.now(), -last);
   if (from !== undefined && to !== undefined && from > to) {
     throw new UserError('The period ends before it starts. Check --from, --last and --to.');
   }
+  if (appliedAfter !== undefined && appliedBefore !== undefined && appliedAfter > appliedBefore) {
+    throw new UserError('The period ends before it starts. Check --applied-after and --applied-before.');
+  }
   const tag = options.tag === undefined ? undefined : await resolveTag(history, options.tag);
   if (tag !== undefined) await requireOneTag(history, tag);
   const type = await resolveType(services, { ...options, from });
-  return { source, type, status, tag, from, to };
+  return { source, type, status, tag, from, to, release, appliedAfter, appliedBefore };
 }

@@ -1,3 +1,4 @@
+import { matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { type InboxRecord, type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
 import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
@@ -29,7 +30,8 @@ export async function listEvents(services: EventServices, query: EventQuery): Pr
 }
 
 async function listFromHistory(services: HistoryServices, query: EventQuery, limit: number): Promise<EventPage> {
-  const isFiltered = (query.source ?? query.type ?? query.status) !== undefined;
+  const isFiltered =
+    (query.source ?? query.type ?? query.status) !== undefined || !matchesApplication(undefined, query);
   const pageSize = isFiltered ? MAX_KEYS_AT_ONCE : Math.min(limit, MAX_KEYS_AT_ONCE);
   const events: EventSummary[] = [];
   let examined = 0;

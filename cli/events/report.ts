@@ -19,13 +19,14 @@ export const nameOf = ({ source, eventId }: Pick<EventSummary, 'source' | 'event
   printable(`${source} ${shellWord(eventId)}`);
 
 export function summaryAsLine(event: EventSummary): string {
-  const { status, receivedAt, type, tags, lastError, parkReason } = event;
+  const { status, receivedAt, type, tags, lastError, parkReason, release } = event;
   const why = lastError === null ? parkReason : `${lastError.name}: ${lastError.message}`;
   const columns = [
     status.padEnd(10),
     receivedAt,
     `${nameOf(event)} (${type})`,
     tags.length === 0 ? null : `[${tags.join(', ')}]`,
+    release === undefined ? null : `release ${release}`,
     why,
   ];
   return printable(columns.filter((column) => column !== null).join('  '));
@@ -45,6 +46,8 @@ export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string
     ...event.supersededBy.map((each): Line => ['because', describeSupersession(each)]),
     ['applied as', event.appliedAs?.replace('#', ' ') ?? null],
     ['applied', applications > 1 ? `${applications} times` : null],
+    ['release', event.release ?? null],
+    ['committed', event.appliedAt ?? null],
     ...event.warnings.map(({ warning, advice }): Line => ['warning', `${warning}: ${advice}`]),
     ['type', event.type],
     ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],

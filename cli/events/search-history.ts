@@ -8,6 +8,7 @@ import {
   positionAt,
   type Timeline,
 } from '../../lambda/core/history/timeline.ts';
+import { type ApplicationFilter, matchesApplication } from '../../lambda/core/inbox/application.ts';
 import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { EpochMs } from '../../lambda/core/time.ts';
@@ -21,7 +22,7 @@ import type { HistoryServices } from './event-services.ts';
 import { type EventStatus, type KnownEvent, type RecordedEvent, splitKey, statusOf } from './event-summary.ts';
 
 /** An event must match every field that is set. */
-export interface EventFilter {
+export interface EventFilter extends ApplicationFilter {
   readonly source?: string | undefined;
   /** Exact, or a wildcard such as `invoice.*`. */
   readonly type?: string | undefined;
@@ -94,7 +95,8 @@ export async function* searchLegacy(services: HistoryServices, filter: EventFilt
  * Whether an event matches the filter. It also repeats the checks that an index made, because indexes lag behind the
  * table.
  */
-export function matches(event: KnownEvent, { source, type, status, tag, from, to }: EventFilter): boolean {
+export function matches(event: KnownEvent, filter: EventFilter): boolean {
+  const { source, type, status, tag, from, to } = filter;
   const { record, inbox } = event;
   const { key, receivedAt } = record === undefined ? inbox.row : record;
   const types = record === undefined ? [inbox.row.type] : record.types;
@@ -103,6 +105,7 @@ export function matches(event: KnownEvent, { source, type, status, tag, from, to
     (type === undefined || types.some((each) => matchesType(type, each))) &&
     (status === undefined || statusOf(event) === status) &&
     (tag === undefined || record?.tags.includes(tag) === true) &&
+    matchesApplication(inbox?.row.application, filter) &&
     receivedAt >= (from ?? receivedAt) &&
     receivedAt <= (to ?? receivedAt)
   );

@@ -44,6 +44,7 @@ export const SEARCH = v.pipe(
       q: v.exactOptional(text),
       source: v.exactOptional(filter(parseName)),
       type: v.exactOptional(filter(parseType)),
+      release: v.exactOptional(filter(parseName)),
       status: v.exactOptional(v.picklist(EVENT_STATUSES, `use one of ${EVENT_STATUSES.join(', ')}`)),
       from: v.exactOptional(filter((given) => parseTime(given).first)),
       to: v.exactOptional(filter((given) => parseTime(given).last)),

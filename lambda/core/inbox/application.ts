@@ -12,3 +12,24 @@ export interface Application {
 
 /** What a commit records about the code that made its writes. `at` is needed only if they preceded the processed mark. */
 export type Applied = Partial<Pick<Application, 'at' | 'release'>>;
+
+/** Selects events by their application. Both times are inclusive. */
+export interface ApplicationFilter {
+  readonly release?: string | undefined;
+  readonly appliedAfter?: EpochMs | undefined;
+  readonly appliedBefore?: EpochMs | undefined;
+}
+
+/** An event without an application matches only an empty filter. */
+export function matchesApplication(
+  application: Application | undefined,
+  { release, appliedAfter, appliedBefore }: ApplicationFilter,
+): boolean {
+  if (application === undefined) return (release ?? appliedAfter ?? appliedBefore) === undefined;
+  const { at } = application;
+  return (
+    (release === undefined || release === application.release) &&
+    at >= (appliedAfter ?? at) &&
+    at <= (appliedBefore ?? at)
+  );
+}

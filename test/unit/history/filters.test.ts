@@ -21,6 +21,8 @@ describe('a filter option that is given twice', () => {
     last: ['1h', '2h'],
     from: ['2026-01-01', '2026-01-02'],
     to: ['2026-01-01', '2026-01-02'],
+    appliedAfter: ['2026-01-01', '2026-01-02'],
+    appliedBefore: ['2026-01-01', '2026-01-02'],
     forward: ['https://a.example', 'https://b.example'],
   };
   const filters = listCommands().flatMap(({ name, command }) =>

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { toIso } from '../../../lambda/core/time.ts';
 import { aHistory } from './a-history.ts';
 
 const REPLAY = 'events replay shop e1 --reason wrong --yes';
@@ -44,5 +45,32 @@ describe("an inbox row's application", () => {
     await h.run(REPLAY);
 
     expect([(await h.row())?.status, (await h.row())?.application]).toEqual(['cleared', undefined]);
+  });
+});
+
+describe('events list', () => {
+  it('selects by the release and the time that applied an event, not by its receipt', async () => {
+    const h = await anAppliedEvent('v1');
+    await h.deliver('e2', 'paid', {}, 'queued');
+    await h.deliver('e3', 'failing');
+    h.clock.advance(1000);
+    h.setRelease('v2');
+    await h.work();
+    const ids = async (filter: string) => (await h.json(`events list ${filter}`)).map(({ eventId }) => eventId);
+
+    expect(await ids('--release v1')).toEqual(['e1']);
+    expect(await ids('--release v2')).toEqual(['e2']);
+    expect(await ids(`--applied-after ${toIso(h.clock.now())}`)).toEqual(['e2']);
+    expect(await ids(`--applied-before ${toIso(h.at)}`)).toEqual(['e1']);
+    expect((await h.run('events list --release v2')).printed[1]).toMatch(/release v2$/);
+    expect((await h.run('events show e1')).printed).toContain('  release     v1');
+  });
+
+  it('rejects a period of application that ends before it starts', async () => {
+    const h = await aHistory();
+
+    const { code, notes } = await h.run('events list --applied-after 2026-12-02 --applied-before 2026-12-01');
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('ends before it starts')]);
   });
 });

@@ -64,6 +64,10 @@ export function Filters({ session, query }: ViewProps): VNode {
         Type
         <input name="type" placeholder="All types" spellcheck={false} onChange={apply} />
       </label>
+      <label>
+        Release
+        <input name="release" placeholder="All releases" spellcheck={false} onChange={apply} />
+      </label>
     </div>
   );
 }

@@ -148,6 +148,13 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
             <Tags tags={tags} />
           </Fact>
         )}
+        {event.release !== undefined && (
+          <Fact name="Release">
+            <a href={href('events', { release: event.release })}>
+              <code>{visible(event.release)}</code>
+            </a>
+          </Fact>
+        )}
         <Fact name="Attempts">{hasUncounted ? `${event.attempts} counted` : event.attempts}</Fact>
         {event.nextAttemptAt !== undefined && (
           <Fact name="Next attempt">
