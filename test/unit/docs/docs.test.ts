@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
@@ -90,6 +90,16 @@ describe('docs/README.md', () => {
 });
 
 describe('CONTRIBUTING.md', () => {
+  it('names only source files and folders that exist', () => {
+    const tree = globSync('{cli,lambda}/**', { cwd: root }).flatMap((path) => [`/${path}`, `/${path}/`]);
+    const named = codeOf('CONTRIBUTING.md').filter((code) => /^[\w/-]+(\.ts|\/)$/.test(code) && code !== 'dist/');
+
+    expect(named.length).toBeGreaterThan(50);
+    expect(
+      named.filter((path) => !existsSync(join(root, path)) && !tree.some((each) => each.endsWith(`/${path}`))),
+    ).toEqual([]);
+  });
+
   it("links to every contributor's page", () => {
     const others = pages.filter((page) => page.startsWith('docs/contributing/'));
 
