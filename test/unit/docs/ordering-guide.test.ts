@@ -1,22 +1,27 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { defineSources, standardWebhooks } from '../../../lambda/oncehook.ts';
 import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
+import { sectionOf } from './pages.ts';
 
-const examples = readFileSync('docs/guides/ordering.md', 'utf8').match(/(?<=```ts\n).*?(?=```)/gs) ?? [];
-
-it.each([
-  ['a plain handler', 0, { balance: 20 }],
-  ['order', 1, { status: 'canceled' }],
-  ['serialize', 2, { status: 'canceled' }],
-])("the ordering guide's example of %s passes every schedule", async (_name, index, expected) => {
+/** Imports the first sample under a heading of the guide. */
+async function sampleUnder(heading: string) {
   // Inside the repository, so that its imports resolve, and in a folder that the linters ignore.
   mkdirSync('dist', { recursive: true });
   const folder = resolve(mkdtempSync('dist/guide-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'rule.ts'), examples[index] ?? '');
-  const { rule } = await import(join(folder, 'rule.ts'));
+  const [code = ''] = /(?<=```ts\n).*?(?=```)/s.exec(sectionOf('docs/guides/ordering.md', heading)) ?? [];
+  writeFileSync(join(folder, 'sample.ts'), code);
+  return import(join(folder, 'sample.ts'));
+}
+
+it.each([
+  ['Add with a plain handler', { balance: 20 }],
+  ['Keep the newest version with `order`', { status: 'canceled' }],
+  ['Fetch the current state with `serialize`', { status: 'canceled' }],
+])('the sample under "%s" passes every schedule', async (heading, expected) => {
+  const { rule } = await sampleUnder(heading);
   const sources = defineSources({ shop: { provider: standardWebhooks(), on: { changed: rule } } });
   const current = { id: 'a' };
   const api = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => Response.json(current));
@@ -30,5 +35,24 @@ it.each([
       occur: () => Object.assign(current, { status }),
     })),
     check: (receiver) => expect(receiver.items('accounts')).toMatchObject([expected]),
+  });
+});
+
+it('a payment and two refunds leave the same balance in every order, with duplicates and crashes', async () => {
+  const { paid, refunded } = await sampleUnder('A refund before its payment');
+  const sources = defineSources({ shop: { provider: standardWebhooks(), on: { paid, refunded } } });
+  const tables = { accounts: { partitionKey: 'id' }, payments: { partitionKey: 'id' } };
+
+  await testSchedules({
+    receiver: () => testReceiver({ sources, tables }),
+    events: [
+      { type: 'paid', account: 'a', amount: 100 },
+      { type: 'refunded', amount: 30 },
+      { type: 'refunded', amount: 5 },
+    ].map((body) => ({ source: 'shop', body: { ...body, paymentId: 'p' } })),
+    check(receiver) {
+      expect(receiver.items('accounts')).toEqual([{ id: 'a', balance: 65 }]);
+      expect(receiver.parked).toEqual([]);
+    },
   });
 });
