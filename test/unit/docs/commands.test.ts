@@ -41,7 +41,7 @@ describe('the check of documented commands', () => {
   );
 
   it('finds the commands on a page', () => {
-    expect(commandsOf('docs/operations/operate.md').length).toBeGreaterThan(5);
+    expect(commandsOf('docs/operations/troubleshooting.md').length).toBeGreaterThan(5);
     expect(commandsOf('README.md').length).toBeGreaterThan(2);
   });
 });
