@@ -101,6 +101,8 @@ export const METRICS = {
   handlerMs: 'HandlerMs',
   /** Commit duration. */
   commitMs: 'CommitMs',
+  /** How long an event has been in the events queue, each time that the worker handles or delays it. */
+  queuedAgeMs: 'QueuedAgeMs',
   /** Messages applied by the consumer. */
   consumed: 'Consumed',
   /** Messages that the consumer had already applied. */
@@ -139,6 +141,7 @@ export const TOTALS_ONLY: ReadonlySet<MetricName> = new Set([
   METRICS.notAcknowledged,
   METRICS.handlerMs,
   METRICS.commitMs,
+  METRICS.queuedAgeMs,
   METRICS.outboxDispatched,
   METRICS.outboxStuck,
   METRICS.outboxLagMs,

@@ -15,6 +15,7 @@ import type { HistoryConfig } from './environment.ts';
 import type { CleanupDeps } from './history/clean-up.ts';
 import type { RecorderDeps } from './history/recorder.ts';
 import type { ProcessDeps } from './process/process-event.ts';
+import type { Recoveries } from './work/early-retry.ts';
 
 /** A function as Lambda and tests call it. */
 export type Serve<Response> = (event: unknown, invocation: Invocation) => Promise<Response>;
@@ -42,6 +43,8 @@ export interface WorkParts extends ApplyParts, Pick<HistoryParts, 'history'> {
   readonly telemetry: Telemetry;
   readonly sqs: Pick<SQSClient, 'send'>;
   readonly bodies: BodyStore;
+  /** Replaces the worker's own memory for early retries. */
+  readonly recoveries?: Recoveries;
 }
 
 export interface ReceiveParts extends WorkParts {

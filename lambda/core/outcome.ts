@@ -74,7 +74,15 @@ export type EventOutcome =
   | { readonly kind: 'superseded'; readonly attempt: number }
   /** No handler for this type. */
   | { readonly kind: 'ignored' }
-  | { readonly kind: 'in-progress'; readonly retryAfterSeconds: number }
+  | {
+      readonly kind: 'in-progress';
+      readonly retryAfterSeconds: number;
+      /**
+       * Set if no attempt is running, but a copy of this message has scheduled one. The worker waits until then, and
+       * reports no outcome.
+       */
+      readonly scheduledAt?: EpochMs;
+    }
   /** The message was queued before the event was parked, so it does not start another attempt. */
   | { readonly kind: 'already-parked'; readonly bodyMismatch?: true }
   /** Another worker took the claim. */
@@ -109,6 +117,8 @@ export type EventOutcome =
       readonly retryUntil?: EpochMs | undefined;
       /** The retry delay recorded on the inbox row, for a message that stays in its queue. */
       readonly delay?: DurationMs | undefined;
+      /** The end of `delay`, as recorded on the inbox row. */
+      readonly nextAttemptAt?: EpochMs | undefined;
     }
   | {
       readonly kind: 'retry-later';

@@ -52,6 +52,8 @@ export interface EndedEvent {
   readonly count?: number;
   /** Whether `doctor` sent the delivery. */
   readonly isFromDoctor?: boolean;
+  /** How long the event has been in the events queue. Set by the worker. */
+  readonly queuedFor?: DurationMs;
 }
 
 /** The measurements of one attempt. */
@@ -68,6 +70,8 @@ export interface AttemptMeasures {
 /** Reports logs and metrics for events. Implementations must never log a body, header or secret. */
 export interface Telemetry {
   eventEnded(event: EndedEvent, outcome: EventOutcome, duration: DurationMs): void;
+  /** Reports a message that the worker delayed without an outcome, and how long its event has been in the queue. */
+  eventDelayed?(queuedFor: DurationMs): void;
   deliveryRejected(request: InboundRequest, rejection: Rejection, isSource: boolean): void;
   /** Called before `eventEnded`, and not at all for an attempt that never reached its handler. */
   attemptMeasured(measures: AttemptMeasures): void;

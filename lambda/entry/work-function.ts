@@ -8,6 +8,7 @@ import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import { isRetryMessage } from '../core/queue/retry-message.ts';
 import type { Environment } from '../environment.ts';
 import type { Serve, WorkParts } from '../function-parts.ts';
+import { createRecoveries } from '../work/early-retry.ts';
 import { createExtraAttempt } from '../work/extra-attempt.ts';
 import { createOpenEnvelope } from '../work/open-envelope.ts';
 import { type BatchResponse, processBatch } from '../work/process-batch.ts';
@@ -34,6 +35,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     deadLetters: createDeadLetters(retries.sqs, config.eventsDlqUrl),
     open: createOpenEnvelope(parts.bodies),
     visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
+    recoveries: parts.recoveries ?? createRecoveries(),
     processEvent: history?.wrap(apply) ?? apply,
     omitDiscarded: history?.omitDiscarded,
     ...(history !== undefined && { recordOutcomes: history.recordOutcomes, onUnclaimed: history.onUnclaimed }),

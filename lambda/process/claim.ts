@@ -45,6 +45,7 @@ export type ClaimResult =
   | { readonly kind: 'duplicate'; readonly row: InboxRow }
   /** `leaseUntil` is unknown while a transaction holds the row. */
   | { readonly kind: 'in-progress'; readonly leaseUntil: EpochMs | undefined }
+  | Extract<ClaimVerdict, { kind: 'not-due' }>
   | { readonly kind: 'expired' }
   | { readonly kind: 'already-parked'; readonly row: InboxRow }
   | { readonly kind: 'claim-lost' }
@@ -159,6 +160,8 @@ async function act(
       return claimedBy(wanted, seen, 'existing');
     case 'in-progress':
       return { kind: 'in-progress', leaseUntil: decision.leaseUntil };
+    case 'not-due':
+      return decision;
     case 'duplicate':
       return { kind: 'duplicate', row: seen };
     case 'already-parked':
@@ -208,7 +211,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin, releas
     failingSince: row.failures > 0 ? row.failingSince : undefined,
     retryUntil: row.retryUntil,
     // The extra attempt of `events retry` does not change the time of the next scheduled retry.
-    nextAttemptAt: wanted.isExtra === true ? row.nextAttemptAt : undefined,
+    ...(wanted.isExtra === true && { nextAttemptAt: row.nextAttemptAt, scheduledBy: row.scheduledBy }),
     receivedAt: row.receivedAt,
     steps: row.steps,
     generation: generationOf(row),

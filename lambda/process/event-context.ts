@@ -57,4 +57,4 @@ export interface EventContext {
   readonly park: (reason: ParkReason, error: FailureSummary | undefined) => Promise<void>;
 }
 
-export type QueueWait = Pick<Envelope, 'notBefore' | 'postponedSince'>;
+export type QueueWait = Pick<Envelope, 'notBefore' | 'postponedSince' | 'early'>;

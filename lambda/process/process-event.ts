@@ -83,6 +83,12 @@ async function withClaim(
       return duplicate(job, event, claimed.row);
     case 'in-progress':
       return { kind: 'in-progress', retryAfterSeconds: secondsLeft(deps.clock.now(), claimed.leaseUntil) };
+    case 'not-due':
+      return {
+        kind: 'in-progress',
+        retryAfterSeconds: secondsLeft(deps.clock.now(), claimed.dueAt),
+        scheduledAt: claimed.dueAt,
+      };
     case 'expired':
       if (context.olderThanWindow === 'park') await context.park('expired', undefined);
       return { kind: 'expired' };

@@ -19,7 +19,8 @@ import { describeFailure, type MapStack } from '../core/failure.ts';
 import type { AttemptCounts, Claim } from '../core/inbox/claim.ts';
 import { type EventOutcome, type FailureSummary, type ParkReason, summarise } from '../core/outcome.ts';
 import type { Invocation, Telemetry } from '../core/ports.ts';
-import { type DurationMs, plus, seconds } from '../core/time.ts';
+import { earlyRetryAfter } from '../core/queue/wait-state.ts';
+import { type DurationMs, type EpochMs, plus, seconds } from '../core/time.ts';
 import type { ClaimDeps } from './claim.ts';
 import type { EventContext } from './event-context.ts';
 import { type RetryCause, retryDelay, uncountedSeconds } from './retry-delay.ts';
@@ -52,9 +53,10 @@ export async function releaseClaim(
 
   const waiting = waitingOutcome(claim, failure, error, counts);
   const delay = retryDelay(deps, context, waiting);
-  const isQueued = await queue(deps, claim, context, waiting, delay);
+  const nextAttemptAt = plus(deps.clock.now(), Math.ceil(delay));
+  const isQueued = await queue(deps, claim, context, waiting, delay, nextAttemptAt);
   const hasMessage = context.caller.kind === 'worker' || context.caller.kind === 'consumer';
-  const stored = isQueued || hasMessage ? { ...counts, nextAttemptAt: plus(deps.clock.now(), delay) } : counts;
+  const stored = isQueued || hasMessage ? { ...counts, nextAttemptAt, scheduledBy: context.message?.lineage } : counts;
   let result: FencedResult;
   try {
     result = await retryWrite(deps, invocation, () => deps.inbox.release(claim, deps.clock.now(), error, stored));
@@ -67,7 +69,7 @@ export async function releaseClaim(
   if (result === 'committed') return { kind: 'processed', attempt: claim.attempts };
   if (isQueued) return { kind: 'queued', because: waiting.kind, attempt: claim.attempts, error };
   if (result === 'claim-lost') return { kind: 'claim-lost' };
-  return hasMessage && waiting.kind === 'failed' ? { ...waiting, delay } : waiting;
+  return hasMessage && waiting.kind === 'failed' ? { ...waiting, delay, nextAttemptAt } : waiting;
 }
 
 type WaitingOutcome = Extract<RetryCause, { kind: 'failed' | 'retry-later' }>;
@@ -167,18 +169,20 @@ async function queue(
   context: EventContext,
   waiting: WaitingOutcome,
   delay: DurationMs,
+  notBefore: EpochMs,
 ): Promise<boolean> {
   const { caller } = context;
   if (caller.kind !== 'receiver') return false;
   const now = deps.clock.now();
-  const notBefore = plus(now, delay);
   try {
     if (waiting.kind === 'retry-later')
       await caller.queue(delay, { notBefore, postponedSince: context.postponedSince ?? now });
     else
       await caller.queue(
         delay,
-        waiting.retryAfter === undefined && delay <= LONGEST_SEND_DELAY ? undefined : { notBefore },
+        waiting.retryAfter === undefined && delay <= LONGEST_SEND_DELAY
+          ? undefined
+          : { notBefore, early: earlyRetryAfter(waiting, now) },
       );
     return true;
   } catch (error) {

@@ -29,12 +29,20 @@ export const hasAttemptLeft = (
 ): boolean => caller.kind === 'extra' || attempts - (rule?.retryFor === undefined ? 0 : failures) <= maxAttempts;
 
 /** The counts as they were before this attempt. */
-export const uncounted = ({ attempts, failures, failingSince, retryUntil, nextAttemptAt }: Claim): AttemptCounts => ({
+export const uncounted = ({
+  attempts,
+  failures,
+  failingSince,
+  retryUntil,
+  nextAttemptAt,
+  scheduledBy,
+}: Claim): AttemptCounts => ({
   attempts: attempts - 1,
   failures,
   failingSince,
   retryUntil,
   nextAttemptAt,
+  scheduledBy,
 });
 
 /** The counts with this attempt as a failure, which starts the retry period if it is the first. */

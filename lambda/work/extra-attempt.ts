@@ -68,6 +68,7 @@ async function attempt(
     park: (reason, lastError) => deps.deadLetters.send({ ...envelope, parked: { reason, lastError } }),
   };
   const outcome = await deps.processEvent(opened.event, context, invocation);
+  deps.recoveries.observe(context.rule, outcome, deps.clock.now());
   if (NOT_WAITING.has(outcome.kind)) return undefined;
   const named = { source: source.name, eventId: envelope.eventId, type: envelope.types[0], secretIndex: undefined };
   deps.telemetry.eventEnded(named, outcome, between(startedAt, deps.clock.now()));

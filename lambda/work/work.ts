@@ -11,7 +11,7 @@
  * invocation, a wait for another worker's lease or a DynamoDB outage, and none of those is the event's fault.
  *
  * A crash leaves the message in the queue. It reappears after the visibility timeout, which is longer than any
- * invocation, so the crashed attempt's lease has expired by then.
+ * invocation, so the crashed attempt's lease has expired by then. `wait.ts` delays the message of an unfinished event.
  */
 
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
@@ -24,18 +24,20 @@ import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { asReceived, type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
-import { between, type DurationMs, hours, plus, seconds } from '../core/time.ts';
+import { lineageOf, withoutHops } from '../core/queue/wait-state.ts';
+import { between, type EpochMs, hours, seconds } from '../core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
 import type { EventContext } from '../process/event-context.ts';
 import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
-import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { repeatedEntry } from '../receive/repeated-entry.ts';
 import { ruleFor } from '../receive/rule-for.ts';
 import { redeliveryInfo } from '../receive/whole-delivery.ts';
+import type { Recoveries } from './early-retry.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
 import { isFromExpiredBatch, type SplitBatchDeps, splitBatch } from './split-batch.ts';
+import { endMessage, hide, waitUntil } from './wait.ts';
 
 export interface WorkDeps
   extends Partial<Pick<Recorder, 'recordOutcomes' | 'onUnclaimed'>>,
@@ -46,6 +48,7 @@ export interface WorkDeps
   readonly deadLetters: DeadLetters;
   readonly open: OpenEnvelope;
   readonly visibility: MessageVisibility;
+  readonly recoveries: Recoveries;
   readonly clock: Clock;
   readonly chance: Chance;
   readonly telemetry: Telemetry;
@@ -62,29 +65,38 @@ export type Work = (message: QueueMessage, invocation: Invocation) => Promise<Me
 
 export function createWork(deps: WorkDeps): Work {
   return async (message, invocation) => {
-    const queued = read(deps, message);
-    if (queued === undefined) return keep(deps, message, UNREADABLE_WAIT);
-    const { notBefore } = queued;
     const now = deps.clock.now();
-    if (notBefore !== undefined && notBefore > now) return keep(deps, message, between(now, notBefore));
+    const queued = read(deps, message);
+    const queuedFor = between(lineageOf(queued ?? {}, message, now).since, now);
+    if (queued === undefined) {
+      deps.telemetry.eventDelayed?.(queuedFor);
+      return hide(deps, message, UNREADABLE_WAIT);
+    }
+    const { notBefore = now } = queued;
+    const isEarly = notBefore > now;
+    if (isEarly && !deps.recoveries.allowsEarly(ruleOf(deps, queued), queued.early, now)) {
+      deps.telemetry.eventDelayed?.(queuedFor);
+      return waitUntil(deps, { message, envelope: queued }, notBefore);
+    }
 
     const { envelope, outcome } = await upgradeAndWorkOn(deps, queued, message, invocation);
     if (outcome === undefined) return 'done';
     const { source, eventId, types } = envelope;
-    deps.telemetry.eventEnded(
-      { source, eventId, type: types[0], secretIndex: undefined },
-      outcome,
-      between(now, deps.clock.now()),
-    );
-    await reportOutcomes(deps, deps.sources.get(source)?.onOutcome, [{ event: envelope, outcome }], invocation);
-    return endMessage(deps, message, envelope, outcome);
+    const rule = ruleOf(deps, envelope);
+    deps.recoveries.observe(rule, outcome, deps.clock.now());
+    if (outcome.kind === 'in-progress' && outcome.scheduledAt !== undefined) deps.telemetry.eventDelayed?.(queuedFor);
+    else {
+      const named = { source, eventId, type: types[0], secretIndex: undefined, queuedFor };
+      deps.telemetry.eventEnded(named, outcome, between(now, deps.clock.now()));
+      await reportOutcomes(deps, deps.sources.get(source)?.onOutcome, [{ event: envelope, outcome }], invocation);
+    }
+    return endMessage(deps, { message, envelope }, rule, outcome, isEarly);
   };
 }
 
-/** Leaves the message in the queue, hidden for `wait`. */
-async function keep(deps: WorkDeps, message: QueueMessage, wait: DurationMs): Promise<MessageOutcome> {
-  await deps.visibility.hide(message, wait);
-  return 'keep';
+function ruleOf({ sources }: WorkDeps, envelope: Envelope): EventContext['rule'] {
+  const source = sources.get(envelope.source);
+  return source === undefined ? undefined : ruleFor(source, envelope);
 }
 
 function read(deps: WorkDeps, message: QueueMessage): Envelope | undefined {
@@ -178,25 +190,30 @@ async function parkUnread(deps: WorkDeps, envelope: Envelope, reason: ParkReason
   return { kind: 'parked', reason, attempt: 0 };
 }
 
-const contextOf = (deps: WorkDeps, source: Source, envelope: Envelope, message: QueueMessage): EventContext => ({
-  rule: ruleFor(source, envelope),
-  deadline: undefined,
-  olderThanWindow: envelope.force ? 'process' : olderThanWindow(source, envelope),
-  force: envelope.force,
-  message: messageInfoOf(envelope, message),
-  postponedSince: envelope.postponedSince,
-  caller: { kind: 'worker', receives: message.receives },
-  park: (reason, lastError) => park(deps, envelope, reason, lastError),
-});
+function contextOf(deps: WorkDeps, source: Source, envelope: Envelope, message: QueueMessage): EventContext {
+  const { sentAt, receives } = withoutHops(envelope, message);
+  const lineage = lineageOf(envelope, message, deps.clock.now());
+  return {
+    rule: ruleFor(source, envelope),
+    deadline: undefined,
+    olderThanWindow: envelope.force ? 'process' : olderThanWindow(source, envelope),
+    force: envelope.force,
+    message: messageInfoOf(envelope, sentAt, lineage.id),
+    postponedSince: envelope.postponedSince,
+    caller: { kind: 'worker', receives },
+    park: (reason, lastError) => park(deps, envelope, reason, lastError),
+  };
+}
 
 function messageInfoOf(
-  { parked, force, itemIndex, receivedAt }: Envelope,
-  { sentAt }: QueueMessage,
+  { parked, force, itemIndex, receivedAt, notBefore }: Envelope,
+  sentAt: EpochMs | undefined,
+  lineage: string,
 ): EventContext['message'] {
   const isRedrive = parked !== undefined;
   if (itemIndex === 'all' && !isRedrive) return redeliveryInfo(receivedAt);
   const resendsUnconfirmed = force === true && parked?.reason === 'unconfirmed';
-  return sentAt === undefined ? undefined : { sentAt, isRedrive, receivedAt, resendsUnconfirmed };
+  return sentAt === undefined ? undefined : { sentAt, isRedrive, receivedAt, resendsUnconfirmed, lineage, notBefore };
 }
 
 /** A queued event has been acknowledged, so it is parked instead of dropped if it becomes too old while it waits. */
@@ -210,56 +227,3 @@ const park = (
   reason: ParkReason,
   lastError: Parameters<EventContext['park']>[1],
 ): Promise<void> => deps.deadLetters.send({ ...asReceived(envelope), parked: { reason, lastError } });
-
-/** Deletes the message of a finished event, and delays any other. */
-async function endMessage(
-  deps: WorkDeps,
-  message: QueueMessage,
-  envelope: Envelope,
-  outcome: EventOutcome,
-): Promise<MessageOutcome> {
-  const source = deps.sources.get(envelope.source);
-  const rule = source === undefined ? undefined : ruleFor(source, envelope);
-  const delayAfter = (cause: RetryCause): DurationMs =>
-    retryDelay(deps, { rule, caller: { kind: 'worker', receives: message.receives } }, cause);
-  switch (outcome.kind) {
-    case 'processed':
-    case 'duplicate':
-    case 'superseded':
-    case 'ignored':
-    case 'queued':
-    case 'parked':
-    case 'already-parked':
-    case 'expired':
-      return 'done';
-    case 'in-progress':
-    case 'claim-lost':
-    case 'too-little-time':
-    case 'failed':
-    case 'store-down':
-      return keep(deps, message, delayAfter(outcome));
-    case 'retry-later':
-      if (await postpone(deps, envelope, delayAfter(outcome))) return 'done';
-      return keep(deps, message, delayAfter({ kind: 'not-postponed', retryAfterSeconds: outcome.retryAfterSeconds }));
-    default:
-      return assertNever(outcome);
-  }
-}
-
-/**
- * Postpones the event by sending a new message, because SQS cannot change a message or hide it for a day. Returns
- * whether it was sent.
- */
-async function postpone(deps: WorkDeps, envelope: Envelope, wait: DurationMs): Promise<boolean> {
-  const now = deps.clock.now();
-  try {
-    const later = { notBefore: plus(now, wait), postponedSince: envelope.postponedSince ?? now };
-    // `parked` is removed because a redrive has already reset the attempt count, and the new message must not reset it
-    // again.
-    await deps.events.send({ ...envelope, ...later, parked: undefined }, wait);
-    return true;
-  } catch (error) {
-    if (!isOncehookError(error)) throw error;
-    return false;
-  }
-}

@@ -14,6 +14,7 @@ import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { isRetryMessage } from '../../lambda/core/queue/retry-message.ts';
 import { createApply } from '../../lambda/entry/apply.ts';
 import { createWorkFunction } from '../../lambda/entry/work-function.ts';
+import { NO_RECOVERIES } from '../../lambda/work/early-retry.ts';
 import { createExtraAttempt } from '../../lambda/work/extra-attempt.ts';
 import { createOpenEnvelope } from '../../lambda/work/open-envelope.ts';
 import { processBatch } from '../../lambda/work/process-batch.ts';
@@ -85,6 +86,7 @@ export function waitingEvent(type: string) {
       deadLetters: createDeadLetters(parts.sqs, config.eventsDlqUrl),
       visibility: createMessageVisibility(parts.sqs, config.eventsQueueUrl, parts.telemetry),
       open: createOpenEnvelope(parts.bodies),
+      recoveries: NO_RECOVERIES,
       load: history.load,
     });
     return processBatch(messages, (message) => extraAttempt(message, invocation));

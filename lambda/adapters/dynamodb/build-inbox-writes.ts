@@ -181,6 +181,7 @@ export function buildRelease(
         ...(counts.retryUntil !== undefined && status === 'failed' && { retryUntil: toIso(counts.retryUntil) }),
         ...(counts.nextAttemptAt !== undefined &&
           status === 'failed' && { nextAttemptAt: toIso(counts.nextAttemptAt) }),
+        ...(counts.scheduledBy !== undefined && status === 'failed' && { scheduledBy: counts.scheduledBy }),
       },
       ...notes.values,
       ':attention': attentionOf(status, claim.event.key),

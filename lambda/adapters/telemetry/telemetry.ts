@@ -64,10 +64,12 @@ export function createTelemetry(
       const values = [...[...received, ...counts].map((name) => counted(name, count)), ...measures];
       if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
         values.push(counted(METRICS.databaseUnavailable));
+      if (event.queuedFor !== undefined) values.push(queuedAge(event.queuedFor));
       measures = [];
       const level = counts.includes(METRICS.failed) ? 'ERROR' : 'INFO';
       log.write(level, OUTCOME_MESSAGE, fields, { source: event.source, values });
     },
+    eventDelayed: (queuedFor) => log.measure([queuedAge(queuedFor)]),
     deliveryRejected(request, rejection, isSource) {
       // An unknown source name is untrusted input, so it is never used as a dimension or log field.
       const source = isSource ? request.source : undefined;
@@ -99,6 +101,9 @@ export function createTelemetry(
 }
 
 const counted = (name: MetricName, value = 1): MetricValue => ({ name, value });
+
+/** The age can be slightly negative, because it compares the clocks of SQS and of the function. */
+const queuedAge = (age: number): MetricValue => counted(METRICS.queuedAgeMs, Math.max(0, age));
 
 /**
  * The rejection reasons that a wrong secret causes. A scanner's request is not in the provider's format, so it is

@@ -13,6 +13,8 @@ export type ClaimVerdict =
   /** This worker's put succeeded, but its response was lost. */
   | { readonly kind: 'mine' }
   | { readonly kind: 'in-progress'; readonly leaseUntil: EpochMs }
+  /** A copy of the message has just made an attempt, and has scheduled the next one. */
+  | { readonly kind: 'not-due'; readonly dueAt: EpochMs }
   | { readonly kind: 'duplicate' }
   /** The row is finished and its dedup window has ended, but TTL has not deleted it yet. */
   | { readonly kind: 'forgotten' }
@@ -22,7 +24,7 @@ export type ClaimVerdict =
 
 /** Describes the queue message that carries an event. */
 export interface MessageInfo {
-  /** When the message was sent, by the SQS clock. */
+  /** When the message was sent, by the SQS clock. A hop does not change it. */
   readonly sentAt: EpochMs;
   /** Whether an operator redrove the event after it was parked, which the message itself records. */
   readonly isRedrive: boolean;
@@ -32,6 +34,10 @@ export interface MessageInfo {
    * Whether an operator redrove the event with `--process-unconfirmed`. No other override resends an unconfirmed event.
    */
   readonly resendsUnconfirmed?: boolean;
+  /** Shared by the copies of one message; see `work/wait.ts`. */
+  readonly lineage?: string;
+  /** The time of the attempt that the message has waited for. An early retry comes before it. */
+  readonly notBefore?: EpochMs | undefined;
 }
 
 /** @param message Absent if the event comes directly from a delivery. */
@@ -46,7 +52,7 @@ export function decideClaim(row: InboxRow, token: string, now: EpochMs, message?
     case 'superseded':
       return isExpired(row, now) ? { kind: 'forgotten' } : { kind: 'duplicate' };
     case 'failed':
-      return nextAttempt(row, message);
+      return notDue(row, now, message) ?? nextAttempt(row, message);
     case 'parked':
       return decideParked(row, message);
     case 'cleared':
@@ -54,6 +60,19 @@ export function decideClaim(row: InboxRow, token: string, now: EpochMs, message?
     default:
       return assertNever(row.status);
   }
+}
+
+/**
+ * Keeps the copies of a message on one schedule. Another delivery or redrive has its own lineage, and is attempted at
+ * once. So is an early retry, as long as the row still has the schedule that it was waiting for.
+ */
+function notDue(
+  { nextAttemptAt: dueAt, scheduledBy }: InboxRow,
+  now: EpochMs,
+  message?: MessageInfo,
+): ClaimVerdict | undefined {
+  if (dueAt === undefined || dueAt <= now || scheduledBy === undefined) return undefined;
+  return scheduledBy === message?.lineage && dueAt !== message.notBefore ? { kind: 'not-due', dueAt } : undefined;
 }
 
 /** Restarts the attempt count, because the cause of the failure may have been fixed. */

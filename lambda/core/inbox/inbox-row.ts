@@ -21,8 +21,10 @@ export interface RetryTimes {
   readonly failingSince?: EpochMs | undefined;
   /** When `retryFor`, or the limit on uncounted waits, ends. It is for display, and is recalculated at each failure. */
   readonly retryUntil?: EpochMs | undefined;
-  /** When the scheduled retry is due. It is for display, and absent if the provider retries or no retry was scheduled. */
+  /** When the scheduled retry is due. It is absent if the provider retries or no retry was scheduled. */
   readonly nextAttemptAt?: EpochMs | undefined;
+  /** The lineage of the worker's message that scheduled the retry; see `work/wait.ts`. */
+  readonly scheduledBy?: string | undefined;
 }
 
 /** A decoded inbox row. */

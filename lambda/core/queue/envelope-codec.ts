@@ -3,6 +3,7 @@ import { OncehookError } from '../errors.ts';
 import type { EarlierId } from '../event.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import type { Envelope, EnvelopeBody } from './envelope.ts';
+import type { WaitState } from './wait-state.ts';
 
 /**
  * The envelope's format version. Increase it for a change that older code must not read, and keep reading every older
@@ -38,6 +39,7 @@ export function encodeEnvelope(envelope: Envelope): string {
     eventTimeMs: envelope.occurredAt,
     notBeforeMs: envelope.notBefore,
     postponedSinceMs: envelope.postponedSince,
+    ...encodeWaitState(envelope),
     ...(envelope.force ? { force: true } : {}),
     ...(parked === undefined ? {} : { reason: parked.reason, lastError: parked.lastError }),
     itemIndex: envelope.itemIndex,
@@ -74,8 +76,26 @@ export function decodeEnvelope(text: string): Envelope {
     ...(fields['v'] === DECODED_VERSION && { decodedOffset: countIn(fields, 'decodedOffset') }),
     notBefore: optional(fields, 'notBeforeMs', timeIn),
     postponedSince: optional(fields, 'postponedSinceMs', timeIn),
+    ...waitStateIn(fields),
     force: fields['force'] === true,
     parked: parkedIn(fields),
+  };
+}
+
+const encodeWaitState = ({ lineage, hop, early }: WaitState): Fields => ({
+  lineage: lineage && { id: lineage.id, sinceMs: lineage.since },
+  hop: hop && { sentAtMs: hop.sentAt, receives: hop.receives },
+  early: early && { failedAtMs: early.failedAt, fromMs: early.from },
+});
+
+function waitStateIn(fields: Fields): WaitState {
+  const [lineage, hop, early] = ['lineage', 'hop', 'early'].map((name) =>
+    optional(fields, name, () => recordOf(fields[name], `no object in ${name}`)),
+  );
+  return {
+    ...(lineage && { lineage: { id: textIn(lineage, 'id'), since: timeIn(lineage, 'sinceMs') } }),
+    ...(hop && { hop: { sentAt: optional(hop, 'sentAtMs', timeIn), receives: countIn(hop, 'receives') } }),
+    ...(early && { early: { failedAt: timeIn(early, 'failedAtMs'), from: timeIn(early, 'fromMs') } }),
   };
 }
 

@@ -9,6 +9,7 @@ import type { InboundEvent } from '../event.ts';
 import { inboxKey } from '../inbox/inbox-key.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
 import type { EpochMs } from '../time.ts';
+import type { WaitState } from './wait-state.ts';
 
 /** The S3 location of a body that is not inline in the message. */
 export interface StoredBody {
@@ -24,7 +25,9 @@ export const isStored = (body: EnvelopeBody): body is Extract<EnvelopeBody, { re
   body.kind === 'stored';
 
 /** A queued event: its metadata, the delivery's raw bytes, and any retry or parking state added since. */
-export interface Envelope extends Omit<InboundEvent, 'key' | 'body' | 'rawBody' | 'packedBody' | 'bodyHash'> {
+export interface Envelope
+  extends WaitState,
+    Omit<InboundEvent, 'key' | 'body' | 'rawBody' | 'packedBody' | 'bodyHash'> {
   readonly body: EnvelopeBody;
   /** Set if the body is a {@link InboundEvent.packedBody}: the byte offset of the decoded payload. */
   readonly decodedOffset?: number | undefined;
@@ -69,6 +72,9 @@ export const asReceived = ({
   postponedSince: _postponedSince,
   force: _force,
   parked: _parked,
+  lineage: _lineage,
+  hop: _hop,
+  early: _early,
   ...envelope
 }: Envelope): Envelope => envelope;
 

@@ -21,6 +21,13 @@ export interface TestReceiverOptions<Table extends string = string> {
   readonly maxAttempts?: number;
   /** @default 'forever', so that fixtures with old timestamps are not parked as expired */
   readonly dedupWindowDays?: number | 'forever';
+  /**
+   * Retries the waiting events of a rule with `retryFor` early, once one of its failed events succeeds, as a deployed
+   * worker does. Otherwise every retry runs at its scheduled time.
+   *
+   * @default false
+   */
+  readonly earlyRetry?: boolean;
   /** The start time of the receiver's clock. It does not affect `Date.now()`. @default the current time */
   readonly now?: Date;
   /**

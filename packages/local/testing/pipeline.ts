@@ -14,6 +14,7 @@ import { createReceiveFunction } from '../../../lambda/entry/receive-function.ts
 import { createWorkFunction } from '../../../lambda/entry/work-function.ts';
 import type { Serve } from '../../../lambda/function-parts.ts';
 import type { HttpResponse } from '../../../lambda/receive/respond.ts';
+import { createRecoveries, NO_RECOVERIES } from '../../../lambda/work/early-retry.ts';
 import { createStore, type Store } from '../dynamodb/embedded/store.ts';
 import type { TestReceiverOptions } from './api.ts';
 import type { TestClock } from './clock.ts';
@@ -65,6 +66,7 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     // The test runner has already applied its source maps.
     mapStack: (stack: string) => stack,
     reusesEventIds: true,
+    recoveries: options.earlyRetry === true ? createRecoveries() : NO_RECOVERIES,
     sqs: queues.client,
     bodies: createBodies(config.bodiesBucket),
     secretsManager: { send: async () => ({ SecretString }) },

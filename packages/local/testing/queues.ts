@@ -7,6 +7,8 @@ import {
   type SQSClient,
 } from '@aws-sdk/client-sqs';
 import type { Clock } from '../../../lambda/core/ports.ts';
+import { decodeEnvelope } from '../../../lambda/core/queue/envelope-codec.ts';
+import { QUEUES } from './config.ts';
 
 export interface QueuedMessage {
   readonly id: string;
@@ -14,6 +16,8 @@ export interface QueuedMessage {
   readonly body: string;
   readonly attributes: Readonly<Record<string, string | undefined>>;
   readonly sentAtMs: number;
+  /** Orders the messages that become visible at the same time. */
+  readonly rank: number;
   firstReceivedAtMs: number | undefined;
   visibleAtMs: number;
   receives: number;
@@ -34,10 +38,17 @@ export interface Queues {
 export function createQueues(clock: Clock, onSend: (message: QueuedMessage) => void): Queues {
   const messages = new Map<string, QueuedMessage>();
 
+  let sent = 0;
+  /** The rank of the message that the worker received last. */
+  let receivedRank = 0;
+
   function put(content: Pick<QueuedMessage, 'queue' | 'body' | 'attributes'>, delaySeconds = 0): QueuedMessage {
     const sentAtMs = clock.now();
     const times = { sentAtMs, visibleAtMs: sentAtMs + delaySeconds * 1000, firstReceivedAtMs: undefined };
-    const message = { ...content, ...times, id: randomUUID(), receives: 0 };
+    sent += 1;
+    // A hop keeps the place of the message that it replaces, so that hops do not change the order of outcomes.
+    const isHop = content.queue === QUEUES.events.name && decodeEnvelope(content.body).hop !== undefined;
+    const message = { ...content, ...times, id: randomUUID(), rank: isHop ? receivedRank : sent, receives: 0 };
     messages.set(message.id, message);
     return message;
   }
@@ -69,8 +80,9 @@ export function createQueues(clock: Clock, onSend: (message: QueuedMessage) => v
     list: (...queues) =>
       [...messages.values()]
         .filter(({ queue }) => queues.includes(queue))
-        .sort((a, b) => a.visibleAtMs - b.visibleAtMs),
+        .sort((a, b) => a.visibleAtMs - b.visibleAtMs || a.rank - b.rank),
     receive(message, hideMs) {
+      receivedRank = message.rank;
       message.receives += 1;
       message.firstReceivedAtMs ??= clock.now();
       message.visibleAtMs = clock.now() + hideMs;

@@ -179,10 +179,10 @@ describe("RetryLater in a queued event's handler", () => {
     expect(await receiver.work()).toBe('done');
     expect(receiver.queued()).toMatchObject([{ notBefore: begun + 3_600_000, postponedSince: begun }]);
 
-    // SQS can delay a message by at most 15 minutes. The worker hides it for the remainder without claiming the event.
+    // SQS can delay a message by at most 15 minutes. It then hops for the remainder, without claiming the event.
     receiver.clock.advance(900_000);
-    expect(await receiver.work()).toBe('keep');
-    expect(waitOf(receiver)).toBe(2700);
+    expect(await receiver.work()).toBe('done');
+    expect(waitOf(receiver)).toBe(300);
     expect(seen).toHaveLength(1);
 
     ready = true;
