@@ -16,6 +16,7 @@ import type { FencedResult } from '../adapters/dynamodb/inbox-store.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import { describeFailure, type MapStack } from '../core/failure.ts';
+import { isRetryLater } from '../core/handler/handler-errors.ts';
 import type { AttemptCounts, Claim } from '../core/inbox/claim.ts';
 import { type EventOutcome, type FailureSummary, type ParkReason, summarise } from '../core/outcome.ts';
 import type { Invocation, Telemetry } from '../core/ports.ts';
@@ -23,7 +24,7 @@ import { earlyRetryAfter } from '../core/queue/wait-state.ts';
 import { type DurationMs, type EpochMs, plus, seconds } from '../core/time.ts';
 import type { ClaimDeps } from './claim.ts';
 import type { EventContext } from './event-context.ts';
-import { type RetryCause, retryDelay, uncountedSeconds } from './retry-delay.ts';
+import { laterWithJitter, type RetryCause, retryDelay, uncountedSeconds } from './retry-delay.ts';
 import { countedAsFailure, decideRetry, hasAttemptLeft, uncounted } from './retry-limit.ts';
 import { retryWrite } from './retry-write.ts';
 import type { Failure } from './verdict.ts';
@@ -51,7 +52,7 @@ export async function releaseClaim(
   const { parkReason: reason, counts } = decideRetry(claim, context, failure, deps.clock.now(), deps.maxAttempts);
   if (reason !== undefined) return park(deps, claim, context, invocation, reason, error);
 
-  const waiting = waitingOutcome(claim, failure, error, counts);
+  const waiting = waitingOutcome(claim, spreadOut(deps, context, failure), error, counts);
   const delay = retryDelay(deps, context, waiting);
   const nextAttemptAt = plus(deps.clock.now(), Math.ceil(delay));
   const isQueued = await queue(deps, claim, context, waiting, delay, nextAttemptAt);
@@ -93,6 +94,15 @@ export const wouldPark = (deps: ReleaseDeps, claim: Claim, context: EventContext
 
 const withBackoff = (deps: ReleaseDeps, context: EventContext, failure: Failure): Failure =>
   failure.kind === 'retry-later' ? { ...failure, seconds: uncountedSeconds(deps, context, failure) } : failure;
+
+/**
+ * Adds jitter to `RetryLater`. It follows the check of the time limit, so that chance never decides whether an event is
+ * parked. A provider that retries by itself is told the delay that the handler asked for.
+ */
+const spreadOut = ({ chance }: ReleaseDeps, { caller }: EventContext, failure: Failure): Failure =>
+  failure.kind === 'retry-later' && isRetryLater(failure.error) && caller.kind !== 'provider'
+    ? { ...failure, seconds: laterWithJitter(failure.seconds, chance) }
+    : failure;
 
 /** Parks a claimed event. If the dead-letter queue is unavailable, the claim is released and the next attempt parks it. */
 export async function park(

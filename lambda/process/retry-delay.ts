@@ -97,6 +97,15 @@ function withJitter(retryAfter: DurationMs, chance: RetryDelayDeps['chance']): n
   return retryAfter + Math.floor(spread * Math.abs(2 * chance.random() - 1));
 }
 
+const MAX_LATER_SPREAD_SECONDS = 120;
+
+/**
+ * Adds jitter to a `RetryLater` delay in whole seconds, so that a burst does not return all at once. Like the jitter
+ * after `Retry-After`, it is uniform, and zero for a draw of 0.5.
+ */
+export const laterWithJitter = (delaySeconds: number, chance: RetryDelayDeps['chance']): number =>
+  delaySeconds + Math.round(Math.min(MAX_LATER_SPREAD_SECONDS, 2 * delaySeconds) * Math.abs(2 * chance.random() - 1));
+
 /**
  * Lengthens the delay of a message that stays in its queue, so that SQS does not dead-letter it before the event's time
  * limit.

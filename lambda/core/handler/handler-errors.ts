@@ -11,7 +11,7 @@ export class Permanent extends Error {
 
 /**
  * Retries the event after a delay without counting toward `maxAttempts`. Repeated short delays grow to one minute.
- * The event is parked after 24 hours, or after a longer `retryFor`.
+ * Jitter of up to twice the delay, and at most two minutes, is added. The event is parked after 24 hours, or after a longer `retryFor`.
  *
  * @example throw new RetryLater(60, 'the order does not exist yet');
  */

@@ -4,6 +4,9 @@ import { epochMs, plus, seconds } from '../../../lambda/core/time.ts';
 import { RetryLater } from '../../../lambda/oncehook.ts';
 import { retryDelay } from '../../../lambda/process/retry-delay.ts';
 import { TABLES } from '../../support/config.ts';
+import { createMemoryStage } from '../../support/dynamodb-stage.ts';
+import { anEvent } from '../../support/events.ts';
+import { createProtocol } from '../../support/protocol.ts';
 import { EVENTS, type Receiver } from '../../support/receiver.ts';
 import { boom, event, make, send } from './a-worker.ts';
 
@@ -64,5 +67,22 @@ describe('the retry delay for a response with Retry-After', () => {
 
   it('never extends past the retry period', () => {
     expect(new Set(delays(600, { retryUntil: plus(now, 5000) }))).toEqual(new Set([5000]));
+  });
+});
+
+describe('the delay after RetryLater', () => {
+  it.each([
+    [1, 0, 3],
+    [30, 0.25, 60],
+    [30, 0.5, 30],
+    [3600, 0.999, 3720],
+    [86_400, 0, 86_520],
+  ])('of %i seconds, with a draw of %d, is %i seconds and does not park the event', async (asked, draw, expected) => {
+    const protocol = createProtocol(await createMemoryStage(), { random: () => draw });
+    const later = () => Promise.reject(new RetryLater(asked, 'not yet'));
+
+    const outcome = await protocol.process(anEvent(), later, { caller: { kind: 'worker', receives: 1 } });
+
+    expect(outcome).toMatchObject({ kind: 'retry-later', retryAfterSeconds: expected });
   });
 });
