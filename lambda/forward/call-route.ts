@@ -42,7 +42,9 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
     const error = await state.prove(clock.now, async () => {
       // The probe may use half of the remaining time, which leaves the rest for sending the event.
       const timeout = timeoutWithin(Math.ceil(timeLeft() / 2));
-      return probeFailureOf(await sendProbe(deps, resolved, timeout, invocation.signal), names);
+      const probed = await sendProbe(deps, resolved, timeout, invocation.signal);
+      state.countTimeout(probed, timeout);
+      return probeFailureOf(probed, names);
     });
     if (error !== undefined) return { verdict: { kind: 'unavailable', error }, notes: unsent };
   }
@@ -71,6 +73,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   });
   run.context.onResponse?.(summarizeResponse(response), claim.attempts);
   state.observe(response, clock.now());
+  state.countTimeout(response, timeout);
   const { exactlyOnce } = target;
   const verdict = verdictOf(response, { ...names, exactlyOnce, now: deps.wallClock.now(), random: chance.random() });
   if (verdict.kind === 'applied') for (const word of warningsOf(response, state)) run.warnings.add(word);
@@ -79,7 +82,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const isUnsent = response.kind === 'no-answer' && response.isUnsent === true;
   // A reset connection fails fast and can be specific to one request, so it does not affect other events.
   const isDown = response.kind === 'no-answer' && (isUnsent || response.reason !== 'ECONNRESET');
-  if (isDown && 'error' in verdict) state.outage.trip(clock.now(), verdict.error);
+  if (isDown && 'error' in verdict) state.outage.trip(clock.now(), verdict.error, state.hangSkip());
   const rolledBackWrites = response.kind !== 'no-answer' && response.headers?.[ROUTE_ROLLBACK_HEADER] === 'writes';
   const notes = { ...(isUnsent && unsent), ...(rolledBackWrites && { followsRollback: true }) };
   return { verdict, leavesLock: mayStillRun(response), notes };

@@ -8,7 +8,7 @@
  */
 import { type CircuitBreaker, createCircuitBreaker } from '../core/circuit-breaker.ts';
 import type { PostResult } from '../core/ports.ts';
-import { type EpochMs, seconds } from '../core/time.ts';
+import { type DurationMs, type EpochMs, milliseconds, seconds } from '../core/time.ts';
 import { markOf } from './response-origin.ts';
 
 /**
@@ -20,6 +20,12 @@ const PROOF_SECONDS = 60;
 /** How long a failing route is skipped. It is long enough to postpone a backlog, and not much longer than a restart. */
 const SKIP_SECONDS = 10;
 
+/**
+ * A route that keeps timing out is skipped for one timeout for each in a row, up to this many. A hanging route then
+ * holds a worker for a quarter of the time.
+ */
+const MOST_SKIPPED_TIMEOUTS = 3;
+
 /** The state of one route. */
 export interface RouteState {
   /** Holds the error of an event's request that got no response. */
@@ -28,6 +34,10 @@ export interface RouteState {
   hasSentMark(): boolean;
   /** Records a response, or its absence. */
   observe(response: PostResult, now: EpochMs): void;
+  /** Records whether a request or probe that was allowed `timeout` has timed out. */
+  countTimeout(response: PostResult, timeout: DurationMs): void;
+  /** The shortest time for which the route is skipped after the latest request has failed. */
+  hangSkip(): DurationMs;
   /** Returns why no event may be sent, or `undefined` once the route is proven. Concurrent callers share one probe. */
   prove(now: () => EpochMs, probe: () => Promise<Error | undefined>): Promise<Error | undefined>;
 }
@@ -45,6 +55,8 @@ function createRouteState(): RouteState {
   const failedProbe = createCircuitBreaker<Error>(seconds(SKIP_SECONDS));
   let provenAt: EpochMs | undefined;
   let hasSentMark = false;
+  let timeouts = 0;
+  let hangSkip = milliseconds(0);
   let probing: Promise<Error | undefined> | undefined;
   // A clock that moves back, as it does between tests, must not extend the time until the next probe.
   const isProven = (now: EpochMs): boolean =>
@@ -57,6 +69,11 @@ function createRouteState(): RouteState {
       provenAt = markOf(response) === undefined ? undefined : now;
       hasSentMark ||= provenAt !== undefined;
     },
+    countTimeout(response, timeout) {
+      timeouts = response.kind === 'no-answer' && response.reason === 'TIMEOUT' ? timeouts + 1 : 0;
+      hangSkip = milliseconds(timeouts < 2 ? 0 : Math.min(timeouts, MOST_SKIPPED_TIMEOUTS) * timeout);
+    },
+    hangSkip: () => hangSkip,
     async prove(now, probe) {
       if (isProven(now())) return undefined;
       const remembered = failedProbe.check(now());
@@ -64,7 +81,7 @@ function createRouteState(): RouteState {
       probing ??= probe()
         .then((failure) => {
           if (failure === undefined) provenAt = now();
-          else failedProbe.trip(now(), failure);
+          else failedProbe.trip(now(), failure, hangSkip);
           return failure;
         })
         .finally(() => {
