@@ -143,8 +143,8 @@ describe('the README', () => {
 });
 
 describe('the manual', () => {
-  it('names a commit only in the changelog, the upgrade guide and the list of formats', () => {
-    const others = pages.filter((page) => !/CHANGELOG|upgrade\.md|stored-formats\.md/.test(page));
+  it('names a commit only in the changelog and the list of formats', () => {
+    const others = pages.filter((page) => !/CHANGELOG|stored-formats\.md/.test(page));
 
     expect(others.filter((page) => /f4b8760|7e2a0ef|0daabcc|3031d77/.test(textOf(page)))).toEqual([]);
   });
