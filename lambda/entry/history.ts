@@ -76,7 +76,7 @@ function connect(
       try {
         const changes = decodeHistoryMessage(message.body);
         for (let n = 0; n < changes.length; n += WRITES_AT_ONCE) {
-          await Promise.all(changes.slice(n, n + WRITES_AT_ONCE).map(writeChange));
+          await Promise.all(changes.slice(n, n + WRITES_AT_ONCE).map((change) => writeChange(change)));
         }
         return 'done';
       } catch (error) {

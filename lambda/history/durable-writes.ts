@@ -20,9 +20,13 @@ export interface DurableWriteDeps {
 /**
  * Writes changes for events of one delivery, or queues them. It never rejects.
  *
+ * @param known For a single change: the record as an earlier write returned it.
  * @returns the records, or an empty list if the changes were queued.
  */
-export type DurableWrite = (changes: readonly HistoryChange[]) => Promise<readonly HistoryRecord[]>;
+export type DurableWrite = (
+  changes: readonly HistoryChange[],
+  known?: HistoryRecord,
+) => Promise<readonly HistoryRecord[]>;
 
 /** Concurrent writes. Larger batches go through the queue, so the response time does not grow with them. */
 export const WRITES_AT_ONCE = 25;
@@ -45,7 +49,7 @@ const BYPASS_PERIOD = seconds(5);
 
 export function createDurableWrite({ write, queue, withTimeout, clock, telemetry }: DurableWriteDeps): DurableWrite {
   const breaker = createCircuitBreaker(BYPASS_PERIOD);
-  return async (changes) => {
+  return async (changes, known) => {
     const [first] = changes;
     if (first === undefined) return [];
     const { source, eventId, body } = first.envelope;
@@ -55,7 +59,7 @@ export function createDurableWrite({ write, queue, withTimeout, clock, telemetry
 
     if (changes.length <= WRITES_AT_ONCE && breaker.check(clock.now()) === undefined) {
       try {
-        return await withTimeout(Promise.all(changes.map(write)), WRITE_TIMEOUT);
+        return await withTimeout(Promise.all(changes.map((change) => write(change, known))), WRITE_TIMEOUT);
       } catch (error) {
         breaker.trip(clock.now());
         warn('history write failed and will be queued', error);

@@ -14,6 +14,7 @@ import type { Source, Sources } from '../authoring/source.ts';
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { HistoryChange } from '../core/history/history-change.ts';
+import type { HistoryRecord } from '../core/history/history-record.ts';
 import type { AttemptResponse } from '../core/history/route-response.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import { AGE_MARGIN, type DedupWindow } from '../core/inbox/dedup-window.ts';
@@ -81,6 +82,11 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       const isQueued = isWorker && context.caller.kind !== 'extra';
       let mayBeRetained = Promise.resolve(isQueued);
       let rowKey: string | undefined;
+      let known: HistoryRecord | undefined;
+      const record = async (change: HistoryChange): Promise<HistoryRecord | undefined> => {
+        [known] = await write([change], known);
+        return known;
+      };
       const onClaimed = async (claim: Claim): Promise<void> => {
         // `rowKey` is never reset here. A claim under an earlier ID may be followed by one that only closes the row
         // under the current ID.
@@ -89,14 +95,14 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
         // A retry always assumes that the record's expiry is suspended, because an earlier attempt's history write may
         // still be queued.
         const isRetry = claim.attempts > 1 || claim.lastError !== undefined;
-        mayBeRetained = write([{ ...change, rowKey, claimedHash: event.bodyHash }]).then(
-          ([record]) => isRetry || record?.state !== 'accepted',
+        mayBeRetained = record({ ...change, rowKey, claimedHash: event.bodyHash }).then(
+          (written) => isRetry || written?.state !== 'accepted',
         );
         await mayBeRetained;
       };
       const park: EventContext['park'] = async (parkReason, error) => {
         await mayBeRetained;
-        await write([{ ...changeOf(source, event, 'parked'), parkReason }]);
+        await record({ ...changeOf(source, event, 'parked'), parkReason });
         mayBeRetained = Promise.resolve(true);
         await context.park(parkReason, error);
       };
@@ -110,7 +116,7 @@ export function createRecorder(deps: RecorderDeps, role: 'receive' | 'work'): Re
       const state = stateAfter(outcome, isQueued, await mayBeRetained);
       if (state === undefined) return outcome;
       const change = changeOf(source, event, state, outcome);
-      await write([{ ...change, response: response === undefined ? undefined : { ...response, at: change.at } }]);
+      await record({ ...change, response: response === undefined ? undefined : { ...response, at: change.at } });
       return outcome;
     },
 

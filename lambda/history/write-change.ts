@@ -14,7 +14,7 @@ import { days, plus } from '../core/time.ts';
 import { type IgnoredRecordDeps, ignoredRecord, isStranded } from './ignored-record.ts';
 
 export interface WriteChangeDeps extends IgnoredRecordDeps {
-  readonly table: Pick<HistoryTable, 'read' | 'save'>;
+  readonly table: Pick<HistoryTable, 'read' | 'save' | 'create'>;
   readonly historyBodies: Pick<HistoryBodies, 'put'>;
   /** Bodies that queue messages point to. */
   readonly bodies: Pick<BodyStore, 'get'>;
@@ -24,8 +24,12 @@ export interface WriteChangeDeps extends IgnoredRecordDeps {
   readonly days: HistoryDays;
 }
 
-/** Applies a change to the event's record, creating it if necessary, and returns the result. */
-export type WriteChange = (change: HistoryChange) => Promise<HistoryRecord>;
+/**
+ * Applies a change to the event's record, creating it if necessary, and returns the result.
+ *
+ * @param known The result of an earlier change. It saves a read unless the record has changed since.
+ */
+export type WriteChange = (change: HistoryChange, known?: HistoryRecord) => Promise<HistoryRecord>;
 
 /** Above this compressed size, an S3 object with its bookkeeping costs less than DynamoDB write units. */
 export const MAX_ITEM_BODY_BYTES = 16 * 1024;
@@ -54,21 +58,33 @@ export function createWriteChange(deps: WriteChangeDeps): WriteChange {
     return stored;
   }
 
-  return async (change) => {
+  return async (change, known) => {
     const { envelope } = change;
     const key = inboxKey(envelope.source, envelope.eventId);
+    // Only the condition of a save confirms `known`, so it is of no use for a change that would save nothing.
+    let given = known !== undefined && applyChange(known, change) !== known ? known : undefined;
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
-      const seen = round === 0 && canSkipRead(change) ? undefined : await deps.table.read(key);
+      const isGuess = round === 0 && given === undefined && canSkipRead(change);
+      const seen = isGuess ? undefined : (given ?? (await deps.table.read(key)));
+      given = undefined;
       const isNew = seen === undefined || hasExpired(seen, deps.clock.now());
       const base = isNew ? { ...(await firstRecord(deps, key, change)), revision: seen?.revision ?? 0 } : seen;
       if (await isStranded(deps, base, change)) await deps.requeue(envelope);
+      // A duplicate that has not been claimed leaves a finished record alone. The worker records it, as a claim if the
+      // inbox has forgotten the event.
+      if (base.state === 'finished' && isQueuedOnReceipt(change)) return base;
       const changed = applyChange(base, change);
       const body = needsPayload(base, change) ? await storeOnce(envelope) : undefined;
       if (changed === seen && body === undefined) return seen;
 
       const record = body === undefined ? changed : { ...changed, bodyHash: body.bodyHash, bodyId: body.bodyId };
       const payload = body === undefined ? undefined : { envelope: asReceived(envelope), gzipped: body.gzipped };
-      if (await deps.table.save(record, payload, responseBodies(seen, base, record, change))) return record;
+      const saved = { ...record, revision: record.revision + 1 };
+      if (isGuess) {
+        const existing = await deps.table.create(record, payload);
+        if (existing === 'created') return saved;
+        given = existing;
+      } else if (await deps.table.save(record, payload, responseBodies(seen, base, record, change))) return saved;
     }
     throw new OncehookError('STORE_CONFLICT', 'the history record keeps changing', { retryable: true });
   };
@@ -88,16 +104,19 @@ function responseBodies(
   ]);
 }
 
+/** Whether the receive function queued the event without attempting it. It dates such a change at the receipt. */
+const isQueuedOnReceipt = ({ state, at, envelope, claimedHash, failure, response }: HistoryChange): boolean =>
+  state === 'queued' && at === envelope.receivedAt && (claimedHash ?? failure ?? response) === undefined;
+
 /**
- * Whether to write without reading first, because a newly claimed event rarely has a record. A body that is stored
- * separately needs the read, which may show that the event was erased.
+ * Whether to write without reading first, because a newly claimed or queued event rarely has a record. A body that
+ * is stored separately needs the read, which may show that the event was erased.
  */
-const canSkipRead = ({ state, claimedHash, envelope: { body, itemIndex } }: HistoryChange): boolean =>
-  state === 'accepted' &&
-  claimedHash !== undefined &&
-  itemIndex === undefined &&
-  !isStored(body) &&
-  body.bytes.length <= MAX_ITEM_BODY_BYTES;
+function canSkipRead(change: HistoryChange): boolean {
+  const { body, itemIndex } = change.envelope;
+  const isFirst = (change.state === 'accepted' && change.claimedHash !== undefined) || isQueuedOnReceipt(change);
+  return isFirst && itemIndex === undefined && !isStored(body) && body.bytes.length <= MAX_ITEM_BODY_BYTES;
+}
 
 async function firstRecord(deps: WriteChangeDeps, key: string, change: HistoryChange): Promise<HistoryRecord> {
   const { state, envelope } = change;

@@ -9,6 +9,7 @@ import { HISTORY } from '../../contract.ts';
 import type { HistoryRecord } from '../../core/history/history-record.ts';
 import type { SlotWrites } from '../../core/history/route-response.ts';
 import type { EpochMs } from '../../core/time.ts';
+import { itemOf } from '../dynamodb/send-commit.ts';
 import { isConditionFailed } from '../dynamodb/translate-error.ts';
 import {
   buildSave,
@@ -49,6 +50,10 @@ export interface HistoryTable {
   readResponseBodies(key: string): Promise<ReadonlyMap<EpochMs, Uint8Array>>;
   /** @returns `false` if the stored revision is no longer the record's. */
   save(record: HistoryRecord, payload?: StoredPayload | 'erase', slots?: SlotWrites): Promise<boolean>;
+  /**
+   * Saves a record's first revision. If the record exists, returns it instead, which needs permission to read payloads.
+   */
+  create(record: HistoryRecord, payload: StoredPayload | undefined): Promise<'created' | HistoryRecord | undefined>;
   /** Eventually consistent. */
   query(query: IndexQuery): Promise<readonly IndexEntry[]>;
 }
@@ -95,6 +100,17 @@ export function createHistoryTable(client: Pick<DynamoDBClient, 'send'>, table: 
       } catch (error) {
         if (isConditionFailed(error)) return false;
         throw error;
+      }
+    },
+    async create(record, payload) {
+      const input = { ...buildSave(table, record, payload), ReturnValuesOnConditionCheckFailure: 'ALL_OLD' } as const;
+      try {
+        await client.send(new UpdateItemCommand(input));
+        return 'created';
+      } catch (error) {
+        if (!isConditionFailed(error)) throw error;
+        const item = itemOf(error);
+        return item === undefined ? read(record.key) : decodeHistoryRecord(item);
       }
     },
     async query({ index, partition, from = '0', to = 'z', newestFirst = false, limit }) {

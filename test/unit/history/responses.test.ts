@@ -70,7 +70,7 @@ describe("a route's response", () => {
 
     await h.retry();
 
-    expect(calls).toEqual(['GetItemCommand', 'GetItemCommand', 'UpdateItemCommand']);
+    expect(calls).toEqual(['GetItemCommand', 'UpdateItemCommand']);
   });
 
   it('is kept for the last ten attempts, each with its own body', async () => {
