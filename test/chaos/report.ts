@@ -115,7 +115,7 @@ export function printRun(run: Run, say: (line: string) => void): void {
   );
   table('Processes killed, by function', [...run.killed].toSorted());
   table('Other faults', [
-    ...Object.entries(run.injected).filter(([kind]) => !kind.startsWith('kill')),
+    ...Object.entries(run.injected).filter(([kind]) => !kind.startsWith('kill') && kind !== 'empty'),
     ['commits held back past their lease', run.zombies],
     ['sends rejected by the events queue', run.refusals],
     ['DynamoDB outages while an event was being parked', run.blackouts],

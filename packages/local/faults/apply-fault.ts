@@ -1,6 +1,7 @@
 import { assertNever } from '../../../lambda/core/assert-never.ts';
 import type { Caller } from '../gateway/callers.ts';
 import type { GatewayService, ServiceResponse } from '../gateway/gateway-service.ts';
+import { jsonResponse } from '../gateway/json-response.ts';
 import type { Call, Wait } from './fault.ts';
 import type { ChosenFault } from './faults.ts';
 
@@ -43,6 +44,10 @@ export async function applyFault(
       chosen.done();
       return part.buildResponse(applied);
     }
+    case 'empty':
+      if (call.action !== 'ReceiveMessage') throw new Error(`cannot inject an empty response into ${call.action}`);
+      chosen.done();
+      return jsonResponse(200, 'application/x-amz-json-1.0', {});
     case 'cut':
       chosen.done();
       await hasClosedAfter(fault.wait ?? 0);

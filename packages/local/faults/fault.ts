@@ -35,6 +35,8 @@ export type Fault =
       readonly code?: string;
       readonly unanswered?: readonly number[];
     }
+  /** An SQS receive returns no messages, whether or not the queue has some. */
+  | { readonly kind: 'empty' }
   /** The call is not applied, and the connection is closed without a response, immediately or after `wait`. */
   | { readonly kind: 'cut'; readonly wait?: Wait }
   /** The call is applied after the delay, even if the caller has timed out or died by then. */
@@ -50,6 +52,7 @@ export type Fault =
 
 export type FaultKind = Fault['kind'];
 
+/** The kinds that can be injected at random. `empty` is not among them, because functions never receive messages. */
 export const FAULT_KINDS = [
   'refuse',
   'throttle',

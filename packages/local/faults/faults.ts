@@ -72,6 +72,7 @@ const noFaults = (): Record<FaultKind, number> => ({
   throttle: 0,
   conflict: 0,
   partial: 0,
+  empty: 0,
   cut: 0,
   'delay-before': 0,
   'delay-after': 0,

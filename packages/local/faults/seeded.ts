@@ -1,13 +1,15 @@
 import { createHash } from 'node:crypto';
 import { assertNever } from '../../../lambda/core/assert-never.ts';
 import { listOf } from '../template/template.ts';
-import { type Call, FAULT_KINDS, type Fault, type FaultKind, type FaultSource } from './fault.ts';
+import { type Call, FAULT_KINDS, type Fault, type FaultSource } from './fault.ts';
+
+type SeededKind = (typeof FAULT_KINDS)[number];
 
 export interface SeededFaults {
   /** The same seed gives the same faults to the same calls. */
   readonly seed: string;
   /** The probability of each kind of fault per call, from 0 to 1. The sum must not exceed 1. */
-  readonly chances: Partial<Readonly<Record<FaultKind, number>>>;
+  readonly chances: Partial<Readonly<Record<SeededKind, number>>>;
   /** Limits faults to the calls that match this predicate. @default all calls */
   readonly only?: (call: Call) => boolean;
   /** The maximum duration of a delay fault. @default 200 */
@@ -45,7 +47,7 @@ export function seededFaults(options: SeededFaults): FaultSource {
   };
 }
 
-function faultOf(kind: FaultKind, call: Call, random: () => number, options: SeededFaults): Fault | undefined {
+function faultOf(kind: SeededKind, call: Call, random: () => number, options: SeededFaults): Fault | undefined {
   const { longestDelayMs = 200, errors = ['InternalServerError'] } = options;
   const below = (limit: number): number => Math.floor(random() * limit);
   switch (kind) {
