@@ -26,13 +26,6 @@ export interface OutgoingMessage {
 
 export type OperatorQueue = ReturnType<typeof createOperatorQueue>;
 
-/**
- * With long polling, SQS queries all of its servers, so an empty response means that no message is visible.
- *
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-short-and-long-polling.html
- */
-const WAIT_SECONDS = 1;
-
 export interface SqsQueue {
   readonly client: Pick<SQSClient, 'send'>;
   readonly url: string;
@@ -45,17 +38,17 @@ export function createOperatorQueue({ client, url, isLocal }: SqsQueue) {
     withExplainedErrors({ service: 'sqs', action, resource: `queue ${nameOfQueue(url)}`, isLocal }, call);
 
   return {
-    /** The approximate number of messages, including those in flight. */
+    /** The approximate number of messages, including delayed ones and those in flight. */
     depth: () => ask('GetQueueAttributes', () => readDepth(client, url)),
-    /** Receives up to ten messages and hides them for `hide`. An empty result means that no message is visible. */
-    receive: (hide: DurationMs): Promise<readonly QueueMessage[]> =>
+    /** Receives up to ten messages and hides them for `hide`. On rare occasions, SQS returns none of those it has. */
+    receive: (hide: DurationMs, waitSeconds = 1): Promise<readonly QueueMessage[]> =>
       ask('ReceiveMessage', async () => {
         const { Messages: messages = [] } = await client.send(
           new ReceiveMessageCommand({
             QueueUrl: url,
             MaxNumberOfMessages: MAX_BATCH_MESSAGES,
             VisibilityTimeout: Math.ceil(hide / 1000),
-            WaitTimeSeconds: WAIT_SECONDS,
+            WaitTimeSeconds: waitSeconds,
             MessageAttributeNames: ['All'],
             MessageSystemAttributeNames: ['All'],
           }),

@@ -50,6 +50,7 @@ export function addDlqCommand(program: Command, context: Context, end: (code: Ex
 
   choice(verb('redrive', 'retry messages'))
     .description('Moves messages from a dead-letter queue back to their original queue.')
+    .option('--rate <n>', 'maximum messages to send per second (default: no limit)', wholeNumber(1, 10_000))
     .option('--process-expired', 'include messages older than the dedup window (may apply them twice)')
     .option('--process-ambiguous', 'include events parked as ambiguous-id (may apply them twice)')
     .option('--process-unconfirmed', 'include events parked as unconfirmed (may apply them twice)')
@@ -83,7 +84,7 @@ The reason "receives" means that SQS dead-lettered the message after too many re
 Exit codes:
   0  success
   1  error
-  2  interrupted: some messages were not read
+  2  some messages were not read
 
 Examples:
   npx oncehook dlq list
@@ -114,7 +115,7 @@ Exit codes:
 Examples:
   npx oncehook dlq redrive --id evt_1PqZ
   npx oncehook dlq redrive --source shopify --because no-handler
-  npx oncehook dlq redrive --all --max 100 --stack Webhooks
+  npx oncehook dlq redrive --all --max 100 --rate 5 --stack Webhooks
   npx oncehook dlq redrive --queue deliveries --all --json`;
 
 const DISCARD_HELP = `
@@ -124,7 +125,7 @@ redriven or replayed. To delete its stored payload too, use \`events erase\`.
 Exit codes:
   0  success
   1  error, or message not found
-  2  interrupted: some messages were left in the DLQ
+  2  interrupted, or some messages were not read
 
 Examples:
   npx oncehook dlq discard --id evt_1PqZ --reason 'test data'

@@ -12,7 +12,7 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { asJsonLine } from '../events/report.ts';
 import { printable } from '../printable.ts';
 import { findHeldSequences } from './held-sequences.ts';
-import type { HeldMessages } from './hold-messages.ts';
+import { describeMissed, type HeldMessages } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { recordDiscard } from './parked-in-history.ts';
 import { type DeadLetter, rowKeysOf } from './read-dead-letter.ts';
@@ -160,10 +160,11 @@ export async function discard(options: DiscardOptions, context: Context): Promis
     const what = deadLetters.length === 1 ? 'this message' : `these ${deadLetters.length} messages`;
     return confirm(terminal, `Permanently delete ${what}?`, options.yes === true);
   };
-  const chosen = await hold(CONFIRM_VISIBILITY_TIMEOUT, (held, interruption) =>
-    discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options),
-  );
-  if (chosen.length === 0) {
+  const { chosen, missed } = await hold(CONFIRM_VISIBILITY_TIMEOUT, async (held, interruption) => ({
+    chosen: await discardDeadLetters({ clock, interruption, confirm: ask, record, onDiscarded }, held, options),
+    missed: held.missed(),
+  }));
+  if (chosen.length === 0 && missed === 0) {
     await pointToWaiting(services, options, terminal);
     explainNoMatch(services.deployment, options);
   }
@@ -176,7 +177,8 @@ export async function discard(options: DiscardOptions, context: Context): Promis
       terminal.note('If a discarded batch is resent within 14 days, its invalid entries are not parked again.');
     }
   }
-  return discarded === chosen.length ? EXIT.done : EXIT.unexpected;
+  if (missed > 0) terminal.note(describeMissed(missed));
+  return discarded === chosen.length && missed === 0 ? EXIT.done : EXIT.unexpected;
 }
 
 /** How many messages to preview: about one screen. */

@@ -2,19 +2,39 @@
  * Iterates over the messages of a queue. SQS cannot list messages, so each one is received, which hides it from other
  * consumers. That also ensures that each message is seen once. Messages that were not removed are made visible again at
  * the end, even after an error. If the process crashes, they reappear when their visibility timeout ends.
+ *
+ * An empty receive does not prove that the scan is complete, so the queue's depth must confirm it. The depth is
+ * approximate: it still counts messages that were just deleted, and it includes those that arrived during the scan.
+ * Messages therefore count as missed only if the depth at the start and the depth at the end both say so.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/confirm-queue-is-empty.html
  */
 
 import type { QueueMessage } from '../../lambda/core/queue/queue-message.ts';
-import { type DurationMs, seconds } from '../../lambda/core/time.ts';
+import { type DurationMs, hours, milliseconds, seconds } from '../../lambda/core/time.ts';
 import type { OperatorQueue } from '../aws/operator-queue.ts';
 import type { Context } from '../context.ts';
 
 /** The visibility timeout: long enough to read thousands of messages, and short enough to wait out after a crash. */
 export const READ_VISIBILITY_TIMEOUT: DurationMs = seconds(300);
 
+/**
+ * When a held message reappears, later receives hide messages this many times as long. Otherwise a long scan would
+ * receive its first messages over and over, and never reach the last.
+ */
+const HOLD_GROWTH = 4;
+
+/** SQS hides a message for at most 12 hours. */
+const LONGEST_HOLD = hours(11);
+
+/** The wait of each receive in a row that finds nothing new. The longest is within the CLI's request timeout. */
+const WAITS_SECONDS = [1, 2, 5, 8];
+
 export interface HeldMessages {
   /** Returns up to ten more messages, or none at the end of the queue or after an interruption. */
   next(): Promise<readonly QueueMessage[]>;
+  /** Once `next` has reported the end: about how many of the queue's messages it never returned. */
+  missed(): number;
   /** Deletes a message that `next` returned. @throws UserError if it may still be in the queue. */
   remove(message: QueueMessage): Promise<void>;
 }
@@ -23,31 +43,61 @@ export interface HoldOptions {
   readonly hide: DurationMs;
   readonly interruption: AbortSignal;
   /** Called if messages could not be made visible again at the end. */
-  readonly onHidden: (count: number, reason: string) => void;
+  readonly onHidden: (count: number, reason: string, hide: DurationMs) => void;
 }
 
 /** @throws any error of `work`, and UserError if SQS fails. */
 export async function holdMessages<T>(
   queue: OperatorQueue,
-  { hide, interruption, onHidden }: HoldOptions,
+  options: HoldOptions,
   work: (held: HeldMessages) => Promise<T>,
 ): Promise<T> {
-  const seen = new Set<string>();
+  const { interruption, onHidden } = options;
+  /** The visibility timeout with which each message was last received. */
+  const seen = new Map<string, DurationMs>();
   const held = new Map<string, QueueMessage>();
+  let { hide } = options;
+  let depthAtStart: number | undefined;
+  let missed = 0;
+
+  /** @returns the new messages, or `undefined` if only known ones came and the scan must go on. */
+  async function receive(waitSeconds: number): Promise<readonly QueueMessage[] | undefined> {
+    const used = hide;
+    const received = await queue.receive(used, waitSeconds);
+    const fresh: QueueMessage[] = [];
+    for (const message of received) {
+      const expired = seen.get(message.messageId);
+      if (expired === undefined) fresh.push(message);
+      else hide = milliseconds(Math.min(LONGEST_HOLD, Math.max(hide, expired * HOLD_GROWTH)));
+      seen.set(message.messageId, used);
+      // Keep the latest receipt handle, because an earlier one for the same message may no longer be valid. Drop the
+      // body, because the bodies of a long queue would exhaust memory.
+      held.set(message.messageId, { ...message, body: '' });
+    }
+    const isRepeat = fresh.length === 0 && received.length > 0;
+    return isRepeat && used < LONGEST_HOLD && seen.size < (depthAtStart ?? 0) ? undefined : fresh;
+  }
+
+  async function next(): Promise<readonly QueueMessage[]> {
+    depthAtStart ??= await queue.depth();
+    for (const [tries, waitSeconds] of WAITS_SECONDS.entries()) {
+      let fresh: readonly QueueMessage[] | undefined;
+      while (fresh === undefined && !interruption.aborted) fresh = await receive(waitSeconds);
+      if (fresh === undefined || fresh.length > 0) {
+        missed = 0;
+        return fresh ?? [];
+      }
+      const notHeld = (await queue.depth()) - held.size;
+      missed = Math.max(0, Math.min(notHeld, depthAtStart - seen.size));
+      if (notHeld <= 0 || (missed === 0 && tries > 0)) break;
+    }
+    return [];
+  }
+
   try {
     return await work({
-      async next() {
-        if (interruption.aborted) return [];
-        const received = await queue.receive(hide);
-        // Keep the latest receipt handle, because an earlier one for the same message may no longer be valid. Drop the
-        // body, because the bodies of a long queue would exhaust memory.
-        for (const message of received) held.set(message.messageId, { ...message, body: '' });
-        // Messages reappear if the command outlasts their visibility timeout, so skip those already seen. A batch
-        // without a new message ends the iteration.
-        const fresh = received.filter(({ messageId }) => !seen.has(messageId));
-        for (const { messageId } of fresh) seen.add(messageId);
-        return fresh;
-      },
+      next,
+      missed: () => missed,
       async remove(message) {
         await queue.remove(held.get(message.messageId) ?? message);
         held.delete(message.messageId);
@@ -56,9 +106,13 @@ export async function holdMessages<T>(
   } finally {
     const left = [...held.values()];
     const reason = left.length === 0 ? undefined : await queue.release(left);
-    if (reason !== undefined) onHidden(left.length, reason);
+    if (reason !== undefined) onHidden(left.length, reason, hide);
   }
 }
+
+/** Explains a scan that ended before it had seen every message. */
+export const describeMissed = (count: number): string =>
+  `About ${count === 1 ? '1 message in the DLQ was' : `${count} messages in the DLQ were`} not read. SQS hides messages while another operator reads them and behind others of a FIFO group, and its count can lag by a minute. Try again.`;
 
 /** Holds the messages of a DLQ while `work` reads them. Ctrl-C stops it between messages. */
 export const holdDeadLetters = <T>(
@@ -73,8 +127,8 @@ export const holdDeadLetters = <T>(
       {
         hide,
         interruption,
-        onHidden: (count, reason) =>
-          terminal.note(`note: ${count} messages stay hidden for up to ${hide / 60_000} min: ${reason}`),
+        onHidden: (count, reason, longest) =>
+          terminal.note(`note: ${count} messages stay hidden for up to ${longest / 60_000} min: ${reason}`),
       },
       (held) => work(held, interruption),
     ),

@@ -52,6 +52,7 @@ export function withHistory(
       const batch = interruption.aborted ? undefined : await batches.next();
       return batch?.value ?? [];
     },
+    missed: held.missed,
     remove: async (message) => (isFromHistory(message) ? undefined : held.remove(message)),
   };
 }

@@ -9,7 +9,7 @@ import { requireEvent, requireStored } from '../events/show-event.ts';
 import type { TargetOptions } from '../options.ts';
 import { printable } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
-import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
+import { describeMissed, READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
@@ -35,6 +35,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const { dlq, hold, ...services } = await openDlq(options, context, 'read');
   const depth = await dlq.depth();
   let listed = 0;
+  let missed = 0;
   const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
     for await (const deadLetters of listDeadLetters(held, options)) {
       for (const deadLetter of deadLetters.slice(0, max - listed)) {
@@ -44,25 +45,23 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
       }
       if (listed === max) return false;
     }
+    missed = held.missed();
     return interruption.aborted;
   });
   if (wasInterrupted) {
     terminal.note(`${listed} of about ${Math.max(depth, listed)}. Interrupted: the remaining messages were not read.`);
     return EXIT.unexpected;
   }
-  if (listed === 0) {
+  if (listed === 0 && missed === 0) {
     await pointToWaiting(services, options, terminal);
     explainNoMatch(services.deployment, options);
   }
   const isAll = !isFiltered(options);
   const none = isAll ? 'No messages are visible in the DLQ.' : `No visible messages match, of about ${depth}`;
   terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
-  if (isAll && listed < depth && listed < max) {
-    terminal.note(
-      'Some messages are hidden: another operator is reading them, or they are behind others in a FIFO group.',
-    );
-  }
-  return EXIT.done;
+  if (missed === 0) return EXIT.done;
+  terminal.note(describeMissed(missed));
+  return EXIT.unexpected;
 }
 
 export interface ShowOptions extends DlqFilter, TargetOptions {

@@ -1,9 +1,10 @@
 import { confirm } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { visibleWindow } from '../doctor/checks.ts';
+import { createPace } from '../events/bulk.ts';
 import { asJsonLine } from '../events/report.ts';
 import { printable } from '../printable.ts';
-import { READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
+import { describeMissed, READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { describeOutcome, type RedriveOutcome, type RedriveSelection, redriveDeadLetters } from './redrive.ts';
@@ -60,16 +61,21 @@ export async function redrive(options: RedriveOptions, context: Context): Promis
     done += 1;
     if (done % PROGRESS_EVERY === 0) terminal.note(`${done} of about ${Math.max(depth, done)}`);
   };
+  const pace = options.rate === undefined ? undefined : createPace(context.clock, options.rate);
+  let missed = 0;
   const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
-    await redriveDeadLetters({ ...services, queue, window, interruption, onOutcome }, held, options);
+    await redriveDeadLetters({ ...services, queue, window, pace, interruption, onOutcome }, held, options);
+    // Once the event of `--id` is redriven, a missed message of it is only a duplicate.
+    if (options.id === undefined) missed = held.missed();
     return interruption.aborted;
   });
 
-  if (done === 0 && !wasInterrupted) {
+  if (done === 0 && missed === 0 && !wasInterrupted) {
     await pointToWaiting({ ...services, deployment }, options, terminal);
     explainNoMatch(deployment, options);
   }
   const summary = [...counts].map(([kind, count]) => `${count} ${SUMMARIES[kind]}`).join(', ');
   terminal.note(wasInterrupted ? `${summary}. Interrupted: run the command again to continue.` : summary);
-  return counts.size === 1 && !wasInterrupted ? EXIT.done : EXIT.unexpected;
+  if (missed > 0) terminal.note(describeMissed(missed));
+  return counts.size === 1 && missed === 0 && !wasInterrupted ? EXIT.done : EXIT.unexpected;
 }

@@ -48,12 +48,17 @@ export interface RedriveOverrides {
   readonly processUnconfirmed?: boolean | undefined;
 }
 
-export interface RedriveSelection extends DlqChoice, RedriveOverrides {}
+export interface RedriveSelection extends DlqChoice, RedriveOverrides {
+  /** The most messages to send per second. @default no limit */
+  readonly rate?: number;
+}
 
 export interface RedriveDeps {
   readonly inbox: Pick<OperatorInbox, 'read'>;
   readonly history?: OperatorHistory | undefined;
   readonly clock: Pick<Clock, 'now'>;
+  /** Waits until `rate` allows another message. */
+  readonly pace?: (() => Promise<void>) | undefined;
   /** If the dedup window is unknown, only messages parked as expired count as expired. */
   readonly window: DedupWindow | undefined;
   readonly queue: Pick<OperatorQueue, 'send'>;
@@ -70,7 +75,8 @@ export async function redriveDeadLetters(
   held: HeldMessages,
   options: RedriveSelection,
 ): Promise<void> {
-  const { max = MAX_MESSAGES } = options;
+  const { max = MAX_MESSAGES, rate } = options;
+  const atOnce = rate === undefined ? AT_ONCE : Math.ceil(rate / PACED_GROUPS_PER_SECOND);
   const redriven = new Set<string>();
   const decisions = new Map<string, { readonly by: DeadLetter; readonly outcome: Promise<RedriveOutcome> }>();
   const startedAt = deps.clock.now();
@@ -100,8 +106,12 @@ export async function redriveDeadLetters(
     // Redrive each received batch concurrently, but never start more messages than `max` still allows.
     let rest = deadLetters;
     while (rest.length > 0 && sent < max) {
-      const now = rest.slice(0, max - sent);
+      const now = rest.slice(0, Math.min(atOnce, max - sent));
       rest = rest.slice(now.length);
+      if (deps.pace !== undefined) {
+        for (const _ of now) await deps.pace();
+        if (deps.interruption.aborted) return;
+      }
       const results = await Promise.allSettled(
         now.map(async (deadLetter) => deps.onOutcome(deadLetter, await redrive(deadLetter))),
       );
@@ -187,6 +197,9 @@ async function* selectedBatches(
 
 /** The most messages that one SQS receive returns. */
 const AT_ONCE = 10;
+
+/** A paced redrive sends concurrent groups, because one message takes several round trips. */
+const PACED_GROUPS_PER_SECOND = 5;
 
 /**
  * Deletes a duplicate dead letter of an unconfirmed event, once the event's first dead letter has been redriven. Only

@@ -15,7 +15,7 @@ import { requireSourceName } from '../known-source.ts';
 import type { TargetOptions } from '../options.ts';
 import { pastedIdAdvice, withoutResidue } from '../pasted-text.ts';
 import { printable, shellWord } from '../printable.ts';
-import type { HeldMessages } from './hold-messages.ts';
+import { describeMissed, type HeldMessages } from './hold-messages.ts';
 import { type DeadLetter, type DlqName, readDeadLetter } from './read-dead-letter.ts';
 
 /** A filter for DLQ messages. An absent field matches every message. */
@@ -87,7 +87,7 @@ export async function* listDeadLetters(held: HeldMessages, filter: DlqFilter): A
 /**
  * Finds all messages that match `id`, including duplicates of one event. Returns none if the search was interrupted.
  *
- * @throws UserError if `id` matches more than one event.
+ * @throws UserError if `id` matches more than one event, or none in a search that missed messages.
  */
 export async function findDeadLetters(
   held: HeldMessages,
@@ -103,6 +103,10 @@ export async function findDeadLetters(
   }
   if (interruption.aborted) return [];
   if (exact.length > 0) return exact;
+  if (bare.length === 0 && held.missed() > 0) {
+    const notFound = `Message not found in the part of the DLQ that was read: ${printable(shellWord(id))}.`;
+    throw new UserError(`${notFound} ${describeMissed(held.missed())}`);
+  }
   const identities = [...new Set(bare.map(({ identity }) => identity))];
   if (identities.length <= 1) return bare;
   const shown = identities.map((identity) => printable(shellWord(identity))).join(', ');

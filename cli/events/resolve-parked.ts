@@ -1,7 +1,7 @@
 import { type AuditInfo, requireAuditInfo } from '../confirm.ts';
 import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
 import { findHeldSequences } from '../dlq/held-sequences.ts';
-import { type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
+import { describeMissed, type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
 import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
 import { visibleWindow } from '../doctor/checks.ts';
@@ -80,8 +80,10 @@ async function resolve(
 ): Promise<readonly ActionResult[]> {
   const results = new Map<string, ActionResult>();
   const dlq = await services.deployment.queue('eventsDlq');
-  await holdMessages(dlq, { hide: READ_VISIBILITY_TIMEOUT, interruption, onHidden: () => {} }, (held) =>
-    act(withHistory(held, services, interruption, 'write'), (result) => results.set(result.key, result)),
-  );
-  return keys.map((key) => results.get(key) ?? { key, ok: false, message: NOT_FOUND });
+  const options = { hide: READ_VISIBILITY_TIMEOUT, interruption, onHidden: () => {} };
+  const message = await holdMessages(dlq, options, async (held) => {
+    await act(withHistory(held, services, interruption, 'write'), (result) => results.set(result.key, result));
+    return held.missed() > 0 ? `not found. ${describeMissed(held.missed())}` : NOT_FOUND;
+  });
+  return keys.map((key) => results.get(key) ?? { key, ok: false, message });
 }

@@ -1,9 +1,10 @@
 import type { Source } from '../../lambda/authoring/define-sources.ts';
 import type { DedupWindow } from '../../lambda/core/inbox/dedup-window.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
 import type { OtherPlaces } from '../../lambda/reconcile/event-status.ts';
 import type { Deployment } from '../aws/deployment.ts';
 import type { Context } from '../context.ts';
-import { holdDeadLetters, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
+import { describeMissed, holdDeadLetters, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { listDeadLetters } from '../dlq/select-messages.ts';
 
 /**
@@ -16,12 +17,14 @@ export async function openQueueLookup(
   window: DedupWindow | undefined,
   context: Pick<Context, 'terminal' | 'untilInterrupted'>,
 ): Promise<OtherPlaces> {
+  let missed = 0;
   const readLetters = async () => {
     const found = new Map<string, string>();
     await holdDeadLetters(await deployment.queue('eventsDlq'), READ_VISIBILITY_TIMEOUT, context, async (held) => {
       for await (const deadLetters of listDeadLetters(held, { queue: 'events', source: name })) {
         for (const { identity, reason } of deadLetters) found.set(identity, reason);
       }
+      missed = held.missed();
     });
     return found;
   };
@@ -31,7 +34,10 @@ export async function openQueueLookup(
     queued: await (await deployment.queue('events')).depth(),
     async reasonInDlq({ key }) {
       letters ??= readLetters();
-      return (await letters).get(key);
+      const reason = (await letters).get(key);
+      // Without this check, a parked event would be reported as one that never arrived.
+      if (reason === undefined && missed > 0) throw new UserError(describeMissed(missed));
+      return reason;
     },
   };
 }

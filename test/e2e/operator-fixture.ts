@@ -6,6 +6,7 @@ import { DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import {
   GetQueueAttributesCommand,
   type MessageAttributeValue,
+  PurgeQueueCommand,
   SendMessageCommand,
   SQSClient,
 } from '@aws-sdk/client-sqs';
@@ -239,6 +240,8 @@ export async function put(queueUrl: string | undefined, body: string, attributes
     new SendMessageCommand({ QueueUrl: queueUrl, MessageBody: body, MessageAttributes: { ...attributes } }),
   );
 }
+
+export const purge = (QueueUrl: string | undefined): Promise<unknown> => sqs.send(new PurgeQueueCommand({ QueueUrl }));
 
 export const owedAttributes = (id: string): Attributes => ({
   id: text(id),

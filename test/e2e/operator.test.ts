@@ -29,6 +29,7 @@ import {
   owe,
   owedAttributes,
   POLLING,
+  purge,
   put,
   rowOf,
   secretOf,
@@ -305,6 +306,18 @@ describe('the metrics', () => {
   });
 });
 
+it('dlq redrive --all moves every message although SQS returns an empty response in between', async () => {
+  const who = await aws.asPrincipal({ policy: operatorPolicy() });
+  for (let n = 0; n < 25; n += 1)
+    await put(aws.queues['outboxDlq'], '{"account":"ada"}', owedAttributes(`shop#msg_many_${n}#1`));
+  const { injected } = who.faults.use(faultRule({ action: 'ReceiveMessage', skip: 1, fault: { kind: 'empty' } }));
+
+  const { code } = await operate(who, onStack('dlq', 'redrive', '--queue', 'outbox', '--all'));
+
+  expect([code, injected.empty, (await takeSnapshot()).counts['outboxDlq']]).toEqual([0, 1, 0]);
+  await who.stop();
+});
+
 describe('the operator commands', () => {
   const neededBy = new Map<Grant, number>();
 
@@ -374,6 +387,8 @@ describe('the operator commands', () => {
       before = after;
       await who.stop();
     }
+    // The messages that could not be released would make every later scan incomplete.
+    for (const dlq of ['eventsDlq', 'outboxDlq']) await purge(aws.queues[dlq]);
   });
 
   it('redrive a message even if it cannot be deleted from the DLQ, and report that it is still there', async () => {

@@ -256,7 +256,8 @@ const lettersIn = (
   work: (held: HeldMessages) => Promise<unknown>,
 ): Promise<unknown> =>
   holdMessages(
-    createOperatorQueue({ client: context.sqs, url, isLocal: false }),
+    // The depth only decides whether a scan reports a shortfall, so reading it would add steps and no behavior.
+    { ...createOperatorQueue({ client: context.sqs, url, isLocal: false }), depth: async () => 0 },
     { hide: READ_VISIBILITY_TIMEOUT, interruption: NEVER_ABORTED, onHidden: () => {} },
     work,
   );

@@ -54,7 +54,7 @@ describe('dlq list', () => {
 
     const { noted } = await run('list');
 
-    expect(noted.slice(1)).toEqual(['1 of about 3', expect.stringContaining('messages are hidden')]);
+    expect(noted.slice(1)).toEqual(['1 of about 3', expect.stringContaining('2 messages in the DLQ were not read')]);
   });
 
   it('reports an interruption instead of hidden messages, and releases every message', async () => {
