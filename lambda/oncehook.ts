@@ -22,6 +22,7 @@ export {
   onceConsumer,
 } from './authoring/once-consumer.ts';
 export { type Tables, tables } from './authoring/tables.ts';
+export type { HandlerWarning } from './core/event-warning.ts';
 export type {
   EventRule,
   Handler,
@@ -35,7 +36,7 @@ export type {
   Work,
 } from './core/handler/handler.ts';
 export { Permanent, RetryLater } from './core/handler/handler-errors.ts';
-export type { Hooks, Outcome, OutcomeEvent } from './core/handler/hooks.ts';
+export type { HandlerOptions, Hooks, Outcome, OutcomeEvent, Strictness } from './core/handler/hooks.ts';
 export type { GetInput, GetOutput, QueryInput, QueryOutput } from './core/handler/reads.ts';
 export type { StandardSchema } from './core/handler/standard-schema.ts';
 export type { Stored } from './core/handler/stored.ts';

@@ -12,7 +12,16 @@ import {
   type Item,
 } from './core/encoding/attribute-value.ts';
 import { parseJson, stringifyJson } from './core/encoding/json.ts';
-import type { EventRule, Handler, HandlerResult, JsonValue, TransactWriteItem } from './core/handler/handler.ts';
+import type { HandlerWarning } from './core/event-warning.ts';
+import type {
+  EventRule,
+  Handler,
+  HandlerResult,
+  JsonValue,
+  SourceRule,
+  TransactWriteItem,
+} from './core/handler/handler.ts';
+import type { Strictness } from './core/handler/hooks.ts';
 import type { Claim } from './core/inbox/claim.ts';
 import type { EncodedWrite } from './core/inbox/commit-request.ts';
 import { bodyEventId, inboxEventId, inboxKey, OUTBOX_SOURCE, sha256Hex } from './core/inbox/inbox-key.ts';
@@ -23,6 +32,7 @@ import { epochMs, milliseconds, plus, toIso } from './core/time.ts';
 import { handle } from './process/handler/handle.ts';
 import { readInput } from './process/handler/handler-input.ts';
 import { createReads } from './process/handler/reads.ts';
+import { type ReportDeps, reportMistakes } from './process/handler/review-run.ts';
 import { createSteps } from './process/handler/steps.ts';
 import { createUnitOfWork } from './process/handler/unit-of-work.ts';
 import { invalidWork, isSameKey } from './process/handler/writes.ts';
@@ -43,7 +53,7 @@ export interface Sample<Body> {
   readonly occurredAt?: Date;
 }
 
-export interface AttemptOptions {
+export interface AttemptOptions extends Strictness {
   /** Counts from 1. @default 1, or 2 with `finishedSteps` */
   readonly attempt?: number;
   /** Results of steps that an earlier attempt finished. @default none */
@@ -77,6 +87,8 @@ export interface Attempt {
   readonly order: EventOrder | undefined;
   /** The name passed to `work.alsoOnce`. */
   readonly alsoOnce: string | undefined;
+  /** The warnings that a committed event would have. Absent if there are none, and not enumerable, so `toEqual` skips it. */
+  readonly warnings?: readonly HandlerWarning[];
 }
 
 /**
@@ -92,7 +104,8 @@ export async function attempt<Body>(
   sample: Sample<Body>,
   options: AttemptOptions = {},
 ): Promise<Attempt> {
-  const rule: EventRule<Body> = typeof handler === 'function' ? { handle: handler } : handler;
+  const rule: SourceRule<Body> = typeof handler === 'function' ? { handle: handler } : handler;
+  const { strict = rule.strict, ignoreWarnings = rule.ignoreWarnings } = options;
   const claim = claimFor(sample, options);
   const ran: Record<string, unknown> = {};
   const steps = createSteps(
@@ -116,6 +129,7 @@ export async function attempt<Body>(
   };
   const input = await readInput(rule, claim);
   const unit = createUnitOfWork(claim, invocation, steps, {
+    ...PRINT,
     reservedTables: [],
     // A unit test has no stack, so the tables' key attributes are unknown.
     keysOf: () => undefined,
@@ -123,8 +137,11 @@ export async function attempt<Body>(
     reads: createReads({ reader: readerOf(options), reservedTables: [], retry: (read) => read() }),
   });
 
-  const handled = input.kind === 'input' ? await handle(rule, input.event, unit) : input;
-  return {
+  // A rule can be an instance of a class, whose methods a copy would lack.
+  const reviewed = { handle: rule.handle.bind(rule), around: rule.around, strict, ignoreWarnings };
+  const handled = input.kind === 'input' ? await handle(reviewed, input.event, unit) : input;
+  const warnings = handled.kind === 'done' ? reportMistakes(PRINT, claim.event, handled.mistakes) : [];
+  const attempted: Attempt = {
     outcome: handled.kind === 'done' ? 'committed' : handled.kind,
     error: handled.kind === 'done' ? undefined : handled.error,
     writes: unit.writes.map(decodeWrite),
@@ -134,7 +151,13 @@ export async function attempt<Body>(
     order: handled.kind === 'done' ? unit.order : undefined,
     alsoOnce: unit.alsoOnce?.eventId,
   };
+  return warnings.length === 0 ? attempted : Object.defineProperty(attempted, 'warnings', { value: warnings });
 }
+
+const PRINT: ReportDeps = {
+  telemetry: { warn: (message, fields) => console.warn(`oncehook: ${message}`, fields) },
+  mapStack: (stack) => stack,
+};
 
 /** A test message. Only `payload` is required. */
 export interface MessageSample<Payload> {
@@ -158,7 +181,11 @@ export const attemptMessage = <Payload>(
   options: AttemptOptions = {},
 ): Promise<Attempt> =>
   attempt(
-    messageRule(consumer.handle, { id, topic, group }),
+    messageRule(
+      consumer.handle,
+      { id, topic, group },
+      { strict: consumer.strict, ignoreWarnings: consumer.ignoreWarnings },
+    ),
     { body: payload, id, type: topic, source: OUTBOX_SOURCE },
     options,
   );

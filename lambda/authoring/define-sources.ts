@@ -1,5 +1,5 @@
 import type { EventRule, SourceRule } from '../core/handler/handler.ts';
-import type { Hooks } from '../core/handler/hooks.ts';
+import type { HandlerOptions } from '../core/handler/hooks.ts';
 import {
   anyThat,
   choiceOf,
@@ -91,7 +91,8 @@ const SHORT_DEADLINE = seconds(5);
 /**
  * Declares the webhook endpoints. Each key is a source name and the last segment of its URL.
  *
- * @param hooks `around` wraps every handler run; `onOutcome` observes every outcome.
+ * @param hooks `around` wraps every handler run; `onOutcome` observes every outcome. `strict` fails a handler
+ * that returns without having finished its work.
  * @example
  * export const sources = defineSources({
  *   stripe: { provider: stripe(), on: { 'invoice.paid': creditInvoice } },
@@ -101,27 +102,27 @@ const SHORT_DEADLINE = seconds(5);
 export function defineSources<
   const Bodies extends Readonly<Record<string, Readonly<Record<string, unknown>>>>,
   const Presets extends PresetsBySource = PresetsBySource,
->(sources: SourceDefinitions<Bodies, Presets>, hooks?: Hooks): Sources;
+>(sources: SourceDefinitions<Bodies, Presets>, hooks?: HandlerOptions): Sources;
 /** The overload for definitions in which some source has only inline handlers. */
 export function defineSources<
   const Bodies extends BodiesBySource,
   const Presets extends PresetsBySource = PresetsBySource,
->(sources: SourceDefinitions<Bodies, Presets>, hooks?: Hooks): Sources;
+>(sources: SourceDefinitions<Bodies, Presets>, hooks?: HandlerOptions): Sources;
 /**
  * The overload for a typed preset such as `stripe<Stripe.Event>()`: each key of its `on` selects the type of
  * `event.body`.
  */
 export function defineSources<const Bodies extends BodiesBySource, const Presets extends PresetsBySource, Outputs>(
   sources: TypedSourceDefinitions<Bodies, Presets, Outputs>,
-  hooks?: Hooks,
+  hooks?: HandlerOptions,
 ): Sources;
 export function defineSources(
   sources: Readonly<Record<string, SourceDefinition<Readonly<Record<string, never>>>>>,
-  hooks: Hooks = {},
+  hooks: HandlerOptions = {},
 ): Sources {
   const problems = Object.keys(sources).length === 0 ? ['no source is defined'] : [];
   problems.push(...hookProblems(hooks));
-  const { around, onOutcome } = { ...hooks };
+  const { onOutcome, ...forRules } = { ...hooks };
   const defined = new Map<string, Source>();
   for (const [name, definition] of Object.entries(sources)) {
     const { problems: wrong, values } = readOptions(definition, OPTIONS);
@@ -133,7 +134,7 @@ export function defineSources(
       found.push(...invalid.map((problem) => `event type ${JSON.stringify(type)}: ${problem}`));
     }
     if (values !== undefined) {
-      const rules = rulesOf(definition, around);
+      const rules = rulesOf(definition, forRules);
       const isForwarding = [...rules.values()].some(({ handle }) => forwardingOf(handle) !== undefined);
       const {
         on: _,
@@ -179,7 +180,7 @@ function copyRule(rule: EventRule<never>): EventRule<never> {
 
 const rulesOf = (
   { provider, on, retryFor }: SourceDefinition<Readonly<Record<string, never>>>,
-  around: Hooks['around'],
+  { around, strict, ignoreWarnings }: HandlerOptions,
 ): Source['rules'] =>
   new Map(
     Object.entries(on).map(([type, entry]) => {
@@ -188,12 +189,8 @@ const rulesOf = (
       const timed = retryFor === undefined ? given : { ...given, retryFor: given.retryFor ?? retryFor };
       const rule = forwardingOf(timed.handle)?.bind(timed, provider) ?? timed;
       const { version } = provider;
-      return [
-        type,
-        version === undefined && around === undefined
-          ? rule
-          : { ...rule, ...(version && { version }), ...(around && { around }) },
-      ];
+      const inherited = { ...(version && { version }), ...(around && { around }), ...(strict && { strict }) };
+      return [type, { ...rule, ...inherited, ...(ignoreWarnings && { ignoreWarnings }) }];
     }),
   );
 

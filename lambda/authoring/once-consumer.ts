@@ -1,9 +1,10 @@
 import type { HandlerAnswer, JsonValue, Work } from '../core/handler/handler.ts';
-import type { Hooks } from '../core/handler/hooks.ts';
+import type { HandlerOptions } from '../core/handler/hooks.ts';
 import { anyThat, choiceOf, optional, readOptions } from '../core/options.ts';
 import type { DurationMs } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import { RETRY_FOR } from './retry-for.ts';
+import { STRICTNESS } from './strictness.ts';
 
 /** An outbox message, as passed to a consumer. */
 export interface ConsumedMessage<Payload = JsonValue> {
@@ -27,10 +28,10 @@ export type MessageHandler<Payload = JsonValue> = (
 ) => HandlerAnswer;
 
 /**
- * Options of a consumer. The hooks are those of `defineSources`, so one object can serve both. They see a message as an
- * event whose `source` is `outbox:`, whose `type` is the topic and whose `body` is the payload.
+ * Options of a consumer. They include those of `defineSources`, so one object can serve both. The hooks see a message as
+ * an event whose `source` is `outbox:`, whose `type` is the topic and whose `body` is the payload.
  */
-export interface ConsumerOptions extends Hooks {
+export interface ConsumerOptions extends HandlerOptions {
   /**
    * Whether a failed condition on one of the consumer's writes fails the attempt or reruns the consumer.
    * @default 'fail'
@@ -53,6 +54,7 @@ const hook = optional(anyThat('a function', (given): given is object => typeof g
 const OPTIONS = {
   around: hook,
   onOutcome: hook,
+  ...STRICTNESS,
   retryFor: RETRY_FOR,
   onConditionFailed: optional(choiceOf('fail', 'rerun')),
 };

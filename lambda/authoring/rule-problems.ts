@@ -1,5 +1,6 @@
 import { anyThat, type OptionRule, oneOf, optional, readOptions } from '../core/options.ts';
 import { RETRY_FOR } from './retry-for.ts';
+import { STRICTNESS } from './strictness.ts';
 
 /**
  * Returns the problems with one entry of `on`, which is a handler or a rule. Without this check, an invalid rule would
@@ -47,6 +48,6 @@ const isObject = (given: unknown): given is object =>
 
 /** Problems with the second argument of `defineSources`. */
 export const hookProblems = (hooks: unknown): readonly string[] =>
-  readOptions(hooks, { around: optional(FUNCTION), onOutcome: optional(FUNCTION) }).problems.map(
+  readOptions(hooks, { around: optional(FUNCTION), onOutcome: optional(FUNCTION), ...STRICTNESS }).problems.map(
     (problem) => `hooks: ${problem}`,
   );

@@ -1,9 +1,8 @@
-import type { ConsumerOptions, ConsumerWork, MessageHandler } from '../authoring/once-consumer.ts';
-import type { Handler, SourceRule, Work } from '../core/handler/handler.ts';
+import type { ConsumerOptions, MessageHandler } from '../authoring/once-consumer.ts';
+import type { Handler, SourceRule } from '../core/handler/handler.ts';
 import { isRetryLater, RetryLater } from '../core/handler/handler-errors.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
-import { invalidWork } from '../process/handler/writes.ts';
 
 /**
  * The maximum visibility timeout of SQS.
@@ -22,7 +21,7 @@ export function messageRule<Payload>(
     (run: MessageHandler<Payload>): Handler<Payload> =>
     async ({ body }, work) => {
       try {
-        return await run({ ...name, payload: body }, withoutEmit(work));
+        return await run({ ...name, payload: body }, work);
       } catch (error) {
         // The delay is capped at what SQS allows, and the consumer can ask again for the rest. An uncapped delay could
         // use up the total of 24 hours at once.
@@ -37,20 +36,9 @@ export function messageRule<Payload>(
     handle,
     toHandler,
     around: options.around,
+    strict: options.strict,
+    ignoreWarnings: options.ignoreWarnings,
     retryFor: options.retryFor,
     onConditionFailed: options.onConditionFailed ?? 'fail',
   };
-}
-
-/** Makes `work.emit` throw. The consumer's type omits it, but plain JavaScript or a cast could still call it. */
-function withoutEmit(work: Work): ConsumerWork {
-  const restricted: Work = {
-    ...work,
-    emit() {
-      throw invalidWork(
-        'work.emit: a consumer cannot emit, because it would receive its own message. Emit from the event handler.',
-      );
-    },
-  };
-  return restricted;
 }

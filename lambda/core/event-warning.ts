@@ -1,10 +1,16 @@
 /**
- * Warnings that stay with a processed event. A warning never changes the outcome. It is a fixed word, so it can be
- * logged and returned by a route without exposing the application's data.
+ * Warnings that stay with a processed event. A warning changes the outcome only under `strict`. It is a fixed word, so
+ * it can be logged and returned by a route without exposing the application's data.
  */
 
 /** What each warning means, and what to do about it. */
 const ADVICE = {
+  'error-result':
+    'The handler returned an Error, or a statusCode of 400 or more, and its writes so far committed. Check whether a write is missing. To retry such events, throw the error or set strict: true.',
+  'rejected-work':
+    'A work call was rejected, but the handler returned and its other writes committed. The log names the call. Check whether a write or message is missing. To stop such events, rethrow the error or set strict: true.',
+  'unawaited-read':
+    'The handler returned while a work.get or work.query was running, as happens with forEach(async …). Check whether the writes after that read are missing. Await the read, and set strict: true to stop such events.',
   'outside-query':
     "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Await every query and use the ambient client that you passed to the adapter, or wrap the query in outsideTransaction().",
   'caught-error':
@@ -29,6 +35,15 @@ const ADVICE = {
 
 /** A warning that this release can raise. */
 export type EventWarning = keyof typeof ADVICE;
+
+/** The warnings that `strict` turns into failures. The list must never grow: that would fail events that now commit. */
+export const HANDLER_WARNINGS: readonly HandlerWarning[] = ['error-result', 'rejected-work', 'unawaited-read'];
+
+/** A sign that a handler or consumer returned without finishing its work. */
+export type HandlerWarning = 'error-result' | 'rejected-work' | 'unawaited-read';
+
+export const isHandlerWarning = (word: unknown): word is HandlerWarning =>
+  HANDLER_WARNINGS.some((each) => each === word);
 
 /**
  * Returns the advice for a warning. An unknown warning gets generic advice, because the application may run a later

@@ -71,7 +71,7 @@ export function decodeFailure(stored: object): FailureSummary {
 const bounded = (text: string): string => cutText(text, MAX_ERROR_CHARACTERS).toWellFormed();
 
 /** Does not rely on `instanceof` alone, because under Jest, Node's own errors come from another realm. */
-const isError = (value: unknown): value is Error =>
+export const isError = (value: unknown): value is Error =>
   value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 
 function nameAndMessage(error: unknown): FailureSummary {

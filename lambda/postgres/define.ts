@@ -2,7 +2,7 @@ import { systemChance, systemClock } from '../adapters/system.ts';
 import { type ConsumedMessage, type Consumer, type ConsumerOptions, onceConsumer } from '../authoring/once-consumer.ts';
 import type { Handler, HandlerAnswer, JsonValue, WebhookEvent } from '../core/handler/handler.ts';
 import { Permanent } from '../core/handler/handler-errors.ts';
-import type { Hooks } from '../core/handler/hooks.ts';
+import type { HandlerOptions } from '../core/handler/hooks.ts';
 import { anyThat, choiceOf, optional, readOptions, textOf, withDefault } from '../core/options.ts';
 import { UserError } from '../core/user-error.ts';
 import { createHealthCheck } from './handler/health.ts';
@@ -64,12 +64,12 @@ export interface Postgres<Tx> extends OptionalRoute {
   /** Creates an outbox consumer whose SQL writes commit once per message. Use it in place of `onceConsumer`. */
   consumer<Payload = JsonValue>(
     apply: (message: ConsumedMessage<Payload>, work: SqlConsumerWork<Tx>) => HandlerAnswer,
-    options?: Hooks & Pick<ConsumerOptions, 'retryFor'>,
+    options?: HandlerOptions & Pick<ConsumerOptions, 'retryFor'>,
   ): Consumer<Payload>;
   /** Creates an outbox consumer that makes remote calls before its transaction opens. */
   consumer<Payload = JsonValue, Prepared = unknown>(
     phases: SqlPhases<ConsumedMessage<Payload>, SqlConsumerWork<Tx>, Prepared>,
-    options?: Hooks & Pick<ConsumerOptions, 'retryFor'>,
+    options?: HandlerOptions & Pick<ConsumerOptions, 'retryFor'>,
   ): Consumer<Payload>;
   /**
    * For tests: creates Oncehook's tables in `database` and uses it, without server-side timeouts, until the returned

@@ -1,4 +1,5 @@
 import { isOncehookError } from '../core/errors.ts';
+import { HANDLER_WARNINGS } from '../core/event-warning.ts';
 import type { ChangeName } from '../core/inbox/change-name.ts';
 import { MAX_ITEMS_PER_COMMIT, positionsOf } from '../core/inbox/commit-positions.ts';
 import { mayBeForgotten } from '../core/inbox/dedup-window.ts';
@@ -10,6 +11,7 @@ import { commit, type FinishedWork } from './commit.ts';
 import { findTwin, type TwinFound } from './handler/find-twin.ts';
 import { handle, toFailure } from './handler/handle.ts';
 import { createReads, findStaleRead, guardWrites, type StaleRead, toRecordedRead } from './handler/reads.ts';
+import { reportMistakes } from './handler/review-run.ts';
 import { createSteps } from './handler/steps.ts';
 import { createUnitOfWork, type UnitOfWork } from './handler/unit-of-work.ts';
 import { retryWrite } from './retry-write.ts';
@@ -26,7 +28,7 @@ export const dynamoDbStore: Store = {
 
 async function runOnce(run: Run): Promise<RunResult> {
   const { deps, rule, claim, context, invocation, input } = run;
-  const { inbox, clock, telemetry, reader, reservedTables, keysOf } = deps;
+  const { inbox, clock, telemetry, reader, reservedTables } = deps;
   const retry = <T>(request: () => Promise<T>): Promise<T> => retryWrite(deps, invocation, request);
   const reads = createReads({ reader, reservedTables, retry });
   let staleRead: StaleRead | undefined;
@@ -56,12 +58,7 @@ async function runOnce(run: Run): Promise<RunResult> {
     },
     claim,
   );
-  const unit: UnitOfWork = createUnitOfWork(claim, invocation, steps, {
-    reservedTables,
-    keysOf,
-    reads,
-    order: input.order,
-  });
+  const unit: UnitOfWork = createUnitOfWork(claim, invocation, steps, { ...deps, reads, order: input.order });
 
   const begunAt = clock.now();
   const handled = await handle(rule, input.event, unit);
@@ -84,6 +81,9 @@ async function runOnce(run: Run): Promise<RunResult> {
     return end((await checkOrder().catch(() => undefined)) ?? handled);
   }
 
+  // A rerun replaces the work of the run before it, and with it that run's warnings.
+  for (const warning of HANDLER_WARNINGS) run.warnings.delete(warning);
+  for (const warning of reportMistakes(deps, claim.event, handled.mistakes)) run.warnings.add(warning);
   return { ...(await commitInOrder(run, { result: handled.result, order: input.order, unit, steps })), handler };
 }
 

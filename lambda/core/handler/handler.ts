@@ -1,3 +1,4 @@
+import type { HandlerWarning } from '../event-warning.ts';
 import type { DurationMs } from '../time.ts';
 import type { GetInput, GetOutput, QueryInput, QueryOutput } from './reads.ts';
 import type { StandardSchema } from './standard-schema.ts';
@@ -58,7 +59,7 @@ export interface StepOptions<T> {
 
 /**
  * A handler's unit of work. Writes and messages are buffered, then committed atomically when the handler returns.
- * It cannot be used after that, so await everything you start.
+ * A later call is logged and has no effect, so await everything you start.
  */
 export interface Work {
   /**
@@ -227,6 +228,10 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
    * none.
    */
   readonly orderPeers?: readonly string[];
+  /** The receiver's `strict` option. */
+  readonly strict?: boolean | undefined;
+  /** The receiver's `ignoreWarnings` option. */
+  readonly ignoreWarnings?: readonly HandlerWarning[] | undefined;
   /** The receiver's `around` hook. */
   readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;
 }

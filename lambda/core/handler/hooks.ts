@@ -1,3 +1,4 @@
+import type { HandlerWarning } from '../event-warning.ts';
 import type { WebhookEvent } from './handler.ts';
 
 /** Identifies the event that an outcome belongs to. */
@@ -49,3 +50,25 @@ export interface Hooks {
    */
   readonly onOutcome?: ((event: OutcomeEvent, outcome: Outcome) => unknown) | undefined;
 }
+
+/** How to treat a handler that returns without having finished its work. */
+export interface Strictness {
+  /**
+   * Fails the attempt before its commit, as an uncaught error would, if the handler:
+   * - returns an `Error`, or a `statusCode` of 400 or more (`error-result`);
+   * - catches the error of a `work` call that had invalid input or exceeded a limit (`rejected-work`);
+   * - returns while a `work.get` or `work.query` is still running (`unawaited-read`).
+   *
+   * @default false: the event commits with that warning
+   */
+  readonly strict?: boolean | undefined;
+  /**
+   * Warnings that you have reviewed. They are neither logged nor stored, and do not fail an attempt under `strict`.
+   *
+   * @default []
+   */
+  readonly ignoreWarnings?: readonly HandlerWarning[] | undefined;
+}
+
+/** The second argument of `defineSources`, which applies to the handlers of every source. */
+export interface HandlerOptions extends Hooks, Strictness {}

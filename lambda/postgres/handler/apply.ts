@@ -1,6 +1,7 @@
 import type { HandlerAnswer } from '../../core/handler/handler.ts';
 import { Permanent } from '../../core/handler/handler-errors.ts';
 import { OUTBOX_SOURCE } from '../../core/inbox/inbox-key.ts';
+import { reportMistakes, reviewRun } from '../../process/handler/review-run.ts';
 import type { Steps } from '../../process/handler/steps.ts';
 import { createUnitOfWork, encodeResult, type UnitOfWork } from '../../process/handler/unit-of-work.ts';
 import { type Rerun, staleEpoch, type Verdict } from '../../process/verdict.ts';
@@ -41,6 +42,7 @@ export async function applyInTransaction(
     followsRollback: claim.notes.followsRollback === true,
     onRollback: attempt.onRollback,
   };
+  let warnings: readonly string[] = [];
   const ended = await transactOnce<Verdict | Rerun>({ ...deps, observer }, deadline, async ({ store, runHandler }) => {
     const { order, alsoOnce: preparedName } = phase.unit;
     const known = { order, alsoOnce: preparedName, isEarly: true };
@@ -55,20 +57,25 @@ export async function applyInTransaction(
     const returned = await runHandler(
       async (tx) => {
         try {
-          return await phase.run(buildSqlWork(unit.work, tx, claim.event.source === OUTBOX_SOURCE));
+          return await phase.run(buildSqlWork(unit, tx, claim.event.source === OUTBOX_SOURCE));
         } finally {
+          unit.calls.noteReturn();
           onName(unit.alsoOnce);
           await unit.close();
         }
       },
       invocation.interleave?.bind(undefined, claim.event.key),
     );
+    warnings = reportMistakes(deps, claim.event, reviewRun(attempt.rule, unit.calls, returned));
     const { alsoOnce, messages } = unit;
     const isNewName = alsoOnce !== undefined && preparedName === undefined;
     const applied = { release: deps.release, at: deps.clock.now() };
     const output = { result: encodeResult(returned), messages, alsoOnce, applied };
     // This statement fails in an aborted transaction. COMMIT would not: it rolls back and reports no error.
-    const isComplete = await store.completeRecord(attempt.record, encodeOutput(output, attempt.warnings));
+    const isComplete = await store.completeRecord(
+      attempt.record,
+      encodeOutput(output, new Set([...attempt.warnings, ...warnings])),
+    );
     if (!isComplete)
       throw new Permanent('The handler rolled back work.tx. Throw an error instead; Oncehook ends the transaction.');
     // Check again if the handler has given a new `alsoOnce` name or the event is a replay. The check before the handler
@@ -78,5 +85,7 @@ export async function applyInTransaction(
     if (after !== undefined) return { end: 'rollback', value: after };
     return { end: 'commit', value: { kind: 'applied', output } };
   });
+  // The warnings of a run that was rolled back do not apply to its rerun.
+  if (ended?.value.kind === 'applied') for (const warning of warnings) attempt.warnings.add(warning);
   return ended?.value;
 }

@@ -1,5 +1,6 @@
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import { type AttemptFailure, handle, toFailure } from '../../process/handler/handle.ts';
+import { reportMistakes, reviewRun } from '../../process/handler/review-run.ts';
 import { createSteps } from '../../process/handler/steps.ts';
 import { createUnitOfWork } from '../../process/handler/unit-of-work.ts';
 import { invalidWork } from '../../process/handler/writes.ts';
@@ -55,7 +56,7 @@ export async function runHandler(
 
   const prepare = async (input: object): Promise<Prepared> => {
     let name: string | undefined;
-    const work = buildPrepareWork(unit.work, (given) => {
+    const work = buildPrepareWork(unit, (given) => {
       name = given;
     });
     const result = await phases.prepare?.(input, work);
@@ -67,6 +68,9 @@ export async function runHandler(
     const [running] = await unit.close();
     if (running !== undefined) throw invalidWork(`step ${running} was still running when prepare returned; await it`);
     if (seen.checkError !== undefined || seen.verdict !== undefined || steps.hasLostClaim()) return;
+    // The result of `prepare` is data for `apply`, so only its calls are reviewed.
+    for (const warning of reportMistakes(deps, claim.event, reviewRun(rule, unit.calls, undefined)))
+      attempt.warnings.add(warning);
     // Wait for the history write before BEGIN, so that no lock is held meanwhile.
     await recorded;
     await invocation.checkpoint?.('before-transaction', claim.event);

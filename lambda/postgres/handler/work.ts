@@ -1,28 +1,31 @@
-import type { Work } from '../../core/handler/handler.ts';
+import type { UnitOfWork } from '../../process/handler/unit-of-work.ts';
+import type { CallWatch } from '../../process/handler/watch-calls.ts';
 import { invalidWork } from '../../process/handler/writes.ts';
 import type { PrepareWork, SqlWork } from './types.ts';
 
-const unavailable = (member: string, advice: string) => (): never => {
-  throw invalidWork(`work.${member} is not available here. ${advice}`);
-};
-
 /**
- * Stubs for members that are unavailable in SQL handlers. They are not in the public types, but explain the mistake to
- * JavaScript users and in handlers ported from DynamoDB.
+ * Advice for the members that are unavailable in SQL handlers. They are not in the public types, but their stubs explain
+ * the mistake to JavaScript users and in handlers ported from DynamoDB.
  */
 const MISPLACED = {
-  write: unavailable(
-    'write',
-    'A SQL handler commits to PostgreSQL only; emit a message and write to DynamoDB in its consumer.',
-  ),
-  get: unavailable('get', 'Read through work.tx.'),
-  query: unavailable('query', 'Read through work.tx.'),
-  step: unavailable('step', 'Run steps before the transaction: db.handler({ prepare, apply }).'),
-  emit: unavailable('emit', 'Only the transaction of an event handler can emit messages, not `prepare` or a consumer.'),
+  write: 'A SQL handler commits to PostgreSQL only; emit a message and write to DynamoDB in its consumer.',
+  get: 'Read through work.tx.',
+  query: 'Read through work.tx.',
+  step: 'Run steps before the transaction: db.handler({ prepare, apply }).',
+  emit: 'Only the transaction of an event handler can emit messages, not `prepare` or a consumer.',
 };
 
-const buildWork = <Members extends object>(work: Work, members: Members) => ({
-  ...MISPLACED,
+const stubOf = (calls: CallWatch, member: keyof typeof MISPLACED): (() => void) =>
+  calls.command(`work.${member}`, () => {
+    throw invalidWork(`work.${member} is not available here. ${MISPLACED[member]}`);
+  });
+
+const buildWork = <Members extends object>({ work, calls }: UnitOfWork, members: Members) => ({
+  write: stubOf(calls, 'write'),
+  get: stubOf(calls, 'get'),
+  query: stubOf(calls, 'query'),
+  step: stubOf(calls, 'step'),
+  emit: stubOf(calls, 'emit'),
   attempt: work.attempt,
   alsoOnce: work.alsoOnce,
   objectKey: work.objectKey,
@@ -33,15 +36,15 @@ const buildWork = <Members extends object>(work: Work, members: Members) => ({
 });
 
 /** The `work` argument inside the transaction. */
-export const buildSqlWork = (work: Work, tx: unknown, isConsumer: boolean): SqlWork<unknown> =>
-  buildWork(work, { tx, emit: isConsumer ? MISPLACED.emit : work.emit });
+export const buildSqlWork = (unit: UnitOfWork, tx: unknown, isConsumer: boolean): SqlWork<unknown> =>
+  buildWork(unit, { tx, emit: isConsumer ? stubOf(unit.calls, 'emit') : unit.work.emit });
 
 /** The `work` argument of `prepare`. `onName` receives the argument of `alsoOnce`. */
-export const buildPrepareWork = (work: Work, onName: (name: string) => void): PrepareWork =>
-  buildWork(work, {
-    step: work.step,
+export const buildPrepareWork = (unit: UnitOfWork, onName: (name: string) => void): PrepareWork =>
+  buildWork(unit, {
+    step: unit.work.step,
     alsoOnce(name: string) {
-      work.alsoOnce(name);
+      unit.work.alsoOnce(name);
       onName(name);
     },
   });

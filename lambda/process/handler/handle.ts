@@ -4,7 +4,9 @@ import type { SourceRule, WebhookEvent } from '../../core/handler/handler.ts';
 import { isPermanent, isRetryLater } from '../../core/handler/handler-errors.ts';
 import type { DurationMs } from '../../core/time.ts';
 import { runAround } from './hooks.ts';
+import { reviewRun } from './review-run.ts';
 import { encodeResult, type UnitOfWork } from './unit-of-work.ts';
+import type { Mistake } from './watch-calls.ts';
 import { invalidWork } from './writes.ts';
 
 /** How an attempt failed. */
@@ -15,7 +17,9 @@ export type AttemptFailure =
   /** A short wait grows each time it is repeated, unless `hasBackoff` says that it already includes a backoff. */
   | { readonly kind: 'retry-later'; readonly error: unknown; readonly seconds: number; readonly hasBackoff?: true };
 
-export type Handled = { readonly kind: 'done'; readonly result: AttributeValue | undefined } | AttemptFailure;
+export type Handled =
+  | { readonly kind: 'done'; readonly result: AttributeValue | undefined; readonly mistakes: readonly Mistake[] }
+  | AttemptFailure;
 
 /** Runs the user's code inside the `around` hook, and waits for its steps. Never rejects. */
 export async function handle<Body>(
@@ -23,11 +27,18 @@ export async function handle<Body>(
   event: WebhookEvent<Body>,
   unit: UnitOfWork,
 ): Promise<Handled> {
+  const run = async (): Promise<unknown> => {
+    try {
+      return await rule.handle(event, unit.work);
+    } finally {
+      unit.calls.noteReturn();
+    }
+  };
   let handled: Handled;
   try {
-    const run = () => rule.handle(event, unit.work);
-    const result = encodeResult(await (rule.around === undefined ? run() : runAround(rule.around, event, run)));
-    handled = { kind: 'done', result };
+    const returned = await (rule.around === undefined ? run() : runAround(rule.around, event, run));
+    const mistakes = reviewRun(rule, unit.calls, returned);
+    handled = { kind: 'done', result: encodeResult(returned), mistakes };
   } catch (error) {
     handled = toFailure(error);
   }

@@ -17,7 +17,9 @@ import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../../core/o
 import type { Invocation } from '../../core/ports.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import { guardWrites, type Reads } from './reads.ts';
+import { type ReportDeps, reportLateCall } from './review-run.ts';
 import type { Steps } from './steps.ts';
+import { type CallWatch, watchCalls } from './watch-calls.ts';
 import { encodeWrite, itemsAmong } from './write-input.ts';
 import { createWrites, invalidWork, type KeysOf } from './writes.ts';
 
@@ -27,7 +29,7 @@ const MAX_RESULT_BYTES = 4096;
 /** Longest topic and group, in characters: both become SQS message attributes. */
 const MAX_LABEL_CHARACTERS = 256;
 
-export interface UnitOfWorkOptions {
+export interface UnitOfWorkOptions extends ReportDeps {
   /** Names of the inbox, outbox and sequences tables. */
   readonly reservedTables: readonly string[];
   readonly keysOf: KeysOf;
@@ -38,6 +40,7 @@ export interface UnitOfWorkOptions {
 
 export interface UnitOfWork {
   readonly work: Work;
+  readonly calls: CallWatch;
   readonly writes: readonly EncodedWrite[];
   readonly messages: readonly OutboxMessage[];
   /** The handler's `work.get` calls. */
@@ -47,8 +50,8 @@ export interface UnitOfWork {
   /** The name that the handler gave the change. */
   readonly alsoOnce: ChangeName | undefined;
   /**
-   * Closes the unit of work after the handler has returned. Later calls on `work` throw, because they would otherwise
-   * be silently lost. Resolves when all steps have ended, with the names of those that the handler did not await.
+   * Closes the unit of work after the handler has returned. Later calls on `work` are logged and have no
+   * effect. Resolves when all steps have ended, with the names of those that the handler did not await.
    */
   close(): Promise<readonly string[]>;
 }
@@ -71,15 +74,13 @@ export function createUnitOfWork(
   const guards = options.reads?.guards ?? [];
   const messages: OutboxMessage[] = [];
   let alsoOnce: ChangeName | undefined;
-  let isOpen = true;
+  const calls = watchCalls((error) => reportLateCall(options, claim.event, error));
   let hasRead = false;
   let runningNamedSteps = 0;
 
-  const checkOpen = (doing: string): void => {
-    if (!isOpen) throw invalidWork(`${doing}: the handler has already returned; await everything it starts`);
-  };
   const checkFits = (doing: string, more: Addition): void => {
-    checkOpen(doing);
+    // A read can finish after the handler has returned.
+    calls.requireOpen(doing);
     // The default scope's sequence is not counted, because the commit includes it only if there is room.
     const order = options.order && { ...options.order, skipsDefaultScope: true };
     const ownItems = positionsOf({ order, lock: claim.lock, alsoOnce: more.alsoOnce ?? alsoOnce }).writes;
@@ -92,39 +93,35 @@ export function createUnitOfWork(
     }
   };
   const readsFor = (doing: string): Reads => {
-    checkOpen(doing);
     if (options.reads === undefined) throw invalidWork(`${doing} is not available in a SQL handler; use work.tx`);
     return options.reads;
   };
-  const work: Work = {
-    attempt: claim.attempts,
-    get signal() {
-      return invocation.signal;
-    },
+  const methods: Pick<Work, 'get' | 'query' | 'write' | 'emit' | 'step' | 'alsoOnce'> = {
     get(input) {
       if (runningNamedSteps > 0) throw readBeforeNamedStep('work.get');
       hasRead = true;
-      const read = readsFor('work.get')
+      return readsFor('work.get')
         .get(input, (guard) => checkFits('work.get', { guards: [guard] }))
         .finally(steps.afterRead);
-      // A read that outlives the handler is rejected. This prevents an unhandled rejection if it is never awaited.
-      read.catch(() => {});
-      return read;
     },
     query: (input) => readsFor('work.query').query(input),
     write(...args) {
-      checkOpen('work.write');
       const added = itemsAmong(args).map(encodeWrite);
       checkFits('work.write', { writes: added });
       writes.add(added, callerOf(work.write));
     },
     emit(topic, payload, { group } = {}) {
+      // A consumer's type omits `emit`, but plain JavaScript or a cast could still call it.
+      if (claim.event.source === OUTBOX_SOURCE) {
+        throw invalidWork(
+          'work.emit: a consumer cannot emit, because it would receive its own message. Emit from the event handler.',
+        );
+      }
       checkFits('work.emit', { messages: 1 });
       const number = nextMessageNumber(claim.notes.topics ?? [], messages, String(topic));
       messages.push(toMessage(outboxId(claim.event.key, number), topic, payload, group));
     },
     async step<T>(name: string, run: (key: string) => Promise<T>, stepOptions: StepOptions<T> = {}) {
-      checkOpen('work.step');
       if (alsoOnce === undefined) return steps.run(name, run, stepOptions, claim.event);
       if (hasRead) throw readBeforeNamedStep(`step ${name}`);
       runningNamedSteps += 1;
@@ -143,10 +140,29 @@ export function createUnitOfWork(
       checkFits('work.alsoOnce', { alsoOnce: named });
       alsoOnce = named;
     },
+  };
+  const get = calls.read('work.get', methods.get);
+  const work: Work = {
+    attempt: claim.attempts,
+    get signal() {
+      return invocation.signal;
+    },
+    get(input) {
+      const read = get(input);
+      // This prevents an unhandled rejection if the read is never awaited.
+      read.catch(() => {});
+      return read;
+    },
+    query: calls.read('work.query', methods.query),
+    write: calls.command('work.write', methods.write),
+    emit: calls.command('work.emit', methods.emit),
+    step: calls.request('work.step', methods.step),
+    alsoOnce: calls.command('work.alsoOnce', methods.alsoOnce),
     objectKey: (name) => `${sha256Hex(alsoOnce?.sharedKey ?? (alsoOnce ?? claim.event).key).slice(0, 32)}/${name}`,
   };
   return {
     work,
+    calls,
     writes: writes.items,
     messages,
     guards,
@@ -155,7 +171,7 @@ export function createUnitOfWork(
       return alsoOnce;
     },
     async close() {
-      isOpen = false;
+      calls.close();
       return steps.settle();
     },
   };

@@ -95,7 +95,11 @@ export interface TestOutcome {
   readonly outcome: string;
   /** Why it was queued or parked. */
   readonly reason?: string;
-  /** The warnings of a processed event, such as `outside-query`. Absent if it has none. */
+  /**
+   * The warnings of a processed event, such as `outside-query`. Absent if it has none. `error-result`, `rejected-work`
+   * and `unawaited-read` never affect `toEqual`: alone, they make the property non-enumerable, and beside other warnings
+   * they are only printed.
+   */
   readonly warnings?: readonly string[];
   readonly error?: {
     readonly name: string;
@@ -113,6 +117,8 @@ export interface TestResponse extends Pick<TestOutcome, 'reason' | 'error'> {
   /** See {@link TestOutcome.outcome}. `rejected` for an invalid delivery, `none` for one without events. */
   readonly outcome: string;
   readonly events: readonly TestOutcome[];
+  /** All warnings of the first event. Absent if it has none, and not enumerable, so `toEqual` skips it. */
+  readonly warnings?: readonly string[];
 }
 
 /** A committed outbox message. */
@@ -203,7 +209,8 @@ export interface TestSchedulesResult {
   readonly unchecked?: readonly string[];
   /**
    * Describes the first schedule that failed `check` after a crash made a step run twice. With `strictSteps`, this
-   * failure is thrown instead. Absent if no such schedule failed.
+   * failure is thrown instead. If no such schedule failed, this lists the warnings that events had, such as
+   * `error-result`, and is not enumerable. Absent if there are none.
    */
   readonly warnings?: readonly string[];
 }

@@ -1,4 +1,4 @@
-import { adviceFor } from '../../../lambda/core/event-warning.ts';
+import { adviceFor, isHandlerWarning } from '../../../lambda/core/event-warning.ts';
 import { OUTBOX_SOURCE } from '../../../lambda/core/inbox/inbox-key.ts';
 import type { EventOutcome } from '../../../lambda/core/outcome.ts';
 import type { ConsumerTelemetry, OutboxTelemetry, Telemetry } from '../../../lambda/core/ports.ts';
@@ -11,7 +11,13 @@ export interface Recorder extends Telemetry, ConsumerTelemetry, OutboxTelemetry 
   readonly outcomes: readonly TestOutcome[];
   /** The first outcome or rejection. */
   summary(): Summary;
+  /** The warnings of the first outcome. */
+  warnings(): readonly string[];
 }
+
+/** Adds the warnings, if there are any, as a property that is not enumerable, so that a test's `toEqual` skips it. */
+export const withHiddenWarnings = <Result extends object>(result: Result, warnings: readonly string[]): Result =>
+  warnings.length === 0 ? result : Object.defineProperty(result, 'warnings', { value: warnings });
 
 export function createRecorder(
   onOutcome: (outcome: TestOutcome) => void,
@@ -19,6 +25,7 @@ export function createRecorder(
 ): Recorder {
   const outcomes: TestOutcome[] = [];
   let first: Summary | undefined;
+  let firstWarnings: readonly string[] = [];
 
   function record(subject: Omit<TestOutcome, keyof Summary>, ended: EventOutcome): void {
     const summary: Summary = {
@@ -27,10 +34,14 @@ export function createRecorder(
       ...('reason' in ended && ended.reason !== undefined && { reason: ended.reason }),
       ...('error' in ended && ended.error !== undefined && { error: ended.error }),
     };
-    first ??= summary;
-    const warnings = ended.kind === 'processed' ? ended.warnings : undefined;
-    for (const warning of warnings ?? []) warn(adviceFor(warning), { source: subject.source, id: subject.id, warning });
-    const outcome = { ...subject, ...summary, ...(warnings !== undefined && { warnings }) };
+    const warnings = (ended.kind === 'processed' && ended.warnings) || [];
+    if (first === undefined) [first, firstWarnings] = [summary, warnings];
+    for (const warning of warnings) warn(adviceFor(warning), { source: subject.source, id: subject.id, warning });
+    const others = warnings.filter((warning) => !isHandlerWarning(warning));
+    const outcome =
+      others.length > 0
+        ? { ...subject, ...summary, warnings: others }
+        : withHiddenWarnings({ ...subject, ...summary }, warnings);
     outcomes.push(outcome);
     onOutcome(outcome);
   }
@@ -38,6 +49,7 @@ export function createRecorder(
   return {
     outcomes,
     summary: () => first ?? { outcome: 'none' },
+    warnings: () => firstWarnings,
     eventEnded: ({ source, eventId, type }, outcome) => record({ source, id: eventId, type }, outcome),
     messageEnded: ({ id, topic }, outcome) => record({ source: OUTBOX_SOURCE, id, type: topic }, outcome),
     deliveryRejected(_request, rejection) {

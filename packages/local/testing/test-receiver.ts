@@ -15,7 +15,7 @@ import { buildRequest, withoutVerification } from './delivery.ts';
 import { createPipeline } from './pipeline.ts';
 import { openProcessEnvironment } from './process-environment.ts';
 import { createQueues, type QueuedMessage } from './queues.ts';
-import { createRecorder, type Recorder } from './recorder.ts';
+import { createRecorder, type Recorder, withHiddenWarnings } from './recorder.ts';
 import { validateOptions } from './validate-options.ts';
 
 /**
@@ -52,7 +52,8 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
         );
       }
       const { outcomes: events } = recorder;
-      return { status: response.statusCode, body: response.body ?? '', ...recorder.summary(), events };
+      const sent = { status: response.statusCode, body: response.body ?? '', ...recorder.summary(), events };
+      return withHiddenWarnings(sent, recorder.warnings());
     },
     hasDueMessage: () =>
       queues

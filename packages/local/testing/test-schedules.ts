@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { TestSchedules, TestSchedulesOptions } from './api.ts';
 import { controlOf } from './control.ts';
+import { withHiddenWarnings } from './recorder.ts';
 import { type Played, play, type Schedule } from './schedule.ts';
 import { validateScheduleOptions } from './validate-options.ts';
 
@@ -31,7 +32,8 @@ export const testSchedules: TestSchedules = async (options) => {
   const { events, maxSchedules = 200, seed = 1 } = options;
   const unchecked = new Set<string>();
   const warnings: string[] = [];
-  const run = createRunner(options, unchecked, warnings);
+  const eventWarnings = new Set<string>();
+  const run = createRunner(options, { unchecked, warnings, eventWarnings });
   const shuffle = createShuffle(seed);
 
   // Simpler schedules run first, so the first failure is also the easiest to understand.
@@ -63,11 +65,8 @@ export const testSchedules: TestSchedules = async (options) => {
   for (const sentence of unchecked) console.warn(`testSchedules: ${sentence}`);
   for (const warning of warnings)
     console.warn(`testSchedules: ${warning}\nSet strictSteps: true to fail the test for this.`);
-  return {
-    ...result,
-    ...(unchecked.size > 0 && { unchecked: [...unchecked] }),
-    ...(warnings.length > 0 && { warnings }),
-  };
+  const summary = { ...result, ...(unchecked.size > 0 && { unchecked: [...unchecked] }) };
+  return warnings.length > 0 ? { ...summary, warnings } : withHiddenWarnings(summary, [...eventWarnings]);
 };
 
 const isHeld = ({ fault }: Schedule): boolean => fault?.action === 'hold';
@@ -78,10 +77,17 @@ const isInsideHandler = ({ fault }: Schedule): boolean =>
 const STEP_ADVICE =
   '\n\nA crash at that point runs the step again. Pass its idempotency key to the API, or use alreadyDone. If repeating the call is harmless, let check accept that.';
 
+/** What the schedules reveal without failing the test. */
+interface Findings {
+  readonly unchecked: Set<string>;
+  /** The first schedule that failed after a step ran twice. */
+  readonly warnings: string[];
+  readonly eventWarnings: Set<string>;
+}
+
 function createRunner<Table extends string>(
   options: TestSchedulesOptions<Table>,
-  unchecked: Set<string>,
-  warnings: string[],
+  { unchecked, warnings, eventWarnings }: Findings,
 ): (schedule: Schedule) => Promise<Played> {
   const warned = new Set<string>();
   const warnOnce = (message: string, fields: object): void => {
@@ -94,6 +100,7 @@ function createRunner<Table extends string>(
     try {
       const played = await play(receiver, options.events, schedule, warnOnce);
       for (const sentence of played.unchecked) unchecked.add(sentence);
+      for (const warning of receiver.outcomes.flatMap((outcome) => outcome.warnings ?? [])) eventWarnings.add(warning);
       try {
         if ((await options.check(receiver)) === false) throw new Error('check returned false');
       } catch (cause) {

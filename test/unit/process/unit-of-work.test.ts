@@ -3,29 +3,9 @@ import type { Handler, Work } from '../../../lambda/core/handler/handler.ts';
 import { createMemoryStage } from '../../support/dynamodb-stage.ts';
 import { anEvent } from '../../support/events.ts';
 import { createProtocol } from '../../support/protocol.ts';
-import { outcomeOf, putAccount } from './an-attempt.ts';
+import { outcomeOf } from './an-attempt.ts';
 
 const make = async () => createProtocol(await createMemoryStage());
-
-describe('a call after the handler has returned', () => {
-  it.each<[string, (work: Work) => unknown]>([
-    ['work.write', (work) => work.write(putAccount('late'))],
-    ['work.emit', (work) => work.emit('late', {})],
-    ['work.step', (work) => work.step('late', async () => 1)],
-  ])('to %s throws, and does not affect the commit', async (name, use) => {
-    const { stage, process } = await make();
-    let kept: Work | undefined;
-
-    const outcome = await process(anEvent(), async (_event, work) => {
-      kept = work;
-      work.emit('in time', {});
-    });
-
-    await expect(async () => kept && (await use(kept))).rejects.toThrow(`${name}: the handler has already returned`);
-    expect(outcome.kind).toBe('processed');
-    expect(await stage.items('outbox')).toHaveLength(1);
-  });
-});
 
 describe('work.emit', () => {
   it("numbers an event's messages, and preserves large integers and empty values", async () => {

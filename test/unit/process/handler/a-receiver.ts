@@ -1,5 +1,5 @@
 import { onTestFinished, vi } from 'vitest';
-import { defineSources, type EventEntry, type Hooks, stripe } from '../../../../lambda/oncehook.ts';
+import { defineSources, type EventEntry, type HandlerOptions, stripe } from '../../../../lambda/oncehook.ts';
 import { type TestReceiverOptions, testReceiver } from '../../../../packages/local/testing.ts';
 
 export const EVENT = { id: 'evt_1', type: 'paid' };
@@ -11,7 +11,7 @@ export const read = (id: string) => ({ TableName: 'accounts', Key: { id }, attri
 /** A receiver with one handler and two tables. It is closed when the test ends. */
 export async function receiverOf(
   paid: EventEntry<unknown>,
-  options: Hooks = {},
+  options: HandlerOptions = {},
   more: Partial<TestReceiverOptions> = {},
 ) {
   const receiver = await testReceiver({

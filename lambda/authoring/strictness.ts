@@ -1,0 +1,13 @@
+import { HANDLER_WARNINGS, type HandlerWarning, isHandlerWarning } from '../core/event-warning.ts';
+import { anyThat, choiceOf, optional } from '../core/options.ts';
+
+/** The rules for `strict` and `ignoreWarnings`, which sources and consumers share. */
+export const STRICTNESS = {
+  strict: optional(choiceOf<boolean>(true, false)),
+  ignoreWarnings: optional(
+    anyThat(
+      `a list of ${HANDLER_WARNINGS.join(', ')}`,
+      (given): given is readonly HandlerWarning[] => Array.isArray(given) && given.every(isHandlerWarning),
+    ),
+  ),
+};

@@ -1,0 +1,112 @@
+/** Observes a handler's calls on `work`, to find those whose work is missing from the commit. */
+import { isOncehookError } from '../../core/errors.ts';
+import type { HandlerWarning } from '../../core/event-warning.ts';
+import { abandon } from './abandon.ts';
+import { invalidWork } from './writes.ts';
+
+/** A sign that a handler returned without finishing its event. */
+export interface Mistake {
+  readonly warning: HandlerWarning;
+  /** The error that fails the attempt under `strict`. */
+  readonly error: unknown;
+}
+
+export interface CallWatch {
+  /** Wraps a method that returns nothing. A late call has no effect. */
+  command<Args extends unknown[]>(name: string, method: (...args: Args) => void): (...args: Args) => void;
+  /**
+   * Wraps an asynchronous method. A late call rejects, because it has no true result, and a promise that never settles
+   * would block a rate limiter that other events share.
+   */
+  request<Args extends unknown[], Value>(
+    name: string,
+    method: (...args: Args) => Promise<Value>,
+  ): (...args: Args) => Promise<Value>;
+  /** Like `request`, for a call that must have finished when the handler returns. */
+  read: CallWatch['request'];
+  /** Call as soon as the handler has returned or thrown. */
+  noteReturn(): void;
+  /** Makes all further calls late. */
+  close(): void;
+  /** @throws OncehookError `INVALID_WORK` after `close`. */
+  requireOpen(name: string): void;
+  /** The first rejected call, and the first read that outlived the handler. */
+  mistakes(): readonly Mistake[];
+}
+
+/** Whether a call failed because of its input or a limit, and not because of an outage or a step's own error. */
+const isRejection = (error: unknown): boolean =>
+  isOncehookError(error) && (error.code === 'INVALID_WORK' || error.code === 'STORE_MISCONFIGURED');
+
+const lateCall = (name: string): Error =>
+  invalidWork(`${name}: the handler has already returned; await everything it starts`);
+
+/** @param onLateCall Receives the first late call of each method. */
+export function watchCalls(onLateCall: (error: Error) => void): CallWatch {
+  let isOpen = true;
+  let hasReturned = false;
+  let rejected: Mistake | undefined;
+  let unawaited: Mistake | undefined;
+  /** For each running read, an error with the stack of its call. */
+  const running = new Set<Error>();
+  const reported = new Set<string>();
+
+  const reportLate = (name: string): Error => {
+    const error = abandon(lateCall(name));
+    if (!reported.has(name)) onLateCall(error);
+    reported.add(name);
+    return error;
+  };
+  const noteRejection = (error: unknown): void => {
+    rejected ??= { warning: 'rejected-work', error };
+  };
+  const call = <Value>(method: () => Value): Value => {
+    try {
+      return method();
+    } catch (error) {
+      noteRejection(error);
+      throw error;
+    }
+  };
+  const request: CallWatch['request'] =
+    (name, method) =>
+    (...args) => {
+      if (!isOpen) return Promise.reject(reportLate(name));
+      return call(() => method(...args)).catch((error: unknown) => {
+        if (!isOpen) throw abandon(error);
+        if (isRejection(error)) noteRejection(error);
+        throw error;
+      });
+    };
+
+  return {
+    request,
+    command:
+      (name, method) =>
+      (...args) => {
+        if (isOpen) return call(() => method(...args));
+        const error = reportLate(name);
+        // The `work` of a SQL handler's `prepare` closes while the handler is still running, and can still fail it.
+        if (!hasReturned) throw error;
+      },
+    read: (name, method) =>
+      request(name, (...args) => {
+        const read = method(...args);
+        const error = new Error(`${name} was still running when the handler returned; await it`);
+        running.add(error);
+        return read.finally(() => running.delete(error));
+      }),
+    noteReturn() {
+      const [error] = running;
+      if (error !== undefined) unawaited = { warning: 'unawaited-read', error };
+      hasReturned = true;
+    },
+    close() {
+      isOpen = false;
+    },
+    requireOpen(name) {
+      if (!isOpen) throw lateCall(name);
+    },
+    mistakes: () => [rejected, unawaited].filter((mistake) => mistake !== undefined),
+  };
+}

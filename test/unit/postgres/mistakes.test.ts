@@ -1,0 +1,110 @@
+import { PGlite } from '@electric-sql/pglite';
+import type { PoolClient } from 'pg';
+import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import type { Handler, HandlerAnswer, HandlerOptions } from '../../../lambda/oncehook.ts';
+import { fromPglite, postgres, type SqlWork } from '../../../lambda/postgres.ts';
+import type { TestReceiverOptions } from '../../../packages/local/testing.ts';
+import { captureWarnings, EVENT, put, receiverOf } from '../process/handler/a-receiver.ts';
+
+const pglite = new PGlite();
+const db = postgres<PoolClient>(() => Promise.reject(new Error('tests do not connect')));
+beforeEach(async () => {
+  await pglite.exec('drop schema if exists oncehook cascade; drop table if exists log; create table log (n int)');
+});
+afterAll(() => pglite.close());
+
+async function deliver(handler: Handler, options: HandlerOptions, more: Partial<TestReceiverOptions> = {}) {
+  const printed = captureWarnings();
+  const receiver = await receiverOf(handler, options, { postgres: { db, database: fromPglite(pglite) }, ...more });
+  await receiver.send('shop', EVENT);
+  await receiver.drain();
+  const { outcome, warnings } = receiver.outcomes.at(-1) ?? {};
+  return { outcome, warnings, rows: (await pglite.query('table log')).rows.length, printed };
+}
+
+const insertThen =
+  (code: (work: Omit<SqlWork<PoolClient>, 'emit'>) => HandlerAnswer) =>
+  async (_input: unknown, work: Omit<SqlWork<PoolClient>, 'emit'>) => {
+    await work.tx.query('insert into log values (1)');
+    return code(work);
+  };
+
+const ignoring = (call: () => unknown): Promise<undefined> =>
+  Promise.resolve()
+    .then(call)
+    .then(
+      () => undefined,
+      () => undefined,
+    );
+
+describe.each<[string, Handler, string]>([
+  ['returns status 500', db.handler(insertThen(async () => ({ statusCode: 500 }))), 'error-result'],
+  [
+    'catches an invalid message',
+    db.handler(insertThen((work) => ignoring(() => Object(work).emit('', {})))),
+    'rejected-work',
+  ],
+  [
+    'catches a DynamoDB write',
+    db.handler(insertThen((work) => ignoring(() => Object(work).write(put('a'))))),
+    'rejected-work',
+  ],
+  [
+    'catches an invalid step in prepare',
+    db.handler({
+      prepare: (_event, work) => ignoring(() => work.step('a b', async () => 1)),
+      apply: insertThen(async () => {}),
+    }),
+    'rejected-work',
+  ],
+])('a SQL handler that %s', (_name, handler, warning) => {
+  it(`commits with ${warning}`, async () => {
+    expect(await deliver(handler, {})).toMatchObject({ outcome: 'processed', warnings: [warning], rows: 1 });
+  });
+
+  it('is rolled back with strict', async () => {
+    expect(await deliver(handler, { strict: true })).toMatchObject({ outcome: 'parked', rows: 0 });
+  });
+});
+
+it('a strict SQL consumer that returns an Error is rolled back', async () => {
+  const consumer = db.consumer(
+    insertThen(async () => new Error('no mail')),
+    { strict: true },
+  );
+
+  const delivered = await deliver(async (_event, work) => work.emit('mail', {}), {}, { consumer });
+
+  expect(delivered).toMatchObject({ outcome: 'parked', rows: 0 });
+});
+
+it('a status that prepare returns is data for apply', async () => {
+  const handler = db.handler({ prepare: () => ({ statusCode: 404 }), apply: insertThen(async () => {}) });
+
+  expect(await deliver(handler, { strict: true })).toMatchObject({ outcome: 'processed', rows: 1 });
+});
+
+it('a late message of a SQL handler is logged', async () => {
+  const { promise, resolve } = Promise.withResolvers<SqlWork<PoolClient>>();
+  const { printed } = await deliver(
+    db.handler(async (_event, work) => resolve(work)),
+    {},
+  );
+
+  (await promise).emit('late', {});
+
+  expect(printed()).toContain('work.emit: the handler has already returned');
+});
+
+it("a new warning does not change what toEqual sees of a transaction's own warnings", async () => {
+  const handler = db.handler(async (_event, { tx }) => {
+    await tx.query('savepoint s');
+    await tx.query('select * from missing').catch(() => tx.query('rollback to savepoint s'));
+    return { statusCode: 500 };
+  });
+
+  const { warnings, printed } = await deliver(handler, {});
+
+  expect(warnings).toEqual(['caught-error']);
+  expect(printed()).toContain('error-result');
+});

@@ -1,0 +1,249 @@
+import { describe, expect, it } from 'vitest';
+import {
+  defineSources,
+  type Handler,
+  type HandlerOptions,
+  type HandlerWarning,
+  onceConsumer,
+  Permanent,
+  RetryLater,
+  stripe,
+  type Work,
+} from '../../../../lambda/oncehook.ts';
+import { attempt, attemptMessage } from '../../../../lambda/testing.ts';
+import { testSchedules } from '../../../../packages/local/testing.ts';
+import { createMemoryStage } from '../../../support/dynamodb-stage.ts';
+import { anEvent } from '../../../support/events.ts';
+import { createProtocol } from '../../../support/protocol.ts';
+import { captureWarnings, EVENT, put, read, receiverOf } from './a-receiver.ts';
+
+type Code = (work: Omit<Work, 'emit'>) => ReturnType<Handler>;
+
+const swallow =
+  (call: (work: Omit<Work, 'emit'>) => unknown): Code =>
+  async (work) => {
+    try {
+      await call(work);
+    } catch {
+      // A ported handler would log the error here.
+    }
+  };
+
+/** The code of each mistake, its warning, and the outcome of `attempt()` with `strict`. */
+const MISTAKES: readonly [string, Code, HandlerWarning, string][] = [
+  ['returns status 500', async () => ({ statusCode: 500, body: 'failed' }), 'error-result', 'failed'],
+  ['returns status 400', async () => ({ statusCode: 400 }), 'error-result', 'failed'],
+  ['returns a status as text', async () => ({ statusCode: '503' }), 'error-result', 'failed'],
+  ['returns an Error', async () => new RangeError('no credit'), 'error-result', 'failed'],
+  ['returns Permanent', async () => new Permanent('no customer'), 'error-result', 'permanent'],
+  ['catches a Date', swallow((work) => work.write(put('b', { at: new Date() }))), 'rejected-work', 'permanent'],
+  [
+    'catches a second write to an item',
+    swallow((work) => work.write(put('b'), { Delete: read('b') })),
+    'rejected-work',
+    'permanent',
+  ],
+  ['catches an invalid key', swallow((work) => work.get({ ...read('b'), Key: {} })), 'rejected-work', 'permanent'],
+  ['catches an invalid query', swallow((work) => work.query({ TableName: '' })), 'rejected-work', 'permanent'],
+  ['catches an invalid step name', swallow((work) => work.step('a b', async () => 1)), 'rejected-work', 'permanent'],
+  [
+    'catches a step result over the limit',
+    swallow((work) => work.step('big', async () => 'x'.repeat(40_000))),
+    'rejected-work',
+    'permanent',
+  ],
+  ['catches a blank name', swallow((work) => work.alsoOnce('')), 'rejected-work', 'permanent'],
+  [
+    'catches the limit of 100 items',
+    swallow((work) => work.write(...Array.from({ length: 99 }, (_, n) => put(`b${n}`)))),
+    'rejected-work',
+    'permanent',
+  ],
+  [
+    'reads in forEach',
+    async (work) => {
+      ['b', 'c'].forEach(async (id) => {
+        await work.get(read(id));
+        work.write(put(id));
+      });
+    },
+    'unawaited-read',
+    'failed',
+  ],
+  [
+    'repeats an earlier read in forEach',
+    async (work) => {
+      await work.get(read('b'));
+      ['b'].forEach(async (id) => void (await work.get(read(id))));
+    },
+    'unawaited-read',
+    'failed',
+  ],
+];
+
+const handlerOf =
+  (code: Code): Handler =>
+  async (_event, work) => {
+    work.write(put('a'));
+    return code(work);
+  };
+
+describe.each(MISTAKES)('code that %s', (_name, code, warning, strictOutcome) => {
+  const handler = handlerOf(code);
+  const consumerOf = (options: HandlerOptions) =>
+    onceConsumer(async (_message, work) => {
+      work.write(put('a'));
+      return code(work);
+    }, options);
+  const emit: Handler = async (_event, work) => work.emit('topic', {});
+
+  it(`commits with ${warning} in a handler, a consumer and attempt()`, async () => {
+    const printed = captureWarnings();
+    const receiver = await receiverOf(handler, { around: async (_event, next) => void (await next()) });
+    const consuming = await receiverOf(emit, {}, { consumer: consumerOf({}) });
+
+    const response = await receiver.send('shop', EVENT);
+    await consuming.send('shop', EVENT);
+    const results = [response, response.events[0], (await consuming.drain())[0], await attempt(handler, { body: {} })];
+
+    expect(results.map((result) => result?.warnings)).toEqual(results.map(() => [warning]));
+    expect(results.map((result) => result?.outcome)).toEqual(['processed', 'processed', 'processed', 'committed']);
+    expect(receiver.get('accounts', { id: 'a' })).toBeDefined();
+    expect(printed()).toContain(warning);
+  });
+
+  it('commits nothing with strict', async () => {
+    captureWarnings();
+    const receiver = await receiverOf(handler, { strict: true });
+    const consuming = await receiverOf(emit, {}, { consumer: consumerOf({ strict: true }) });
+
+    for (const each of [receiver, consuming]) {
+      await each.send('shop', EVENT);
+      await each.drain();
+      expect([each.items('accounts'), each.parked.length]).toEqual([[], 1]);
+    }
+    expect((await attempt(handler, { body: {} }, { strict: true })).outcome).toBe(strictOutcome);
+    expect((await attemptMessage(consumerOf({ strict: true }), { payload: {} })).outcome).toBe(strictOutcome);
+  });
+
+  it('commits without a warning if it is ignored, even with strict', async () => {
+    captureWarnings();
+    const receiver = await receiverOf(handler, { strict: true, ignoreWarnings: [warning] });
+
+    const { outcome, warnings } = await receiver.send('shop', EVENT);
+
+    expect([outcome, warnings]).toEqual(['processed', undefined]);
+  });
+});
+
+it.each<[string, Code]>([
+  ['returns status 399', async () => ({ statusCode: 399 })],
+  ['returns data with a status', async () => ({ status: 'failed', upstream: { statusCode: 500 } })],
+  ['catches its own error', swallow(() => JSON.parse('{'))],
+  ["catches a step's error", swallow((work) => work.step('call', () => Promise.reject(new Error('down'))))],
+  ["reads a step's status", async (work) => void (await work.step('call', async () => ({ statusCode: 404 })))],
+  ['awaits concurrent reads', async (work) => void (await Promise.all(['b', 'c'].map((id) => work.get(read(id)))))],
+  ['returns a read', (work) => work.get(read('b'))],
+])('code that %s commits without a warning under strict', async (_name, code) => {
+  const printed = captureWarnings();
+  const receiver = await receiverOf(handlerOf(code), { strict: true });
+
+  const { outcome, warnings } = await receiver.send('shop', EVENT);
+
+  expect([outcome, warnings, printed()]).toEqual(['processed', undefined, '[]']);
+});
+
+it('warns of a query that is still running and of a caught emit', async () => {
+  captureWarnings();
+  const query = {
+    TableName: 'accounts',
+    KeyConditionExpression: 'id = :id',
+    ExpressionAttributeValues: { ':id': 'a' },
+  };
+  const handlers: Handler[] = [
+    async (_event, work) => void work.query(query),
+    (_event, work) => swallow(() => work.emit('', {}))(work),
+  ];
+  const warnings = [];
+
+  for (const handler of handlers) warnings.push((await (await receiverOf(handler)).send('shop', EVENT)).warnings);
+
+  expect(warnings).toEqual([['unawaited-read'], ['rejected-work']]);
+});
+
+it('warns of a caught read of a table that does not exist', async () => {
+  const { process } = createProtocol(await createMemoryStage());
+
+  const outcome = await process(anEvent(), (_event, work) =>
+    work.get({ ...read('a'), TableName: 'acounts' }).catch(() => undefined),
+  );
+
+  expect(outcome).toEqual({ kind: 'processed', attempt: 1, warnings: ['rejected-work'] });
+});
+
+it("logs the cause of a rejected call, but not a response's body", async () => {
+  const printed = captureWarnings();
+  const receiver = await receiverOf(async (_event, work) => {
+    await swallow(() => work.write(put('b', { at: new Date() })))(work);
+    return { statusCode: 500, body: 'jane@example.com' };
+  });
+
+  await receiver.send('shop', EVENT);
+
+  expect(printed()).toMatch(/Item\.at is a Date.*errorLocation/);
+  expect(printed()).not.toContain('jane');
+});
+
+it('reports the rejected call under strict, because it caused the status 500', async () => {
+  const handler: Handler = async (_event, work) => {
+    await swallow(() => work.write(put('b', { at: new Date() })))(work);
+    return { statusCode: 500 };
+  };
+
+  const { error } = await attempt(handler, { body: {} }, { strict: true });
+
+  expect(String(error)).toContain('Item.at is a Date');
+});
+
+it('postpones an event whose handler returns RetryLater under strict', async () => {
+  const { outcome } = await attempt(async () => new RetryLater(5, 'busy'), { body: {} }, { strict: true });
+
+  expect(outcome).toBe('retry-later');
+});
+
+it('does not keep the warning of a run whose commit was rejected', async () => {
+  captureWarnings();
+  const receiver = await receiverOf(async (_event, work) => {
+    if ((await work.get(read('a'))) !== undefined) return { statusCode: 200 };
+    receiver.seed('accounts', { id: 'a' });
+    return { statusCode: 404 };
+  });
+
+  const { outcome, warnings } = await receiver.send('shop', EVENT);
+
+  expect([outcome, warnings]).toEqual(['processed', undefined]);
+});
+
+it('keeps the warnings out of toEqual, in testSchedules too', async () => {
+  const printed = captureWarnings();
+  const handler: Handler = async () => ({ statusCode: 500 });
+  const receiver = await receiverOf(handler);
+
+  const response = await receiver.send('shop', EVENT);
+  const events = [{ source: 'shop', body: EVENT }];
+  const schedules = await testSchedules({ receiver: () => receiverOf(handler), events, check: () => true });
+
+  expect(response.events).toEqual([{ source: 'shop', id: 'evt_1', type: 'paid', outcome: 'processed' }]);
+  expect(schedules.warnings).toEqual(['error-result']);
+  expect(Object.keys({ ...response, ...schedules, ...(await attempt(handler, { body: {} })) })).not.toContain(
+    'warnings',
+  );
+  expect(printed()).toContain('strict');
+});
+
+it('rejects an unknown warning and a strict that is not a boolean', () => {
+  const sources = { shop: { provider: stripe(), on: { paid: async () => {} } } };
+
+  expect(() => defineSources(sources, Object({ ignoreWarnings: ['error'] }))).toThrow(/ignoreWarnings.*error-result/);
+  expect(() => onceConsumer(async () => {}, Object({ strict: 'yes' }))).toThrow('needs strict to be true or false');
+});
