@@ -1,4 +1,5 @@
 import type { Source, Sources } from '../lambda/authoring/define-sources.ts';
+import { originalSource } from '../lambda/core/repair.ts';
 import { UserError } from '../lambda/core/user-error.ts';
 
 /** Returns a source by name. @throws UserError that lists the known sources. */
@@ -8,12 +9,17 @@ export function knownSource(sources: Sources, name: string): Source {
   return source;
 }
 
-/** Validates a `--source` filter without loading the application. @throws UserError that lists the deployed sources. */
+/**
+ * Validates a `--source` filter without loading the application. It may name a repair's pseudo-source.
+ *
+ * @throws UserError that lists the deployed sources.
+ */
 export function requireSourceName(
   deployment: { readonly sourceNames: readonly string[] },
   name: string | undefined,
 ): void {
-  if (name !== undefined && !deployment.sourceNames.includes(name)) throw unknownSource(deployment.sourceNames);
+  if (name !== undefined && !deployment.sourceNames.includes(originalSource(name)))
+    throw unknownSource(deployment.sourceNames);
 }
 
 /**

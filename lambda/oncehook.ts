@@ -8,6 +8,7 @@ export {
   defineSources,
   type EventEntry,
   type IdentifiableEvent,
+  type RepairEntry,
   type Source,
   type SourceDefinition,
   type Sources,

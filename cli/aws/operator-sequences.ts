@@ -6,6 +6,12 @@ import { createOperatorTable, type DynamoTable } from './operator-table.ts';
 
 export type OperatorSequences = ReturnType<typeof createOperatorSequences>;
 
+/**
+ * The item that lists the pseudo-source of every repair that has been run. Source names cannot contain a colon, so no
+ * sequence has this key.
+ */
+const REPAIRS_KEY = { resource: { S: 'repairs:#sources' } };
+
 /** The sequences table. Every method throws a UserError on failure. */
 export function createOperatorSequences(table: DynamoTable) {
   const { ask, get } = createOperatorTable(table);
@@ -15,6 +21,17 @@ export function createOperatorSequences(table: DynamoTable) {
   }
   return {
     read,
+    repairSources: async (): Promise<readonly string[]> =>
+      (await get(REPAIRS_KEY, true))?.['sources']?.SS?.toSorted() ?? [],
+    async addRepairSources(sources: readonly string[]): Promise<void> {
+      const command = new UpdateItemCommand({
+        TableName: table.table,
+        Key: REPAIRS_KEY,
+        UpdateExpression: 'ADD sources :sources',
+        ExpressionAttributeValues: { ':sources': { SS: [...sources] } },
+      });
+      await ask('UpdateItem', () => table.client.send(command));
+    },
     /** Returns false if the row has changed since it was `seen`. */
     reset: (key: string, seen: SequenceRow | undefined, reset: SequenceReset): Promise<boolean> =>
       ask('UpdateItem', async () => {

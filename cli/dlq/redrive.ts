@@ -5,6 +5,7 @@
  * An event whose cause is not fixed returns to the DLQ, possibly during the run. Each is redriven once per run, so that
  * the run ends.
  */
+
 import { assertNever } from '../../lambda/core/assert-never.ts';
 import { isDiscardedDelivery } from '../../lambda/core/history/history-record.ts';
 import { type DedupWindow, mayBeForgotten } from '../../lambda/core/inbox/dedup-window.ts';
@@ -13,6 +14,7 @@ import type { Clock } from '../../lambda/core/ports.ts';
 import { asReceived, type Envelope } from '../../lambda/core/queue/envelope.ts';
 import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
 import { fairGroupOf } from '../../lambda/core/queue/fair-group.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorHistory } from '../aws/operator-history.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -177,6 +179,8 @@ const mayBeUnknownToInbox = async (
   key: string,
 ): Promise<boolean> =>
   window !== undefined &&
+  // A repair's row never expires.
+  !isRepairSource(envelope.source) &&
   mayBeForgotten(envelope, clock.now(), window) &&
   (envelope.itemIndex === 'all' || (await inbox.read(key)) === undefined);
 

@@ -149,6 +149,7 @@ export const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
   permanent: true,
   'possibly-applied': true,
   receives: true,
+  replaced: true,
   'retry-later-too-long': true,
   'retry-period-ended': true,
   'stale-read': true,

@@ -17,6 +17,7 @@ import { isWildcard } from '../core/wildcard.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { forwardingOf } from './forwarding.ts';
 import { withOrderPeers } from './order-peers.ts';
+import { REPAIRS, repairProblems, withRepairRules } from './repairs.ts';
 import { RETRY_FOR } from './retry-for.ts';
 import { hookProblems, RULE_OPTIONS, ruleProblems } from './rule-problems.ts';
 import { callsOwnSerialize, keyIfAny } from './serialize-helper.ts';
@@ -28,7 +29,7 @@ import type {
   TypedSourceDefinitions,
 } from './source-definitions.ts';
 
-export type { EventEntry, IdentifiableEvent, Source, SourceDefinition, Sources } from './source.ts';
+export type { EventEntry, IdentifiableEvent, RepairEntry, Source, SourceDefinition, Sources } from './source.ts';
 
 /**
  * The longest period that a CloudWatch alarm can evaluate.
@@ -62,6 +63,7 @@ const OPTIONS = {
     'an object that maps event types to handlers',
     (given): given is object => typeof given === 'object' && given !== null && Object.keys(given).length > 0,
   ),
+  repairs: REPAIRS,
   id: optional(
     anyThat('a function of the event', (given): given is Source['id'] & object => typeof given === 'function'),
   ),
@@ -130,14 +132,15 @@ export function defineSources(
       ? [...wrong]
       : ['the name must have 1 to 40 lowercase letters, digits or hyphens', ...wrong];
     for (const [type, entry] of Object.entries(definition.on ?? {})) {
-      const invalid = [...keyProblems(type), ...ruleProblems(entry)];
-      found.push(...invalid.map((problem) => `event type ${JSON.stringify(type)}: ${problem}`));
+      found.push(...entryProblems(type, entry).map((problem) => `event type ${JSON.stringify(type)}: ${problem}`));
     }
+    found.push(...repairProblems(definition.repairs, entryProblems));
     if (values !== undefined) {
       const rules = rulesOf(definition, forRules);
       const isForwarding = [...rules.values()].some(({ handle }) => forwardingOf(handle) !== undefined);
       const {
         on: _,
+        repairs,
         retryFor: _inRules,
         process = isForwarding ? 'queued' : defaultProcess(values.provider),
         ...options
@@ -149,13 +152,16 @@ export function defineSources(
       // Report forwarding problems instead of the general conflicts, whose advice (such as to process inline) would be
       // wrong for a source that forwards.
       found.push(...(unforwardable.length > 0 ? new Set(unforwardable) : conflictsIn(source)));
-      defined.set(name, source);
+      const repairRulesOf = (on: typeof definition.on) => rulesOf({ ...definition, on }, forRules);
+      if (found.length === 0) defined.set(name, withRepairRules(source, repairs, repairRulesOf));
     }
     problems.push(...found.map((problem) => `source ${JSON.stringify(name)}: ${problem}`));
   }
   if (problems.length > 0) throw new UserError(problems.join('; '));
   return withOrderPeers(defined);
 }
+
+const entryProblems = (key: string, entry: unknown): readonly string[] => [...keyProblems(key), ...ruleProblems(entry)];
 
 const keyProblems = (key: string): readonly string[] =>
   !key.includes('*') || isWildcard(key)

@@ -4,6 +4,7 @@ import type { Source, Sources } from './define-sources.ts';
 import { describeTables, type TableDefinitions } from './define-tables.ts';
 import { type Forwarding, forwardingOf } from './forwarding.ts';
 import type { Consumer } from './once-consumer.ts';
+import { allRulesOf } from './repairs.ts';
 import { longestRetryFor } from './retry-for.ts';
 import { encodeSource } from './source-snapshot.ts';
 import { hasWholeSeconds } from './whole-seconds.ts';
@@ -110,7 +111,7 @@ function describeSource(source: Source): SourceDescription {
     hasUnscopedOrder: unscoped.length > 0,
     usesDefaultScope: unscoped.some(({ handle }) => String(handle).includes('alsoOnce')),
     hasAmbiguousEntries: provider.parkEqualEntries === true && provider.id.length === 0,
-    usesSql: [...rules.values()].some(({ handle }) => isSqlHandler(handle)),
+    usesSql: allRulesOf(source).some(({ handle }) => isSqlHandler(handle)),
     ...(forwardings.length > 0 && {
       forwards: {
         secrets: [...new Set(forwardings.flatMap(({ secrets }) => secrets))],

@@ -1,5 +1,6 @@
 import { anyThat, optional } from '../core/options.ts';
 import { type DurationMs, days, hours, seconds } from '../core/time.ts';
+import { allRulesOf } from './repairs.ts';
 import type { Sources } from './source.ts';
 
 /** Validates `retryFor`. Three days match Stripe's own retries and leave most of SQS's 14 days of retention. */
@@ -15,7 +16,7 @@ export const longestRetryFor = (
   sources: Sources,
   consumer: { readonly retryFor?: DurationMs | undefined } | undefined,
 ): DurationMs | undefined =>
-  [consumer, ...[...sources.values()].flatMap(({ rules }) => [...rules.values()])]
+  [consumer, ...[...sources.values()].flatMap(allRulesOf)]
     .flatMap((rule) => rule?.retryFor ?? [])
     .toSorted((a, b) => b - a)[0];
 

@@ -2,10 +2,11 @@
  * The parameter type of `defineSources`. The compiler infers three maps from one argument, each by source name: the
  * presets, the bodies that handlers declare, and the outputs of schemas.
  */
+import type { EventRule } from '../core/handler/handler.ts';
 import type { StandardSchema } from '../core/handler/standard-schema.ts';
 import type { AnyPreset, KnownTypes } from '../providers/engine/preset.ts';
 import type { TypedBodies } from '../providers/engine/typed-bodies.ts';
-import type { EventEntry, SourceDefinition } from './source.ts';
+import type { EventEntry, RepairEntry, SourceDefinition } from './source.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: a source with only inline handlers infers `unknown`, which no other constraint admits
 export type BodiesBySource = Readonly<Record<string, any>>;
@@ -54,13 +55,23 @@ interface Schemas<Outputs> {
 }
 
 /** A source whose keys select the body type. A rule's schema takes precedence, since the handler receives its output. */
-interface TypedSource<Bodies, Outputs> extends Omit<SourceDefinition<never>, 'on' | 'provider'> {
+interface TypedSource<Bodies, Outputs> extends Omit<SourceDefinition<never>, 'on' | 'provider' | 'repairs'> {
   readonly on: {
     readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?: EventEntry<
       unknown extends At<Outputs, Key> ? BodyFor<Bodies, Key> : At<Outputs, Key>
     >;
   };
+  readonly repairs?: {
+    readonly [name: string]: {
+      readonly [Key in keyof Bodies | Wildcards<keyof Bodies> | '*']?:
+        | (RepairEntry<BodyFor<Bodies, Key>> & { readonly schema?: undefined })
+        | RepairWithSchema;
+    };
+  };
 }
+
+// biome-ignore lint/suspicious/noExplicitAny: the handler declares the type of the schema's output
+type RepairWithSchema = Omit<EventRule<any>, 'order'> & { readonly schema: StandardSchema<unknown, unknown> };
 
 type Wildcards<Type> = Type extends `${infer Head}.${infer Rest}` ? `${Head}.${'*' | Wildcards<Rest>}` : never;
 

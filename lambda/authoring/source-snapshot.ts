@@ -22,6 +22,7 @@ export function encodeSource(source: Source): string {
     provider: { ...source.provider, handshake: undefined },
     publicUrl: /[@?]/.test(source.publicUrl ?? '') ? undefined : source.publicUrl,
     rules: [...source.rules.keys()],
+    repairs: source.repairs && [...source.repairs].map(([name, rules]) => [name, [...rules.keys()]]),
     ordered: [...source.rules].flatMap(([type, { order }]) => (order === undefined ? [] : type)),
     forwarded: [...source.rules].flatMap(([type, { isForwarded }]) => (isForwarded === true ? type : [])),
   };
@@ -36,6 +37,7 @@ export function decodeSource(json: string): Source | undefined {
     const {
       v,
       rules,
+      repairs,
       ordered = [],
       forwarded = [],
       ...source
@@ -47,7 +49,13 @@ export function decodeSource(json: string): Source | undefined {
       ...(ordered.includes(type) && { order }),
       ...(forwarded.includes(type) && { isForwarded: true }),
     });
-    return { ...source, rules: new Map(rules.map((type: string) => [type, ruleOf(type)])) };
+    const repairOf = ([name, types]: [string, string[]]) =>
+      [name, new Map(types.map((type) => [type, { handle: requireCode }]))] as const;
+    return {
+      ...source,
+      rules: new Map(rules.map((type: string) => [type, ruleOf(type)])),
+      ...(repairs !== undefined && { repairs: new Map(repairs.map(repairOf)) }),
+    };
   } catch {
     return undefined;
   }

@@ -6,6 +6,9 @@ import type { AnyPreset } from '../providers/engine/preset.ts';
 /** A handler, or a rule that adds options such as `order` and `schema` to a handler. */
 export type EventEntry<Body> = Handler<Body> | EventRule<Body>;
 
+/** A repair's handler, or a rule that adds options such as `schema` to it. */
+export type RepairEntry<Body> = Handler<Body> | Omit<EventRule<Body>, 'order'>;
+
 /** One webhook endpoint: its provider, handlers and options. `Bodies` maps each key of `on` to its body type. */
 export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown>>> {
   /** The preset that verifies and identifies deliveries, such as `stripe()` or `github()`. */
@@ -15,6 +18,12 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
    * event: an exact key wins, then the longest prefix, then `*`.
    */
   readonly on: { readonly [Type in keyof Bodies]: EventEntry<Bodies[Type]> };
+  /**
+   * Corrections for events that were applied wrongly, by name. Each is a map like `on`, whose handler
+   * `oncehook events repair` runs once for each selected event. A name is stored data: under a new name, the repair runs again.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: each handler declares its own body type
+  readonly repairs?: Readonly<Record<string, Readonly<Record<string, RepairEntry<any>>>>>;
   /**
    * Returns the deduplication key to use instead of the provider's event ID. Keys are stored data: after you change this
    * function, retries of earlier events count as new.
@@ -123,6 +132,8 @@ export interface Source {
   readonly name: string;
   readonly provider: AnyPreset;
   readonly rules: ReadonlyMap<string, SourceRule<never>>;
+  /** The rules of each repair. Absent if the source has none. */
+  readonly repairs?: ReadonlyMap<string, Source['rules']>;
   readonly id: ((event: IdentifiableEvent) => string) | undefined;
   readonly legacyIds?: boolean;
   readonly toleranceSeconds: number | undefined;

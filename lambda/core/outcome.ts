@@ -46,6 +46,8 @@ export type ParkReason =
   | 'unconfirmed'
   /** The event waited for its route for 24 hours, or a longer `retryFor`, and was never sent. */
   | 'not-sent'
+  /** It is a repair, and a replay has replaced the application that it corrects. */
+  | 'replaced'
   /** An operator ran `events park`. */
   | 'operator'
   /** No source of that name is defined any more. */

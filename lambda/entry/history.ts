@@ -5,6 +5,7 @@ import { createHistoryTable } from '../adapters/history/history-table.ts';
 import { createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { withTimeout } from '../adapters/with-timeout.ts';
+import { withRepairs } from '../authoring/repairs.ts';
 import { retryWait } from '../core/backoff.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
@@ -71,7 +72,10 @@ function connect(
   });
   const visibility = createMessageVisibility(sqs, queueUrl, telemetry);
   return {
-    ...createRecorder({ sources, write, window: dedupWindow(config.dedupWindowDays), clock, telemetry }, role),
+    ...createRecorder(
+      { sources: withRepairs(sources), write, window: dedupWindow(config.dedupWindowDays), clock, telemetry },
+      role,
+    ),
     async writeQueued(message) {
       try {
         const changes = decodeHistoryMessage(message.body);

@@ -3,6 +3,7 @@ import { isHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
 import { createSendRetries } from '../adapters/sqs/send-retries.ts';
+import { withRepairs } from '../authoring/repairs.ts';
 import { HISTORY } from '../contract.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import { isRetryMessage } from '../core/queue/retry-message.ts';
@@ -25,7 +26,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
   // No caller waits for a response, so the worker does not wait for a concurrent attempt: SQS redelivers the message.
   const apply = createApply({ ...config, joinMs: 0 }, parts);
   const deps: WorkDeps = {
-    sources,
+    sources: withRepairs(sources),
     telemetry,
     clock,
     chance,

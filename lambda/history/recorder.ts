@@ -28,7 +28,7 @@ import type { DurableWrite } from './durable-writes.ts';
 import { tagsOf } from './tags.ts';
 
 export interface RecorderDeps {
-  readonly sources: Sources;
+  readonly sources: Pick<Sources, 'get'>;
   readonly write: DurableWrite;
   readonly window: DedupWindow;
   readonly clock: Pick<Clock, 'now'>;

@@ -14,6 +14,7 @@ import { notesOfRun } from '../core/inbox/row-notes.ts';
 import { capabilitiesOf } from '../core/inbox/store-capabilities.ts';
 import type { EventOutcome } from '../core/outcome.ts';
 import { between, type DurationMs, milliseconds, seconds } from '../core/time.ts';
+import { checkRepair } from './check-repair.ts';
 import { MIN_TIME_TO_CLAIM } from './claim.ts';
 import { commitOutput } from './commit.ts';
 import { dynamoDbStore } from './dynamodb-store.ts';
@@ -133,6 +134,8 @@ async function check(store: Store, attempt: Attempt): Promise<Verdict | undefine
   }
   const earlier = claim.isNew ? undefined : await store.findEarlierCommit(attempt);
   if (earlier !== undefined) return earlier;
+  const conflict = await checkRepair(attempt);
+  if (conflict !== undefined) return conflict;
   if (ambiguity !== undefined) return { kind: 'park', reason: 'ambiguous-id', error: ambiguity };
   if (hasAttemptLeft(claim, attempt.context, deps.maxAttempts)) return undefined;
   const [reason, error] = exhaustedAttempts(claim);

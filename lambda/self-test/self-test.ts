@@ -2,6 +2,7 @@
 
 import type { SQSEvent } from 'aws-lambda';
 import { withTimeout } from '../adapters/with-timeout.ts';
+import { allRulesOf } from '../authoring/repairs.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { Invocation } from '../core/ports.ts';
 import type { DatabaseHealth, ForwardingResult, SelfTestRequest, SelfTestResponse } from '../core/self-test.ts';
@@ -85,7 +86,7 @@ async function checkDatabases(host: Host, { endsAt }: Invocation): Promise<reado
       ? [host.parts.consumer]
       : [...host.parts.sources.values()]
           .filter((source) => host.name === 'work' || source.process === 'inline')
-          .flatMap((source) => [...source.rules.values()]);
+          .flatMap((source) => (host.name === 'work' ? allRulesOf(source) : [...source.rules.values()]));
   const checks = new Set(rules.flatMap(({ handle }) => storeOf<Store>(handle)?.checkHealth ?? []));
   const deadline = epochMs(Math.min(Date.now() + DATABASE_TIMEOUT, endsAt - 2 * RESERVE));
   return Promise.all([...checks].map((check) => check(host.parts, deadline).catch(oneLine)));

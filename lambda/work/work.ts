@@ -42,7 +42,7 @@ import { endMessage, hide, waitUntil } from './wait.ts';
 export interface WorkDeps
   extends Partial<Pick<Recorder, 'recordOutcomes' | 'onUnclaimed'>>,
     Pick<SplitBatchDeps, 'window' | 'omitDiscarded'> {
-  readonly sources: Sources;
+  readonly sources: Pick<Sources, 'get'>;
   readonly processEvent: ProcessEvent;
   readonly events: EventsQueue;
   readonly deadLetters: DeadLetters;

@@ -12,6 +12,7 @@ import { isPossiblyApplied } from '../../core/inbox/generation.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { SequenceConflict } from '../../core/inbox/sequence.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
+import { isRepairSource } from '../../core/repair.ts';
 import { type EpochMs, type EpochSeconds, toIso } from '../../core/time.ts';
 import { attentionOf, encodeFreshRow } from './inbox-item.ts';
 import { buildNoteUpdate } from './row-notes.ts';
@@ -205,8 +206,12 @@ export const buildSupersede = (
 ): UpdateItemCommandInput => finish(table, claim, 'superseded', at, expiresAt, { appliedAs, conflicts });
 
 /** Marks the event as processed, either as a single update or as the first item of the transaction. */
-export const buildProcessed = (table: string, request: CommitRequest): Update =>
-  finish(table, request.claim, 'processed', request.committedAt, request.expiresAt, { commit: request });
+export function buildProcessed(table: string, request: CommitRequest): Update {
+  // A repair can be requested again at any time, so its row never expires. It therefore keeps none of the user's data.
+  const isRepair = isRepairSource(request.claim.event.source);
+  const commit = isRepair ? { ...request, result: undefined, expiresAt: undefined } : request;
+  return finish(table, commit.claim, 'processed', commit.committedAt, commit.expiresAt, { commit });
+}
 
 function finish(
   table: string,

@@ -232,6 +232,8 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
   readonly strict?: boolean | undefined;
   /** The receiver's `ignoreWarnings` option. */
   readonly ignoreWarnings?: readonly HandlerWarning[] | undefined;
+  /** The names of the source's repairs, which a replay must not overlap. */
+  readonly repairNames?: readonly string[];
   /** The receiver's `around` hook. */
   readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;
 }

@@ -8,6 +8,7 @@ import type { Claim } from '../../core/inbox/claim.ts';
 import { readLockKey, resourceLockKey } from '../../core/inbox/lock.ts';
 import { type EventOrder, readOrder } from '../../core/inbox/order.ts';
 import { checksOrderAtCommit } from '../../core/inbox/store-capabilities.ts';
+import { asOriginal } from '../../core/repair.ts';
 import { toIso } from '../../core/time.ts';
 import { textAt } from '../../providers/engine/read-location.ts';
 import { type AttemptFailure, toFailure } from './handle.ts';
@@ -24,7 +25,7 @@ export interface HandlerInput<Body = never> {
 /** Builds the input of one handler run. An invalid event, or a rule function that throws, fails the attempt. */
 export async function readInput<Body>(
   rule: SourceRule<Body>,
-  claim: Claim,
+  claim: Pick<Claim, 'event' | 'receivedAt'>,
 ): Promise<HandlerInput<Body> | AttemptFailure> {
   try {
     const event = await toWebhookEvent(rule, claim);
@@ -52,18 +53,20 @@ function inRule<T>({ name }: Pick<SourceRule, 'name'>, { source, type }: Webhook
   }
 }
 
-async function toWebhookEvent<Body>(rule: SourceRule<Body>, claim: Claim): Promise<WebhookEvent<Body>> {
+async function toWebhookEvent<Body>(
+  rule: SourceRule<Body>,
+  claim: Pick<Claim, 'event' | 'receivedAt'>,
+): Promise<WebhookEvent<Body>> {
   const { event } = claim;
   requireVersion(rule, event.body);
   return {
-    source: event.source,
+    ...asOriginal(event),
     id: event.eventId,
     type: event.types[0],
     // Copies, so that a handler's changes reach neither its next run nor the queues and the history.
     body: await validated(rule, event.body instanceof Uint8Array ? new Uint8Array(event.body) : copyValue(event.body)),
     // Copying a whole batch for each of its entries would take quadratic time.
     rawBody: event.itemIndex === undefined ? Buffer.from(event.rawBody) : event.rawBody,
-    headers: { ...event.headers },
     receivedAt: toIso(claim.receivedAt),
     occurredAt: event.occurredAt === undefined ? undefined : toIso(event.occurredAt),
   };

@@ -13,6 +13,7 @@
  * released or committed only after every running step has ended. Otherwise the next attempt could repeat a step that is
  * still running.
  */
+
 import { OncehookError } from '../../core/errors.ts';
 import type { StepOptions } from '../../core/handler/handler.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
@@ -20,6 +21,7 @@ import type { Claim } from '../../core/inbox/claim.ts';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
 import type { StepRecord } from '../../core/inbox/step-record.ts';
 import type { Invocation, Telemetry } from '../../core/ports.ts';
+import { isRepairSource } from '../../core/repair.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import type { TwinFound } from './find-twin.ts';
 import { hadNoEffect } from './had-no-effect.ts';
@@ -141,5 +143,8 @@ const notStarted = (step: string, why: string): OncehookError =>
   new OncehookError('STORE_CONFLICT', `step ${step}: ${why}`, { retryable: false });
 
 /** The idempotency key of a step. It is the same on every attempt, and for both twins after `work.alsoOnce`. */
-const stepKey = ({ source, eventId }: ChangeName, name: string, form: 'hash' | 'event-id'): string =>
-  form === 'event-id' ? eventId : sha256Hex(JSON.stringify([source, eventId, name]));
+function stepKey({ source, eventId, key }: ChangeName, name: string, form: 'hash' | 'event-id'): string {
+  if (form !== 'event-id') return sha256Hex(JSON.stringify([source, eventId, name]));
+  // A repair has its event's ID, which the remote service has already seen.
+  return isRepairSource(source) ? key : eventId;
+}

@@ -15,6 +15,7 @@ import type { ReadGuard } from '../../core/inbox/read-guard.ts';
 import { nextMessageNumber } from '../../core/outbox/message-numbers.ts';
 import { largestRowBytes, MAX_ROW_BYTES, type OutboxMessage } from '../../core/outbox/outbox-row.ts';
 import type { Invocation } from '../../core/ports.ts';
+import { isRepairSource } from '../../core/repair.ts';
 import { rejectErrorResponse } from './error-response.ts';
 import { guardWrites, type Reads } from './reads.ts';
 import { type ReportDeps, reportLateCall } from './review-run.ts';
@@ -134,6 +135,10 @@ export function createUnitOfWork(
     alsoOnce(name) {
       if (typeof name !== 'string' || name.trim() === '')
         throw invalidWork('work.alsoOnce: the name must be a non-blank string');
+      if (isRepairSource(claim.event.source))
+        throw invalidWork(
+          'work.alsoOnce is not available in a repair, which already runs once for each applied change',
+        );
       const named = claim.event.source === OUTBOX_SOURCE ? messageNamed(name) : changeNamed(name);
       if (alsoOnce?.key === named.key) return;
       if (alsoOnce !== undefined) throw invalidWork('work.alsoOnce: it was already called with a different name');

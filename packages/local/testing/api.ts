@@ -145,6 +145,11 @@ export interface TestReceiver<Table extends string = string> {
   advance(ms: number): Promise<readonly TestOutcome[]>;
   /** Moves everything parked back to its queue. Call `drain()` to process it. */
   redrive(): void;
+  /**
+   * Queues one of a source's `repairs` for every processed event that it has a handler for, as `oncehook events repair`
+   * does. Call `drain()` to run it. Its outcomes have the source `repair:<name>:<source>`.
+   */
+  repair(name: string, source: string): void;
   /** Puts items into a table. */
   seed(table: Table, ...items: readonly object[]): void;
   /** Returns one item, or `undefined` if it does not exist. */

@@ -1,5 +1,6 @@
 /** Connects the code of the deployed functions to in-memory services, replacing the CloudFormation stack and Lambda. */
 
+import type { GetItemCommandOutput } from '@aws-sdk/client-dynamodb';
 import { startInvocation, systemChance } from '../../../lambda/adapters/system.ts';
 import type { Consumer } from '../../../lambda/authoring/once-consumer.ts';
 import { longestRetryFor, retryWindowProblem } from '../../../lambda/authoring/retry-for.ts';
@@ -22,6 +23,7 @@ import { buildConfig, QUEUES, RECEIVE_TIMEOUT_MS, VISIBILITY_MS, WORK_TIMEOUT_MS
 import { type Control, createCrashPoint } from './control.ts';
 import type { Queues } from './queues.ts';
 import type { Recorder } from './recorder.ts';
+import { createRepairs, type Repairs } from './repairs.ts';
 import { buildCreateTable, createStoreClient } from './tables.ts';
 
 export interface PipelineDeps {
@@ -34,6 +36,7 @@ export interface PipelineDeps {
 
 export interface Pipeline {
   readonly store: Store;
+  readonly repair: Repairs['queue'];
   receive(request: object, telemetry: Recorder): Promise<HttpResponse>;
   /** Processes queued messages, one at a time, until none is due by `untilMs`. */
   runQueues(untilMs: number, telemetry: Recorder): Promise<void>;
@@ -55,6 +58,13 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
   for (const [name, table] of Object.entries({ ...options.tables, ...own })) {
     store.run('CreateTable', buildCreateTable(name, table));
   }
+  const repairs = createRepairs(sources, queues, (key) => {
+    const { Item }: Partial<GetItemCommandOutput> = store.run('GetItem', {
+      TableName: config.inboxTable,
+      Key: { id: { S: key } },
+    });
+    return Item;
+  });
   const SecretString = JSON.stringify(Object.fromEntries([...sources.keys()].map((name) => [name, ['unused']])));
   const unknownTables: string[] = [];
   const parts = {
@@ -80,7 +90,10 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     const invocation = {
       endsAt: plus(clock.now(), timeoutMs),
       signal,
-      checkpoint,
+      checkpoint(...args: Parameters<typeof checkpoint>) {
+        repairs.remember(args[1]);
+        return checkpoint(...args);
+      },
       interleave: deps.control.interference?.interleave,
     };
     const result = await clock.track(() => Promise.race([serve(event, invocation), crashed])).finally(end);
@@ -94,6 +107,7 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
 
   return {
     store,
+    repair: repairs.queue,
     async receive(request, telemetry) {
       const receive = createReceiveFunction(config, { ...parts, telemetry });
       const response = await invoke(receive, request, RECEIVE_TIMEOUT_MS);

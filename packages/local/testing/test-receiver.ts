@@ -65,7 +65,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
   const queues = createQueues(clock, (message) => {
     if (message.queue === QUEUES.outbox.name) messages.push(describeMessage(message));
   });
-  const { store, receive, runQueues } = createPipeline(options, { sources, consumer, clock, queues, control });
+  const { store, repair, receive, runQueues } = createPipeline(options, { sources, consumer, clock, queues, control });
   const environment = await openProcessEnvironment(store, options);
   const restores = [environment.close];
   let isClosed = false;
@@ -120,6 +120,7 @@ export const testReceiver: CreateTestReceiver = async (options: TestReceiverOpti
         for (const message of queues.list(dlq)) queues.move(message, name);
       }
     },
+    repair,
     seed(table, ...items) {
       const TableName = tableName(table);
       for (const item of items)

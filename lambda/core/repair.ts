@@ -1,0 +1,57 @@
+/**
+ * A repair posts a correction for an event that was applied wrongly, once.
+ *
+ * It travels as a copy of the event under a pseudo-source, `repair:<name>:<source>`. So it has an inbox row, a history
+ * record and derived keys of its own, and is retried, parked and redriven by the code that does this for events. A
+ * release without repairs knows no such source: it parks the message as `unknown-source` and runs no handler.
+ *
+ * A header names the application that the repair corrects. Earlier releases drop the fields of an envelope that they do
+ * not know when they park or redrive it, but keep its headers.
+ */
+import type { InboundEvent } from './event.ts';
+import { inboxKey } from './inbox/inbox-key.ts';
+import type { InboxRow } from './inbox/inbox-row.ts';
+import { asReceived, type Envelope } from './queue/envelope.ts';
+
+const REPAIR_SOURCE = /^repair:([^:]+):([^:]+)$/;
+
+/** Holds the claim token of the corrected application. No request has this header, because header names have no colon. */
+const CORRECTS_HEADER = 'oncehook:corrects';
+
+export const repairSource = (name: string, source: string): string => `repair:${name}:${source}`;
+
+/** The name of the repair that a pseudo-source stands for, or `undefined` for any other source. */
+export const repairNameOf = (source: string): string | undefined => REPAIR_SOURCE.exec(source)?.[1];
+
+export const isRepairSource = (source: string): boolean => REPAIR_SOURCE.test(source);
+
+/** The source whose events a repair corrects. Any other source is returned unchanged. */
+export const originalSource = (source: string): string => REPAIR_SOURCE.exec(source)?.[2] ?? source;
+
+/** The inbox key of a repair. @param row The row of the event, whose ID may be that of an earlier release. */
+export const repairKey = (name: string, row: Pick<InboxRow, 'source' | 'eventId'>): string =>
+  inboxKey(repairSource(name, row.source), row.eventId);
+
+/** Builds the message that repairs the application that `row` records. */
+export const toRepairEnvelope = (name: string, event: Envelope, row: InboxRow): Envelope => ({
+  ...asReceived(event),
+  source: repairSource(name, row.source),
+  eventId: row.eventId,
+  // Without a rule version, the worker would identify the event again.
+  idRule: event.idRule ?? 1,
+  earlierIds: undefined,
+  headers: { ...event.headers, [CORRECTS_HEADER]: row.claimToken },
+});
+
+/** The claim token of the application that a repair corrects. */
+export const correctedToken = ({ headers }: Pick<InboundEvent, 'headers'>): string | undefined =>
+  headers[CORRECTS_HEADER];
+
+/** The source and a copy of the headers, as user code sees them. For a repair, they are those of the original event. */
+export function asOriginal({
+  source,
+  headers,
+}: Pick<InboundEvent, 'source' | 'headers'>): Pick<InboundEvent, 'source' | 'headers'> {
+  const { [CORRECTS_HEADER]: _, ...received } = headers;
+  return { source: originalSource(source), headers: received };
+}

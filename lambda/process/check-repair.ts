@@ -1,0 +1,40 @@
+/**
+ * Keeps a repair from correcting an application that a replay has replaced.
+ *
+ * The two may commit to different stores, so no single transaction can check both. Instead each writes its own inbox row
+ * before it reads the other's, so at least one of them sees the other:
+ * - A repair claims its row, and then reads the event's. It parks if that row was cleared or claimed again.
+ * - A replay starts from a cleared row, and then reads the rows of the event's repairs. It waits while one is claimed,
+ *   even if that lease has ended, because a frozen attempt can commit until its claim is taken over.
+ *
+ * So a repair either commits before the replay's handler starts, or never.
+ */
+import { inboxKey } from '../core/inbox/inbox-key.ts';
+import { correctedToken, isRepairSource, originalSource, repairKey } from '../core/repair.ts';
+import { retryWrite } from './retry-write.ts';
+import type { Attempt } from './store.ts';
+import { retrySoon, type Verdict } from './verdict.ts';
+
+const REPLACED = {
+  name: 'ApplicationReplaced',
+  message:
+    "the event was cleared or replayed after this repair was queued. Check the event's writes, then discard the repair",
+};
+
+/** Returns a verdict if the handler of a repair, or of a replayed event that has repairs, must not run. */
+export async function checkRepair({ deps, rule, claim, invocation }: Attempt): Promise<Verdict | undefined> {
+  const { event } = claim;
+  const read = (key: string) => retryWrite(deps, invocation, () => deps.inbox.read(key));
+  if (isRepairSource(event.source)) {
+    const row = await read(inboxKey(originalSource(event.source), event.eventId));
+    // The event's row may have expired while the repair waited.
+    const stands = row === undefined || (row.status === 'processed' && row.claimToken === correctedToken(event));
+    return stands ? undefined : { kind: 'park', reason: 'replaced', error: REPLACED };
+  }
+  if (claim.notes.wasCleared !== true) return undefined;
+  for (const name of rule.repairNames ?? []) {
+    if ((await read(repairKey(name, event)))?.status === 'claimed')
+      return retrySoon('RepairRunning', `the repair ${name} of this event is running`);
+  }
+  return undefined;
+}
