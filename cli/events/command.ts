@@ -1,25 +1,19 @@
 import { type Command, Option } from 'commander';
 import type { Context, ExitCode } from '../context.ts';
 import { wholeNumber, withTargetOptions } from '../options.ts';
+import { addCorrectionCommands } from './correction-commands.ts';
 import { eventNameOf, withEventArguments, withOptionalEventArguments } from './event-arguments.ts';
 import { statusOption, withApplicationOptions, withFilterOptions } from './filter-options.ts';
 import { type ExportOptions, exportEvent, type ListOptions, list, type ShowOptions, show } from './read-commands.ts';
 import { addWaitingCommands } from './waiting-commands.ts';
-import {
-  type AuditOptions,
-  type BackfillOptions,
-  backfill,
-  type EraseOptions,
-  erase,
-  replay,
-} from './write-commands.ts';
+import { type BackfillOptions, backfill, type EraseOptions, erase, withAuditOptions } from './write-commands.ts';
 
 const MAX_LIMIT = 100_000_000;
 
 export function addEventsCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
   const events = program
     .command('events')
-    .summary('search, retry, park, backfill, replay and erase received events')
+    .summary('search, retry, park, backfill, repair, replay and erase received events')
     .description('Works with event history. Enable it with `history: true` on the construct.')
     .addHelpText('after', HELP);
 
@@ -27,11 +21,6 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line'));
   const forOne = (name: string): Command =>
     withEventArguments(withTargetOptions(events.command(name), 'print one JSON object'));
-  const withAuditOptions = (command: Command): Command =>
-    command
-      .requiredOption('--reason <text>', 'reason to record with the event')
-      .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
-      .option('--yes', 'skip the confirmation');
 
   withApplicationOptions(forMany('list'))
     .summary('list events, newest first')
@@ -72,13 +61,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .addHelpText('after', BACKFILL_HELP)
     .action(async (options: BackfillOptions) => end(await backfill(options, context)));
 
-  withAuditOptions(forOne('replay'))
-    .summary('apply one event again')
-    .description("Clears an event's inbox row and queues its stored payload. The handler's writes are made again.")
-    .addHelpText('after', REPLAY_HELP)
-    .action(async (first: string, second: string | undefined, options: AuditOptions) =>
-      end(await replay(eventNameOf(first, second), options, context)),
-    );
+  addCorrectionCommands(events, context, end);
 
   withAuditOptions(withOptionalEventArguments(forMany('erase')).addOption(statusOption()))
     .summary('delete payloads, errors and tags from history')
@@ -136,17 +119,9 @@ ${EXIT_CODES}
 Examples:
   npx oncehook events backfill --source stripe --type charge.refunded --stack Webhooks`;
 
-const REPLAY_HELP = `
-To hurry an event that is waiting for a retry, use \`events retry\`, which cannot apply it twice. To retry a parked
-event and keep its completed steps, use \`dlq redrive\`.
-${EXIT_CODES}
-
-Examples:
-  npx oncehook events replay stripe evt_1PqZ --reason 'wrong amount, fixed in 4f1c2d'`;
-
 const ERASE_HELP = `
-The inbox row stays, so the event is still deduplicated. PostgreSQL records, queue messages and logs
-are not changed, and --tag misses events without that tag.
+An event's repairs are erased with it. The inbox row stays, so the event is still deduplicated. PostgreSQL
+records, queue messages and logs are not changed, and --tag misses events without that tag.
 ${EXIT_CODES}
   2  interrupted
 

@@ -1,24 +1,33 @@
 /**
- * Replay applies one stored event again: it clears the inbox row, then queues the stored payload. The row records who
+ * Replay applies a stored event again: it clears the inbox row, then queues the stored payload. The row records who
  * requested the replay and why. After a crash between the two steps, the row is already cleared, so a second run only
  * queues the event.
  */
+
 import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { fromEnvelope, unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { StoredEvent } from '../aws/operator-history.ts';
 import type { AuditInfo } from '../confirm.ts';
-import { changedMeanwhile, clearEvent, effectsOfRerun, ORDERED_REPLAY, requireClearable } from '../inbox/clear.ts';
+import { effectsOfRerun, ORDERED_REPLAY, requireClearable, tryClear } from '../inbox/clear.ts';
 import type { HistoryServices } from './event-services.ts';
-import { type KnownEvent, statusOf } from './event-summary.ts';
+import { type KnownEvent, type RecordedEvent, statusOf } from './event-summary.ts';
+import type { RepairSummary } from './find-repairs.ts';
+import type { ActionResult } from './resolve-parked.ts';
+import { NO_PAYLOAD } from './select-applied.ts';
 import { markQueued } from './update-record.ts';
 
 const WAITING =
   'This event is waiting for a retry. To hurry waiting events, use `oncehook events retry`: a replay applies an event again if its retry has just succeeded.';
 
 /** @returns what the operator must know before confirming. @throws UserError if the event cannot be replayed. */
-export function checkReplay(event: KnownEvent, now: number, hasOrder: boolean): readonly string[] {
+export function checkReplay(
+  event: KnownEvent,
+  now: number,
+  hasOrder: boolean,
+  repairs: readonly RepairSummary[],
+): readonly string[] {
   const { record, inbox } = event;
   if (statusOf(event) === 'discarded') {
     throw new UserError('This event was discarded and cannot be replayed. To apply it, have the provider resend it.');
@@ -26,23 +35,46 @@ export function checkReplay(event: KnownEvent, now: number, hasOrder: boolean): 
   if (record?.itemIndex === 'all') {
     throw new UserError('This is a whole batch. Replay its events individually, or use: oncehook dlq redrive');
   }
+  const repaired = repairs.flatMap(describeRepair);
   if (inbox === undefined) {
     return [
-      `The inbox has no row for this event. ${hasOrder ? ORDERED_REPLAY : 'If it was ever applied, it is applied again.'}`,
+      `The inbox has no row for this event. ${hasOrder ? ORDERED_REPLAY : 'If it was ever applied, its writes will be made again.'}`,
+      ...repaired,
     ];
   }
   if (inbox.row.status !== 'cleared') requireClearable(inbox, now);
   const isWaiting = statusOf(event) === 'failed';
-  return [...effectsOfRerun(inbox, hasOrder), ...(isWaiting ? [WAITING] : [])];
+  return [...effectsOfRerun(inbox, hasOrder), ...(isWaiting ? [WAITING] : []), ...repaired];
 }
 
-/** @throws UserError if the inbox row has changed since `event` was read; nothing is queued then. */
+function describeRepair({ name, status }: RepairSummary): readonly string[] {
+  if (status === 'discarded') return [];
+  return status === 'processed'
+    ? [`The repair ${name} has corrected this event. The correction stays, and is not made again after the replay.`]
+    : [`The repair ${name} of this event is ${status}. Unless it commits first, it will be parked.`];
+}
+
+/** Replays one event of a selection. If another run has got to it first, it is skipped. */
+export async function replaySelected(
+  services: HistoryServices,
+  event: RecordedEvent,
+  decision: AuditInfo,
+): Promise<ActionResult> {
+  const { key } = event.record;
+  const stored = await services.history.load(event.record);
+  if (stored === undefined) return { key, ok: false, message: `skipped: ${NO_PAYLOAD.why}` };
+  return (await replayEvent(services, event, stored, decision))
+    ? { key, ok: true, message: 'queued for replay' }
+    : { key, ok: false, message: 'skipped: it changed after it was selected' };
+}
+
+/** @returns `false` if the inbox row has changed since `event` was read. Nothing is queued then. */
 export async function replayEvent(
   { deployment, history, inbox, clock }: HistoryServices,
   event: KnownEvent,
   stored: StoredEvent,
   decision: AuditInfo,
-): Promise<void> {
+): Promise<boolean> {
   const queue = await deployment.queue('events');
   const body = await history.toMessage({ ...stored, force: true });
   let { record } = event;
@@ -51,7 +83,7 @@ export async function replayEvent(
       // The new inbox row is keyed by the current event ID, so remove the record's pointer to a row under an earlier
       // ID. The record is updated first, so that a second run after a crash finds the new row.
       const moved = { ...record, rowKey: undefined, rowKeyAt: clock.now() };
-      if (!(await history.save(moved))) throw changedMeanwhile();
+      if (!(await history.save(moved))) return false;
       record = { ...moved, revision: moved.revision + 1 };
     }
     const { rawBody } = unpackBody(stored, stored.body.bytes);
@@ -60,10 +92,11 @@ export async function replayEvent(
       fromEnvelope(stored, { rawBody, bodyHash: sha256Hex(rawBody) }, undefined),
       entry,
     );
-    if (created === 'changed') throw changedMeanwhile();
+    if (created === 'changed') return false;
   } else if (event.inbox.row.status !== 'cleared') {
-    await clearEvent(inbox, clock, event.inbox, decision);
+    if ((await tryClear(inbox, clock, event.inbox, decision)) === undefined) return false;
   }
   await queue.send({ body, attributes: {}, fifo: undefined, tenant: stored.source });
   if (record !== undefined) await markQueued(history, record, clock.now());
+  return true;
 }

@@ -1,3 +1,4 @@
+import type { Command } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { type AuditInfo, confirm, requireAuditInfo } from '../confirm.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
@@ -8,14 +9,12 @@ import { isOrdered } from '../sequence/is-ordered.ts';
 import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
 import { PREVIEWED, runBulk } from './bulk.ts';
 import { eraseEvent, findBatchSiblings, unerasableLocations } from './erase.ts';
-import { type EventName, requireNamedEvent } from './event-arguments.ts';
+import type { EventName } from './event-arguments.ts';
 import { type HistoryServices, openEventServices, requireHistory } from './event-services.ts';
-import { detailOf, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
+import { type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
-import { checkReplay, replayEvent } from './replay.ts';
-import { asJsonLine, countOf, detailAsLines, nameOf, summaryAsLine } from './report.ts';
-import { searchHistory } from './search-history.ts';
-import { requireStored } from './show-event.ts';
+import { countOf, summaryAsLine } from './report.ts';
+import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
 
 export interface BackfillOptions extends FilterOptions {
   readonly limit?: number;
@@ -78,25 +77,6 @@ export async function backfill(options: BackfillOptions, context: Context): Prom
   return code === EXIT.done ? done : code;
 }
 
-export async function replay(name: EventName, options: AuditOptions, context: Context): Promise<ExitCode> {
-  const { terminal, clock } = context;
-  const decision = auditInfoOf(options, context);
-  const services = await openHistory(options, context);
-  const event = await requireNamedEvent(services, name);
-  const stored = await requireStored(services, event);
-  const { source } = stored;
-  const hasOrder = isOrdered(await deployedSources(services.deployment), source, stored.types);
-  const consequences = checkReplay(event, clock.now(), hasOrder);
-
-  for (const line of detailAsLines(detailOf(event))) terminal.note(line);
-  for (const line of consequences) terminal.note(`- ${line}`);
-  await confirm(terminal, `Replay ${nameOf(stored)}?`, options.yes === true);
-  await replayEvent(services, event, stored, decision);
-  const result = { kind: 'replayed', source, eventId: stored.eventId, was: statusOf(event), ...decision };
-  terminal.print(options.json === true ? asJsonLine(result) : `${nameOf(stored)}  queued for replay`);
-  return EXIT.done;
-}
-
 export async function erase(name: EventName | undefined, options: EraseOptions, context: Context): Promise<ExitCode> {
   const { terminal } = context;
   const decision = auditInfoOf(options, context);
@@ -104,11 +84,11 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
     throw new UserError('Select the events to erase with either an event ID or filters such as --tag.');
   }
   const services = await openHistory(options, context);
-  const found: KnownEvent[] = [];
-  if (name !== undefined) found.push(await requireNamedEvent(services, name));
-  else for await (const page of searchHistory(services, await filterOf(options, services))) found.push(...page.events);
-  // An erased record can still have responses, if it was erased with a CLI from before responses were stored.
-  const selected = found.filter(({ record }) => record?.erased === undefined || record.responses !== undefined);
+  const found = await withTheirRepairs(
+    services,
+    await (name === undefined ? findMatching(services, await filterOf(options, services)) : findNamed(services, name)),
+  );
+  const selected = found.filter(hasErasableData);
   const siblings = await findBatchSiblings(services, selected);
   if (siblings.length > 0 && options.wholeBatch !== true) {
     throw new UserError(
@@ -119,7 +99,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
 
   // Erase the other events of each batch first. After an interruption, they can be found only through selected events
   // that are not erased yet.
-  const events = [...siblings, ...selected];
+  const events = (await withTheirRepairs(services, [...siblings, ...selected])).filter(hasErasableData);
   terminal.note(`${countOf(events.length)} to erase.`);
   terminal.note('Erasure cannot reach:');
   for (const location of unerasableLocations(options.tag !== undefined)) terminal.note(`- ${location}`);
@@ -143,10 +123,20 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   return code;
 }
 
-const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>
+/** An erased record can still have responses, if it was erased with a CLI from before responses were stored. */
+const hasErasableData = ({ record }: KnownEvent): boolean =>
+  record?.erased === undefined || record.responses !== undefined;
+
+export const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>
   requireHistory(await openEventServices(await openTarget(options, context), context.clock));
 
-function auditInfoOf({ by, reason }: AuditOptions, context: Context): AuditInfo {
+export const withAuditOptions = (command: Command): Command =>
+  command
+    .requiredOption('--reason <text>', 'reason to record with the event')
+    .option('--by <name>', 'operator name to record (default: ONCEHOOK_OPERATOR, or your user name)')
+    .option('--yes', 'skip the confirmation');
+
+export function auditInfoOf({ by, reason }: AuditOptions, context: Context): AuditInfo {
   const decision = { by: by ?? context.operatorName(), reason };
   requireAuditInfo(decision);
   return decision;

@@ -123,24 +123,23 @@ function statusConsequence(
  * @returns the entry that was added to the row's history.
  * @throws UserError if the row has changed or cannot be cleared. Nothing is changed then.
  */
-export async function clearEvent(
+export async function clearEvent(...args: Parameters<typeof tryClear>): Promise<HistoryEntry> {
+  const entry = await tryClear(...args);
+  if (entry === undefined) throw changedMeanwhile();
+  return entry;
+}
+
+/** Like {@link clearEvent}, but returns `undefined` if the row has changed. */
+export async function tryClear(
   inbox: Pick<OperatorInbox, 'clear'>,
   clock: Pick<Clock, 'now'>,
   seen: InboxRecord,
   audit: AuditInfo,
-): Promise<HistoryEntry> {
+): Promise<HistoryEntry | undefined> {
   requireAuditInfo(audit);
   requireClearable(seen, clock.now());
   const entry = { at: toIso(clock.now()), ...audit, was: seen.row.status, processedAt: seen.processedAt };
-  const result = await inbox.clear(seen, entry);
-  switch (result) {
-    case 'cleared':
-      return entry;
-    case 'changed':
-      throw changedMeanwhile();
-    default:
-      return assertNever(result);
-  }
+  return (await inbox.clear(seen, entry)) === 'cleared' ? entry : undefined;
 }
 
 export const changedMeanwhile = (): UserError =>

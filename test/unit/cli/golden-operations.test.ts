@@ -47,6 +47,7 @@ describe('help text', () => {
     'events park',
     'pause',
     'resume',
+    'events repair',
     'events replay',
     'events erase',
     'postgres schema',

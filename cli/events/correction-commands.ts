@@ -1,0 +1,215 @@
+/** `events repair` and `events replay`, the two ways to correct events that were applied wrongly. */
+
+import { type Command, Option } from 'commander';
+import type { Sources } from '../../lambda/authoring/source.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import { type AuditInfo, confirm } from '../confirm.ts';
+import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { deployedSources, NO_DEFINITIONS } from '../deployed-sources.ts';
+import { changedMeanwhile } from '../inbox/clear.ts';
+import { wholeNumber, withTargetOptions } from '../options.ts';
+import { isStopped } from '../pause/pause.ts';
+import { printable } from '../printable.ts';
+import { isOrdered } from '../sequence/is-ordered.ts';
+import { createIsSuperseded } from '../sequence/is-superseded.ts';
+import { type BulkOptions, type BulkPlan, createPace, DEFAULT_RATE, previewAndRun, selectionOf } from './bulk.ts';
+import { type EventName, eventNameOf, requireNamedEvent, withOptionalEventArguments } from './event-arguments.ts';
+import type { HistoryServices } from './event-services.ts';
+import { detailOf, type RecordedEvent, statusOf } from './event-summary.ts';
+import {
+  type FilterOptions,
+  filterOf,
+  hasFilter,
+  withApplicationOptions,
+  withFilterOptions,
+} from './filter-options.ts';
+import { listRepairs } from './find-repairs.ts';
+import { createQueueRepair, selectRepairable } from './repair.ts';
+import { checkReplay, replayEvent, replaySelected } from './replay.ts';
+import { asJsonLine, detailAsLines, nameOf } from './report.ts';
+import type { EventFilter } from './search-history.ts';
+import { requireApplicationFilter } from './select-applied.ts';
+import { selectReplayable } from './select-replayable.ts';
+import { requireStored } from './show-event.ts';
+import { type AuditOptions, auditInfoOf, openHistory, withAuditOptions } from './write-commands.ts';
+
+interface CorrectionOptions extends FilterOptions, BulkOptions {
+  readonly rate: number;
+}
+
+export function addCorrectionCommands(events: Command, context: Context, end: (code: ExitCode) => void): void {
+  const add = (name: string): Command =>
+    withApplicationOptions(withFilterOptions(withTargetOptions(events.command(name), 'print one JSON object per line')))
+      .addOption(
+        new Option('--status <status>', 'accepted as in `events list`; only processed events are selected').choices([
+          'processed',
+        ]),
+      )
+      .option('--limit <n>', 'maximum number of events', wholeNumber(1, 100_000_000))
+      .option('--rate <n>', 'maximum events to queue per second', wholeNumber(1, 10_000), DEFAULT_RATE);
+
+  add('repair')
+    .summary('correct events that were applied wrongly, once each')
+    .description(
+      "Queues one of a source's `repairs` for each selected event, oldest first. The events are not applied again.",
+    )
+    .argument('<name>', "the repair's key in `repairs`")
+    .option('--yes', 'skip the confirmation')
+    .addHelpText('after', REPAIR_HELP)
+    .action(async (name: string, options: CorrectionOptions) => end(await repair(name, options, context)));
+
+  withAuditOptions(withOptionalEventArguments(add('replay')))
+    .summary('apply events again')
+    .description(
+      "Clears the inbox row of one event, or of each selected event, and queues its stored payload. The handler's writes are made again.",
+    )
+    .addHelpText('after', REPLAY_HELP)
+    .action(
+      async (first: string | undefined, second: string | undefined, options: CorrectionOptions & AuditOptions) => {
+        const decision = auditInfoOf(options, context);
+        const name = eventNameOf(first, second);
+        const isFiltered =
+          hasFilter(options) || (options.release ?? options.appliedAfter ?? options.appliedBefore) !== undefined;
+        if (isFiltered === (name !== undefined))
+          throw new UserError('Select the events to replay with either an event ID or filters such as --release.');
+        end(
+          await (name === undefined
+            ? replayMany(decision, options, context)
+            : replayOne(name, decision, options, context)),
+        );
+      },
+    );
+}
+
+async function repair(name: string, options: CorrectionOptions, context: Context): Promise<ExitCode> {
+  const { services, filter, sources: deployed } = await open(options, context);
+  if (deployed === undefined) throw new UserError(NO_DEFINITIONS);
+  const candidates = [...deployed.values()].filter((source) => source.name === (filter.source ?? source.name));
+  const sources = new Map(candidates.flatMap((source) => (source.repairs?.has(name) ? [[source.name, source]] : [])));
+  if (sources.size === 0) {
+    const known = candidates.flatMap((source) =>
+      [...(source.repairs?.keys() ?? [])].map((each) => `${each} (${source.name})`),
+    );
+    const hint =
+      known.length === 0 ? "Add it to the source's `repairs`, and deploy" : `Deployed repairs: ${known.join(', ')}`;
+    throw new UserError(
+      `The repair "${printable(name)}" is not deployed${filter.source === undefined ? '' : ` for ${filter.source}`}. ${hint}.`,
+    );
+  }
+  const selection = selectionOf(filter, (each) => selectRepairable(services, { name, sources }, each));
+  const act = createQueueRepair(services, { name, sources });
+  return run({ verb: 'Repair', selection, act }, services, sources, options, context);
+}
+
+async function replayMany(decision: AuditInfo, options: CorrectionOptions, context: Context): Promise<ExitCode> {
+  const { services, filter, sources } = await open(options, context);
+  if (filter.release !== undefined && filter.release === (await services.deployment.release())) {
+    throw new UserError(
+      `Release ${printable(filter.release)} is deployed, so replayed events would match again. Deploy the fix first. ` +
+        'If the fault was outside this stack, select with --applied-after and --applied-before instead. Nothing was changed.',
+    );
+  }
+  const checks = { sources, isSuperseded: createIsSuperseded(services, context) };
+  const selection = selectionOf(filter, (each) => selectReplayable(services, checks, each));
+  const act = (event: RecordedEvent) => replaySelected(services, event, decision);
+  return run({ verb: 'Replay', selection, act, consequences: WRITES_REPEAT }, services, sources, options, context);
+}
+
+const WRITES_REPEAT = [
+  'These events were APPLIED. Every write that they made will be made AGAIN, so a credit or an insert is doubled.',
+  'Steps keep their idempotency keys and messages their IDs, so corrected ones are dropped as duplicates. A route gets a new Idempotency-Key.',
+  'A replay suits a handler or route that did nothing, or that writes whole state. To correct wrong writes, use: oncehook events repair',
+];
+
+async function open(
+  options: CorrectionOptions,
+  context: Context,
+): Promise<{
+  readonly services: HistoryServices;
+  readonly filter: EventFilter;
+  readonly sources: Sources | undefined;
+}> {
+  requireApplicationFilter(options, context.clock.now());
+  const services = await openHistory(options, context);
+  return { services, filter: await filterOf(options, services), sources: await deployedSources(services.deployment) };
+}
+
+/** @param sources The sources that the command covers, unless it has a `--source`. */
+async function run(
+  plan: Pick<BulkPlan<RecordedEvent>, 'verb' | 'selection' | 'act' | 'consequences'>,
+  { deployment }: HistoryServices,
+  sources: Sources | undefined,
+  options: CorrectionOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const unrecorded = [...(sources?.values() ?? [])].filter(
+    ({ name, history }) => history === false && name === (options.source ?? name),
+  );
+  for (const { name } of unrecorded) terminal.note(`Not checked: the source ${name}, which keeps no history.`);
+  if (isStopped(await (await deployment.worker()).state()))
+    terminal.note('The worker is paused, so the events will run after: oncehook resume');
+  const pace = createPace(clock, options.rate);
+  const act = async (event: RecordedEvent) => {
+    await pace();
+    return plan.act(event);
+  };
+  const missed = { why: 'No longer selected', isExpected: true } as const;
+  const code = await previewAndRun({ ...plan, kind: 'queued', act, missed }, options, context);
+  return unrecorded.length === 0 ? code : EXIT.unexpected;
+}
+
+async function replayOne(
+  name: EventName,
+  decision: AuditInfo,
+  options: CorrectionOptions,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, clock } = context;
+  const services = await openHistory(options, context);
+  const event = await requireNamedEvent(services, name);
+  const stored = await requireStored(services, event);
+  const { source, eventId } = stored;
+  const hasOrder = isOrdered(await deployedSources(services.deployment), source, stored.types);
+  const consequences = checkReplay(event, clock.now(), hasOrder, await listRepairs(services, event));
+
+  for (const line of detailAsLines(detailOf(event))) terminal.note(line);
+  for (const line of consequences) terminal.note(`- ${line}`);
+  await confirm(terminal, `Replay ${nameOf(stored)}?`, options.yes === true);
+  if (!(await replayEvent(services, event, stored, decision))) throw changedMeanwhile();
+  const result = { kind: 'replayed', source, eventId, was: statusOf(event), ...decision };
+  terminal.print(options.json === true ? asJsonLine(result) : `${nameOf(stored)}  queued for replay`);
+  return EXIT.done;
+}
+
+const SELECTION =
+  'Select events with --release, or with both --applied-after and --applied-before. Other filters narrow the selection.';
+
+const EXIT_CODES = `
+Exit codes:
+  0  success
+  1  error
+  2  interrupted, or some events could not be checked or queued`;
+
+const REPAIR_HELP = `
+${SELECTION}
+Each event gets a repair once, even if you interrupt or repeat the command. To follow the repairs, list the events of
+the source repair:NAME:SOURCE. The command needs the policy in the stack output HistoryPayloadPolicyArn.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook events repair tenfold-credit --source stripe --release 3f9a1c --stack Webhooks
+  npx oncehook events list --source repair:tenfold-credit:stripe --status parked`;
+
+const REPLAY_HELP = `
+A replay repeats every write. To correct wrong writes, use \`events repair\`. To hurry an event that is waiting for a
+retry, use \`events retry\`. To retry a parked event and keep its completed steps, use \`dlq redrive\`.
+
+${SELECTION}
+Each selected event is applied once more, even if you interrupt or repeat the command. Events that have a repair, and
+ordered events that are out of date, are skipped.
+${EXIT_CODES}
+
+Examples:
+  npx oncehook events replay evt_1PqZ --reason 'the route did nothing'
+  npx oncehook events replay --source stripe --release 3f9a1c --reason 'wrong plan name' --stack Webhooks`;

@@ -1,0 +1,71 @@
+/**
+ * Selects events by their application, for `events repair` and for a replay of many events.
+ *
+ * An event that is applied again has a new release and a new time, so it no longer matches. That is what makes a replay
+ * safe to repeat, and why neither command selects by the time of receipt alone.
+ */
+import { matchesApplication } from '../../lambda/core/inbox/application.ts';
+import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
+import { epochMs } from '../../lambda/core/time.ts';
+import { UserError } from '../../lambda/core/user-error.ts';
+import type { Skip } from './bulk.ts';
+import type { HistoryServices } from './event-services.ts';
+import { type RecordedEvent, splitKey, statusOf } from './event-summary.ts';
+import { type EventFilter, searchHistory } from './search-history.ts';
+
+export const NOT_CHECKED: Skip = {
+  why: 'not checked, because the inbox row that recorded the application has expired. To leave out older events, add --from',
+};
+
+export const NO_PAYLOAD: Skip = { why: 'history has no payload' };
+
+export const hasPayload = ({ record }: RecordedEvent): boolean =>
+  record.bodyHash !== undefined && record.erased === undefined;
+
+/** @throws UserError unless the filter names applications that lie in the past, of a source that is not a repair. */
+export function requireApplicationFilter(
+  { source, release, appliedAfter, appliedBefore }: EventFilter,
+  now: number,
+): void {
+  if (release === undefined && (appliedAfter === undefined || appliedBefore === undefined)) {
+    throw new UserError(
+      'Select the applications that went wrong with --release, or with both --applied-after and --applied-before. Nothing was changed.',
+    );
+  }
+  if (Math.max(appliedAfter ?? 0, appliedBefore ?? 0) > now) {
+    throw new UserError(
+      '--applied-after and --applied-before cannot be in the future, or a second run would select more events. Times are in UTC, and --applied-before includes the whole last unit typed. Nothing was changed.',
+    );
+  }
+  if (isRepairSource(source ?? ''))
+    throw new UserError('This command selects events, not repairs. Nothing was changed.');
+}
+
+/**
+ * Yields a page at a time, oldest first: the processed and cleared events whose application matches, and the archived
+ * ones, whose application is unknown.
+ */
+export async function* selectApplied(
+  services: HistoryServices,
+  filter: EventFilter,
+): AsyncIterable<readonly RecordedEvent[]> {
+  const { release: _release, appliedAfter: _after, appliedBefore, status: _status, ...received } = filter;
+  // An event is received before it is applied.
+  const to = appliedBefore === undefined ? filter.to : epochMs(Math.min(filter.to ?? appliedBefore, appliedBefore));
+  for await (const { events } of searchHistory(services, { ...received, to, oldestFirst: true })) {
+    yield events.filter((event) => {
+      if (event.record.itemIndex === 'all' || isRepairSource(splitKey(event.record.key).source)) return false;
+      if (event.inbox === undefined) return statusOf(event) === 'archived';
+      return matchesApplication(event.inbox.row.application, filter) && !followsLaterClear(event.inbox, filter);
+    });
+  }
+}
+
+/**
+ * Whether a processed event was replayed after the period ended. If this machine's clock is ahead of Lambda's, the time
+ * of that new application can still lie within the period.
+ */
+const followsLaterClear = ({ row }: InboxRecord, { appliedBefore }: EventFilter): boolean =>
+  appliedBefore !== undefined &&
+  (row.clears ?? []).slice(0, row.status === 'cleared' ? -1 : undefined).some(({ at }) => at >= appliedBefore);

@@ -1,0 +1,53 @@
+/** Selects the events of a replay with filters. */
+import type { Sources } from '../../lambda/authoring/source.ts';
+import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { originalSource } from '../../lambda/core/repair.ts';
+import { ruleFor } from '../../lambda/receive/rule-for.ts';
+import { isOrdered } from '../sequence/is-ordered.ts';
+import type { Candidate, Skip } from './bulk.ts';
+import type { HistoryServices } from './event-services.ts';
+import { type RecordedEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
+import { findRepairs, keysOf } from './find-repairs.ts';
+import type { EventFilter } from './search-history.ts';
+import { hasPayload, NO_PAYLOAD, NOT_CHECKED, selectApplied } from './select-applied.ts';
+
+export interface ReplayChecks {
+  /** The deployed sources, if they can be read. */
+  readonly sources: Sources | undefined;
+  /** Whether a newer event is known to have been applied to an ordered event's resource. */
+  readonly isSuperseded: (event: RecordedEvent) => Promise<boolean>;
+}
+
+/** Lists the selected events, with the reason for each one that must not be replayed. */
+export async function* selectReplayable(
+  services: HistoryServices,
+  { sources, isSuperseded }: ReplayChecks,
+  filter: EventFilter,
+): AsyncIterable<Candidate<RecordedEvent>> {
+  async function skipOf(event: RecordedEvent, repaired: ReadonlySet<string>): Promise<Skip | undefined> {
+    const { record, inbox } = event;
+    const { source: name } = splitKey(record.key);
+    const source = sources?.get(name);
+    if (inbox === undefined) return NOT_CHECKED;
+    if (keysOf(event).some((key) => repaired.has(key))) return { why: 'they have a repair', isExpected: true };
+    if (statusOf(event) === 'discarded') return { why: 'their replay was discarded', isExpected: true };
+    if (statusOf(event) === 'parked') return { why: 'their replay is parked. See why with: oncehook dlq list' };
+    if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))
+      return { why: 'the deployment has no handler for their type' };
+    if (!hasPayload(event)) return NO_PAYLOAD;
+    // A cleared event is queued even if it will be superseded, because otherwise it would stay unfinished.
+    if (inbox.row.status === 'processed' && isOrdered(sources, name, record.types) && (await isSuperseded(event)))
+      return { why: 'a newer event of the same resource would supersede them', isExpected: true };
+    return undefined;
+  }
+
+  for await (const events of selectApplied(services, filter)) {
+    const repairs = (await findRepairs(services, events.flatMap(keysOf))).map(summaryOf);
+    const repaired = new Set(
+      repairs.flatMap(({ status, source, eventId }) =>
+        status === 'discarded' ? [] : inboxKey(originalSource(source), eventId),
+      ),
+    );
+    for (const event of events) yield { event, skip: await skipOf(event, repaired) };
+  }
+}

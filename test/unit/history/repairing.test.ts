@@ -1,0 +1,330 @@
+import { describe, expect, it } from 'vitest';
+import { listRepairs } from '../../../cli/events/find-repairs.ts';
+import { requireEvent } from '../../../cli/events/show-event.ts';
+import { hours, toIso } from '../../../lambda/core/time.ts';
+import { type Handler, hmac, Permanent } from '../../../lambda/oncehook.ts';
+import { SHOP } from '../receive/a-receiver.ts';
+import { aBadRelease, aLedger, credit, TENFOLD } from './a-bad-release.ts';
+import { noise } from './a-history.ts';
+
+const REPAIR = 'events repair tenfold --source ledger --release bad --yes';
+const REPAIRS = 'repair:tenfold:ledger';
+const CORRECT = { before: 1, b1: 1, b2: 1, after: 1 };
+
+describe('events repair', () => {
+  it("corrects the events of one release once, and leaves the events' rows as they are", async () => {
+    const h = await aBadRelease();
+    const rows = await h.stage.items('inbox');
+
+    const first = await h.run(REPAIR);
+    await Promise.all([h.run(REPAIR), h.run(REPAIR), h.pay('b1'), h.workAll()]);
+    await h.workAll();
+    const last = await h.run(REPAIR);
+
+    expect([first.code, first.printed]).toEqual([0, ['ledger b1  repair queued', 'ledger b2  repair queued']]);
+    expect([last.code, last.printed]).toEqual([0, []]);
+    expect(last.notes).toContain('Skipping 2 events: already repaired');
+    expect(await h.balances()).toEqual(CORRECT);
+    expect(await h.stage.items('inbox')).toEqual(expect.arrayContaining([...rows]));
+  });
+
+  it('corrects each event once if it is killed at any request and repeated', async () => {
+    let step = 0;
+    for (let ended = 'killed'; ended === 'killed'; ) {
+      const h = await aBadRelease();
+      step += 1;
+
+      ended = await h.runKilledAt(step, REPAIR);
+      await h.run(REPAIR);
+      await h.workAll();
+
+      expect(await h.balances(), `step ${step}`).toEqual(CORRECT);
+      expect(await h.json(`events list --source ${REPAIRS} --status processed`)).toHaveLength(2);
+    }
+    expect(step).toBeGreaterThan(7);
+  });
+
+  it('stores a row without a result or an expiry', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.workAll();
+
+    await h.passDays(400);
+
+    const rows = await h.stage.items('inbox');
+    expect(rows.map(({ id, result }) => [id, result]).toSorted()).toEqual([
+      [`${REPAIRS}#b1`, undefined],
+      [`${REPAIRS}#b2`, undefined],
+    ]);
+  });
+
+  it('selects by the time of the application, not of the receipt', async () => {
+    const h = await aLedger();
+    h.release('v1', { process: 'queued' });
+    await h.pay('waited');
+    h.clock.advance(hours(1));
+    const from = toIso(h.clock.now());
+    h.release('v1', { on: { paid: credit(10) } });
+    await h.workAll();
+    const to = toIso(h.clock.now());
+    h.release('v1', TENFOLD);
+    await h.pay('after');
+
+    await h.run(`events repair tenfold --applied-after ${from} --applied-before ${to} --yes`);
+    await h.workAll();
+
+    expect(await h.balances()).toEqual({ waited: 1, after: 1 });
+  });
+
+  it('repairs the entries of a batch whose body is stored in S3', async () => {
+    const h = await aLedger();
+    const provider = hmac({ ...SHOP, batch: '$' });
+    h.release('bad', { provider, on: { paid: credit(10) } });
+    const entries = ['e1', 'e2'].map((id) => ({ id, type: 'paid', text: noise(30_000) }));
+    await h.sendSigned('ledger', { body: JSON.stringify(entries) });
+    await h.workAll();
+    h.release('fixed', { provider, ...TENFOLD });
+
+    await h.run(REPAIR);
+    await h.workAll();
+
+    expect(await h.balances()).toEqual({ e1: 1, e2: 1 });
+  });
+
+  it('never selects a repair, even of the selected release', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.workAll();
+    h.release('next', TENFOLD);
+
+    const repaired = await h.run('events repair tenfold --release fixed --yes');
+    const replayed = await h.run('events replay --release fixed --reason again --yes');
+
+    expect([repaired.printed, replayed.printed]).toEqual([['ledger after  repair queued'], []]);
+  });
+
+  it('keeps to --rate and --limit', async () => {
+    const h = await aBadRelease();
+    const startedAt = h.clock.now();
+
+    expect((await h.run(`${REPAIR} --limit 1`)).printed).toHaveLength(1);
+    await h.run(`${REPAIR} --rate 1`);
+
+    expect(h.clock.now() - startedAt).toBe(1000);
+  });
+
+  it.each([
+    ['without a release or a period', 'tenfold --source ledger --last 1h --yes', 'or with both --applied-after'],
+    ['with half a period', 'tenfold --applied-after 2020-01-01 --yes', 'or with both --applied-after'],
+    [
+      'for a period that has not ended',
+      'tenfold --applied-after 2020-01-01 --applied-before 2099-01-01 --yes',
+      'future',
+    ],
+    ['for a misspelled name', 'tenfol --release bad --yes', 'Deployed repairs: tenfold (ledger).'],
+    ['for a source without it', 'tenfold --source shop --release bad --yes', 'is not deployed for shop'],
+    ['for the repairs themselves', `tenfold --source ${REPAIRS} --release bad --yes`, 'not repairs'],
+    ['without confirmation', 'tenfold --release bad', 'Repair 2 events? Add --yes'],
+  ])('changes nothing %s', async (_name, args, message) => {
+    const h = await aBadRelease();
+    const records = await h.items();
+
+    const { code, notes } = await h.run(`events repair ${args}`);
+
+    expect([code, notes]).toEqual([1, expect.stringContaining(message)]);
+    expect([h.queued(), await h.items(), await h.stage.items('sequences')]).toEqual([[], records, []]);
+  });
+});
+
+describe('events repair reports', () => {
+  it('other types, and succeeds', async () => {
+    const h = await aLedger();
+    h.release('bad', { on: { '*': credit(10) }, ...TENFOLD });
+    await h.deliver('e1', 'refunded', {}, 'ledger');
+
+    const { code, notes } = await h.run(REPAIR);
+
+    expect([code, notes]).toEqual([0, expect.stringContaining('Skipping 1 event: the repair has no handler')]);
+  });
+
+  it('an erased payload, with exit code 2', async () => {
+    const h = await aBadRelease();
+    await h.run('events erase b1 --reason request --yes');
+
+    const { code, notes, printed } = await h.run(REPAIR);
+
+    expect([code, printed]).toEqual([2, ['ledger b2  repair queued']]);
+    expect(notes).toContain('Skipping 1 event: history has no payload');
+  });
+
+  it.each([REPAIR, 'events replay --source ledger --release bad --reason again --yes'])(
+    'events without an inbox row as not checked, with exit code 2: %s',
+    async (line) => {
+      const h = await aBadRelease();
+      await h.passDays(15);
+
+      const { code, notes } = await h.run(line);
+
+      expect([code, notes]).toEqual([2, expect.stringContaining('Skipping 4 events: not checked')]);
+    },
+  );
+
+  it.each([REPAIR, 'events replay --source ledger --release bad --reason again --yes'])(
+    'a source without history as not checked, with exit code 2: %s',
+    async (line) => {
+      const h = await aLedger();
+      h.release('fixed', { history: false, ...TENFOLD });
+
+      const { code, notes } = await h.run(line);
+
+      expect([code, notes]).toEqual([2, expect.stringContaining('Not checked: the source ledger')]);
+    },
+  );
+});
+
+describe('a repair', () => {
+  it('is retried, parked and redriven like an event, and listed with its event', async () => {
+    let error: Error | undefined = new Error('down');
+    const paid: Handler = (event, work) => (error === undefined ? credit(-9)(event, work) : Promise.reject(error));
+    const h = await aBadRelease({ repairs: { tenfold: { paid } } });
+    const statuses: unknown[] = [];
+    const look = async () =>
+      statuses.push((await listRepairs(h.services, await requireEvent(h.services, 'ledger', 'b1')))[0]?.status);
+
+    await look();
+    await h.run(REPAIR);
+    await look();
+    await h.workAll();
+    await look();
+    error = new Permanent('no such account');
+    await h.run('events retry --all --yes');
+    await h.workAll();
+    await look();
+    const whileParked = await h.run(REPAIR);
+    error = undefined;
+    await h.passDays(15);
+    await h.run('dlq redrive --all --yes');
+    await h.workAll();
+    await look();
+
+    expect(statuses).toEqual([undefined, 'queued', 'failed', 'parked', 'processed']);
+    expect([whileParked.code, whileParked.printed]).toEqual([2, []]);
+    expect(await h.balances()).toEqual(CORRECT);
+  });
+
+  it('that was parked without its code is redriven after the dedup window', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    h.release('rolled-back');
+    await h.workAll();
+    expect(h.parked().map(({ parked }) => parked?.reason)).toEqual(['no-handler', 'no-handler']);
+
+    h.release('fixed', TENFOLD);
+    await h.passDays(15);
+    await h.run('dlq redrive --all --yes');
+    await h.workAll();
+
+    expect(await h.balances()).toEqual(CORRECT);
+  });
+
+  it.each([
+    ['has only cleared the event', 'inbox clear b1 --reason again --yes', false, 10],
+    ['has applied the event again', 'inbox clear b1 --reason again --yes', true, 11],
+  ])('parks if a replay %s', async (_name, line, isResent, b1) => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.run(line);
+    if (isResent) await h.pay('b1');
+
+    await h.workAll();
+
+    expect(h.parked()).toMatchObject([{ source: REPAIRS, eventId: 'b1', parked: { reason: 'replaced' } }]);
+    expect(await h.balances()).toEqual({ ...CORRECT, b1 });
+  });
+
+  it('makes a replay wait while it runs', async () => {
+    const order: string[] = [];
+    const h = await aBadRelease({
+      on: { paid: async (event) => void order.push(`apply ${event.id}`) },
+      repairs: {
+        tenfold: {
+          async paid() {
+            await h.run('inbox clear b1 --reason again --yes');
+            await h.pay('b1');
+            order.push('repair b1');
+          },
+        },
+      },
+    });
+
+    await h.run(`${REPAIR} --limit 1`);
+    await h.workAll();
+    h.clock.advance(hours(1));
+    await h.workAll();
+
+    expect(order).toEqual(['apply after', 'repair b1', 'apply b1']);
+  });
+
+  it('is named before its event is replayed', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.workAll();
+
+    expect((await h.run('events replay b1 --reason again')).notes).toContain(
+      'The repair tenfold has corrected this event',
+    );
+  });
+});
+
+describe('events erase', () => {
+  const ERASE = 'events erase --reason request --yes';
+  const dataOf = async (h: Awaited<ReturnType<typeof aBadRelease>>, id: string) =>
+    JSON.stringify((await h.items()).filter((item) => item['id']?.S?.endsWith(`#${id}`))).match(
+      /"payload"|"envelope"|cus_7/g,
+    );
+
+  it.each(['ledger b1', 'b1', '--tag cus_7', '--source ledger'])(
+    '%s erases a repair whose code was removed, before and after its event has expired',
+    async (selection) => {
+      for (const daysLater of [0, 20]) {
+        const h = await aBadRelease();
+        await h.passDays(13);
+        await h.run(REPAIR);
+        await h.workAll();
+        h.release('next');
+        await h.passDays(daysLater);
+        expect(await dataOf(h, 'b1')).not.toBeNull();
+
+        const { code, printed } = await h.run(`${ERASE} ${selection}`);
+
+        expect([code, printed.includes('ledger b1  erased')]).toEqual([0, daysLater === 0]);
+        expect(await dataOf(h, 'b1')).toBeNull();
+      }
+    },
+  );
+
+  it('is not undone by a repair that is still queued, and spares the repairs of other events', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+
+    await h.run(`${ERASE} b1`);
+    await h.workAll();
+
+    expect([await dataOf(h, 'b1'), await h.balances()]).toEqual([null, CORRECT]);
+    expect((await h.run(`events show ${REPAIRS} b2 --body`)).body).toContain('cus_7');
+  });
+
+  it("erases the repairs' copy of a batch", async () => {
+    const h = await aLedger();
+    h.release('bad', { provider: hmac({ ...SHOP, batch: '$' }), ...TENFOLD });
+    await h.sendSigned('ledger', { body: JSON.stringify(['e1', 'e2'].map((id) => ({ id, type: 'paid' }))) });
+    await h.workAll();
+    await h.run(REPAIR);
+    await h.workAll();
+
+    const { printed } = await h.run(`${ERASE} e1 --whole-batch`);
+
+    expect(printed).toHaveLength(4);
+    expect(JSON.stringify(await h.items())).not.toMatch(/"payload"|"envelope"/);
+  });
+});
