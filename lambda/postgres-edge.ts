@@ -18,7 +18,14 @@ async function refuse(): Promise<never> {
 
 const adapt = (): Database<never> => ({ transaction: refuse });
 
-export { adapt as fromDrizzle, adapt as fromKysely, adapt as fromPg, adapt as fromPglite, adapt as fromPrisma };
+export {
+  adapt as fromDrizzle,
+  adapt as fromKysely,
+  adapt as fromPg,
+  adapt as fromPglite,
+  adapt as fromPostgresJs,
+  adapt as fromPrisma,
+};
 
 /** Returns `client`, because there is no transaction to join. */
 export const ambient = <Client extends object>(client: Client): Client => client;

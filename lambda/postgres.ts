@@ -3,6 +3,11 @@ export { type DrizzleDatabase, type DrizzleTransaction, fromDrizzle } from './po
 export { fromKysely, type KyselyDatabase, type KyselyTransaction } from './postgres/adapters/kysely.ts';
 export { fromPg, type PgClient, type PgPool } from './postgres/adapters/pg.ts';
 export { fromPglite, type PgliteDatabase, type PgliteTransaction } from './postgres/adapters/pglite.ts';
+export {
+  fromPostgresJs,
+  type PostgresJsDatabase,
+  type PostgresJsTransaction,
+} from './postgres/adapters/postgres-js.ts';
 export { fromPrisma, type PrismaDatabase, type PrismaTransaction } from './postgres/adapters/prisma.ts';
 export { ambient } from './postgres/ambient/ambient.ts';
 export { type Postgres, type PostgresOptions, type PostgresWithRoutes, postgres } from './postgres/define.ts';

@@ -5,6 +5,8 @@ import { joinScope } from '../transaction/scope.ts';
 import type { Track } from '../transaction/statement-tracker.ts';
 import { intercept, memberAt } from './intercept.ts';
 import { watchPglite } from './outside-query.ts';
+import { restoreColumnNames } from './postgres-js.ts';
+import { watchPostgresJs } from './postgres-js-watch.ts';
 import { requireClient, requirePostgresDialect } from './require-client.ts';
 import { offerSetup } from './setup-with-begin.ts';
 import { watchPool } from './watch-pool.ts';
@@ -30,7 +32,7 @@ export interface DrizzleDatabase<Tx> extends DrizzleTransaction {
 }
 
 /**
- * Adapts a Drizzle database on a node-postgres pool or on PGlite. `work.tx` is Drizzle's transaction, with your schema.
+ * Adapts a Drizzle database on node-postgres, postgres.js or PGlite. `work.tx` is Drizzle's transaction, with your schema.
  *
  * @example fromDrizzle(drizzle(new Pool({ connectionString, max: 1 }), { schema }))
  */
@@ -43,8 +45,10 @@ export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<T
   requirePostgresDialect('Drizzle', Object(memberAt(db, 'dialect', 'constructor'))[Symbol.for('drizzle:entityKind')]);
   // On a single pg Client, concurrent events would share one transaction.
   if ('connectionParameters' in Object(db.$client)) requireClient(db.$client, 'totalCount', usage);
-  // Other drivers, such as postgres.js, run nested transactions in sessions that are not tracked.
-  const isTracked = watchPool(db.$client) || watchPglite(db.$client);
+  // The statements of postgres.js are tracked in the driver, because its nested transactions have their own sessions.
+  const isPostgresJs = watchPostgresJs(db.$client);
+  // Other drivers may run nested transactions in sessions that are not tracked.
+  const isTracked = isPostgresJs || watchPool(db.$client) || watchPglite(db.$client);
   return {
     async transaction(run, { setup }) {
       const { trackUnlessOwn } = joinScope(db.$client, isTracked, primary);
@@ -54,7 +58,7 @@ export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<T
         const query: SqlQuery = async (sql, values = []) =>
           decodeRows(await session.prepareQuery({ sql, params: [...values] }, undefined, undefined, false).execute());
         for (const statement of remainingSetup()) await query(statement);
-        if (session !== db._.session) trackSession(session, trackUnlessOwn);
+        if (!isPostgresJs && session !== db._.session) trackSession(session, trackUnlessOwn);
         await run(tx, query);
       });
     },
@@ -80,4 +84,4 @@ function trackSession(session: object, track: Track): void {
  * Extracts the rows from a result of Drizzle, which depending on the driver is an array or an object that holds one.
  */
 const decodeRows = (result: unknown): readonly SqlRow[] =>
-  Array.isArray(result) ? result : (result as { readonly rows: readonly SqlRow[] }).rows;
+  Array.isArray(result) ? restoreColumnNames(result) : (result as { readonly rows: readonly SqlRow[] }).rows;

@@ -1,6 +1,6 @@
 /** Reads a nested member of a library's object. Returns `undefined` if any part of the path is missing. */
-export const memberAt = (target: unknown, ...path: readonly string[]): unknown =>
-  path.reduce((value, name) => Reflect.get(Object(value), name), target);
+export const memberAt = (target: unknown, ...path: readonly PropertyKey[]): unknown =>
+  path.reduce<unknown>((value, name) => Reflect.get(Object(value), name), target);
 
 /** Wraps a method of one object, if it has that method. `call` runs the original with the same arguments. */
 export function intercept<Result = unknown>(

@@ -19,7 +19,7 @@ export function unsupportedClient(client: unknown, usage: string): UserError {
   if (has(client, 'getConnection', 'escapeId')) return otherDatabase('mysql2');
   const dialect = otherDialectOf(Object(memberAt(client, 'dialect', 'constructor'))[Symbol.for('drizzle:entityKind')]);
   if (dialect !== undefined) return otherDatabase(`Drizzle with the ${dialect} dialect`);
-  if (has(client, 'unsafe', 'begin')) return refuse('postgres.js', 'Use a pg Pool, directly or with an ORM.');
+  if (has(client, 'unsafe', 'begin', 'options')) return new UserError(`${usage}. For postgres.js, use fromPostgresJs.`);
   if (typeof client === 'function' && has(client, 'transaction') && !has(client, 'queryBuilder')) {
     return refuse(
       "Neon's HTTP driver",

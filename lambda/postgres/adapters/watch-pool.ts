@@ -35,9 +35,13 @@ function handlePoolErrors(pool: unknown): void {
   listenOnce(pool, 'acquire', ignoreErrors);
 }
 
-/** @throws UserError if a pool's `connectionString` is JSON, which `pg` would read as a URL for the host "base". */
+/**
+ * @throws UserError if a pool's connection string is JSON. `pg` would read it as a URL for the host "base", and
+ * postgres.js 4 as a list of hosts, one of which contains the password.
+ */
 export function requireUrl(options: unknown): void {
-  if (!/^\s*\{/.test(String(memberAt(options, 'connectionString')))) return;
+  const hasQuotedHost = String(memberAt(options, 'host')).includes('"');
+  if (!hasQuotedHost && !/^\s*\{/.test(String(memberAt(options, 'connectionString')))) return;
   throw new UserError(
     'The connection string is JSON, not a URL. Parse an RDS secret, and pass its host, port, dbname, username and password to the pool.',
   );

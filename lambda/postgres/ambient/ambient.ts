@@ -6,13 +6,14 @@ import { type Context, type Library, runAmbient, storage } from './context.ts';
 import { DRIZZLE } from './drizzle.ts';
 import { KYSELY } from './kysely.ts';
 import { PG } from './pg.ts';
+import { POSTGRES_JS } from './postgres-js.ts';
 import { PRISMA } from './prisma.ts';
 
 /**
  * Wraps an application's shared client so that it joins the transaction of the current SQL handler or `db.route`.
  * Elsewhere it behaves like `client`. Pass the result to the adapter too.
  *
- * @param client A `pg` pool, a Drizzle database, a Prisma client with all its extensions, or a Kysely instance.
+ * @param client A `pg` or postgres.js pool, a Drizzle database, a Prisma client, or a Kysely instance.
  * @example
  * export const prisma = ambient(new PrismaClient({ adapter }));
  * export const db = postgres(() => fromPrisma(prisma));
@@ -22,12 +23,12 @@ export function ambient<Client extends object>(client: Client): Client {
 }
 
 function register(client: object): object {
-  const libraries: readonly Library[] = [PRISMA, DRIZZLE, KYSELY, PG];
+  const libraries: readonly Library[] = [PRISMA, DRIZZLE, KYSELY, PG, POSTGRES_JS];
   const library = libraries.find(({ isClient }) => isClient(Object(client)));
   if (library === undefined) {
     throw unsupportedClient(
       client,
-      'ambient() takes a pg Pool, a Drizzle database, a Prisma client or a Kysely instance',
+      'ambient() takes a pg Pool, the sql function of postgres.js, a Drizzle database, a Prisma client or a Kysely instance',
     );
   }
   const wrapper = library.wrap(client, () => contextFor(library, client));

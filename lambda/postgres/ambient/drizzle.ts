@@ -1,5 +1,6 @@
 import { UserError } from '../../core/user-error.ts';
 import { memberAt } from '../adapters/intercept.ts';
+import { LEVEL } from '../adapters/postgres-js-redirect.ts';
 import {
   type Context,
   dispatch,
@@ -29,11 +30,6 @@ export const DRIZZLE: Library<Drizzle, Drizzle> = {
   wrap(db, current) {
     // The methods of a `withReplicas` database are closures over the unwrapped databases, so they cannot be redirected.
     if ('$primary' in db) throw new UserError('Wrap the primary database: withReplicas(ambient(primary), replicas).');
-    // postgres.js rolls back after any failed query, even one undone by a savepoint. In version 3, a lost connection
-    // also crashes the process.
-    if (Reflect.get(db._.session.constructor, Symbol.for('drizzle:entityKind')) === 'PostgresJsSession') {
-      throw new UserError('ambient() does not support postgres.js. Use drizzle-orm/node-postgres with a pg Pool.');
-    }
     return redirect(
       db,
       (query) => sendAmbient(current(), query, () => query.inside(db)),
@@ -52,16 +48,28 @@ function isDrizzle(db: object): boolean {
   return typeof memberAt(db, '_', 'session', 'prepareQuery') === 'function';
 }
 
-function bind(context: Context<Drizzle>): Drizzle {
+/** Returns the transaction object for a level. The errors of its queries are added to `errors`. */
+function bind(context: Context<Drizzle>, errors: unknown[] = []): Drizzle {
   return redirect(
     context.transaction.tx,
-    (query) => sendBound(context, query),
+    (query) =>
+      sendBound(context, query).catch((error) => {
+        errors.push(error);
+        throw error;
+      }),
     async (run) => runNested(resolveBound(context), run),
   );
 }
 
 const runNested = (context: Context<Drizzle>, run: (tx: unknown) => unknown, config = {}): Promise<unknown> =>
-  nest(context, Object.values(config).join(), (nested) => run(bind(nested)));
+  nest(context, Object.values(config).join(), async (nested) => {
+    const errors: unknown[] = [];
+    const result = await run(bind(nested, errors));
+    // postgres.js fails a transaction with the driver's error even if its callback has caught that error.
+    const isPostgresJs = LEVEL in Object(memberAt(context.transaction.tx, '_', 'session', 'client'));
+    if (isPostgresJs && errors.length > 0) throw memberAt(errors[0], 'cause') ?? errors[0];
+    return result;
+  });
 
 const copy = <T extends object>(original: T, members: object): T =>
   Object.assign(Object.create(Object.getPrototypeOf(original)), original, members);

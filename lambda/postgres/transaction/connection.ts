@@ -106,5 +106,7 @@ export function createConnection(
 function requireAdapter(database: Database<unknown>): Database<unknown> {
   const hasTransaction = typeof database?.transaction === 'function';
   if (hasTransaction && !['_', 'withoutPlugins', 'waitReady'].some((member) => member in database)) return database;
-  throw new UserError('Expected a database adapter. Wrap the client in fromPg, fromDrizzle, fromPrisma or fromKysely.');
+  throw new UserError(
+    'Expected a database adapter. Wrap the client in fromPg, fromPostgresJs, fromDrizzle, fromPrisma or fromKysely.',
+  );
 }

@@ -30,7 +30,9 @@ function chainOf(error: unknown): readonly object[] {
  * Reads the server's error from a driver's error. Prisma's codes look like SQLSTATEs, so a `severity` is required too.
  */
 function serverErrorInDriver(link: object): ServerError | undefined {
-  const code = field(link, 'originalCode') ?? ('severity' in link ? field(link, 'code') : undefined);
+  // postgres.js 3 has only `severity_local` for an error of PgBouncer.
+  const hasSeverity = 'severity' in link || 'severity_local' in link;
+  const code = field(link, 'originalCode') ?? (hasSeverity ? field(link, 'code') : undefined);
   const message = String(field(link, 'originalMessage') ?? field(link, 'message'));
   return typeof code === 'string' ? { code, message } : undefined;
 }

@@ -2,7 +2,6 @@ import { PGlite } from '@electric-sql/pglite';
 import { eq } from 'drizzle-orm';
 import { alias, PgDatabase, PgDialect, withReplicas } from 'drizzle-orm/pg-core';
 import { drizzle } from 'drizzle-orm/pglite';
-import { PostgresJsSession } from 'drizzle-orm/postgres-js/session';
 import { Kysely, sql } from 'kysely';
 import { Client, Pool, type PoolClient, Query } from 'pg';
 import { describe, expect, it } from 'vitest';
@@ -193,23 +192,6 @@ describe('an ambient Drizzle database', () => {
     });
 
     expect(await ids()).toEqual(['kept']);
-  });
-
-  it('works as the primary of withReplicas, but ambient rejects the result of withReplicas', async () => {
-    const app = await anApplication(servers(), DRIZZLE);
-    const db = withReplicas(app.client, [app.unwrapped]);
-
-    await app.deliver(() => DRIZZLE.create(db, 'a'), { status: 500 });
-
-    expect([await app.ids(), app.logs]).toEqual([[], []]);
-    expect(() => ambient(db)).toThrow('withReplicas(ambient(primary), replicas)');
-  });
-
-  it('rejects the postgres.js driver', () => {
-    const dialect = new PgDialect();
-    const db = new PgDatabase(dialect, new PostgresJsSession(Object(), dialect, undefined), undefined);
-
-    expect(() => ambient(db)).toThrow('drizzle-orm/node-postgres');
   });
 
   it('writes to the test database instead of its own when a test overrides the connection', async () => {

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 /** A TCP proxy in front of the test's database, for network faults that the drivers really see. */
 export interface FaultProxy {
   readonly port: number;
-  /** `reset` closes new connections; `silent` forwards nothing, like a security group. */
+  /** `reset` resets new connections; `silent` forwards nothing, like a security group. */
   mode: 'up' | 'reset' | 'silent';
   /**
    * Called when the server confirms a COMMIT. If it returns true, the connection is cut instead of forwarding the
@@ -34,7 +34,7 @@ export async function startProxy(targetPort: number): Promise<FaultProxy> {
   const server = createServer({ noDelay: true }, async (client) => {
     proxy.connections += 1;
     if (proxy.resumed !== undefined) await proxy.resumed;
-    if (proxy.mode === 'reset') return void client.destroy();
+    if (proxy.mode === 'reset') return void client.resetAndDestroy();
     const upstream = connect({ host: '127.0.0.1', port: targetPort, noDelay: true });
     for (const [from, to] of [
       [client, upstream],

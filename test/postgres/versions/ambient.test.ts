@@ -7,7 +7,16 @@ import { anApplication, caught } from '../ambient/application.ts';
 import type { SharedClient } from '../ambient/clients.ts';
 import { useServers } from '../support/conformance.ts';
 import { runSql } from '../support/fixture.ts';
-import { OLDEST_DRIZZLE, OLDEST_KYSELY, OLDEST_PG, PRISMA_5, PRISMA_6, PRISMA_6_WITHOUT_RUST } from './clients.ts';
+import {
+  OLDEST_DRIZZLE,
+  OLDEST_KYSELY,
+  OLDEST_PG,
+  oldest,
+  PRISMA_5,
+  PRISMA_6,
+  PRISMA_6_WITHOUT_RUST,
+} from './clients.ts';
+import { drizzleOnPostgresJs, postgresJs } from './postgres-js-clients.ts';
 
 const servers = useServers();
 const CLIENTS: readonly SharedClient[] = [
@@ -17,6 +26,10 @@ const CLIENTS: readonly SharedClient[] = [
   PRISMA_5,
   PRISMA_6,
   PRISMA_6_WITHOUT_RUST,
+  postgresJs(3),
+  postgresJs(4),
+  drizzleOnPostgresJs(3, oldest),
+  drizzleOnPostgresJs(4),
 ];
 
 /** Fails the insert of the account `bad`, at once or at `COMMIT`. */

@@ -1,10 +1,10 @@
 import { drizzle as drizzleMysql } from 'drizzle-orm/mysql-proxy';
 import { drizzle as drizzleSqlite } from 'drizzle-orm/sqlite-proxy';
 import { Kysely, MysqlDialect } from 'kysely';
-import { Client } from 'pg';
+import { Client, Pool } from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { toUnavailable } from '../../../lambda/postgres/transaction/errors.ts';
-import { ambient, fromDrizzle, fromKysely, fromPg, fromPrisma } from '../../../lambda/postgres.ts';
+import { ambient, fromDrizzle, fromKysely, fromPg, fromPostgresJs, fromPrisma } from '../../../lambda/postgres.ts';
 import { others, PRISMA_5 } from './clients.ts';
 
 /** The errors for unsupported clients. No client in this file connects. */
@@ -28,7 +28,6 @@ function loggedFor(run: () => unknown): string {
 
 describe('an unsupported client', () => {
   it.each([
-    [/postgres\.js\. Use a pg Pool/, () => others('postgres').default(URL)],
     [/Neon's HTTP driver\. Use the Pool/, () => neon.neon(URL)],
     [/mysql2: .* Use forward without db\.route/, () => others('mysql2').createPool({ host: '127.0.0.1' })],
     [/mysql2: .* Use forward without db\.route/, () => others('mysql2/promise').createPool({ host: '127.0.0.1' })],
@@ -51,6 +50,8 @@ describe('an unsupported client', () => {
     [/Prisma with the sqlite provider/, () => fromPrisma(aPrismaClient({ _activeProvider: 'sqlite' }))],
     [/Prisma 5\.10\. Upgrade to Prisma 5\.11/, () => fromPrisma(aPrismaClient({ _clientVersion: '5.10.2' }))],
     [/Prisma 9\.0\.0\. Use a version/, () => ambient(aPrismaClient({ _clientVersion: '9.0.0', _executeRequest: 0 }))],
+    [/takes a pg Pool.* use fromPostgresJs/, () => fromPg(others('postgres').default(URL))],
+    [/fromPostgresJs takes the sql function.*received BoundPool/, () => fromPostgresJs(Object(new Pool()))],
     [/TypeError .* lists the client's version/, () => Object({}).transaction()],
   ])('is refused with the message %s', (expected, run) => {
     expect(loggedFor(run)).toMatch(expected);

@@ -1,0 +1,201 @@
+/**
+ * postgres.js 3 and 4. By default, this runs the conformance cases that wait for no timeout. With `ALL_CLIENTS=1`, it
+ * runs every suite of the other adapters, with and without Drizzle, which takes several minutes.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import * as entry from '../../../lambda/postgres.ts';
+import { anApplication, caught } from '../ambient/application.ts';
+import { describeMeaning } from '../ambient/meaning.ts';
+import { describeAmbient } from '../ambient/rules.ts';
+import { ATOMICITY_CASES } from '../cases/atomicity.ts';
+import { CONNECTION_CASES } from '../cases/connections.ts';
+import { ORDER_CASES } from '../cases/order-and-twins.ts';
+import { CASES, useServers } from '../support/conformance.ts';
+import { type Body, type Cases, runSql, withFixture } from '../support/fixture.ts';
+import { urlOf } from '../support/servers.ts';
+import { drizzleOnPostgresJs, openPostgresJs, type PostgresJsBuild, postgresJs } from './postgres-js-clients.ts';
+
+const servers = useServers();
+const RUNS_ALL = process.env['ALL_CLIENTS'] === '1';
+const VERSIONS = [3, 4] as const;
+
+const QUICK = /connection (is|that was) lost|drops at BEGIN|become read-only|COMMIT|on the pool after|toJsonb/;
+const JSON_SECRET = 'rejects a JSON secret as the connection string without connecting';
+
+const runCase = ({ library }: PostgresJsBuild, test: Cases[string], port = servers().port) =>
+  withFixture({ servers: servers(), port, entry, library }, test);
+
+const BUILDS = [...VERSIONS.map(postgresJs), ...(RUNS_ALL ? VERSIONS.map((each) => drizzleOnPostgresJs(each)) : [])];
+
+describe.each(BUILDS)('$name', (build) => {
+  const cases = Object.entries(CASES)
+    .filter(([title]) => RUNS_ALL || title in ATOMICITY_CASES || QUICK.test(title))
+    // Version 3 rejects such a string itself, before there is a client to adapt.
+    .filter(([title]) => title !== JSON_SECRET || build.name.endsWith('4'));
+  it.each(cases)('%s', (_title, test) => runCase(build, test));
+  if (!RUNS_ALL) return;
+  it.each(cases.filter(([title]) => !(title in CONNECTION_CASES)))('%s, through PgBouncer', (_title, test) =>
+    runCase(build, test, servers().poolerPort),
+  );
+  describeAmbient(servers, build);
+  describeMeaning(servers, build);
+});
+
+it('keeps the password of a JSON secret out of the host names of postgres.js 4', () =>
+  runCase(postgresJs(4), CONNECTION_CASES[JSON_SECRET]));
+
+describe.each(VERSIONS)('a SQL handler on postgres.js %i', (version) => {
+  it('finds its twin when the pool renames columns to camel case', async () => {
+    const build = postgresJs(version);
+    const transform = { column: { from: (name: string) => name.replace(/_(.)/g, (_, next) => next.toUpperCase()) } };
+    const open: typeof build.library.open = (_entry, config) =>
+      entry.fromPostgresJs(openPostgresJs(version, config, { transform, prepare: true }));
+    const twinCases = Object.entries(ORDER_CASES).filter(([title]) => /alsoOnce after/.test(title));
+
+    expect(twinCases).not.toEqual([]);
+    for (const [, test] of twinCases) await runCase({ ...build, library: { ...build.library, open } }, test);
+  });
+
+  it("undoes only a failed nested transaction of Drizzle, and drops that transaction's afterCommit function", () =>
+    runCase(drizzleOnPostgresJs(version), async (f) => {
+      const ran: string[] = [];
+      const nested = (tx: unknown, id: string, statement: string) =>
+        Object(tx).transaction(async (inner: unknown) => {
+          await f.library.credit(inner, id, 1);
+          await entry.afterCommit(() => ran.push(id));
+          await f.library.raw(inner, statement);
+        });
+      const handle = f.db.handler<Body>(async (_event, { tx }) => {
+        await caught(nested(tx, 'undone', "insert into accounts values ('undone')"));
+        await nested(tx, 'kept', 'select 1');
+      });
+
+      expect(await f.send(handle)).toEqual({ kind: 'processed', attempt: 1 });
+      expect([await f.sql('select id from accounts'), ran]).toEqual([[{ id: 'kept' }], ['kept']]);
+    }));
+});
+
+describe.each(VERSIONS)('an ambient postgres.js %i pool', (version) => {
+  const build = postgresJs(version);
+  type Sql = ReturnType<typeof build.open>;
+  const insert = (sql: Sql, id: string) => sql`insert into accounts (id) values (${id})`;
+
+  /** Runs `program` on the library itself, in an event that rolls back and in one that commits, and compares them. */
+  async function expectSameAsLibrary(program: (sql: Sql) => Promise<unknown>, ids: readonly string[]): Promise<void> {
+    const app = await anApplication(servers(), build);
+    const expected = JSON.stringify(await program(app.unwrapped));
+    expect(await app.ids()).toEqual(ids);
+    await runSql(servers(), 'truncate accounts');
+    const results: string[] = [];
+    const body = async () => results.push(JSON.stringify(await program(app.client)));
+
+    await app.deliver(body, { status: 500 });
+    expect(await app.ids()).toEqual([]);
+    expect(await app.deliver(body)).toBe('200 applied');
+    expect([await app.ids(), app.logs]).toEqual([ids, []]);
+    await runSql(servers(), 'truncate accounts');
+    await body();
+
+    expect(results).toEqual([expected, expected, expected]);
+  }
+
+  it('runs fragments, helpers, files, COPY and each form of result as the library does', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'oncehook-sql-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, 'insert.sql'), 'insert into accounts (id) values ($1) returning id');
+
+    await expectSameAsLibrary(
+      async (sql) => {
+        const ordered = () =>
+          sql`select id from ${sql('accounts')} ${sql`where id in ${sql(['a', 'b', 'c'])}`} order by 1`;
+        const seen: unknown[] = [(await sql`insert into accounts ${sql([{ id: 'a' }, { id: 'b' }])}`).count];
+        seen.push(await sql.file(join(folder, 'insert.sql'), ['c']), await ordered().values());
+        await ordered().forEach((row: unknown) => void seen.push(row));
+        await ordered().cursor(2, (rows: unknown[]) => seen.push([...rows]) && sql.CLOSE);
+        for await (const [{ id }] of ordered().cursor()) await insert(sql, id + id);
+        await pipeline(Readable.from(['d\n']), await sql`copy accounts (id) from stdin`.writable());
+        return [seen, await sql`select ${sql.json({ n: 1 })}::jsonb as json`];
+      },
+      ['a', 'aa', 'b', 'bb', 'c', 'cc', 'd'],
+    );
+  });
+
+  it('ends transactions, savepoints and reserved connections as the library does', () =>
+    expectSameAsLibrary(
+      async (sql) => {
+        const codeOf = async (run: PromiseLike<unknown>) => Object(await caught(run)).code;
+        const results = [
+          await sql.begin((tx: Sql) => [insert(tx, 'a'), tx`select id from accounts`]),
+          await codeOf(sql.begin((tx: Sql) => insert(tx, 'undone').then(() => caught(insert(tx, 'a'))))),
+          await sql.begin(async (tx: Sql) => [
+            await codeOf(tx.savepoint('named', (inner: Sql) => insert(inner, 'a'))),
+            await tx.savepoint((inner: Sql) => insert(inner, 'b')),
+          ]),
+        ];
+        const reserved = await sql.reserve();
+        for (const end of ['commit', 'rollback']) {
+          await reserved`begin`;
+          await insert(reserved, end);
+          results.push((await reserved.unsafe(end)).command);
+        }
+        reserved.release();
+        return results;
+      },
+      ['a', 'b', 'commit'],
+    ));
+
+  if (version === 4) {
+    it('runs batch, join, rollback and a nested begin as the library does', () =>
+      expectSameAsLibrary(
+        async (sql) => [
+          await sql.batch([insert(sql, 'a'), sql`select ${sql`,`.join([sql`id`, sql`balance`])} from accounts`]),
+          Object(await caught(sql.batch([insert(sql, 'undone'), insert(sql, 'a')]))).code,
+          await sql.begin((tx: Sql) =>
+            insert(tx, 'undone')
+              .then(tx.rollback)
+              .then(() => 'rolled back'),
+          ),
+          await sql.begin((tx: Sql) => tx.begin((inner: Sql) => insert(inner, 'b'))),
+        ],
+        ['a', 'b'],
+      ));
+  }
+
+  it('refuses a COMMIT that is hidden in a fragment', async () => {
+    const { client: sql, deliver, ids } = await anApplication(servers(), build);
+
+    const summary = await deliver(() => insert(sql, 'a').then(() => caught(sql`${sql`commit`}`)));
+
+    expect([summary, await ids()]).toEqual(['500 misconfigured transaction-control', []]);
+  });
+
+  it('fails a nested transaction of Drizzle whose callback catches a SQL error, as the library does', async () => {
+    const { create, transaction } = drizzleOnPostgresJs(version);
+    const { client, unwrapped, deliver } = await anApplication(servers(), drizzleOnPostgresJs(version));
+    const run = (db: Sql) => caught(transaction(db, async (tx) => create(tx, 'a').then(() => caught(create(tx, 'a')))));
+    const errors = [await run(unwrapped)];
+
+    await deliver(async () => errors.push(await run(client)));
+
+    expect(errors).toMatchObject([{ code: '23505' }, { code: '23505' }]);
+  });
+
+  it('has all its connections after the server has closed each during an event', async () => {
+    const open = () => openPostgresJs(version, { connectionString: urlOf(servers().port), max: 2 }, { prepare: true });
+    const { client: sql, deliver, ids } = await anApplication(servers(), { ...build, open });
+    const kill = () => sql`select pg_terminate_backend(pg_backend_pid())`;
+
+    for (const key of 'abcd') expect(await deliver(kill, { key })).toBe('503 database-unavailable');
+    const both = Promise.withResolvers<void>();
+    let running = 0;
+    const meet = (key: string) => insert(sql, key).then(() => (++running === 2 ? both.resolve() : both.promise));
+    await Promise.all([...'ab'].map((key) => deliver(() => meet(key), { key })));
+
+    expect(await ids()).toEqual(['a', 'b']);
+  });
+});
