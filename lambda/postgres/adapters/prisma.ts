@@ -1,3 +1,4 @@
+import { markAdapted } from '../transaction/adapted-clients.ts';
 import { unwrap } from '../transaction/ambient-registry.ts';
 import type { Database, SqlQuery, SqlRow } from '../transaction/database.ts';
 import { requireCommittedStatus } from '../transaction/errors.ts';
@@ -30,6 +31,7 @@ export function fromPrisma<Tx extends PrismaTransaction>(prisma: PrismaDatabase<
   if (unwrap(prisma) !== prisma) return fromPrisma(unwrap(prisma));
   requireClient(prisma, '$transaction', 'fromPrisma takes a Prisma client: fromPrisma(new PrismaClient({ adapter }))');
   requireSupportedPrisma(prisma);
+  markAdapted(originalOf(prisma));
   const engine = memberAt(prisma, '_engine');
   // The Rust engine can report success for a transaction that did not commit.
   const verifiesCommit = hasRustEngine(prisma);
@@ -68,7 +70,7 @@ async function verifyCommit(prisma: object, transactionId: unknown): Promise<voi
 }
 
 /** Returns the original client, from which every extended client inherits. */
-const originalOf = (prisma: object): unknown => memberAt(prisma, '_originalClient') ?? prisma;
+export const originalOf = (prisma: object): object => memberAt(prisma, '_originalClient') ?? prisma;
 
 /**
  * Returns the SQL of a raw query, given as a `Sql` object or as an array's first element. For a model operation, it

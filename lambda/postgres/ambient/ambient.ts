@@ -50,8 +50,12 @@ function contextFor(library: Library, client: object): Context | undefined {
   if (scope === undefined || currentOutside() !== undefined) return undefined;
   const context = storage().getStore();
   const transaction = context?.transaction.library === library.name ? context.transaction : undefined;
-  const joins = transaction !== undefined && (transaction.client === client || transaction.isTestDatabase);
-  const isCovered = joins ? (scope.effects?.productionClients?.has(client) ?? true) : isOnAmbientPool(client);
+  const { baseOf = (each) => each } = library;
+  const base = baseOf(client);
+  const joins =
+    transaction !== undefined && (baseOf(Object(transaction.client)) === base || transaction.isTestDatabase);
+  const production = scope.effects?.productionClients;
+  const isCovered = joins ? (production?.has(base) ?? true) || production?.has(client) : isOnAmbientPool(client);
   if (!isCovered && scope.phase === 'handler') scope.warn(OUTSIDE_QUERY_WARNING);
   return joins ? context : undefined;
 }

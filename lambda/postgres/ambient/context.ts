@@ -29,6 +29,8 @@ export interface Library<Client extends object = object, Tx = unknown> {
   readonly name: string;
   isClient(client: object): boolean;
   isTransaction(tx: object): boolean;
+  /** Returns the client from which `client` was derived. Clients with the same base join one transaction. */
+  readonly baseOf?: (client: object) => object;
   /** Returns the ambient client. `current` returns the caller's context, if the client joins its transaction. */
   wrap(client: Client, current: () => Context<Tx> | undefined): object;
   /** Returns the library's transaction object for the nesting level of `context`. */

@@ -5,7 +5,8 @@
 
 import { UserError } from '../../core/user-error.ts';
 import { memberAt } from '../adapters/intercept.ts';
-import { sqlOf } from '../adapters/prisma.ts';
+import { originalOf, sqlOf } from '../adapters/prisma.ts';
+import { registry, unwrap } from '../transaction/ambient-registry.ts';
 import { currentOutside, handlerScope } from '../transaction/scope.ts';
 import {
   type Context,
@@ -17,6 +18,7 @@ import {
   sendAmbient,
   sendBound,
 } from './context.ts';
+import { keepReadsOnPrimary, REPLICA_METHODS } from './prisma-replicas.ts';
 
 interface Operation {
   readonly transaction?: { readonly kind: string };
@@ -29,6 +31,7 @@ type Options = { readonly isolationLevel?: string } | undefined;
 
 interface Prisma {
   readonly $parent?: Prisma;
+  readonly _extensions: unknown;
   $extends(extension: object): Prisma;
   $disconnect(): Promise<void>;
   $transaction(input: Input, options: Options): Promise<unknown>;
@@ -42,13 +45,20 @@ export const PRISMA: Library<Prisma, Prisma> = {
   name: 'Prisma',
   isClient: (client) => '$extends' in client,
   isTransaction: (tx) => '$queryRawUnsafe' in tx,
+  baseOf: originalOf,
   wrap(prisma, current) {
     if (!['_executeRequest', '_createPrismaPromise'].every((name) => typeof memberAt(prisma, name) === 'function')) {
       const version = memberAt(prisma, '_clientVersion') ?? '(unknown version)';
       throw new UserError(`ambient() does not support Prisma ${version}. Use a version from 5.11 to 7.10.`);
     }
     return redirect(prisma, {
-      isInEvent: () => currentOutside() !== undefined || current() !== undefined,
+      joins: () => current() !== undefined,
+      register(client, wrapper) {
+        const { clients } = registry();
+        const runner = clients.get(prisma)?.runner;
+        for (const key of [client, wrapper])
+          if (runner && !clients.has(key)) clients.set(key, { client, wrapper, runner });
+      },
       send: (query, outside) => sendAmbient(current(), query, outside),
       transaction: (client, input, options) =>
         dispatch(
@@ -62,9 +72,12 @@ export const PRISMA: Library<Prisma, Prisma> = {
 };
 
 interface Target {
-  /** Set for a transaction client. Extensions, such as one for read replicas, look for its handle on each operation. */
+  /** Set for a transaction client. Extensions look for its handle on each operation. */
   readonly tx?: Prisma;
-  isInEvent(): boolean;
+  /** Whether the caller's queries join an event's transaction. */
+  joins(): boolean;
+  /** Makes a client that is derived from an ambient one known to the adapters. */
+  register?(client: object, wrapper: object): void;
   send(query: Query<Prisma, unknown>, outside: () => Promise<unknown>): Promise<unknown>;
   transaction(client: Prisma, input: Input, options: Options): Promise<unknown>;
 }
@@ -72,7 +85,7 @@ interface Target {
 function bind(prisma: Prisma, context: Context<Prisma>): Prisma {
   return redirect(prisma, {
     tx: context.transaction.tx,
-    isInEvent: () => true,
+    joins: () => true,
     send: (query) => sendBound(context, query),
     transaction: async (client, input, options) => runNested(client, resolveBound(context), input, options),
   });
@@ -93,7 +106,8 @@ const runNested = (prisma: Prisma, context: Context<Prisma>, input: Input, optio
 /** Copies `prisma`, with its extensions, so that its operations go to `target`. */
 function redirect(prisma: Prisma, target: Target): Prisma {
   const copy = prisma.$extends({});
-  if (target.tx !== undefined) copy._createPrismaPromise = target.tx._createPrismaPromise;
+  if (target.tx === undefined) keepReadsOnPrimary(copy, target.joins);
+  else copy._createPrismaPromise = target.tx._createPrismaPromise;
   copy._executeRequest = (operation) => {
     const outside = () => prisma._executeRequest(operation);
     // An operation of `$transaction([...])` on the unwrapped client must run in that transaction, so it is not
@@ -101,8 +115,10 @@ function redirect(prisma: Prisma, target: Target): Prisma {
     if (operation.transaction?.kind === 'batch') return outside();
     const sql = sqlOf(operation);
     const inside = (tx: Prisma) => {
+      // The transaction's client may have other extensions, and Prisma needs this one's to select computed fields.
+      const sender: Prisma = Object.create(tx, { _extensions: { value: prisma._extensions } });
       const send = async () =>
-        await tx._createPrismaPromise((transaction) => tx._executeRequest({ ...operation, transaction }));
+        await tx._createPrismaPromise((transaction) => tx._executeRequest.call(sender, { ...operation, transaction }));
       // Track the statement here, because this call bypasses the query extension in which the adapter tracks
       // statements.
       return handlerScope()?.statements.track(send, sql) ?? send();
@@ -116,15 +132,50 @@ function redirect(prisma: Prisma, target: Target): Prisma {
     $transaction: (input: Input, options: Options) => target.transaction(prisma, input, options),
     // `$disconnect` is ignored during an event. Routes often end with this call, which would roll back their own event
     // and every concurrent one.
-    $disconnect: async () => (target.isInEvent() ? undefined : prisma.$disconnect()),
-    $extends() {
-      throw new UserError('An ambient client cannot be extended. Wrap last: ambient(new PrismaClient(…).$extends(…)).');
+    $disconnect: async () => (currentOutside() !== undefined || target.joins() ? undefined : prisma.$disconnect()),
+    $extends(extension: object): object {
+      if (typeof extension !== 'function') return derive(prisma.$extends(extension), target);
+      // The function gets the ambient client, so an extension that keeps it for its own queries joins too.
+      const extended: object = extension(proxy);
+      const client = memberAt(extended, UNWRAPPED);
+      if (client !== undefined) target.register?.(Object(client), extended);
+      return extended;
     },
+    [UNWRAPPED]: prisma,
   };
-  Object.assign(copy, members);
+  Object.assign(copy, members, replicaMethodsOf(prisma, target));
   // `$extends` drops `$on` and assigned properties, so fall back to the original. A proxy must return the original's
   // read-only `_extensions`.
-  return new Proxy(prisma, {
+  const proxy = new Proxy(prisma, {
     get: (_, name) => Reflect.get(name === '_extensions' ? prisma : copy, name) ?? Reflect.get(prisma, name),
+    // An assignment to a transaction client must not reach the shared client.
+    set: (_, name, value) => Reflect.set(target.tx === undefined ? prisma : copy, name, value),
   });
+  return proxy;
+}
+
+/** Holds the client behind a redirected one. Unlike the registry, it is also found through an extension's own proxy. */
+const UNWRAPPED = Symbol('oncehook.unwrapped');
+
+function derive(prisma: Prisma, target: Target): Prisma {
+  const wrapper = redirect(prisma, target);
+  target.register?.(prisma, wrapper);
+  return wrapper;
+}
+
+/** Wraps `$primary` and `$replica`, if the client has them, so that the clients that they return also go to `target`. */
+function replicaMethodsOf(prisma: Prisma, target: Target): object {
+  const redirected = new WeakMap<object, Prisma>();
+  const wrap =
+    (name: string) =>
+    (...args: unknown[]): unknown => {
+      const returned: unknown = Reflect.apply(Object(memberAt(prisma, name)), prisma, args);
+      if (typeof memberAt(returned, '_executeRequest') !== 'function') return returned;
+      const client: Prisma = unwrap(Object(returned));
+      const wrapper = redirected.get(client) ?? (name === '$primary' ? derive : redirect)(client, target);
+      redirected.set(client, wrapper);
+      return wrapper;
+    };
+  const names = REPLICA_METHODS.filter((name) => typeof memberAt(prisma, name) === 'function');
+  return Object.fromEntries(names.map((name) => [name, wrap(name)]));
 }

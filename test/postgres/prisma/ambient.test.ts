@@ -10,21 +10,8 @@ import { describeRoundTrips } from '../ambient/round-trips.ts';
 import { describeAmbient } from '../ambient/rules.ts';
 import { useServers } from '../support/conformance.ts';
 import { createGate } from '../support/fixture.ts';
+import { PRISMA } from './client.ts';
 import { Prisma, PrismaClient } from './generated/client.ts';
-
-const PRISMA: SharedClient<PrismaClient, Prisma.TransactionClient> = {
-  name: 'Prisma',
-  Pool,
-  open: (pool) =>
-    new PrismaClient({ adapter: new PrismaPg(pool), transactionOptions: { maxWait: 60_000, timeout: 60_000 } }),
-  adapt: ({ fromPrisma }, prisma) => fromPrisma(prisma),
-  create: (on, id) => on.account.create({ data: { id } }),
-  raw: (on, statement) => on.$executeRawUnsafe(statement),
-  transaction: (prisma, run, isolation) => prisma.$transaction(run, isolation && { isolationLevel: 'Serializable' }),
-  capture({ account }) {
-    return (id) => account.create({ data: { id } });
-  },
-};
 
 const servers = useServers();
 describeAmbient(servers, PRISMA);
@@ -138,7 +125,7 @@ describe('an ambient Prisma client', () => {
     expect([await app.ids(), app.logs]).toEqual([['audit'], [expect.stringContaining('ambient()')]]);
   });
 
-  it('lets extensions, such as one for read replicas, see which queries run in a nested transaction', async () => {
+  it('lets extensions see which queries run in a nested transaction', async () => {
     const kinds: unknown[] = [];
     const app = await anExtendedApplication((base) =>
       base.$extends({
@@ -163,12 +150,6 @@ describe('an ambient Prisma client', () => {
     const app = await anExtendedApplication((base) => Object.assign(base.$extends({}), { region: 'eu' }));
 
     expect(app.client.region).toBe('eu');
-  });
-
-  it('cannot be extended after wrapping', async () => {
-    const app = await anApplication(servers(), PRISMA);
-
-    expect(() => app.client.$extends({})).toThrow('Wrap last');
   });
 
   it('commits a route that ends with $disconnect', async () => {
