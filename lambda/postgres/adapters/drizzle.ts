@@ -37,6 +37,7 @@ export interface DrizzleDatabase<Tx> extends DrizzleTransaction {
  * @example fromDrizzle(drizzle(new Pool({ connectionString, max: 1 }), { schema }))
  */
 export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<Tx>): Database<Tx> {
+  redirectReplicaReads(db);
   // `withReplicas` runs transactions on its primary.
   const primary: DrizzleDatabase<Tx> = Object(memberAt(db, '$primary') ?? db);
   if (unwrap(primary) !== primary) return fromDrizzle(unwrap(primary));
@@ -63,6 +64,15 @@ export function fromDrizzle<Tx extends DrizzleTransaction>(db: DrizzleDatabase<T
       });
     },
   };
+}
+
+/** On an ambient database, the function that `redirectReplicaReads` calls. */
+export const JOIN_REPLICAS: unique symbol = Symbol.for('oncehook.joinReplicas');
+
+/** If `db` is a `withReplicas` database with an ambient primary, makes its reads join the event's transaction. */
+export function redirectReplicaReads(db: object): void {
+  const join = memberAt(db, '$primary', JOIN_REPLICAS);
+  if (typeof join === 'function') join(db);
 }
 
 /** Tracks a transaction's statements through its session, in which Drizzle prepares all of them, including `COMMIT`. */

@@ -1,9 +1,11 @@
+import { redirectReplicaReads } from '../adapters/drizzle.ts';
 import { unsupportedClient } from '../adapters/require-client.ts';
 import { type AmbientRunner, registry } from '../transaction/ambient-registry.ts';
 import { currentOutside, handlerScope } from '../transaction/scope.ts';
 import { OUTSIDE_QUERY_WARNING } from '../transaction/warnings.ts';
 import { type Context, type Library, runAmbient, storage } from './context.ts';
 import { DRIZZLE } from './drizzle.ts';
+import { withPrimary } from './drizzle-replicas.ts';
 import { KYSELY } from './kysely.ts';
 import { PG } from './pg.ts';
 import { POSTGRES_JS } from './postgres-js.ts';
@@ -31,13 +33,20 @@ function register(client: object): object {
       'ambient() takes a pg Pool, the sql function of postgres.js, a Drizzle database, a Prisma client or a Kysely instance',
     );
   }
-  const wrapper = library.wrap(client, () => contextFor(library, client));
+  const hasReplicas = library === DRIZZLE && '$primary' in client;
+  const wrapper = hasReplicas ? wrapReplicas(client) : library.wrap(client, () => contextFor(library, client));
   const runner: AmbientRunner = {
     isTransaction: library.isTransaction,
     run: (transaction, handler) => runAmbient(library, transaction, handler),
   };
   for (const key of [client, wrapper]) registry().clients.set(key, { client, wrapper, runner });
   registry().runners.set(library.name, runner);
+  return wrapper;
+}
+
+function wrapReplicas(replicated: object): object {
+  const wrapper = withPrimary(replicated, ambient(Object(Reflect.get(replicated, '$primary'))));
+  redirectReplicaReads(wrapper);
   return wrapper;
 }
 

@@ -1,4 +1,4 @@
-import { UserError } from '../../core/user-error.ts';
+import { JOIN_REPLICAS } from '../adapters/drizzle.ts';
 import { memberAt } from '../adapters/intercept.ts';
 import { LEVEL } from '../adapters/postgres-js-redirect.ts';
 import {
@@ -11,6 +11,7 @@ import {
   sendAmbient,
   sendBound,
 } from './context.ts';
+import { detectReplicas, joinReplicas } from './drizzle-replicas.ts';
 
 type Execute = (...args: unknown[]) => Promise<unknown>;
 type Prepared = Readonly<Record<'execute' | 'all', Execute>> & { readonly joinsNotNullableMap?: unknown };
@@ -28,18 +29,22 @@ export const DRIZZLE: Library<Drizzle, Drizzle> = {
   isClient: isDrizzle,
   isTransaction: isDrizzle,
   wrap(db, current) {
-    // The methods of a `withReplicas` database are closures over the unwrapped databases, so they cannot be redirected.
-    if ('$primary' in db) throw new UserError('Wrap the primary database: withReplicas(ambient(primary), replicas).');
-    return redirect(
-      db,
-      (query) => sendAmbient(current(), query, () => query.inside(db)),
-      (run, config) =>
-        dispatch(
-          current(),
-          (at) => runNested(at, run, config),
-          () => db.transaction(run, config),
-        ),
-    );
+    /** Outside an event, the copy sends its queries through `session`. */
+    const redirectFrom = (session: object): Drizzle =>
+      redirect(
+        db,
+        (query) => sendAmbient(current(), query, () => query.inside(Object({ _: { session } }))),
+        (run, config) =>
+          dispatch(
+            current(),
+            (at) => runNested(at, run, config),
+            () => db.transaction(run, config),
+          ),
+      );
+    const wrapper = redirectFrom(db._.session);
+    detectReplicas(wrapper, db);
+    Reflect.defineProperty(wrapper, JOIN_REPLICAS, { value: (all: object) => joinReplicas(all, redirectFrom) });
+    return wrapper;
   },
   bind,
 };

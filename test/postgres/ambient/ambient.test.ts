@@ -1,6 +1,6 @@
 import { PGlite } from '@electric-sql/pglite';
 import { eq } from 'drizzle-orm';
-import { alias, PgDatabase, PgDialect, withReplicas } from 'drizzle-orm/pg-core';
+import { alias } from 'drizzle-orm/pg-core';
 import { drizzle } from 'drizzle-orm/pglite';
 import { Kysely, sql } from 'kysely';
 import { Client, Pool, type PoolClient, Query } from 'pg';
