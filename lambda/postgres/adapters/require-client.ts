@@ -12,6 +12,12 @@ export const otherDatabase = (client: string): UserError =>
 const has = (client: unknown, ...members: readonly string[]): boolean =>
   members.every((member) => memberAt(client, member) !== undefined);
 
+/** The libraries that join through a pool, by a recipe in the manual. */
+const RECIPES = [
+  { name: 'Knex', members: ['queryBuilder', 'client'], dialectAt: ['client', 'dialect'] },
+  { name: 'Sequelize', members: ['connectionManager', 'modelManager'], dialectAt: ['options', 'dialect'] },
+];
+
 /** Returns the error for a value that `usage` does not accept. It names the library and its alternative, if they are known. */
 export function unsupportedClient(client: unknown, usage: string): UserError {
   const refuse = (name: string, alternative: string) =>
@@ -27,6 +33,16 @@ export function unsupportedClient(client: unknown, usage: string): UserError {
     );
   }
   if (has(client, 'connectionParameters')) return refuse('a single pg Client', 'Use a pg Pool.');
+  const recipe = RECIPES.find(({ members }) => has(client, ...members));
+  if (recipe !== undefined) {
+    const { name, dialectAt } = recipe;
+    const other = otherDialectOf(memberAt(client, ...dialectAt));
+    if (other !== undefined) return otherDatabase(`${name} with the ${other} dialect`);
+    return refuse(
+      `${name} directly`,
+      `Make ${name} take its connections from an ambient pg Pool, and pass that pool to fromPg. If ${name} keeps its own pool, no write joins the transaction. See docs/reference/database-clients.md#${name.toLowerCase()}.`,
+    );
+  }
   if (has(client, 'createQueryRunner')) {
     return refuse(
       'a TypeORM DataSource directly',

@@ -32,7 +32,10 @@ describe('an unsupported client', () => {
     [/mysql2: .* Use forward without db\.route/, () => others('mysql2').createPool({ host: '127.0.0.1' })],
     [/mysql2: .* Use forward without db\.route/, () => others('mysql2/promise').createPool({ host: '127.0.0.1' })],
     [/a single pg Client\. Use a pg Pool/, () => new Client(URL)],
-    [/takes a pg Pool.*received Sequelize/, () => new (class Sequelize {})()],
+    [/Knex directly\. .* ambient pg Pool.*database-clients\.md#knex/, () => others('knex')({ client: 'pg' })],
+    [/Sequelize directly\. .* ambient pg Pool.*#sequelize/, () => new (others('sequelize').Sequelize)(URL)],
+    [/Knex with the mysql dialect: .* Use forward/, () => others('knex')({ client: 'mysql2' })],
+    [/takes a pg Pool.*received MikroORM/, () => new (class MikroORM {})()],
   ])('is refused by ambient and fromPg with the message %s', (expected, create) => {
     for (const wrap of [(client: never) => ambient(client), fromPg<never>]) {
       const logged = loggedFor(() => wrap(create() as never));
