@@ -28,6 +28,7 @@ import type {
   SourceDefinitions,
   TypedSourceDefinitions,
 } from './source-definitions.ts';
+import { typeAsIdProblems } from './type-as-id.ts';
 
 export type { EventEntry, IdentifiableEvent, RepairEntry, Source, SourceDefinition, Sources } from './source.ts';
 
@@ -152,6 +153,7 @@ export function defineSources(
       // Report forwarding problems instead of the general conflicts, whose advice (such as to process inline) would be
       // wrong for a source that forwards.
       found.push(...(unforwardable.length > 0 ? new Set(unforwardable) : conflictsIn(source)));
+      found.push(...typeAsIdProblems(source));
       const repairRulesOf = (on: typeof definition.on) => rulesOf({ ...definition, on }, forRules);
       if (found.length === 0) defined.set(name, withRepairRules(source, repairs, repairRulesOf));
     }

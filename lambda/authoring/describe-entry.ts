@@ -7,6 +7,7 @@ import type { Consumer } from './once-consumer.ts';
 import { allRulesOf } from './repairs.ts';
 import { longestRetryFor } from './retry-for.ts';
 import { encodeSource } from './source-snapshot.ts';
+import { hasTypeAsId } from './type-as-id.ts';
 import { hasWholeSeconds } from './whole-seconds.ts';
 
 /** A source as plain data, for the construct and the local emulator. */
@@ -42,6 +43,8 @@ export interface SourceDescription {
   readonly usesDefaultScope?: boolean;
   /** Whether its batch entries have no ID, and the source does not specify how to treat identical entries. */
   readonly hasAmbiguousEntries?: boolean;
+  /** Whether its event ID is read from the same place as its event type. */
+  readonly hasTypeAsId?: boolean;
   /** Whether a handler commits to PostgreSQL. */
   readonly usesSql?: boolean;
   /** Present if a rule forwards its events. */
@@ -111,6 +114,7 @@ function describeSource(source: Source): SourceDescription {
     hasUnscopedOrder: unscoped.length > 0,
     usesDefaultScope: unscoped.some(({ handle }) => String(handle).includes('alsoOnce')),
     hasAmbiguousEntries: provider.parkEqualEntries === true && provider.id.length === 0,
+    hasTypeAsId: hasTypeAsId(source),
     usesSql: allRulesOf(source).some(({ handle }) => isSqlHandler(handle)),
     ...(forwardings.length > 0 && {
       forwards: {

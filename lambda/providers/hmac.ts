@@ -8,9 +8,10 @@ import {
   locationProblems,
   locationRule,
   locationsRule,
+  oneOrMore,
 } from './engine/generic-options.ts';
 import type { HmacOptions } from './engine/hmac-options.ts';
-import { parseHeaderName, parsePath } from './engine/location.ts';
+import { type Location, parseHeaderName, parsePath } from './engine/location.ts';
 import type { EventTime, ProviderPreset } from './engine/preset.ts';
 import { valueAt } from './engine/read-location.ts';
 import { parseSignedTemplate } from './engine/signed-template.ts';
@@ -55,7 +56,7 @@ export function hmac(options: HmacOptions): ProviderPreset {
   const { id, eventTime, batch } = behaviour;
   const locations = [
     ...(idHeader === undefined ? [] : [{ header: idHeader }]),
-    ...[id, ...type, eventTime?.from ?? []].flat(),
+    ...[...id, ...type, eventTime?.from ?? []].flat(),
     ...more.map((name) => ({ header: name })),
     ...(batch === undefined ? [] : [{ json: batch }]),
   ];
@@ -114,6 +115,10 @@ function rules() {
   const header = textOf('the name of a header', parseHeaderName);
   const location = locationRule();
   const locations = locationsRule();
+  const singleOrJoined: OptionRule<Location | readonly Location[]> = {
+    what: locations.what,
+    read: (given) => (Array.isArray(given) ? locations : location).read(given),
+  };
   const unit = choiceOf('s', 'ms', 'iso8601');
   const eventTime: OptionRule<EventTime> = {
     what: `{ from, unit }: ${location.what}, and ${unit.what}`,
@@ -144,7 +149,8 @@ function rules() {
       ...locations,
       read(given: unknown) {
         if (given === 'body-hash' || isEntryId(given)) return [];
-        return locations.read(Array.isArray(given) && isEntryId(given.at(-1)) ? given.slice(0, -1) : given);
+        const listed = Array.isArray(given) && isEntryId(given.at(-1)) ? given.slice(0, -1) : given;
+        return oneOrMore(singleOrJoined, locations.what).read(listed);
       },
     },
     eventTime: optional(eventTime),

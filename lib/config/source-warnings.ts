@@ -9,7 +9,7 @@ import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts
  */
 export function warnAboutSources(scope: Construct, sources: readonly SourceDescription[], keepsData: boolean): void {
   warnAboutDefaultScope(scope, sources);
-  for (const { name, provider, onFailure, typesWithTies, hasAmbiguousEntries, forwards } of sources) {
+  for (const { name, provider, onFailure, typesWithTies, hasAmbiguousEntries, hasTypeAsId, forwards } of sources) {
     if (forwards?.isLoopback === true) {
       Annotations.of(scope).addWarningV2(
         `oncehook:forward-loopback:${name}`,
@@ -21,6 +21,12 @@ export function warnAboutSources(scope: Construct, sources: readonly SourceDescr
         `oncehook:body-hash:${name}`,
         `Source "${name}": with id 'body-hash', an entry that equals one from another batch is parked. Set id to ` +
           "'batch-position' if it is a new event, or to 'entry-hash' if it is a duplicate.",
+      );
+    }
+    if (hasTypeAsId === true) {
+      // An info message, because the ID may be unique, and a warning would fail `--strict`.
+      Annotations.of(scope).addInfo(
+        `Source "${name}" reads its event ID and its type from the same place. If two events have one type, the second is dropped as a duplicate.`,
       );
     }
     if (onFailure === 'ask-provider') {

@@ -109,7 +109,7 @@ export function listOf<Value>(rule: OptionRule<Value>, what: string): OptionRule
 }
 
 /** Accepts a non-empty list, or a single value as a list of one. */
-function oneOrMore<Value>(rule: OptionRule<Value>, what: string): OptionRule<readonly Value[]> {
+export function oneOrMore<Value>(rule: OptionRule<Value>, what: string): OptionRule<readonly Value[]> {
   const list = listOf(rule, what);
   return {
     what,

@@ -12,8 +12,7 @@ export const samples: ProviderSamples = {
   generic: ({ id, type, now }, preset) => {
     // Makes the bodies of two runs differ, in case the event ID is the body hash.
     const event: Record<string, unknown> = { sample: id };
-    const first = preset.id[0];
-    if (first !== undefined && 'json' in first) setAt(event, first.json, id);
+    for (const part of [preset.id[0] ?? []].flat()) if ('json' in part) setAt(event, part.json, id);
     writeType(preset, event, type);
     const { eventTime } = preset;
     if (eventTime !== undefined && 'json' in eventTime.from) {
