@@ -77,7 +77,7 @@ export async function checkBodyMismatches(
 ): Promise<readonly Finding[]> {
   const found = await countBySource(deployment, METRICS.bodyMismatch, now);
   if (found === '') return [ok(check, `none in ${LOOKBACK_DAYS} days`)];
-  const advice = `Two events may share an ID. Search the logs for ${METRICS.bodyMismatch} and compare them at the provider.`;
+  const advice = `Two events may share an ID. Search the logs for ${METRICS.bodyMismatch} and compare them at the provider. A log line with firstType shows two events of different types.`;
   return [warn(check, `duplicates had a different body in the last ${LOOKBACK_DAYS} days (${found}). ${advice}`)];
 }
 

@@ -67,6 +67,10 @@ export type EventOutcome =
   | {
       readonly kind: 'duplicate';
       readonly bodyMismatch: boolean;
+      /** Set for an identical entry of another batch. */
+      readonly isRegrouped?: true;
+      /** The type of the first event, if it differs. */
+      readonly firstType?: string;
       /**
        * Set if the provider did not send the event twice: an operator's action finished it while its retry message was
        * still queued.

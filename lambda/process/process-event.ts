@@ -37,6 +37,7 @@ import { ambiguousWith, checkEarlierIds, underEarlierId } from './earlier-ids.ts
 import { errorOutcome } from './error-outcome.ts';
 import type { EventContext } from './event-context.ts';
 import { claimOrJoin, secondsLeft } from './join.ts';
+import { reportDuplicate } from './mismatch.ts';
 import { retryWrite } from './retry-write.ts';
 import { settle } from './settle.ts';
 import type { Attempt, ProcessDeps } from './store.ts';
@@ -152,16 +153,7 @@ function duplicate({ deps, context }: Job, event: InboundEvent, row: InboxRow): 
   if (operatorActed && context.caller.kind === 'worker' && event.receivedAt === row.receivedAt)
     return { kind: 'duplicate', bodyMismatch: false, isLeftover: true };
 
-  const bodyMismatch = row.bodyHash !== event.bodyHash;
-  if (bodyMismatch) {
-    deps.telemetry.warn('a duplicate has a different body and was not applied', {
-      source: event.source,
-      eventId: event.eventId,
-      firstBodyHash: row.bodyHash,
-      bodyHash: event.bodyHash,
-    });
-  }
-  return { kind: 'duplicate', bodyMismatch };
+  return reportDuplicate(deps.telemetry, event, row);
 }
 
 /**

@@ -17,7 +17,10 @@ import { ID_RULE } from './event-id.ts';
 export function repeatedEntry(source: Source, event: InboundEvent, outcome: EventOutcome): InboundEvent | undefined {
   const { eventId, itemIndex, bodyHash, earlierIds = [] } = event;
   if (source.provider.parkEqualEntries !== true || typeof itemIndex !== 'number') return undefined;
-  const isInDoubt = (outcome.kind === 'already-parked' || outcome.kind === 'duplicate') && outcome.bodyMismatch;
+  const isInDoubt =
+    outcome.kind === 'duplicate'
+      ? outcome.bodyMismatch || outcome.isRegrouped
+      : outcome.kind === 'already-parked' && outcome.bodyMismatch;
   if (!isInDoubt || earlierIds.some(({ idRule }) => idRule === ID_RULE)) return undefined;
   // Reuses the ID from version 2 of the ID rule, which is based on position and already includes the source's `id`
   // override.

@@ -6,6 +6,7 @@ import { decodeFailure } from '../../core/failure.ts';
 import type { Application } from '../../core/inbox/application.ts';
 import type { Claim, WantedClaim } from '../../core/inbox/claim.ts';
 import type { CommitRequest } from '../../core/inbox/commit-request.ts';
+import { entryHashOf } from '../../core/inbox/inbox-key.ts';
 import { AMBIGUOUS_ID } from '../../core/inbox/inbox-row.ts';
 import type { RowNotes } from '../../core/inbox/row-notes.ts';
 import { topicsAfter } from '../../core/outbox/message-numbers.ts';
@@ -40,6 +41,13 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
   application: {
     read: applicationOf,
     finish: ({ commit }) => ({ applied: commit && encodeApplication(commit) }),
+  },
+  entryHash: {
+    read: (row) => optional(row, 'entryHash', text),
+    finish: ({ claim }) => {
+      const hash = entryHashOf(claim.event);
+      return { entryHash: setIf(hash !== undefined, hash) };
+    },
   },
   topics: {
     read: (row) => textsOf(row['topics']),

@@ -1,4 +1,6 @@
 import { hash } from 'node:crypto';
+import { stringifyJson } from '../encoding/json.ts';
+import type { InboundEvent } from '../event.ts';
 
 /**
  * The longest event ID that is stored unhashed, in UTF-8 bytes. It fits every known provider's IDs, and keeps a
@@ -54,3 +56,16 @@ export const numberOfMessage = (id: string): number => Number(id.slice(id.lastIn
 export const sequenceKey = (source: string, resource: string): string => `${source}#${resource}`;
 
 export const sha256Hex = (data: string | Uint8Array): string => hash('sha256', data);
+
+/**
+ * A short hash of a batch entry, which recognizes the entry in another batch. `undefined` for any other event, and for an
+ * entry that is nested too deeply.
+ */
+export function entryHashOf({ itemIndex, body }: Pick<InboundEvent, 'itemIndex' | 'body'>): string | undefined {
+  if (typeof itemIndex !== 'number') return undefined;
+  try {
+    return sha256Hex(stringifyJson(body)).slice(0, 16);
+  } catch {
+    return undefined;
+  }
+}

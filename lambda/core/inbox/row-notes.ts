@@ -20,6 +20,8 @@ export interface OperatorPark {
 }
 
 export interface RowNotes {
+  /** Set for an entry of a batch, whose `bodyHash` is that of the whole batch; see `process/mismatch.ts`. */
+  readonly entryHash?: string | undefined;
   /** The commit that processed the event. A row that an operator has cleared keeps it until the next claim. */
   readonly application?: Application | undefined;
   /** The topics of the event's messages so far; see `outbox/message-numbers.ts`. */
