@@ -87,9 +87,11 @@ export const METRICS = {
   rejected: 'Rejected',
   /** Rejected deliveries whose signature is well-formed but matches no secret. Excludes the probes of `doctor`. */
   wrongSignature: 'WrongSignature',
+  /** Events signed with a source's previous secret, during a rotation. */
+  previousSecret: 'PreviousSecret',
   /** Deliveries that got a 5xx response. */
   notAcknowledged: 'NotAcknowledged',
-  /** Duplicates whose body differs from the original: a changed retry or an event ID collision. */
+  /** Duplicates whose body or type differs from the original: a changed retry or an event ID collision. */
   bodyMismatch: 'BodyMismatch',
   /** Attempts that took over an expired claim. */
   takeovers: 'Takeovers',

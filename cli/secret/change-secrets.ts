@@ -91,7 +91,7 @@ export async function addSecret(store: SigningSecretStore, source: string, secre
     if (before.includes(secret)) throw new UserError(`${source} already has this secret. Nothing was changed.`);
     if (before.length >= MAX_SECRETS) {
       throw new UserError(
-        `${source} already has ${before.length} secrets. Remove the previous one first: oncehook secret drop ${source}`,
+        `${source} already has ${before.length} secrets. Remove the previous one first: oncehook secret drop ${source}. If the two belong to different endpoints, give each endpoint its own source instead.`,
       );
     }
     return [secret, ...before];

@@ -5,11 +5,12 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { SecretFormat } from '../../lambda/providers/engine/scheme.ts';
 import { examineSecret } from '../../lambda/providers/engine/secret-key.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
-import { type Context, EXIT, type ExitCode, type Terminal } from '../context.ts';
+import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { applicationSources } from '../deployed-sources.ts';
 import { withTargetOptions } from '../options.ts';
 import { plural } from '../printable.ts';
 import { addSecret, dropSecret, readSecrets, type SecretChange, setSecret, withoutSecret } from './change-secrets.ts';
+import { confirmDrop, type DropRequest } from './confirm-drop.ts';
 import { formatMasked, maskSecrets } from './masked-secret.ts';
 import { readSecret, requireUsable } from './new-secret.ts';
 import { openStore, type StoreOptions } from './open-store.ts';
@@ -19,13 +20,12 @@ interface SecretOptions extends StoreOptions {
   readonly verbatim?: true;
   readonly replaceBroken?: true;
   readonly index?: string;
+  readonly yes?: true;
 }
 
-interface SecretRequest extends SecretOptions {
+interface SecretRequest extends SecretOptions, DropRequest {
   readonly store: SigningSecretStore;
-  readonly source: string;
   readonly format: SecretFormat | undefined;
-  readonly terminal: Terminal;
 }
 
 export function addSecretCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
@@ -51,13 +51,21 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
       .addHelpText('after', EXIT_CODES)
       .action(async (source: string, options: SecretOptions, { args }: Command) => {
         if (args.length > 1) throw new UserError(NEVER_AN_ARGUMENT);
-        const { store, findSource } = await openStore(source, options, context);
+        const { store, findSource, metrics } = await openStore(source, options, context);
         const format = await secretFormatOf(source, findSource).catch(async (error: unknown) => {
           // The secrets of a removed source can still be shown and dropped.
           if ((name === 'show' || name === 'drop') && (await readSecrets(store, source)).length > 0) return undefined;
           throw (await forwardingSecretError(source, context)) ?? error;
         });
-        const request = { ...options, store, source, format, terminal: context.terminal };
+        const request = {
+          ...options,
+          store,
+          source,
+          format,
+          metrics,
+          terminal: context.terminal,
+          now: context.clock.now(),
+        };
         report(request, await act(request));
         end(EXIT.done);
       });
@@ -72,10 +80,9 @@ export function addSecretCommand(program: Command, context: Context, end: (code:
     addSecret(request.store, request.source, await readNew(request)),
   ).option('--verbatim', VERBATIM);
 
-  subcommand('drop', 'remove the previous secret', drop).option(
-    '--index <n>',
-    'remove this secret instead; 1 is the current one',
-  );
+  subcommand('drop', 'remove the previous secret', drop)
+    .option('--index <n>', 'remove this secret instead; 1 is the current one')
+    .option('--yes', 'do not ask if the secret is still in use');
 
   subcommand('show', 'list the secrets, masked', async ({ store, source }) => ({
     secrets: await readSecrets(store, source),
@@ -138,9 +145,11 @@ async function readNew({ source, format, verbatim, terminal }: SecretRequest): P
   return secret;
 }
 
-async function drop({ store, source, index, terminal }: SecretRequest): Promise<SecretChange> {
+async function drop(request: SecretRequest): Promise<SecretChange> {
+  const { store, source, index, terminal } = request;
   if (index !== undefined && !/^[1-9]\d{0,2}$/.test(index))
     throw new UserError('--index must be an integer, starting at 1.');
+  if (index !== '1' && (await readSecrets(store, source)).length > 1) await confirmDrop(request);
   const change = await dropSecret(store, source, index === undefined ? undefined : Number(index));
   if (change.secrets.length === 0) terminal.note(`note: Until you set a secret, ${withoutSecret(source)}.`);
   return change;

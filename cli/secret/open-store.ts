@@ -3,6 +3,7 @@ import { sourceOfApiKeyName } from '../../lambda/core/api-key-name.ts';
 import { isName } from '../../lambda/core/outbox/target.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { type Account, chooseDeploymentTarget, describeRemote, describeTarget } from '../aws/deployment-target.ts';
+import type { Metrics } from '../aws/metrics.ts';
 import type { SigningSecretStore } from '../aws/secrets-manager.ts';
 import type { Context } from '../context.ts';
 import { applicationSources, findSource } from '../deployed-sources.ts';
@@ -16,6 +17,7 @@ export interface StoreOptions extends TargetOptions {
 
 interface OpenStore {
   readonly store: SigningSecretStore;
+  readonly metrics?: () => Promise<Metrics>;
   /** `undefined` when the definition is unavailable. @throws UserError for an unknown source. */
   findSource(name: string): Promise<Source | undefined>;
 }
@@ -26,6 +28,7 @@ export async function openStore(name: string, options: StoreOptions, context: Co
   const deployment = await openTarget(options, context);
   return {
     store: await (sourceOfApiKeyName(name) === undefined ? deployment.secrets() : deployment.apiKeys()),
+    metrics: () => deployment.metrics(),
     findSource: (source) => findSource(deployment, context, source),
   };
 }

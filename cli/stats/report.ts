@@ -21,6 +21,7 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   Expired: 'events that may be older than the dedup window',
   Queued: 'events sent to the worker queue',
   WrongSignature: 'deliveries signed with a secret that the source does not have',
+  PreviousSecret: 'events signed with the previous secret',
   EventWarnings: 'warnings on processed events; events show explains each',
   NotAcknowledged: 'deliveries that got a 5xx response',
   BodyMismatch: 'duplicates whose body differed from the original',

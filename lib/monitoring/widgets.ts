@@ -108,6 +108,7 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
         left: [
           total(METRICS.rejected),
           total(METRICS.wrongSignature),
+          total(METRICS.previousSecret),
           total(METRICS.notAcknowledged),
           ...(api === undefined
             ? []

@@ -247,7 +247,7 @@ async function emitTheRest(): Promise<void> {
   unsent.end();
 }
 
-/** Metrics of features that this stack does not use: `deliverTo`, `forward`, history, scheduled reconciliation and PostgreSQL. */
+/** Metrics of features that this stack does not use: `deliverTo`, `forward`, history, scheduled reconciliation, PostgreSQL and rotation. */
 const ELSEWHERE: readonly string[] = [
   METRICS.delivered,
   METRICS.deliveryFailed,
@@ -256,6 +256,7 @@ const ELSEWHERE: readonly string[] = [
   METRICS.databaseUnavailable,
   METRICS.historyOverdueMs,
   METRICS.eventWarnings,
+  METRICS.previousSecret,
 ];
 
 describe('the metrics', () => {
@@ -270,7 +271,8 @@ describe('the metrics', () => {
 
   it('on the dashboard and in the alarms are all emitted with matching dimensions', () => {
     const own = [...shown.onDashboard, ...shown.alarms.map(({ metric }) => metric)].filter(
-      ({ namespace, name }) => namespace === aws.metricNamespace && name !== METRICS.eventWarnings,
+      ({ namespace, name }) =>
+        namespace === aws.metricNamespace && name !== METRICS.eventWarnings && name !== METRICS.previousSecret,
     );
 
     expect(own.length).toBeGreaterThan(20);

@@ -65,6 +65,7 @@ export function createTelemetry(
       if ('error' in outcome && outcome.error?.name === DATABASE_UNAVAILABLE)
         values.push(counted(METRICS.databaseUnavailable));
       if (event.queuedFor !== undefined) values.push(queuedAge(event.queuedFor));
+      if ((event.secretIndex ?? 0) > 0 && !isProbe) values.push(counted(METRICS.previousSecret, count));
       measures = [];
       const level = counts.includes(METRICS.failed) ? 'ERROR' : 'INFO';
       log.write(level, OUTCOME_MESSAGE, fields, { source: event.source, values });
@@ -127,7 +128,9 @@ function metricsOf(outcome: EventOutcome): readonly MetricName[] {
       return outcome.warnings === undefined ? [METRICS.processed] : [METRICS.processed, METRICS.eventWarnings];
     case 'duplicate':
       if (outcome.isLeftover === true) return [];
-      return outcome.bodyMismatch ? [METRICS.duplicates, METRICS.bodyMismatch] : [METRICS.duplicates];
+      return outcome.bodyMismatch || outcome.firstType !== undefined
+        ? [METRICS.duplicates, METRICS.bodyMismatch]
+        : [METRICS.duplicates];
     case 'superseded':
       return [METRICS.superseded];
     case 'in-progress':

@@ -30,6 +30,17 @@ describe('the log line of an event', () => {
     });
   });
 
+  it.each([
+    [0, undefined],
+    [1, 1],
+  ])('counts PreviousSecret for the secret %d as %s', (secretIndex, count) => {
+    expect(logLine({ kind: 'processed', attempt: 1 }, { secretIndex }).PreviousSecret).toBe(count);
+  });
+
+  it('counts a duplicate of another type as a mismatch, although its body is the same', () => {
+    expect(logLine({ kind: 'duplicate', bodyMismatch: false, firstType: 'created' }).BodyMismatch).toBe(1);
+  });
+
   it('escapes control characters and Unicode line separators in the event ID and type', () => {
     const names = { eventId: 'e\u2028"1"', type: 'a\u0085\u2029\u009bb' };
 

@@ -23,13 +23,16 @@ const STATE = decodeLocalState(
 );
 
 /** A stub deployment with only what the secret commands use. */
-const deploymentWith = (store: ReturnType<typeof aSecretStore>) => async () =>
-  ({
-    sourceNames: ['stripe', 'github', 'bazaar'],
-    sources: async () => undefined,
-    secrets: async () => store,
-    apiKeys: async () => store,
-  }) as unknown as Deployment;
+const deploymentWith =
+  (store: ReturnType<typeof aSecretStore>, uses: readonly number[] = []) =>
+  async () =>
+    ({
+      sourceNames: ['stripe', 'github', 'bazaar'],
+      sources: async () => undefined,
+      secrets: async () => store,
+      apiKeys: async () => store,
+      metrics: async () => ({ read: async () => [uses] }),
+    }) as unknown as Deployment;
 
 /** Runs `oncehook secret …` against the given store. */
 async function secret(args: readonly string[], store = aSecretStore(), input: { stdin?: string; typed?: string } = {}) {
@@ -38,6 +41,24 @@ async function secret(args: readonly string[], store = aSecretStore(), input: { 
   const value: unknown = store.value === undefined ? undefined : JSON.parse(store.value);
   return { code, value, store, printed: operator.printed, noted: operator.noted.slice(1), asked: operator.asked };
 }
+
+describe('dropping a secret that signed events recently', () => {
+  it.each<[string, string | undefined, string[], number, string[]]>([
+    ['keeps it if the operator declines', 'n', [], 1, [GITHUB_NEW, GITHUB_OLD]],
+    ['drops it if the operator confirms', 'y', [], 0, [GITHUB_NEW]],
+    ['drops it with --yes', 'n', ['--yes'], 0, [GITHUB_NEW]],
+    ['drops it without a terminal', undefined, [], 0, [GITHUB_NEW]],
+  ])('warns, and %s', async (_title, typed, flags, code, left) => {
+    const store = aSecretStore(BOTH);
+    const openDeployment = deploymentWith(store, [2, 1]);
+    const operator = anOperator({ ...(typed && { typed }), readLocalState: () => STATE, openDeployment });
+
+    expect(await operator.run('secret', 'drop', 'github', ...flags)).toBe(code);
+
+    expect(JSON.parse(store.value ?? '').github).toEqual(left);
+    expect(operator.noted.join('\n')).toContain('signed 3 events in the last 15 minutes');
+  });
+});
 
 describe('a new secret', () => {
   it("replaces all of its source's secrets with set, and leaves other sources unchanged", async () => {
