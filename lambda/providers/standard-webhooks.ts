@@ -4,6 +4,7 @@ import { type GenericOptions, genericRules, standardFields } from './engine/gene
 import type { ProviderPreset } from './engine/preset.ts';
 import type { SecretFormat } from './engine/scheme.ts';
 import { standardWebhooksScheme, WHSEC } from './engine/standard-webhooks-scheme.ts';
+import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
 
 export interface StandardWebhooksOptions extends GenericOptions {
   /**
@@ -21,7 +22,8 @@ export interface StandardWebhooksOptions extends GenericOptions {
 export const EXAMPLE_PLAN_HOURS = 76;
 
 /**
- * Any provider that follows Standard Webhooks 1.0.0 with symmetric signatures.
+ * Any provider that follows Standard Webhooks 1.0.0 with symmetric signatures. With a union of events as `Event`, each
+ * key of `on` selects the type of `event.body`.
  *
  * - Signature: HMAC-SHA256 of ID, timestamp and body, within 300 s (standardwebhooks 1.4.1). One matching `v1`
  *   signature is enough.
@@ -34,7 +36,9 @@ export const EXAMPLE_PLAN_HOURS = 76;
  *
  * @see https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md
  */
-export function standardWebhooks(options: StandardWebhooksOptions = {}): ProviderPreset {
+export function standardWebhooks<Event extends { readonly type: string } = never>(
+  options: StandardWebhooksOptions = {},
+): ProviderPreset & TypedBodies<BodiesByType<Event>> {
   const {
     secretEncoding,
     unprefixedSecret,

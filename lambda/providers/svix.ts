@@ -4,6 +4,7 @@ import { definePreset, optionsOf } from './engine/define-preset.ts';
 import { type GenericOptions, genericRules, standardFields } from './engine/generic-options.ts';
 import type { ProviderPreset } from './engine/preset.ts';
 import { standardWebhooksScheme, WHSEC } from './engine/standard-webhooks-scheme.ts';
+import type { BodiesByType, TypedBodies } from './engine/typed-bodies.ts';
 
 export interface SvixOptions extends GenericOptions {
   /** How a secret without `whsec_` is decoded. Svix, Clerk and Resend use base64. @default 'base64' */
@@ -12,7 +13,8 @@ export interface SvixOptions extends GenericOptions {
 
 /**
  * Svix and providers that send through it, such as Clerk, Resend and Brex. For `webhook-` headers, use
- * `standardWebhooks()`.
+ * `standardWebhooks()`. With a union such as Clerk's `WebhookEvent` as `Event`, each key of `on` selects the type of
+ * `event.body`.
  *
  * - Signature: Standard Webhooks with `svix-` headers, within 300 s (svix 1.99.1).
  * - Event ID: `svix-id`, stable across retries and manual replays (the latter unconfirmed).
@@ -21,7 +23,9 @@ export interface SvixOptions extends GenericOptions {
  *
  * @see https://docs.svix.com/receiving/verifying-payloads/how-manual
  */
-export function svix(options: SvixOptions = {}): ProviderPreset {
+export function svix<Event extends { readonly type: string } = never>(
+  options: SvixOptions = {},
+): ProviderPreset & TypedBodies<BodiesByType<Event>> {
   const { unprefixedSecret, ...generic } = optionsOf('svix', options, {
     unprefixedSecret: oneOf('base64', 'utf8'),
     ...genericRules(),

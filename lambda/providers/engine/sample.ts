@@ -25,6 +25,8 @@ export interface ProviderSamples {
   readonly types: Readonly<Record<string, BuildSample>>;
   /** Builds a minimal body for any other type, if the provider's format allows one. */
   readonly generic?: BuildSample;
+  /** Set if the bodies of `types` have only a few of the real payloads' fields. */
+  readonly isPartial?: true;
   /** Whether bodies are sent as a form, in which every value is a string. @default false, for JSON */
   readonly form?: boolean;
   /** Turns a new UUID into an event ID in the provider's format. @default the UUID itself */

@@ -14,6 +14,7 @@ const push: BuildSample = ({ iso }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'repo:push': push },
   generic: () => ({ repository: { full_name: 'harbour-tools/tide-table' } }),
 };

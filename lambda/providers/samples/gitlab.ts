@@ -27,6 +27,7 @@ const other: BuildSample = ({ type }) => {
 };
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { push },
   generic: other,
 };

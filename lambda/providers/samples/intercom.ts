@@ -10,6 +10,7 @@ const notification: BuildSample = ({ id, type, now }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'conversation.user.created': notification },
   generic: notification,
   newId: (uuid) => `notif_${uuid.replaceAll('-', '').slice(0, 24)}`,

@@ -19,6 +19,7 @@ const order: BuildSample = ({ id, type, iso }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { order_created: order },
   generic: order,
 };

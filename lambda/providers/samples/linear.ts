@@ -24,6 +24,7 @@ const issue: BuildSample = (sample) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { Issue: issue, 'Issue.create': issue, 'Issue.update': issue },
   generic: (sample) => ({ ...event(sample), data: { id: sample.id, updatedAt: sample.iso } }),
 };

@@ -13,6 +13,7 @@ const event: BuildSample = ({ id, type, now }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { delivered: event, failed: event },
   generic: event,
 };

@@ -9,6 +9,7 @@ const asset: BuildSample = ({ id, type, iso }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'video.asset.ready': asset },
   generic: asset,
 };

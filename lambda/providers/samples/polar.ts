@@ -26,6 +26,7 @@ const event =
 const subscription = (status: string): BuildSample => event({ id: SUBSCRIPTION_ID, status, amount: 4900 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: {
     'order.paid': event({
       id: '5a3f1c00-0000-4000-8000-000000000003',

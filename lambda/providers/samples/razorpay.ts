@@ -21,6 +21,7 @@ const event: BuildSample = ({ id, type, now }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'payment.captured': event },
   generic: event,
   newId: (uuid) => `pay_${uuid.replaceAll('-', '').slice(0, 14)}`,

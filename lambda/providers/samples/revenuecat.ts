@@ -22,5 +22,6 @@ const event: BuildSample = ({ id, type, now }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { INITIAL_PURCHASE: event, RENEWAL: event, CANCELLATION: event, EXPIRATION: event, TEST: event },
 };

@@ -14,6 +14,7 @@ const order: BuildSample = ({ iso }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'orders/create': order, 'orders/paid': order },
   generic: ({ iso }) => ({ id: 6_200_000_000_123, updated_at: iso }),
 };

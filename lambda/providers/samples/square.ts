@@ -25,6 +25,7 @@ const payment: BuildSample = ({ id, type, now, iso }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'payment.created': payment, 'payment.updated': payment },
   generic: ({ id, type, iso }) => ({ ...event(id, type, iso), data: {} }),
 };

@@ -1,13 +1,13 @@
-import type { BuildSample, ProviderSamples } from '../engine/sample.ts';
-
-const event: BuildSample = ({ type, now, iso }) => ({
-  type,
-  timestamp: iso,
-  data: { id: 'user_sample', object: 'user', updated_at: now },
-});
+import type { ProviderSamples } from '../engine/sample.ts';
+import { CLERK } from './svix/clerk.ts';
+import { RESEND } from './svix/resend.ts';
 
 export const samples: ProviderSamples = {
-  types: { 'user.created': event, 'user.updated': event },
-  generic: event,
+  types: { ...CLERK, ...RESEND },
+  generic: ({ type, now, iso }) => ({
+    type,
+    timestamp: iso,
+    data: { id: 'user_sample', object: 'user', updated_at: now },
+  }),
   newId: (uuid) => `msg_${uuid.replaceAll('-', '').slice(0, 24)}`,
 };

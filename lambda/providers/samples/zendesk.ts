@@ -12,6 +12,7 @@ const event: BuildSample = ({ id, type, iso }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'zen:event-type:ticket.created': event },
   generic: event,
 };

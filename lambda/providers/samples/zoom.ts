@@ -10,6 +10,7 @@ const meetingEnded: BuildSample = ({ id, type, now, iso }) => ({
 });
 
 export const samples: ProviderSamples = {
+  isPartial: true,
   types: { 'meeting.ended': meetingEnded },
   generic: ({ id, type, now }) => ({
     event: type,

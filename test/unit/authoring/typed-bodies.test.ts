@@ -2,7 +2,16 @@ import type { EmitterWebhookEvent } from '@octokit/webhooks';
 import type { Stripe } from 'stripe';
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it } from 'vitest';
-import { defineSources, github, type Handler, shopify, stripe } from '../../../lambda/oncehook.ts';
+import {
+  defineSources,
+  github,
+  type Handler,
+  shopify,
+  standardWebhooks,
+  standardWebhooksV1a,
+  stripe,
+  svix,
+} from '../../../lambda/oncehook.ts';
 
 const paid: Handler<Stripe.InvoicePaidEvent> = async () => {};
 const untyped: Handler = async () => {};
@@ -39,6 +48,28 @@ describe('a preset with SDK types', () => {
       inline: { provider: stripe(), on: { own: async ({ body }) => void expectTypeOf(body).toBeUnknown() } },
       other: { provider: stripe(), on: { own: async ({ body }) => void expectTypeOf(body).toBeUnknown(), paid } },
     });
+  });
+
+  it('types Svix and Standard Webhooks handlers, also where one member of the union has several types', () => {
+    type Event = { type: 'user.created' | 'user.updated'; name: string } | { type: 'user.deleted'; deleted: true };
+
+    defineSources({
+      clerk: {
+        provider: svix<Event>(),
+        on: { 'user.updated': async ({ body }) => void expectTypeOf(body.name).toBeString() },
+      },
+      own: {
+        provider: standardWebhooks<Event>(),
+        on: { 'user.deleted': async ({ body }) => void expectTypeOf(body.deleted).toEqualTypeOf<true>() },
+      },
+      keyed: {
+        provider: standardWebhooksV1a<Event>(),
+        on: { 'user.*': async ({ body }) => void expectTypeOf(body).toEqualTypeOf<Event>() },
+      },
+      plain: { provider: svix(), on: { anything: untyped } },
+    });
+    // @ts-expect-error: the union has no such type
+    expect(defineSources({ clerk: { provider: svix<Event>(), on: { 'user.craeted': untyped } } }).size).toBe(1);
   });
 
   it("gives a handler its schema's output", () => {
