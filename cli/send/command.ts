@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import type { Command } from 'commander';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { readFixture } from '../../lambda/history/fixture.ts';
 import { decodeSecret } from '../../lambda/providers/engine/secret-key.ts';
@@ -10,6 +10,7 @@ import { wholeNumber } from '../options.ts';
 import { describeProblem, readSecret } from '../secret/new-secret.ts';
 import { chooseTarget, type Target } from './choose-target.ts';
 import { explainResponse } from './explain-response.ts';
+import { parseHeader, withoutFraming } from './given-headers.ts';
 import { describeInvalidJson } from './json-body.ts';
 import { prepareDelivery } from './prepare-delivery.ts';
 import { beginReport } from './report-responses.ts';
@@ -39,6 +40,7 @@ interface SendFlags {
   readonly id?: string;
   readonly file?: string;
   readonly header?: Readonly<Record<string, string>>;
+  readonly set?: readonly string[];
   readonly url?: string;
   readonly secretStdin?: true;
   readonly tamper?: true;
@@ -59,6 +61,10 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
     .option('--concurrency <n>', 'number of parallel requests', wholeNumber(1, MAX_CONCURRENCY), 1)
     .option('--id <id>', 'event ID (default: generated)')
     .option('--file <body>', 'payload file or output of events export; - reads standard input')
+    .option('--set <path=value>', 'change a field of the body; repeatable', (text, before: readonly string[] = []) => [
+      ...before,
+      text,
+    ])
     .option('--header <name:value>', 'add or replace a request header; repeatable', parseHeader)
     .option('--url <url>', 'webhook URL (default: the local emulator)')
     .option('--secret-stdin', 'read the signing secret from standard input')
@@ -71,15 +77,10 @@ export function addSendCommand(program: Command, context: Context, end: (code: E
     );
 }
 
-function parseHeader(text: string, before: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {
-  const [, name, value = ''] = /^([\w.-]+): *([ -~]*)$/.exec(text) ?? [];
-  if (name === undefined) throw new InvalidArgumentError('Expected name:value in printable ASCII.');
-  return { ...before, [name.toLowerCase()]: value.trim() };
-}
-
 const HELP = `
 The local emulator supplies its signing secret. For another --url, enter the secret at the prompt or
 use --secret-stdin. Providers that sign with a private key are not supported.
+A value of --set is read as JSON if it is valid JSON, but a string field does not become a number or a boolean.
 Retries honor Retry-After, and otherwise back off from 1 to 30 seconds.
 
 Exit codes:
@@ -91,6 +92,7 @@ Examples:
   npx oncehook send stripe invoice.paid --times 10 --concurrency 10
   npx oncehook send github push --id 6f1a0f2e-5d1c-4f7e-9a51-0c3b8a1d2e4f
   npx oncehook send bazaar slip.credited --file slip.json --json
+  npx oncehook send stripe charge.refunded --set data.object.payment_intent=pi_1
   npx oncehook send stripe invoice.paid --tamper
   npx oncehook send stripe invoice.paid --secret-stdin --url https://….amazonaws.com/webhooks/stripe < secret.txt`;
 
@@ -118,13 +120,15 @@ async function runSend(
     const flag = options.file === undefined ? '' : ' --file BODY';
     throw new UserError(`Missing event type. Run: oncehook send ${source.name} TYPE${flag}`);
   }
+  const { headers, notes: headerNotes } = withoutFraming(options.header);
   const delivery = await prepareDelivery({
     source,
     type,
     id: options.id,
     file: testEvent ?? body,
     fixture,
-    headers: options.header,
+    headers,
+    set: options.set,
     now: clock.now(),
     uuid: chance.token(),
   });
@@ -138,10 +142,11 @@ async function runSend(
   }
   const secret = await secretFor(target, source, options, context);
 
-  for (const note of [...delivery.notes, ...handlerNotes(source, delivery.types)]) terminal.note(`note: ${note}`);
+  for (const note of [...headerNotes, ...delivery.notes, ...handlerNotes(source, delivery.types)])
+    terminal.note(`note: ${note}`);
   const { url } = target;
   const report = beginReport({ url, times: options.times, delivery }, options.json === true, terminal.print);
-  const plan = { ...options, url, source, secret, delivery, tamper: options.tamper === true };
+  const plan = { ...options, url, source, secret, delivery, headers, tamper: options.tamper === true };
   let first: DeliveryResponse | undefined;
   let queued = 0;
   const onResponse = (response: DeliveryResponse): void => {
@@ -149,8 +154,10 @@ async function runSend(
     if (response.outcome === 'queued') queued += 1;
     report.response(response);
   };
-  const { unexpected, unreachable } = await send(plan, { post, clock, onResponse });
+  const { unexpected, unreachable, replaced } = await send(plan, { post, clock, onResponse });
   report.end();
+  for (const name of replaced)
+    terminal.note(`note: --header replaces ${name}, which signing sets, so the signature may not match.`);
   const explanation = first === undefined ? undefined : explainResponse(first, plan, clock.now());
   if (explanation !== undefined) terminal.note(`note: ${explanation}`);
   if (queued > 1 && source.provider.unnamed !== 'delivery')

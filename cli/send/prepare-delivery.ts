@@ -12,6 +12,7 @@ import { idHeaders, typeHeaders } from './event-headers.ts';
 import { describeInvalidJson } from './json-body.ts';
 import { predictEvents } from './predict-events.ts';
 import { samplesOf } from './samples-of.ts';
+import { setFields } from './set-fields.ts';
 import type { SignableSource } from './signable-source.ts';
 import { contentType, usualHeaders } from './usual-headers.ts';
 
@@ -41,6 +42,8 @@ export interface SendOptions {
   readonly fixture?: EventFixture | undefined;
   /** Headers that replace the sample values, with lowercase names. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Changes to the body, as `path=value`. */
+  readonly set?: readonly string[] | undefined;
   readonly now: EpochMs;
   readonly uuid: string;
 }
@@ -58,12 +61,18 @@ export async function prepareDelivery(options: SendOptions): Promise<PreparedDel
   // has an `id` function.
   const exportedId =
     fixture === undefined ? undefined : (idAt(provider, fixture.headers, undefined) ?? fixture.eventId);
-  const id = options.id ?? exportedId ?? samples.newId(options.uuid, type);
+  const id = options.id ?? signedIdIn(provider, options.headers) ?? exportedId ?? samples.newId(options.uuid, type);
   refuseUnsendable(type, provider, id);
-  const delivery = withHeaders(options, id, file ?? sampleBody(options, samples, id));
+  const changed = setFields(
+    file ?? sampleBody(options, samples, id),
+    options.set ?? [],
+    provider.body === 'json-or-form' || samples.form === true,
+  );
+  const delivery = withHeaders(options, id, changed.body);
   const { types, eventId } = delivery;
   const notes = [
-    ...(file === undefined && !Object.hasOwn(samples.types, type) ? [placeholderNote(type)] : []),
+    ...(file === undefined ? placeholderNotes(samples, type) : []),
+    ...changed.notes,
     ...(file !== undefined && readBody(provider, file) === undefined
       ? [`The ${fixture === undefined ? 'file' : "export's body"} ${describeInvalidJson(file)}.`]
       : typeNotes(type, types)),
@@ -73,8 +82,21 @@ export async function prepareDelivery(options: SendOptions): Promise<PreparedDel
   return { ...delivery, notes };
 }
 
-const placeholderNote = (type: string): string =>
-  `There is no sample of ${type}, so the body is a placeholder, which a schema or the provider's SDK may reject. Send a real payload with --file.`;
+/** The value of the header whose ID the signature covers. */
+const signedIdIn = ({ scheme }: AnyPreset, headers: SendOptions['headers']): string | undefined =>
+  'idHeader' in scheme && scheme.idHeader !== undefined ? headers?.[scheme.idHeader] : undefined;
+
+function placeholderNotes({ types, isPartial }: ProviderSamples, type: string): readonly string[] {
+  if (!Object.hasOwn(types, type))
+    return [
+      `There is no sample of ${type}, so the body is a placeholder, which a schema or the provider's SDK may reject. Send a real payload with --file.`,
+    ];
+  return isPartial === true
+    ? [
+        `The sample of ${type} has only a few of the real payload's fields. Add others with --set, or send a real payload with --file.`,
+      ]
+    : [];
+}
 
 function sampleBody({ source, type, now }: SendOptions, samples: ProviderSamples, id: string): Uint8Array {
   const { types, generic, form } = samples;

@@ -14,6 +14,8 @@ export interface SendPlan {
   readonly source: SignableSource;
   readonly secret: string;
   readonly delivery: PreparedDelivery;
+  /** The user's headers, which replace those of the signature too. */
+  readonly headers?: Readonly<Record<string, string>>;
   readonly times: number;
   /** The maximum number of requests in flight. */
   readonly concurrency: number;
@@ -35,6 +37,8 @@ export interface SendResult {
   readonly unexpected: number;
   /** The connection error that stopped the sending early, if any. */
   readonly unreachable: string | undefined;
+  /** The headers of the signature that the user's headers changed. */
+  readonly replaced: readonly string[];
 }
 
 /**
@@ -43,6 +47,7 @@ export interface SendResult {
  * @throws UserError if the body lacks the structure that holds the signature, or if the secret cannot be decoded.
  */
 export async function send(plan: SendPlan, { post, clock, onResponse }: SendDeps): Promise<SendResult> {
+  const replaced = new Set<string>();
   let begun = 0;
   let unexpected = 0;
   let unreachable: string | undefined;
@@ -54,9 +59,11 @@ export async function send(plan: SendPlan, { post, clock, onResponse }: SendDeps
     const { id, headers } = plan.delivery;
     const unsigned = { id, timestamp, body: plan.delivery.body, url: plan.source.publicUrl };
     const signed = plan.source.signer.sign(plan.secret, unsigned);
+    for (const [name, value] of Object.entries(signed.headers))
+      if ((plan.headers?.[name] ?? value) !== value) replaced.add(name);
     const result = await post({
       url: signed.query === undefined ? plan.url : withQuery(plan.url, signed.query),
-      headers: { ...headers, ...signed.headers },
+      headers: { ...headers, ...signed.headers, ...plan.headers },
       body: plan.tamper ? tampered(signed.body) : signed.body,
     });
     if (result.kind === 'unreachable') {
@@ -89,7 +96,7 @@ export async function send(plan: SendPlan, { post, clock, onResponse }: SendDeps
 
   const lanes = Math.min(plan.concurrency, plan.times);
   await Promise.all(Array.from({ length: lanes }, sendInTurn));
-  return { unexpected, unreachable };
+  return { unexpected, unreachable, replaced: [...replaced] };
 }
 
 const isExpected = ({ status }: DeliveryResponse, tamper: boolean): boolean =>

@@ -1,8 +1,20 @@
+import { Webhook } from 'standardwebhooks';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeLocalState } from '../../../../cli/local-state.ts';
-import { type AnyPreset, defineSources, github, gitlab, shopify, stripe, twitch } from '../../../../lambda/oncehook.ts';
+import {
+  type AnyPreset,
+  defineSources,
+  github,
+  gitlab,
+  shopify,
+  standardWebhooks,
+  stripe,
+  twitch,
+} from '../../../../lambda/oncehook.ts';
 import { testReceiver } from '../../../../packages/local/testing/test-receiver.ts';
 import { anOperator, aResponse, createFakePost } from '../an-operator.ts';
+
+const SECRET = `whsec_${'1a'.repeat(32)}`;
 
 const STATE = decodeLocalState(
   JSON.stringify({
@@ -11,7 +23,7 @@ const STATE = decodeLocalState(
     region: 'us-east-1',
     credentials: { accessKeyId: 'a', secretAccessKey: 's' },
     endpoints: {},
-    secrets: { shop: [`whsec_${'1a'.repeat(32)}`] },
+    secrets: { shop: [SECRET] },
   }),
 );
 
@@ -21,7 +33,12 @@ async function send(provider: AnyPreset, args: readonly string[], outcome = 'pro
   const sources = defineSources({ shop: { provider, on: { '*': async () => {} } } });
   const operator = anOperator({ post, loadSources: async () => sources, readLocalState: () => STATE });
   const code = await operator.run('send', 'shop', ...args);
-  return { code, headers: sent[0]?.headers, notes: operator.noted.join('\n') };
+  return {
+    code,
+    headers: sent[0]?.headers,
+    body: Buffer.from(sent[0]?.body ?? []).toString(),
+    notes: operator.noted.join('\n'),
+  };
 }
 
 describe('oncehook send', () => {
@@ -41,6 +58,30 @@ describe('oncehook send', () => {
     const { headers } = await send(shopify(), ['orders/paid', ...flags]);
 
     expect(headers).toMatchObject({ 'x-shopify-shop-domain': 'mine.myshopify.com', 'x-shopify-test': 'true' });
+  });
+
+  it('replaces the signature with --header, and says so', async () => {
+    const { headers, notes } = await send(stripe(), ['invoice.paid', '--header', 'Stripe-Signature: t=1,v1=ab']);
+
+    expect(headers).toMatchObject({ 'stripe-signature': 't=1,v1=ab' });
+    expect(notes).toContain('--header replaces stripe-signature');
+  });
+
+  it('signs the event ID that --header gives', async () => {
+    const { headers = {}, body } = await send(standardWebhooks(), ['slip.credited', '--header', 'webhook-id: msg_1']);
+
+    expect(headers['webhook-id']).toBe('msg_1');
+    const signature = new Webhook(SECRET).sign('msg_1', new Date(Number(headers['webhook-timestamp']) * 1000), body);
+    expect(headers['webhook-signature']).toBe(signature);
+  });
+
+  it.each(['content-length: 12', 'transfer-encoding: chunked'])('ignores --header %j, and says so', async (header) => {
+    const [name = ''] = header.split(':');
+
+    const { code, headers, notes } = await send(stripe(), ['invoice.paid', '--header', header]);
+
+    expect([code, headers?.[name]]).toEqual([0, undefined]);
+    expect(notes).toContain(`${name} is ignored`);
   });
 
   it.each(['x-shopify-test', 'a b: c', 'a: b\r\nc: d'])('rejects --header %j and sends nothing', async (header) => {
