@@ -6,10 +6,11 @@
 const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 
+// Projects from `init` need 22.18, which runs TypeScript. An app with its own loader works on any 22.
 const NEEDED = 22;
 
 if (Number(process.versions.node.split('.')[0]) < NEEDED) {
-  console.error(`oncehook: the local emulator needs Node ${NEEDED} or later; this is ${process.versions.node}`);
+  console.error(`oncehook: the local emulator needs Node ${NEEDED}.18 or later; this is ${process.versions.node}`);
   process.exit(1);
 }
 

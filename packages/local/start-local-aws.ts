@@ -242,9 +242,10 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     const stopWatching = watchSecretValues({
       file: options.secretsFile,
       initial: options.secrets ?? {},
-      onChange(values) {
+      onChange(values, removed) {
         deployment.setSecretValues(values);
-        onNotice({ kind: 'reloaded', text: 'secrets reloaded' });
+        const kept = removed.map((key) => `; ${key} is no longer in the file, and keeps its last value`);
+        onNotice({ kind: 'reloaded', text: `secrets reloaded${kept.join('')}` });
       },
       onFailure: (problem) => onNotice({ kind: 'failure', text: `${problem}\nThe previous values are still in use.` }),
     });

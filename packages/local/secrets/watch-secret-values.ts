@@ -13,7 +13,8 @@ export interface SecretsWatch {
   readonly file: string;
   /** The values that the emulator started with. */
   readonly initial: SecretValues;
-  readonly onChange: (values: SecretValues) => void;
+  /** `removed` lists the keys that had a value before. */
+  readonly onChange: (values: SecretValues, removed: readonly string[]) => void;
   /** Called once for each problem, such as invalid JSON. */
   readonly onFailure: (problem: string) => void;
 }
@@ -29,8 +30,9 @@ export function watchSecretValues({ file, initial, onChange, onFailure }: Secret
     const values = withoutPlaceholders(readSecretValues(file));
     if (reported === undefined && isDeepStrictEqual(values, current)) return;
     reported = undefined;
+    const removed = Object.keys(current).filter((key) => !Object.hasOwn(values, key));
     current = values;
-    onChange(values);
+    onChange(values, removed);
   }
 
   const timer = setInterval(() => {

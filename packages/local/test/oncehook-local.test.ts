@@ -14,7 +14,7 @@ it('the emulator exits with a one-line error on Node 20', () => {
   expect({ status, stdout, stderr }).toEqual({
     status: 1,
     stdout: '',
-    stderr: 'oncehook: the local emulator needs Node 22 or later; this is 20.11.0\n',
+    stderr: 'oncehook: the local emulator needs Node 22.18 or later; this is 20.11.0\n',
   });
 });
 

@@ -56,4 +56,7 @@ it('the running emulator reloads the secrets file after each valid edit', async 
   // The instances must be stopped, because they would otherwise use the old value from their cache for five minutes.
   await vi.waitFor(() => expect(aws.instances()).toEqual([]), WAIT);
   expect(JSON.stringify(notices)).not.toMatch(/first|hush|second/);
+
+  save('{}');
+  await vi.waitFor(() => expect(noticesOf('reloaded').at(-1)?.text).toContain('app is no longer in the file'), WAIT);
 }, 60_000);
