@@ -1,7 +1,7 @@
 /** Tests the packed package with popular libraries, outside the checkout. Their servers are fakes on loopback. */
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -11,6 +11,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startCommand } from '../package/start-command.ts';
 import { usersEnvironment } from '../package/users-environment.ts';
+import { blocksOf } from '../unit/docs/pages.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const cwd = mkdtempSync(join(tmpdir(), 'oncehook-libraries-'));
@@ -105,6 +106,23 @@ describe('in the local emulator', () => {
     expect(shown).toContain('lines is not iterable');
     expect(shown).toContain(`webhooks.ts:${line}:`);
   });
+});
+
+it("the guide's hooks compile, trace every run, and report a failure but not a wait", async () => {
+  const sample = blocksOf('docs/guides/handlers.md').find(({ file }) => file === 'lambda/hooks.ts');
+  writeFileSync(join(cwd, 'hooks.ts'), sample?.code ?? '');
+  const { origin, host } = new URL(env.API_URL);
+  const types = `--types node --typeRoots "${root}/node_modules/@types"`;
+  const earlier = requests.length;
+
+  await run(`"${root}/node_modules/.bin/tsc" --noEmit --strict --skipLibCheck --module nodenext ${types} hooks.ts`);
+  await run(`SENTRY_DSN=http://key@${host}/2 OTEL_EXPORTER_OTLP_ENDPOINT=${origin} node use-hooks.ts`);
+
+  const sent = requests.slice(earlier).join('\n');
+  expect(sent.match(/(?<="type":"\w+","value":")[^"]+/g)).toEqual(['the ledger is down']);
+  expect(sent).toMatch(/"tags":\{"eventId":"evt_paid","outcome":"queued"/);
+  expect(sent.match(/"name":"paid"/g)).toHaveLength(2);
+  expect(sent.match(/"name":"refunded"/g)?.length).toBeGreaterThan(1);
 });
 
 describe('for a deployment', () => {
