@@ -26,6 +26,17 @@ it("the guide's sample test passes with its sample handler", () => {
   expect(status, stderr).toBe(0);
 });
 
+it("the guide's grants let another user change Oncehook's tables", async () => {
+  await resetDatabase(servers());
+  const prune = 'set role app_user; delete from oncehook.oncehook_events where key is null; reset role';
+  await sql('create role app_user');
+  await expect(sql(prune)).rejects.toThrow('permission denied');
+
+  await sql(sampleWith('grant usage'));
+
+  await sql(prune);
+});
+
 it.each([
   ['canceled', 'as printed', {}],
   ['pro', 'without serialize', { serialize: undefined }],

@@ -1,28 +1,54 @@
 import { describe, expect, it } from 'vitest';
 import { listCommands } from '../../../scripts/list-commands.ts';
-import { anchorOf, anchorsOf, codeOf, pages } from './pages.ts';
+import { anchorOf, anchorsOf, blocksOf, codeOf, pages, readmes } from './pages.ts';
 
 const commands = new Map(listCommands().map(({ name, command }) => [name, command]));
 
-const commandsOf = (page: string): readonly string[] =>
-  codeOf(page).flatMap((code) => /\bnpx oncehook ([a-z].*)/.exec(code)?.[1] ?? []);
+/** Matches a command in prose, which leaves out `npx oncehook`, as in `dlq redrive --all`. */
+const SHORT_FORM =
+  /^(?:oncehook )?((?:events|inbox|dlq|outbox|secret|sequence) [a-z]+\b(?! ?[:=]).*|(?:doctor|reconcile|send|start|stats|pause|resume|init|console) -.*)/;
 
-/** Whether the command, or one of its options, does not exist. */
-function isWrong(line: string): boolean {
+const commandsOf = (page: string): readonly string[] =>
+  codeOf(page).flatMap((code) => (/\bnpx oncehook ([a-z].*)/.exec(code) ?? SHORT_FORM.exec(code))?.[1] ?? []);
+
+function commandOf(line: string) {
   const [first = '', second = ''] = line.split(' ');
   const group = commands.get(`oncehook ${first}`);
-  const command =
-    group?.commands.length && /^[a-z]+$/.test(second) ? commands.get(`oncehook ${first} ${second}`) : group;
-  const known = ['--help', '--entry', ...(command?.options ?? []).map(({ long }) => long)];
-  const used = line.replaceAll(/'[^']*'/g, '').match(/(?<= )--[a-z-]+/g) ?? [];
-  return command === undefined || used.some((option) => !known.includes(option));
+  return group?.commands.length && /^[a-z]+$/.test(second) ? commands.get(`oncehook ${first} ${second}`) : group;
 }
 
-describe.each(pages)('%s', (page) => {
+/** Whether the command, one of its options, or an option's value does not exist. */
+function isWrong(line: string): boolean {
+  const command = commandOf(line);
+  const used = [...line.replaceAll(/'[^']*'/g, '').matchAll(/ (--[a-z-]+)(?= ([a-z][\w-]*)|)/g)];
+  return (
+    command === undefined ||
+    used.some(([, flag = '', value]) => {
+      const option = command.options.find(({ long }) => long === flag);
+      if (option === undefined) return !['--help', '--entry'].includes(flag);
+      return value !== undefined && option.argChoices?.includes(value) === false;
+    })
+  );
+}
+
+const lacksOption = (line: string): boolean =>
+  commandOf(line)?.options.some(({ mandatory, long = '' }) => mandatory && !line.includes(long)) === true;
+
+describe.each([...pages, ...readmes])('%s', (page) => {
   it('mentions only CLI commands and options that exist', () => {
     expect(commandsOf(page).filter(isWrong)).toEqual([]);
   });
 
+  it('gives each command in a shell sample its required options', () => {
+    const lines = blocksOf(page).flatMap(({ language, code }) =>
+      language === 'sh' ? (code.replaceAll('\\\n', '').match(/(?<=npx oncehook ).+/g) ?? []) : [],
+    );
+
+    expect(lines.filter(lacksOption)).toEqual([]);
+  });
+});
+
+describe.each(pages)('%s', (page) => {
   it('sets only context settings that exist', () => {
     const names = codeOf(page).flatMap((code) =>
       [...code.matchAll(/(?:^| )-c ([a-z]\w*)=/g)].map(([, name = '']) => name),
@@ -33,12 +59,19 @@ describe.each(pages)('%s', (page) => {
 });
 
 describe('the check of documented commands', () => {
-  it.each(['replay evt_1', 'inbox forget stripe evt_1', 'dlq redrive --everything', 'stats --since 1h'])(
-    'detects the unknown command or option in: %s',
-    (command) => {
-      expect(isWrong(command)).toBe(true);
-    },
-  );
+  it.each([
+    'replay evt_1',
+    'inbox forget stripe evt_1',
+    'dlq redrive --everything',
+    'stats --since 1h',
+    'events list --status lost',
+  ])('detects the unknown command or option in: %s', (command) => {
+    expect(isWrong(command)).toBe(true);
+  });
+
+  it('detects a missing required option', () => {
+    expect(['pause', "pause --reason 'migration'"].map(lacksOption)).toEqual([true, false]);
+  });
 
   it('finds the commands on a page', () => {
     expect(commandsOf('docs/operations/troubleshooting.md').length).toBeGreaterThan(5);

@@ -6,7 +6,7 @@ import { REASONS } from '../../../cli/dlq/select-messages.ts';
 import { defineSources } from '../../../lambda/authoring/define-sources.ts';
 import * as oncehook from '../../../lambda/oncehook.ts';
 import { attempt } from '../../../lambda/testing.ts';
-import { anchorsOf, codeOf, commandsOf, pages, root, textOf } from './pages.ts';
+import { anchorsOf, codeOf, commandsOf, pages, readmes, root, textOf } from './pages.ts';
 
 const { scripts, version } = JSON.parse(textOf('package.json'));
 
@@ -22,7 +22,7 @@ it('the documentation check detects an npm script that does not exist', () => {
   ]);
 });
 
-describe.each(pages)('%s', (page) => {
+describe.each([...pages, ...readmes])('%s', (page) => {
   it('links only to files and anchors that exist', () => {
     const links = [...textOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
     const broken = links.filter((link) => {
@@ -34,7 +34,9 @@ describe.each(pages)('%s', (page) => {
 
     expect(broken).toEqual([]);
   });
+});
 
+describe.each(pages)('%s', (page) => {
   it('names only scripts that exist', () => {
     expect(unknownScripts(textOf(page))).toEqual([]);
   });

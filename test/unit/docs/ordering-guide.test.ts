@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { defineSources, standardWebhooks } from '../../../lambda/oncehook.ts';
+import { defineSources, standardWebhooks, stripe } from '../../../lambda/oncehook.ts';
 import { testReceiver, testSchedules } from '../../../packages/local/testing.ts';
-import { sectionOf } from './pages.ts';
+import { blocksOf, sectionOf } from './pages.ts';
 
 /** Imports the first sample under a heading of the guide. */
 async function sampleUnder(heading: string) {
@@ -55,4 +55,26 @@ it('a payment and two refunds leave the same balance in every order, with duplic
       expect(receiver.parked).toEqual([]);
     },
   });
+});
+
+it('without serialize, that sample fails with the schedule that the testing guide prints', async () => {
+  const { rule } = await sampleUnder('Fetch the current state with `serialize`');
+  const type = 'customer.subscription.updated';
+  const sources = defineSources({ stripe: { provider: stripe(), on: { [type]: rule.handle } } });
+  const subscription = { id: 'sub_1' };
+  const api = vi.spyOn(globalThis, 'fetch').mockImplementation(async () => Response.json(subscription));
+  onTestFinished(() => api.mockRestore());
+
+  const run = testSchedules({
+    receiver: () => testReceiver({ sources, tables: { accounts: { partitionKey: 'id' } } }),
+    events: ['active', 'canceled'].map((status, n) => ({
+      source: 'stripe',
+      body: { id: `evt_${n + 1}`, type, data: { object: { id: 'sub_1' } } },
+      occur: () => Object.assign(subscription, { status }),
+    })),
+    check: (receiver) => expect(receiver.items('accounts')).toMatchObject([{ status: 'canceled' }]),
+  });
+
+  const printed = blocksOf('docs/guides/testing.md').find(({ language }) => language === 'text');
+  await expect(run).rejects.toThrow(printed?.code.trim() ?? expect.fail('The guide prints no schedule.'));
 });

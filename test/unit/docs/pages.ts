@@ -12,6 +12,12 @@ export const pages = [
   ...globSync('docs/**/*.md', { cwd: root }),
 ];
 
+/** The READMEs of the examples, templates and other packages, which describe projects other than this repository. */
+export const readmes = [
+  ...globSync(['examples/README.md', '{examples,cli/init,packages}/*/README.md'], { cwd: root }),
+  'scripts/oncehook-postgres.md',
+];
+
 export const generatedPages = pages.filter((page) =>
   /^docs\/reference\/(api\/|(cli|metrics|settings|tags)\.md)/.test(page),
 );
@@ -46,7 +52,7 @@ export function codeOf(page: string): readonly string[] {
     block.replaceAll('\\\n', ' ').split('\n'),
   );
   const prose = text.replaceAll(/^ *```[\s\S]*?```$/gm, '');
-  const spans = [...prose.matchAll(/`([^`]+)`/g)].map(([, span = '']) => span);
+  const spans = [...prose.matchAll(/(`+)(.+?)\1/gs)].map(([, , span = '']) => span);
   return [...blocks, ...spans].map((code) => code.replaceAll(/\s+/g, ' ').trim());
 }
 

@@ -1,0 +1,80 @@
+/** Checks the samples that no other test compiles or runs, and that no kind of sample is left unchecked. */
+import { spawnSync } from 'node:child_process';
+import { compileFunction } from 'node:vm';
+import { expect, it } from 'vitest';
+import { defineSources, forward, stripe } from '../../../lambda/oncehook.ts';
+import { blocksOf, codeOf, generatedPages, pages, rowsOf, textOf } from './pages.ts';
+
+const manual = pages.filter((page) => /^(README|docs\/(?!contributing))/.test(page) && !generatedPages.includes(page));
+const blocks = manual.flatMap((page) => blocksOf(page).map((block) => ({ page, ...block })));
+const isQuery = (code: string): boolean => /^\s*(fields|filter) /.test(code);
+
+/** The test that runs a page's samples in each language. Tests of all pages cover `ts`, `sh` and log queries. */
+const RUN_BY: Readonly<Record<string, string>> = {
+  'README.md js': 'test/unit/docs/samples.test.ts',
+  'docs/guides/bundling.md js': 'test/stack/bundling-options.test.ts',
+  'docs/guides/postgres.md js': 'test/postgres/support/guide.ts',
+  'docs/guides/postgres.md sql': 'test/postgres/support/guide.ts',
+  'docs/guides/route-checklist.md diff': 'test/postgres/ambient/checklist.test.ts',
+  'docs/guides/testing.md text': 'test/unit/docs/ordering-guide.test.ts',
+  'docs/guides/tutorial.md diff': 'test/deploy/tutorial.test.ts',
+  'docs/guides/tutorial.md js': 'test/deploy/tutorial.test.ts',
+  'docs/operations/data.md sql': 'test/postgres/support/guide.ts',
+  'docs/reference/database-clients.md js': 'test/postgres/ambient/reference.test.ts',
+};
+
+it('a test reads every kind of sample on every page', () => {
+  const kinds = blocks
+    .filter(({ language, code }) => !['ts', 'sh', 'mermaid'].includes(language) && !isQuery(code))
+    .map(({ page, language }) => `${page} ${language}`);
+
+  expect([...new Set(kinds)].toSorted()).toEqual(Object.keys(RUN_BY).toSorted());
+  for (const [kind, test] of Object.entries(RUN_BY)) expect(textOf(test)).toContain(kind.split(' ')[0]);
+});
+
+it('the shell samples are valid Bash', () => {
+  const input = blocks.flatMap(({ language, code }) => (language === 'sh' ? code : [])).join('');
+
+  expect(spawnSync('bash', ['-n'], { input, encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
+});
+
+it("each `aws dynamodb` command is an operation of DynamoDB's API, and its flags are parameters", () => {
+  const pascal = (name: string): string => name.replaceAll(/(?:^|-)(\w)/g, (_all, letter) => letter.toUpperCase());
+  const commands = manual.flatMap(codeOf).filter((code) => code.startsWith('aws dynamodb '));
+
+  expect(commands.length).toBeGreaterThan(2);
+  for (const command of commands) {
+    const operation = pascal(command.split(' ')[2] ?? '');
+    const api = textOf(`node_modules/@aws-sdk/client-dynamodb/dist-types/commands/${operation}Command.d.ts`);
+    for (const [, flag = ''] of command.matchAll(/ --(?:no-)?([a-z-]+)/g)) expect(api).toContain(` ${pascal(flag)}: `);
+  }
+});
+
+it('the log queries use only fields that the functions or the access log write', () => {
+  const known = [
+    ...rowsOf('docs/reference/metrics.md').map(([name = '']) => name.replaceAll('`', '')),
+    ...(textOf('lib/ingress/ingress.ts').match(/\w+(?=: '\$context)/g) ?? []),
+    ...'fields filter stats sort count ispresent and or in like as by desc'.split(' '),
+  ];
+  // Fields with `@` belong to CloudWatch and those of `record` to Lambda. `as` defines one.
+  const notOurs = /"[^"]*"|\/.*\/|@\w+|record\.\w+|\brequests\b/g;
+  const used = blocks.flatMap(({ code }) => (isQuery(code) && code.replaceAll(notOurs, '').match(/[a-z]\w+/gi)) || []);
+
+  expect(used).toContain('secretIndex');
+  expect(used.filter((word) => !known.includes(word))).toEqual([]);
+});
+
+it("the README's fragment defines a source that forwards", () => {
+  const fragment = blocksOf('README.md').find(({ language }) => language === 'js')?.code;
+  const { on } = compileFunction(`return { ${fragment} }`, ['forward'])(forward);
+
+  expect(defineSources({ stripe: { provider: stripe(), on } }).get('stripe')).toMatchObject({ process: 'queued' });
+});
+
+it('the TypeORM sample is the code that the NestJS application runs', () => {
+  const sample = blocks.find(({ code }) => code.includes('dataSource.initialize()'))?.code ?? '';
+  const lines = sample.replaceAll('dataSource.', '').trim().split('\n').slice(1);
+
+  expect(lines).toHaveLength(2);
+  for (const line of lines) expect(textOf('test/apps/nest.patch')).toContain(line);
+});
