@@ -28,7 +28,7 @@ export async function startOperatorServices(deps: OperatorServicesDeps): Promise
     dynamodb: await startOperatorProxy({ accessKeyId, target, tables: () => stack().tables }),
     cloudformation: await startStacksServer({ accessKeyId, stack, outputs: () => stack().outputs() }),
     logs: await startLogsServer({ accessKeyId, logs, logGroups: () => stack().logGroups }),
-    monitoring: await startMetricsServer({ accessKeyId, logs, countVisible: services.sqs.countVisible }),
+    monitoring: await startMetricsServer({ accessKeyId, logs, measureQueue: services.sqs.measure }),
     lambda: await startLambdaServer({ accessKeyId, stack, eventSources, invoke }),
   };
   for (const server of Object.values(started)) cleanup.add(() => server.close());

@@ -2,6 +2,7 @@ import type { LogFeed } from '../functions/log-feed.ts';
 import { type ServiceServer, startServiceServer } from '../gateway/service-server.ts';
 import { targetActionOf } from '../gateway/services/json-service.ts';
 import { describeMonitoringError, monitoringResponse } from '../gateway/services/monitoring.ts';
+import type { SqsServer } from '../sqs/sqs-server.ts';
 import { recordOf } from '../template/template.ts';
 import { embeddedValues } from './embedded-metrics.ts';
 import { getMetricData } from './get-metric-data.ts';
@@ -10,25 +11,23 @@ import type { Metric, MetricValue } from './metric.ts';
 export interface MetricsServerDeps {
   readonly accessKeyId: string;
   readonly logs: Pick<LogFeed, 'entries'>;
-  /** Counts a queue's visible messages, or returns `undefined` if the queue does not exist. */
-  readonly countVisible: (queueName: string) => Promise<number | undefined>;
+  readonly measureQueue: SqsServer['measure'];
 }
 
 /**
- * Serves CloudWatch's `GetMetricData`. Custom metrics come from embedded metric format log lines, and queue depth from
- * the queue's current count. All other metrics have no data points.
+ * Serves CloudWatch's `GetMetricData`. Custom metrics come from embedded metric format log lines, and a queue's depth
+ * and age from its current messages. All other metrics have no data points.
  */
-export function startMetricsServer({ accessKeyId, logs, countVisible }: MetricsServerDeps): Promise<ServiceServer> {
+export function startMetricsServer({ accessKeyId, logs, measureQueue }: MetricsServerDeps): Promise<ServiceServer> {
   async function valuesOf(metric: Metric): Promise<readonly MetricValue[]> {
-    if (metric.namespace === 'AWS/SQS') return depthOf(metric);
+    if (metric.namespace === 'AWS/SQS') return ofQueue(metric);
     return logs.entries.flatMap(({ from, fields }) => (from === 'function' ? embeddedValues(fields, metric) : []));
   }
 
-  async function depthOf({ name, dimensions }: Metric): Promise<readonly MetricValue[]> {
+  async function ofQueue({ name, dimensions }: Metric): Promise<readonly MetricValue[]> {
     const { QueueName: queueName, ...others } = dimensions;
-    if (name !== 'ApproximateNumberOfMessagesVisible' || queueName === undefined || Object.keys(others).length > 0)
-      return [];
-    const value = await countVisible(queueName);
+    if (queueName === undefined || Object.keys(others).length > 0) return [];
+    const value = await measureQueue(queueName, name);
     return value === undefined ? [] : [{ atMs: Date.now(), value }];
   }
 

@@ -16,6 +16,7 @@ import type { PolledQueue } from '../mappings/queue-mapping.ts';
 import type { StackLocation } from '../template/physical-names.ts';
 import type { QueueSpec } from '../template/queue-specs.ts';
 import { allowSqsCharacters } from './message-characters.ts';
+import { type MeasuredMessage, measureQueue } from './queue-metrics.ts';
 
 /** Hosts the stack's queues. Messages are kept in memory and lost when the emulator stops. */
 export interface SqsServer extends PolledQueue {
@@ -30,8 +31,8 @@ export interface SqsServer extends PolledQueue {
   keepTrace(messageIds: readonly string[], trace: string): void;
   /** Counts messages by queue name, including in-flight and delayed messages. Empty queues are omitted. */
   countMessages(): Promise<Readonly<Record<string, number>>>;
-  /** Counts a queue's visible messages, or returns `undefined` if the queue does not exist. */
-  countVisible(queueName: string): Promise<number | undefined>;
+  /** The current value of a queue's CloudWatch metric, or `undefined` if the queue or the metric is unknown. */
+  measure(queueName: string, metricName: string): Promise<number | undefined>;
   close(): Promise<void>;
 }
 
@@ -53,6 +54,25 @@ const COUNTS = [
   'ApproximateNumberOfMessagesDelayed',
 ] as const;
 
+interface InspectedMessage {
+  readonly sentTimestamp: number;
+  readonly approximateReceiveCount: number;
+  readonly delayUntil?: number;
+}
+
+/** The messages of a queue as fauxqs lists them, which does not count as a receive. */
+interface Inspection {
+  readonly messages: Readonly<Record<'ready' | 'delayed', readonly InspectedMessage[]>> & {
+    readonly inflight: readonly { readonly message: InspectedMessage; readonly visibilityDeadline: number }[];
+  };
+}
+
+const toMeasured = (message: InspectedMessage, visibleAtMs: number): MeasuredMessage => ({
+  sentAtMs: message.sentTimestamp,
+  visibleAtMs,
+  receives: message.approximateReceiveCount,
+});
+
 /**
  * Starts the SQS server on the loopback address. Requests must use the emulator's access key, because other users of
  * this machine can also reach the port.
@@ -68,11 +88,11 @@ export async function startSqsServer(location: StackLocation, credentials: Crede
   const traces = new Map<string, string>();
   const urlOf = (queueName: string): string => `${url}/${location.accountId}/${queueName}`;
 
-  async function count(queueName: string, names: readonly (typeof COUNTS)[number][] = COUNTS): Promise<number> {
+  async function count(queueName: string): Promise<number> {
     const { Attributes: attributes = {} } = await client.send(
-      new GetQueueAttributesCommand({ QueueUrl: urlOf(queueName), AttributeNames: [...names] }),
+      new GetQueueAttributesCommand({ QueueUrl: urlOf(queueName), AttributeNames: [...COUNTS] }),
     );
-    return names.reduce((sum, name) => sum + Number(attributes[name] ?? 0), 0);
+    return COUNTS.reduce((sum, name) => sum + Number(attributes[name] ?? 0), 0);
   }
 
   return {
@@ -131,8 +151,15 @@ export async function startSqsServer(location: StackLocation, credentials: Crede
       const counts = await Promise.all([...known].map(async (name) => [name, await count(name)] as const));
       return Object.fromEntries(counts.filter(([, messages]) => messages > 0));
     },
-    async countVisible(queueName) {
-      return known.has(queueName) ? count(queueName, ['ApproximateNumberOfMessages']) : undefined;
+    async measure(queueName, metricName) {
+      if (!known.has(queueName)) return undefined;
+      const headers = { authorization: `Credential=${credentials.accessKeyId}/` };
+      const { messages }: Inspection = (await app.inject({ url: `/_fauxqs/queues/${queueName}`, headers })).json();
+      const all = [
+        ...[...messages.ready, ...messages.delayed].map((message) => toMeasured(message, message.delayUntil ?? 0)),
+        ...messages.inflight.map(({ message, visibilityDeadline }) => toMeasured(message, visibilityDeadline)),
+      ];
+      return measureQueue(metricName, all, Date.now());
     },
     async close() {
       client.destroy();

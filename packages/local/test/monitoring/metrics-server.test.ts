@@ -23,7 +23,7 @@ beforeEach(async () => {
   server = await startMetricsServer({
     accessKeyId: 'LOCAL1',
     logs,
-    countVisible: async (queueName) => (queueName === 'dlq' ? 3 : undefined),
+    measureQueue: async (queueName, name) => (queueName === 'dlq' && name.endsWith('Visible') ? 3 : undefined),
   });
   client = clientWith('LOCAL1');
 });
@@ -163,7 +163,7 @@ describe('the emulated CloudWatch API', () => {
     });
 
     const values = await valuesOf(
-      [ofQueue('dlq', 'dlq'), ofQueue('other', 'other'), ofQueue('age', 'dlq', 'ApproximateAgeOfOldestMessage')],
+      [ofQueue('dlq', 'dlq'), ofQueue('other', 'other'), ofQueue('size', 'dlq', 'SentMessageSize')],
       now,
     );
 

@@ -1,11 +1,12 @@
 import {
   GetQueueAttributesCommand,
+  PurgeQueueCommand,
   ReceiveMessageCommand,
   SendMessageBatchCommand,
   SendMessageCommand,
   SQSClient,
 } from '@aws-sdk/client-sqs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeLostMessages } from '../../sqs/lost-messages.ts';
 import { type SqsServer, startSqsServer } from '../../sqs/sqs-server.ts';
 import { A_LOCATION } from '../fixtures/a-template.ts';
@@ -38,6 +39,32 @@ const attributesOf = async (name: string) =>
   ).Attributes;
 
 describe('the SQS server', () => {
+  it('measures each state of a queue, and leaves a message out of its age after three receives', async () => {
+    vi.useFakeTimers({ toFake: ['Date'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const [client, QueueUrl] = [clientWith(CREDENTIALS.accessKeyId), server.urlOf('measured')];
+    await server.createQueues([aQueue('measured')]);
+    await server.send('measured', 'old');
+    const ages: unknown[] = [];
+
+    for (let receives = 1; receives <= 3; receives += 1) {
+      vi.advanceTimersByTime(60_000);
+      await client.send(new ReceiveMessageCommand({ QueueUrl, VisibilityTimeout: 30, WaitTimeSeconds: 1 }));
+      ages.push(await server.measure('measured', 'ApproximateAgeOfOldestMessage'));
+    }
+    for (const DelaySeconds of [60, 60])
+      await client.send(new SendMessageCommand({ QueueUrl, MessageBody: 'new', DelaySeconds }));
+
+    const counts = ['Visible', 'NotVisible', 'Delayed'].map((state) =>
+      server.measure('measured', `ApproximateNumberOfMessages${state}`),
+    );
+    expect([ages, await Promise.all(counts)]).toEqual([
+      [60, 120, 0],
+      [0, 1, 2],
+    ]);
+    await client.send(new PurgeQueueCommand({ QueueUrl }));
+  });
+
   it('creates standard and FIFO queues with their attributes', async () => {
     const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: aQueue('dead').arn, maxReceiveCount: 5 });
 
