@@ -19,8 +19,10 @@ export interface AlarmDefinition {
   readonly metric: IMetric;
   /** The threshold. @default 1 */
   readonly atLeast?: number;
-  /** Consecutive five-minute periods at the threshold. @default 1 */
+  /** Consecutive periods of the metric, five minutes or an hour each, that must reach the threshold. @default 1 */
   readonly periods?: number;
+  /** One of the `periods` is enough. Use it for a metric that has gaps. */
+  readonly firesInAnyPeriod?: true;
   /** The threshold's unit, in the plural. */
   readonly unit: 'responses' | 'attempts' | 'errors' | 'events' | 'messages' | 'ms' | 'seconds' | 'throttles';
   /** Also fires on missing data. Use it for a metric that a healthy system reports continuously. */
@@ -39,7 +41,10 @@ const describe = (name: string, severity: AlarmDefinition['severity'], text: str
 
 export function thresholdAlarm(definition: AlarmDefinition): AlarmProps {
   const { name, severity, meaning, metric, atLeast = 1, periods = 1, unit, firesWithoutData } = definition;
-  const condition = `Fires at ${atLeast} or more ${unit} in five minutes${periods > 1 ? `, ${periods} times in a row` : ''}`;
+  const isAny = definition.firesInAnyPeriod === true;
+  const period = metric.toMetricConfig().metricStat?.period.toMinutes() === 60 ? 'an hour' : 'five minutes';
+  const repeats = isAny ? `, in any of the last ${periods} periods` : `, ${periods} times in a row`;
+  const condition = `Fires at ${atLeast} or more ${unit} in ${period}${periods > 1 ? repeats : ''}`;
   return {
     alarmDescription: describe(
       name,
@@ -50,6 +55,7 @@ export function thresholdAlarm(definition: AlarmDefinition): AlarmProps {
     threshold: atLeast,
     comparisonOperator: ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
     evaluationPeriods: periods,
+    ...(isAny && { datapointsToAlarm: 1 }),
     // SQS and Lambda report nothing for idle resources.
     treatMissingData: firesWithoutData ? TreatMissingData.BREACHING : TreatMissingData.NOT_BREACHING,
   };

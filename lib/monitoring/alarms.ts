@@ -1,11 +1,11 @@
 import { Stats } from 'aws-cdk-lib/aws-cloudwatch';
 import type { IQueue } from 'aws-cdk-lib/aws-sqs';
 import { METRICS } from '../../lambda/contract.ts';
-import type { EventHistory } from '../history/event-history.ts';
 import type { DeliveryQueues } from '../outbox/delivery-queues.ts';
 import { type Parts, usesSql } from '../parts.ts';
 import type { FunctionWithRole } from '../resources/function-with-role.ts';
 import type { AlarmDefinition } from './alarm-props.ts';
+import { eventsBacklogAlarms, historyBacklog } from './backlog.ts';
 import type { OwnMetrics } from './metrics.ts';
 
 /**
@@ -13,24 +13,6 @@ import type { OwnMetrics } from './metrics.ts';
  * that costs a dollar a day exceeds it, as does throttling that rejects real deliveries for more than a few seconds.
  */
 const MANY_REFUSED = 1000;
-
-/** The longest delay between a failed attempt and the next one. */
-const EVENTS_QUEUE_AGE_SECONDS = 3600;
-
-/**
- * Half of the events queue's 14-day retention. This needs its own alarm because `EventsQueueAge` fires throughout any
- * pause, and so cannot show that a pause has been forgotten.
- */
-const EVENTS_QUEUE_RETENTION_SECONDS = 7 * 86_400;
-
-/**
- * Half of the DLQ's 14-day retention. SQS measures retention from when a message was first sent, but reports its age
- * from when it entered the DLQ. A message that SQS moved there can already be 6.25 days old (`MAX_RECEIVES.events`),
- * and the alarm still fires before it expires.
- *
- * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
- */
-const EVENTS_DLQ_AGE_SECONDS = 7 * 86_400;
 
 /**
  * By default the sweep sends an overdue message within three minutes. Three times that long indicates a lasting
@@ -80,30 +62,7 @@ export function alarmsOf(parts: Parts, { total, highest }: OwnMetrics): readonly
       metric: events.deadLetters.metricApproximateNumberOfMessagesVisible(),
       unit: 'events',
     },
-    {
-      name: 'EventsDlqAge',
-      severity: 'high',
-      meaning: 'An event has been in the dead-letter queue for a week. SQS deletes it within another week.',
-      metric: events.deadLetters.metricApproximateAgeOfOldestMessage(),
-      atLeast: EVENTS_DLQ_AGE_SECONDS,
-      unit: 'seconds',
-    },
-    {
-      name: 'EventsQueueAge',
-      severity: 'medium',
-      meaning: 'An event has waited in the events queue for over an hour.',
-      metric: events.events.metricApproximateAgeOfOldestMessage(),
-      atLeast: EVENTS_QUEUE_AGE_SECONDS,
-      unit: 'seconds',
-    },
-    {
-      name: 'EventsQueueRetention',
-      severity: 'high',
-      meaning: 'An event has been in the events queue for a week. SQS deletes it within another week.',
-      metric: events.events.metricApproximateAgeOfOldestMessage(),
-      atLeast: EVENTS_QUEUE_RETENTION_SECONDS,
-      unit: 'seconds',
-    },
+    ...eventsBacklogAlarms(events, highest),
     {
       name: 'Failed',
       // The event is queued, or its provider was asked to retry. If the retries fail too, `Parked` fires.
@@ -256,15 +215,6 @@ const databaseUnavailable = (total: OwnMetrics['total']): AlarmDefinition => ({
   unit: 'attempts',
   // A failover usually ends within one period.
   periods: 2,
-});
-
-const historyBacklog = ({ queue }: EventHistory): AlarmDefinition => ({
-  name: 'HistoryBacklog',
-  severity: 'medium',
-  meaning: 'History writes have been failing for 15 minutes. Events are still processed.',
-  metric: queue.metricApproximateAgeOfOldestMessage(),
-  atLeast: 900,
-  unit: 'seconds',
 });
 
 const historyOverdue = (highest: OwnMetrics['highest']): AlarmDefinition => ({

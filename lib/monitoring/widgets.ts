@@ -3,12 +3,12 @@ import {
   type GraphWidgetProps,
   type IWidget,
   LogQueryWidget,
-  MathExpression,
   SingleValueWidget,
   Stats,
 } from 'aws-cdk-lib/aws-cloudwatch';
 import { LOG_FIELDS, METRICS, OUTCOME_MESSAGE } from '../../lambda/contract.ts';
 import { type Parts, usesSql } from '../parts.ts';
+import { oldestEventAge, waitingMessages } from './backlog.ts';
 import type { OwnMetrics } from './metrics.ts';
 
 const HEIGHT = 6;
@@ -73,26 +73,11 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
         ...(usesSql(parts) && { right: [total(METRICS.databaseUnavailable)] }),
       }),
       graph(8, 'Events queue: waiting events and oldest age', {
-        left: [
-          new MathExpression({
-            label: 'Waiting',
-            expression: 'ready + hidden + delayed',
-            usingMetrics: {
-              ready: events.metricApproximateNumberOfMessagesVisible(),
-              // A failed event's message is hidden until its next attempt.
-              hidden: events.metricApproximateNumberOfMessagesNotVisible(),
-              delayed: events.metricApproximateNumberOfMessagesDelayed(),
-            },
-          }),
-        ],
-        right: [events.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
+        left: [waitingMessages(events)],
+        right: [oldestEventAge(events, highest)],
         rightYAxis: SECONDS,
       }),
-      graph(8, 'Events DLQ: depth and age', {
-        left: [deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
-        right: [deadLetters.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
-        rightYAxis: SECONDS,
-      }),
+      graph(8, 'Events DLQ: depth', { left: [deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })] }),
     ],
 
     // Incoming events and their outcomes.
@@ -171,10 +156,9 @@ export function widgetsOf(parts: Parts, metrics: OwnMetrics): readonly (readonly
               left: [total(METRICS.delivered)],
               right: [total(METRICS.deliveryFailed)],
             }),
-            graph(8, 'Targets: oldest message and DLQ depth', {
-              left: [deliveries.queues.deliveries.metricApproximateAgeOfOldestMessage({ label: 'Oldest' })],
+            graph(8, 'Targets: waiting messages and DLQ depth', {
+              left: [waitingMessages(deliveries.queues.deliveries)],
               right: [deliveries.queues.deadLetters.metricApproximateNumberOfMessagesVisible({ label: 'DLQ' })],
-              leftYAxis: SECONDS,
             }),
           ],
         ]),

@@ -21,7 +21,6 @@ const alarm = (name: string) => {
 };
 
 const MINUTE_MS = 60_000;
-const DAY = 86_400;
 
 /** For each alarm, one period of data points that must not fire it and one that must. */
 const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; readonly firing: readonly number[] }>> = {
@@ -29,9 +28,6 @@ const PERIODS: Readonly<Record<string, { readonly quiet: readonly number[]; read
   ManyRefused: { quiet: [300, 300, 300, 99], firing: [300, 300, 300, 100] },
   Parked: { quiet: [], firing: [1] },
   EventsDlq: { quiet: [0, 0, 0, 0, 0], firing: [0, 0, 1, 0, 0] },
-  EventsDlqAge: { quiet: [7 * DAY - 120, 7 * DAY - 60], firing: [7 * DAY - 60, 7 * DAY] },
-  EventsQueueAge: { quiet: [3500, 3599], firing: [3540, 3600] },
-  EventsQueueRetention: { quiet: [7 * DAY - 120, 7 * DAY - 60], firing: [7 * DAY - 60, 7 * DAY] },
   Failed: { quiet: [], firing: [1] },
   ReceiveErrors: { quiet: [0, 0, 0], firing: [0, 0, 1] },
   ReceiveThrottles: { quiet: [0, 0, 0], firing: [0, 0, 1] },

@@ -4,7 +4,7 @@ import type { Template } from 'aws-cdk-lib/assertions';
 import { describe, expect, it } from 'vitest';
 import { METRICS, SOURCE_DIMENSION } from '../../lambda/contract.ts';
 import { aStack, DELIVERING, EVERYTHING, RECONCILING } from './a-stack.ts';
-import { onlyResource, queue, resourcesOfType } from './template.ts';
+import { onlyResource, resourcesOfType } from './template.ts';
 
 interface Widget {
   readonly type: string;
@@ -90,7 +90,6 @@ describe('the dashboard', () => {
       ['Events queue', 'ApproximateNumberOfMessagesDelayed'],
       ['Events queue', 'ApproximateAgeOfOldestMessage'],
       ['Events DLQ', 'ApproximateNumberOfMessagesVisible'],
-      ['Events DLQ', 'ApproximateAgeOfOldestMessage'],
       ['Outbox', 'ApproximateNumberOfMessagesVisible'],
       ['Outbox', 'ApproximateNumberOfMessagesVisible'],
     ]);
@@ -170,10 +169,10 @@ interface Alarm {
   readonly Dimensions?: readonly { readonly Name: string; readonly Value: unknown }[];
 }
 
-/** The alarms on a single metric, by name. */
+/** The alarms on a single metric and period, by name. `backlog-alarms.test.ts` covers those on waiting messages. */
 const alarms = new Map<string, Alarm>(
   Object.values(resourcesOfType(template, 'AWS::CloudWatch::Alarm'))
-    .filter(({ Properties }) => Properties.Metrics === undefined)
+    .filter(({ Properties }) => Properties.Metrics === undefined && Properties.EvaluationPeriods === 1)
     .map(({ Properties }) => [Properties.AlarmDescription.split('.')[0], Properties]),
 );
 
@@ -217,21 +216,9 @@ describe('a flood or a throttled delivery', () => {
   });
 });
 
-describe('an event in the events DLQ', () => {
-  it("fires a second alarm after half of the DLQ's retention", () => {
-    const retention = queue(template, 'RetriesQueuesDeadLetters').Properties.MessageRetentionPeriod;
-
-    expect(alarms.get('EventsDlqAge')?.Threshold).toBe(7 * 86_400);
-    expect(alarms.get('EventsDlqAge')?.Threshold).toBe(retention / 2);
-  });
-});
-
 describe('the alarms on AWS metrics', () => {
   it.each([
     ['EventsDlq', 'AWS/SQS', 'ApproximateNumberOfMessagesVisible', 1, 'QueueName', /^RetriesQueuesDeadLetters/],
-    ['EventsDlqAge', 'AWS/SQS', 'ApproximateAgeOfOldestMessage', 604_800, 'QueueName', /^RetriesQueuesDeadLetters/],
-    ['EventsQueueAge', 'AWS/SQS', 'ApproximateAgeOfOldestMessage', 3600, 'QueueName', /^RetriesQueuesQueue/],
-    ['EventsQueueRetention', 'AWS/SQS', 'ApproximateAgeOfOldestMessage', 604_800, 'QueueName', /^RetriesQueuesQueue/],
     ['DispatchIteratorAge', 'AWS/Lambda', 'IteratorAge', 3_600_000, 'FunctionName', { Ref: /^OutboxDispatchFunction/ }],
     ['EventsInFlight', 'AWS/SQS', 'ApproximateNumberOfMessagesNotVisible', 80_000, 'QueueName', /^RetriesQueuesQueue/],
     ['ConsumerInFlight', 'AWS/SQS', 'ApproximateNumberOfMessagesNotVisible', 80_000, 'QueueName', /^OutboxQueuesQueue/],
@@ -292,9 +279,6 @@ describe('every alarm', () => {
       'ManyRefused',
       'Parked',
       'EventsDlq',
-      'EventsDlqAge',
-      'EventsQueueAge',
-      'EventsQueueRetention',
       'Failed',
       'ReceiveErrors',
       'ReceiveThrottles',

@@ -17,7 +17,7 @@ export interface TemplateAlarm {
 }
 
 export interface Shown {
-  /** The alarms on a single metric. */
+  /** The alarms on a single metric and period. */
   readonly alarms: readonly TemplateAlarm[];
   /** The metrics on the dashboard, including the inputs of its math expressions. */
   readonly onDashboard: readonly Metric[];
@@ -30,7 +30,7 @@ export function readShown(template: Template, place: { readonly region: string; 
   const body = JSON.parse(resolver.text(dashboard?.properties['DashboardBody'], 'DashboardBody'));
   return {
     alarms: resourcesOf(template, 'AWS::CloudWatch::Alarm')
-      .filter(({ properties }) => properties['Metrics'] === undefined)
+      .filter(({ properties }) => properties['Metrics'] === undefined && properties['EvaluationPeriods'] === 1)
       .map(({ logicalId, properties }) =>
         readAlarm(recordOf(resolver.resolve(properties, logicalId)), template.stackName),
       ),
@@ -41,10 +41,7 @@ export function readShown(template: Template, place: { readonly region: string; 
 }
 
 function readAlarm(properties: Readonly<Record<string, unknown>>, stackName: string): TemplateAlarm {
-  const [operator, periods, points] = ['ComparisonOperator', 'EvaluationPeriods', 'DatapointsToAlarm'].map(
-    (name) => properties[name],
-  );
-  if (operator !== 'GreaterThanOrEqualToThreshold' || periods !== 1 || points !== undefined) {
+  if (properties['ComparisonOperator'] !== 'GreaterThanOrEqualToThreshold') {
     throw new Error(`unsupported kind of alarm: ${JSON.stringify(properties)}`);
   }
   return {

@@ -1,0 +1,104 @@
+/**
+ * Measures how long messages wait. SQS's `ApproximateAgeOfOldestMessage` is not enough: it ignores a message that has
+ * been received three times, by retries or by `dlq list`, and it restarts whenever the worker sends a message again.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
+ */
+import { Duration } from 'aws-cdk-lib';
+import { type IMetric, MathExpression, Stats } from 'aws-cdk-lib/aws-cloudwatch';
+import type { IQueue } from 'aws-cdk-lib/aws-sqs';
+import { METRICS } from '../../lambda/contract.ts';
+import type { EventHistory } from '../history/event-history.ts';
+import type { AlarmDefinition } from './alarm-props.ts';
+import type { OwnMetrics } from './metrics.ts';
+
+/** The longest delay between a failed attempt and the next one. */
+const EVENTS_QUEUE_AGE_SECONDS = 3600;
+
+/** The worker sees a waiting event at least every 15 minutes, so one of this many periods has its age. */
+const AGE_PERIODS = 4;
+
+/**
+ * Half of a queue's 14-day retention, and the longest time that an alarm can evaluate. SQS counts retention from when a
+ * message was first sent. One that SQS moved to the DLQ can already be 6.25 days old (`MAX_RECEIVES.events`), and the
+ * alarm still fires before it expires.
+ *
+ * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/setting-up-dead-letter-queue-retention.html
+ */
+const HOURS_OF_A_WEEK = 7 * 24;
+const HOURLY = { period: Duration.hours(1) };
+
+/** The age of the oldest event in seconds. SQS sees those that no worker has received, and the worker sees the rest. */
+export const oldestEventAge = (queue: IQueue, highest: OwnMetrics['highest']): IMetric =>
+  new MathExpression({
+    label: 'Oldest',
+    expression: 'MAX([unreceived, handledMs / 1000])',
+    usingMetrics: { unreceived: queue.metricApproximateAgeOfOldestMessage(), handledMs: highest(METRICS.queuedAgeMs) },
+  });
+
+/** The messages in a queue. It adds averages, because maximums would count a message once for each state it was in. */
+export function waitingMessages(queue: IQueue): IMetric {
+  const average = { statistic: Stats.AVERAGE };
+  return new MathExpression({
+    label: 'Waiting',
+    expression: 'ready + hidden + delayed',
+    usingMetrics: {
+      ready: queue.metricApproximateNumberOfMessagesVisible(average),
+      hidden: queue.metricApproximateNumberOfMessagesNotVisible(average),
+      delayed: queue.metricApproximateNumberOfMessagesDelayed(average),
+    },
+  });
+}
+
+/** The alarms for events that wait too long in the events queue or its DLQ. */
+export const eventsBacklogAlarms = (
+  { events, deadLetters }: Readonly<Record<'events' | 'deadLetters', IQueue>>,
+  highest: OwnMetrics['highest'],
+): readonly AlarmDefinition[] => [
+  {
+    name: 'EventsDlqAge',
+    severity: 'high',
+    meaning: 'The dead-letter queue has not been empty for a week. SQS deletes an event after two weeks.',
+    // The maximum, because a command that reads the DLQ hides its messages for a while.
+    metric: deadLetters.metricApproximateNumberOfMessagesVisible(HOURLY),
+    unit: 'events',
+    periods: HOURS_OF_A_WEEK,
+  },
+  {
+    name: 'EventsQueueAge',
+    severity: 'medium',
+    meaning: 'An event has waited in the events queue for over an hour.',
+    metric: oldestEventAge(events, highest),
+    atLeast: EVENTS_QUEUE_AGE_SECONDS,
+    unit: 'seconds',
+    periods: AGE_PERIODS,
+    firesInAnyPeriod: true,
+  },
+  {
+    // `EventsQueueAge` fires throughout any pause, and so cannot show that a pause has been forgotten.
+    name: 'EventsQueueRetention',
+    severity: 'high',
+    meaning: 'The worker has not caught up with the events queue for a week. SQS deletes an event after two weeks.',
+    // The minimum, because a busy queue has messages in every hour.
+    metric: events.metricApproximateNumberOfMessagesVisible({ ...HOURLY, statistic: Stats.MINIMUM }),
+    unit: 'events',
+    periods: HOURS_OF_A_WEEK,
+  },
+];
+
+export const historyBacklog = ({ queue }: EventHistory): AlarmDefinition => ({
+  name: 'HistoryBacklog',
+  severity: 'medium',
+  meaning: 'History writes have been failing for 15 minutes. Events are still processed.',
+  // Large batches always go through this queue, so its messages count only while none is being finished.
+  metric: new MathExpression({
+    expression: 'IF(FILL(deleted, 0) == 0, ready + hidden, 0)',
+    usingMetrics: {
+      deleted: queue.metricNumberOfMessagesDeleted(),
+      ready: queue.metricApproximateNumberOfMessagesVisible(),
+      hidden: queue.metricApproximateNumberOfMessagesNotVisible(),
+    },
+  }),
+  unit: 'messages',
+  periods: 3,
+});

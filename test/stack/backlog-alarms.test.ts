@@ -1,0 +1,176 @@
+/** Runs backlogs through the functions, and evaluates the synthesized alarms on the metrics that SQS would report. */
+import { describe, expect, it } from 'vitest';
+import { createTelemetry } from '../../lambda/adapters/telemetry/telemetry.ts';
+import { days, hours, seconds } from '../../lambda/core/time.ts';
+import { defineSources, hmac } from '../../lambda/oncehook.ts';
+import type { Metric, MetricValue } from '../../packages/local/monitoring/metric.ts';
+import { measureQueue } from '../../packages/local/sqs/queue-metrics.ts';
+import { LOCAL_ACCOUNT_ID, LOCAL_REGION } from '../../packages/local/template/physical-names.ts';
+import { createResolver } from '../../packages/local/template/resolver.ts';
+import { resourcesOf } from '../../packages/local/template/resource-types.ts';
+import { parseTemplate, recordOf } from '../../packages/local/template/template.ts';
+import { firesAt } from '../support/alarm-over-time.ts';
+import { createReceiver, DEAD_LETTERS, EVENTS, type Receiver } from '../support/receiver.ts';
+import { valuesIn } from '../support/shown-metrics.ts';
+import { collectWrittenLines } from '../support/written-lines.ts';
+import { aHistory, HISTORY_QUEUE } from '../unit/history/a-history.ts';
+import { aStack } from './a-stack.ts';
+
+const { stack, template: synthesized } = aStack({ context: { history: true } });
+const template = parseTemplate(synthesized.toJSON(), { stackName: stack.stackName, directory: '' });
+const resolver = createResolver(template, { region: LOCAL_REGION, accountId: LOCAL_ACCOUNT_ID });
+const alarms = resourcesOf(template, 'AWS::CloudWatch::Alarm').map(({ logicalId, properties }) =>
+  recordOf(resolver.resolve(properties, logicalId)),
+);
+const [MINUTE, HALF_HOUR] = [seconds(60), seconds(1800)];
+const written = collectWrittenLines();
+
+/** Samples a receiver's queues and log lines while its clock advances. */
+function watch({ clock, queues }: Pick<Receiver, 'clock' | 'queues'>) {
+  const sample = () => ({
+    atMs: clock.now(),
+    lines: written.splice(0).map((line) => JSON.parse(line)),
+    messages: new Map([EVENTS, DEAD_LETTERS, HISTORY_QUEUE].map((url) => [url, queues.messages(url)])),
+  });
+  const samples: ReturnType<typeof sample>[] = [];
+
+  const valuesOf = (metric: Metric): readonly MetricValue[] =>
+    samples.flatMap(({ atMs, lines, messages }, n) => {
+      const { QueueName: name } = metric.dimensions;
+      if (name === undefined) return valuesIn(lines, metric).map(({ value }) => ({ atMs, value }));
+      const url = /History/.test(name) ? HISTORY_QUEUE : /DeadLetters/.test(name) ? DEAD_LETTERS : EVENTS;
+      const [before = [], now = []] = [samples[n - 1]?.messages.get(url), messages.get(url)];
+      if (metric.name === 'NumberOfMessagesDeleted')
+        return [{ atMs, value: before.filter(({ id }) => !now.some((each) => each.id === id)).length }];
+      const measured = now.map(({ sentAt, visibleAt, receives }) => ({
+        sentAtMs: sentAt,
+        visibleAtMs: visibleAt,
+        receives,
+      }));
+      return [{ atMs, value: measureQueue(metric.name, measured, atMs) ?? Number.NaN }];
+    });
+
+  return {
+    async pass(duration: number, step: number, act: () => unknown = () => {}): Promise<void> {
+      for (let elapsed = 0; elapsed < duration; elapsed += step) {
+        clock.advance(step);
+        await act();
+        samples.push(sample());
+      }
+    },
+    fires(name: string): boolean {
+      const alarm = alarms.find((each) => each['AlarmName'] === `${stack.stackName}-${name}`);
+      if (alarm === undefined) throw new Error(`there is no alarm ${name}`);
+      return firesAt(alarm, valuesOf, clock.now());
+    },
+  };
+}
+
+describe('EventsDlqAge', () => {
+  it('fires after a week, although the DLQ was listed three times, and clears once it is empty', async () => {
+    const h = await aHistory({ isOff: true });
+    const { pass, fires } = watch(h);
+    await h.deliver('e1', 'broken');
+    for (let n = 0; n < 3; n += 1) h.queues.receive(DEAD_LETTERS, 0);
+
+    await pass(days(7) - hours(1), HALF_HOUR);
+    expect(fires('EventsDlqAge')).toBe(false);
+    await pass(hours(1), HALF_HOUR);
+    expect(fires('EventsDlqAge')).toBe(true);
+    h.redrive();
+    await pass(hours(1), HALF_HOUR);
+    expect(fires('EventsDlqAge')).toBe(false);
+  });
+});
+
+describe('EventsQueueRetention', () => {
+  it('fires a week into a pause that began after three receives of a message', async () => {
+    const h = await aHistory({ isOff: true });
+    const { pass, fires } = watch(h);
+    await h.deliver('e1', 'paid', {}, 'queued');
+    for (let n = 0; n < 3; n += 1) h.queues.receive(EVENTS, 0);
+
+    await pass(days(7) - hours(1), HALF_HOUR);
+    expect(fires('EventsQueueRetention')).toBe(false);
+    await pass(hours(1), HALF_HOUR);
+    expect(fires('EventsQueueRetention')).toBe(true);
+  });
+
+  it('stays quiet for a queue that has messages in every hour and is drained in between', async () => {
+    const { queues, clock } = await aHistory({ isOff: true });
+    const { pass, fires } = watch({ queues, clock });
+
+    await pass(days(8), HALF_HOUR, () => {
+      const [message] = queues.messages(EVENTS);
+      return message === undefined ? queues.put(EVENTS, '{}') : queues.delete(EVENTS, message.id);
+    });
+
+    expect(fires('EventsQueueRetention')).toBe(false);
+  });
+});
+
+describe('EventsQueueAge', () => {
+  it('fires throughout an outage that lasts over an hour, and clears after it', async () => {
+    let isDown = true;
+    const paid = async (): Promise<void> => {
+      if (isDown) throw new Error('the API is down');
+    };
+    const provider = hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true });
+    const sources = defineSources({ shop: { provider, retryFor: hours(20), on: { paid } } });
+    const telemetry = createTelemetry(`Oncehook/${stack.stackName}`, 'events-queue');
+    const receiver = await createReceiver(sources, { shop: ['s'] }, undefined, undefined, { telemetry });
+    const { pass, fires } = watch(receiver);
+    await receiver.sendSigned('shop', { body: JSON.stringify({ id: 'e1', type: 'paid' }) });
+
+    await pass(59 * MINUTE, MINUTE, receiver.workAll);
+    expect(fires('EventsQueueAge')).toBe(false);
+    for (let n = 0; n < 12; n += 1) {
+      await pass(7 * MINUTE, MINUTE, receiver.workAll);
+      expect(fires('EventsQueueAge')).toBe(true);
+    }
+    isDown = false;
+    await pass(90 * MINUTE, MINUTE, receiver.workAll);
+    expect(fires('EventsQueueAge')).toBe(false);
+  });
+
+  it('fires an hour into a pause, when the worker reports nothing', async () => {
+    const h = await aHistory({ isOff: true });
+    const { pass, fires } = watch(h);
+    await h.deliver('e1', 'paid', {}, 'queued');
+
+    await pass(59 * MINUTE, MINUTE);
+    expect(fires('EventsQueueAge')).toBe(false);
+    await pass(MINUTE, MINUTE);
+    expect(fires('EventsQueueAge')).toBe(true);
+  });
+});
+
+describe('HistoryBacklog', () => {
+  it('fires once history writes have failed for 15 minutes, and clears when they succeed', async () => {
+    const h = await aHistory();
+    const { pass, fires } = watch(h);
+    const work = () => h.workAll(HISTORY_QUEUE);
+    h.setOutage(true);
+    await h.deliver('e1');
+
+    await pass(10 * MINUTE, MINUTE, work);
+    expect(fires('HistoryBacklog')).toBe(false);
+    await pass(5 * MINUTE, MINUTE, work);
+    expect(fires('HistoryBacklog')).toBe(true);
+    h.setOutage(false);
+    await pass(hours(1), MINUTE, work);
+    expect(fires('HistoryBacklog')).toBe(false);
+  });
+
+  it('stays quiet while large batches keep passing through the history queue', async () => {
+    const { queues, clock } = await aHistory();
+    const { pass, fires } = watch({ queues, clock });
+
+    await pass(20 * MINUTE, MINUTE, () => {
+      for (const { id } of queues.messages(HISTORY_QUEUE)) queues.delete(HISTORY_QUEUE, id);
+      queues.put(HISTORY_QUEUE, '{}');
+    });
+
+    expect(fires('HistoryBacklog')).toBe(false);
+  });
+});

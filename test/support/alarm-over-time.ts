@@ -1,0 +1,54 @@
+/** Evaluates a template's alarm as CloudWatch does, including metric math and several periods. */
+import type { Metric, MetricValue } from '../../packages/local/monitoring/metric.ts';
+import { statisticOf } from '../../packages/local/monitoring/statistic.ts';
+import { listOf, recordOf } from '../../packages/local/template/template.ts';
+
+type Properties = Readonly<Record<string, unknown>>;
+
+/** The metric math functions that the alarms use, for one period. `NaN` is a missing data point. */
+const FUNCTIONS = {
+  MAX: (values: readonly number[]): number => values.filter(Number.isFinite).toSorted((a, b) => b - a)[0] ?? Number.NaN,
+  FILL: (value: number, filler: number): number => (Number.isNaN(value) ? filler : value),
+  IF: (condition: boolean, then: number, otherwise: number): number => (condition ? then : otherwise),
+};
+
+/** Whether an alarm that does not fire on missing data fires at `nowMs`. Its references must be resolved. */
+export function firesAt(
+  alarm: Properties,
+  valuesOf: (metric: Metric) => readonly MetricValue[],
+  nowMs: number,
+): boolean {
+  const queries = listOf(alarm['Metrics']).map(recordOf);
+  const single = { Id: 'only', MetricStat: { Metric: alarm, Stat: alarm['Statistic'], Period: alarm['Period'] } };
+  const inputs = (queries.length === 0 ? [single] : queries.filter((query) => 'MetricStat' in query)).map(
+    ({ Id, MetricStat }) => {
+      const { Metric, Stat, Period } = recordOf(MetricStat);
+      const statistic = statisticOf(String(Stat));
+      if (statistic === undefined) throw new Error(`unsupported statistic: ${Stat}`);
+      return {
+        id: String(Id),
+        statistic,
+        periodMs: Number(Period) * 1000,
+        values: valuesOf(metricOf(recordOf(Metric))),
+      };
+    },
+  );
+  const expression = queries.find((query) => 'Expression' in query)?.['Expression'] ?? single.Id;
+  const evaluate = new Function(...Object.keys(FUNCTIONS), ...inputs.map(({ id }) => id), `return ${expression}`);
+  const periods = Number(alarm['EvaluationPeriods']);
+  const breaching = Array.from({ length: periods }, (_, n) => {
+    const points = inputs.map(({ statistic, periodMs, values }) => {
+      const within = values.filter(({ atMs }) => Math.floor((nowMs - atMs) / periodMs) === n);
+      return within.length === 0 ? Number.NaN : statistic(within.map(({ value }) => value));
+    });
+    return evaluate(...Object.values(FUNCTIONS), ...points);
+  }).filter((value) => value >= Number(alarm['Threshold']));
+  return breaching.length >= Number(alarm['DatapointsToAlarm'] ?? periods);
+}
+
+const metricOf = ({ Namespace, MetricName, Dimensions }: Properties): Metric => ({
+  namespace: String(Namespace),
+  name: String(MetricName),
+  dimensions: Object.fromEntries(listOf(Dimensions).map((each) => [recordOf(each)['Name'], recordOf(each)['Value']])),
+  unit: undefined,
+});
