@@ -49,28 +49,38 @@ export interface HistoryCost {
   readonly dollars: number;
 }
 
-export async function measureCost(path: 'inline' | 'ignored' | 'queued'): Promise<HistoryCost> {
+/** @param path `duplicate` is a second delivery of a queued event, which stores nothing more. */
+export async function measureCost(path: 'inline' | 'ignored' | 'queued' | 'duplicate'): Promise<HistoryCost> {
   const store = createHistoryStore();
   const stored = (): Item => structuredClone([...store.table(HISTORY_CONFIG.table).rows.values()][0] ?? {});
   let writeUnits = 0;
   let readUnits = 0;
   const dynamodb = clientOf((action, input) => {
     const before = stored();
-    const output = store.run(action, input);
-    // Count every read as a cost of history, because these code paths read no items when history is off.
-    if (action === 'GetItem') readUnits += 'ConsistentRead' in input ? 1 : 0.5;
-    else if ('TableName' in input && input.TableName === HISTORY_CONFIG.table) writeUnits += unitsOf(before, stored());
-    return output;
+    try {
+      return store.run(action, input);
+    } finally {
+      // Count every read as a cost of history, because these code paths read no items when history is off.
+      if (action === 'GetItem') readUnits += 'ConsistentRead' in input ? 1 : 0.5;
+      // A write whose condition fails is billed too.
+      else if ('TableName' in input && input.TableName === HISTORY_CONFIG.table)
+        writeUnits += unitsOf(before, stored());
+    }
   });
 
   const body = anInvoice(path === 'ignored' ? 'invoice.sent' : 'invoice.paid');
-  await deliver(body, path === 'queued' ? 'queued' : 'inline', dynamodb);
+  await deliver(body, path === 'queued' || path === 'duplicate' ? 'queued' : 'inline', dynamodb);
+  if (path === 'duplicate') {
+    [writeUnits, readUnits] = [0, 0];
+    await deliver(body, 'queued', dynamodb);
+  }
   const item = stored();
   if (item[HISTORY.ttlAttribute] === undefined || item['tag1'] === undefined)
     throw new Error('the event was not recorded');
 
   const entries = INDEXES.map((name) => entryOf(item, name)).filter((entry) => entry !== undefined);
-  const bytes = [item, ...entries].reduce((sum, each) => sum + itemSize(each) + OVERHEAD_BYTES, 0);
+  const added = path === 'duplicate' ? [] : [item, ...entries];
+  const bytes = added.reduce((sum, each) => sum + itemSize(each) + OVERHEAD_BYTES, 0);
   const dollars =
     writeUnits * PRICE.millionWrites + readUnits * PRICE.millionReads + ((bytes * 1e6) / 2 ** 30) * PRICE.gibMonth;
   return { gzippedBytes: gzipSync(body).length, writeUnits, dollars };

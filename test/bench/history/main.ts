@@ -8,7 +8,7 @@ const row = (...cells: readonly string[]): void => console.log(`| ${cells.join('
 console.log();
 row('Event history', 'Budget', 'Measured');
 row('---', '---', '---');
-for (const path of ['inline', 'ignored', 'queued'] as const) {
+for (const path of ['inline', 'ignored', 'queued', 'duplicate'] as const) {
   const { dollars, writeUnits, gzippedBytes } = await measureCost(path);
   const events = `a million ${path} events of 3 KB (${gzippedBytes} bytes gzipped), two tags, 30 days`;
   row(events, '≤ $4', `$${dollars.toFixed(2)} (${writeUnits} write units each)`);
