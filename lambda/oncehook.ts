@@ -21,6 +21,7 @@ export {
   type ConsumerWork,
   type MessageHandler,
   onceConsumer,
+  type TopicHandlers,
 } from './authoring/once-consumer.ts';
 export { type Tables, tables } from './authoring/tables.ts';
 export type { HandlerWarning } from './core/event-warning.ts';
@@ -41,6 +42,7 @@ export type { HandlerOptions, Hooks, Outcome, OutcomeEvent, Strictness } from '.
 export type { GetInput, GetOutput, QueryInput, QueryOutput } from './core/handler/reads.ts';
 export type { StandardSchema } from './core/handler/standard-schema.ts';
 export type { Stored } from './core/handler/stored.ts';
+export type { Topics } from './core/handler/topics.ts';
 export { type DurationMs, hours } from './core/time.ts';
 export { forward } from './entry/forward.ts';
 export type { ForwardOptions } from './forward/options.ts';

@@ -15,6 +15,7 @@ export type { PrepareWork, SqlConsumerWork, SqlPhases, SqlWork } from './postgre
 export { toJsonb } from './postgres/jsonb.ts';
 export { nestInterceptor } from './postgres/route/nest-interceptor.ts';
 export type { RouteOptions } from './postgres/route/options.ts';
+export type { PostgresWithTopics } from './postgres/topic-consumer.ts';
 export { afterCommit } from './postgres/transaction/after-commit.ts';
 export type { Database, SqlQuery, SqlRow, TransactionOptions } from './postgres/transaction/database.ts';
 export { outsideTransaction } from './postgres/transaction/outside-transaction.ts';

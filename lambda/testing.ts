@@ -3,6 +3,7 @@
  */
 import type { TableReader } from './adapters/dynamodb/table-reader.ts';
 import type { Consumer } from './authoring/once-consumer.ts';
+import { topicsOf } from './authoring/topic-map.ts';
 import { messageRule } from './consume/message-rule.ts';
 import {
   type AttributeValue,
@@ -164,7 +165,7 @@ export interface MessageSample<Payload> {
   readonly payload: Payload;
   /** @default 'test#sample#1' */
   readonly id?: string;
-  /** @default 'sample' */
+  /** @default the consumer's topic if its map has only one, and otherwise 'sample' */
   readonly topic?: string;
   readonly group?: string;
 }
@@ -177,7 +178,7 @@ export interface MessageSample<Payload> {
  */
 export const attemptMessage = <Payload>(
   consumer: Consumer<Payload>,
-  { payload, id = 'test#sample#1', topic = 'sample', group }: MessageSample<Payload>,
+  { payload, id = 'test#sample#1', topic = defaultTopic(consumer), group }: MessageSample<Payload>,
   options: AttemptOptions = {},
 ): Promise<Attempt> =>
   attempt(
@@ -189,6 +190,11 @@ export const attemptMessage = <Payload>(
     { body: payload, id, type: topic, source: OUTBOX_SOURCE },
     options,
   );
+
+function defaultTopic({ handle }: Consumer): string {
+  const [first = 'sample', ...others] = topicsOf(handle)?.keys() ?? [];
+  return others.length === 0 ? first : 'sample';
+}
 
 const readerOf = ({ items = {} }: AttemptOptions): TableReader => ({
   get: async ({ table, key }) =>

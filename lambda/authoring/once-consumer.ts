@@ -1,10 +1,12 @@
 import type { HandlerAnswer, JsonValue, Work } from '../core/handler/handler.ts';
 import type { HandlerOptions } from '../core/handler/hooks.ts';
+import type { ConsumedPayloads, NotAFunction } from '../core/handler/topics.ts';
 import { anyThat, choiceOf, optional, readOptions } from '../core/options.ts';
 import type { DurationMs } from '../core/time.ts';
 import { UserError } from '../core/user-error.ts';
 import { RETRY_FOR } from './retry-for.ts';
 import { STRICTNESS } from './strictness.ts';
+import { routeByTopic, topicProblems } from './topic-map.ts';
 
 /** An outbox message, as passed to a consumer. */
 export interface ConsumedMessage<Payload = JsonValue> {
@@ -26,6 +28,11 @@ export type MessageHandler<Payload = JsonValue> = (
   message: ConsumedMessage<Payload>,
   work: ConsumerWork,
 ) => HandlerAnswer;
+
+/** A consumer's handlers by topic. Declare `Topics` to have the topics and payloads checked. */
+export type TopicHandlers = {
+  readonly [Topic in keyof ConsumedPayloads]?: MessageHandler<ConsumedPayloads[Topic]>;
+} & NotAFunction;
 
 /**
  * Options of a consumer. They include those of `defineSources`, so one object can serve both. The hooks see a message as
@@ -66,20 +73,38 @@ const OPTIONS = {
  * After five attempts, or when `retryFor` ends, a message moves to the outbox dead-letter queue; `Permanent` moves it there
  * immediately. `RetryLater` waits up to 12 hours at a time, and in total 24 hours or a longer `retryFor`.
  *
+ * @param handlers A message of a topic that is not listed is parked as `no-handler`.
  * @example
- * export const consumer = onceConsumer<Receipt>(async (message, work) => {
- *   await work.step('receipt-mail', (key) => mailer.sendReceipt({ ...message.payload, idempotencyKey: key }));
- * });
- * @throws UserError if `handle` is not a function or an option is invalid.
+ * export const consumer = onceConsumer({ 'receipt.requested': sendReceipt }, { retryFor: hours(20), strict: true });
+ * @throws UserError if a handler is not a function or an option is invalid.
  */
+export function onceConsumer(
+  handlers: TopicHandlers,
+  options?: ConsumerOptions,
+): Consumer<ConsumedPayloads[keyof ConsumedPayloads]>;
+/** Creates a consumer whose one function receives the messages of every topic. */
 export function onceConsumer<Payload = JsonValue>(
   handle: MessageHandler<Payload>,
-  options: ConsumerOptions = {},
-): Consumer<Payload> {
-  if (typeof handle !== 'function') {
-    throw new UserError('onceConsumer takes a function: onceConsumer(async (message, work) => { … })');
+  options?: ConsumerOptions,
+): Consumer<Payload>;
+export function onceConsumer(given: MessageHandler<never> | TopicHandlers, options: ConsumerOptions = {}): Consumer {
+  if (typeof given !== 'function' && !isTopicMap(given)) {
+    throw new UserError(
+      "onceConsumer takes a function, or a map with at least one topic: onceConsumer({ 'receipt.requested': async (message, work) => { … } })",
+    );
   }
-  const { problems } = readOptions(options, OPTIONS);
+  const problems = [
+    ...(typeof given === 'function' ? [] : topicProblems(given)),
+    ...readOptions(options, OPTIONS).problems,
+  ];
   if (problems.length > 0) throw new UserError(problems.map((problem) => `consumer: ${problem}`).join('\n'));
-  return { ...options, handle };
+  return { ...options, handle: typeof given === 'function' ? given : routeByTopic(Object(given)) };
 }
+
+/** An object with `handle` is an event's rule or another consumer, passed by mistake. */
+const isTopicMap = (given: unknown): boolean =>
+  typeof given === 'object' &&
+  given !== null &&
+  !Array.isArray(given) &&
+  Object.keys(given).length > 0 &&
+  !('handle' in given);

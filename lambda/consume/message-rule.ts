@@ -1,8 +1,11 @@
 import type { ConsumerOptions, MessageHandler } from '../authoring/once-consumer.ts';
+import { noHandlerFor, topicsOf } from '../authoring/topic-map.ts';
+import { summarise } from '../core/failure.ts';
 import type { Handler, SourceRule } from '../core/handler/handler.ts';
 import { isRetryLater, RetryLater } from '../core/handler/handler-errors.ts';
 import { storeOf } from '../core/handler/store-of.ts';
 import type { MessageName } from '../core/outbox/outbox-row.ts';
+import type { Store } from '../process/store.ts';
 
 /**
  * The maximum visibility timeout of SQS.
@@ -13,10 +16,13 @@ const LONGEST_WAIT_SECONDS = 12 * 3600;
 
 /** Wraps a consumer in the rule that `processEvent` runs for one message. */
 export function messageRule<Payload>(
-  consume: MessageHandler<Payload>,
+  consumer: MessageHandler<Payload>,
   name: MessageName,
   options: ConsumerOptions = {},
 ): SourceRule<Payload> {
+  const topics = topicsOf(consumer);
+  const consume = topics === undefined ? consumer : topics.get(name.topic);
+  if (consume === undefined) return noHandlerRule(name.topic);
   const toHandler =
     (run: MessageHandler<Payload>): Handler<Payload> =>
     async ({ body }, work) => {
@@ -41,4 +47,17 @@ export function messageRule<Payload>(
     retryFor: options.retryFor,
     onConditionFailed: options.onConditionFailed ?? 'fail',
   };
+}
+
+/**
+ * Parks a message whose topic has no handler. It is claimed first, so that a message which was applied before its
+ * handler was removed is still a duplicate, and so that a parked one has an inbox row.
+ */
+function noHandlerRule<Payload>(topic: string): SourceRule<Payload> {
+  const error = noHandlerFor(topic);
+  const oncehookStore: Store = {
+    findEarlierCommit: async () => undefined,
+    runOnce: async () => ({ verdict: { kind: 'park', reason: 'no-handler', error: summarise(error) } }),
+  };
+  return { handle: Object.assign(() => Promise.reject(error), { oncehookStore }) };
 }

@@ -13,6 +13,7 @@ import type { SqlConsumerWork, SqlPhases, SqlWork } from './handler/types.ts';
 import { createNodeRoute } from './route/node-route.ts';
 import type { RouteOptions } from './route/options.ts';
 import { createRoute } from './route/route.ts';
+import { isTopicMap, type PostgresWithTopics } from './topic-consumer.ts';
 import { createConnection } from './transaction/connection.ts';
 import type { Database } from './transaction/database.ts';
 import { DEFAULT_SCHEMA } from './transaction/schema.ts';
@@ -135,7 +136,7 @@ const OPTIONS = {
 export function postgres<Tx>(
   connect: () => Database<Tx> | Promise<Database<Tx>>,
   options: PostgresOptions = {},
-): PostgresWithRoutes<Tx> {
+): PostgresWithTopics<Tx> & PostgresWithRoutes<Tx> {
   if (typeof connect !== 'function') {
     throw new UserError('postgres() takes a function that returns an adapter: postgres(() => fromPg(new Pool()))');
   }
@@ -156,10 +157,15 @@ export function postgres<Tx>(
       oncehookStore: { ...createPostgresStore(connection, prune, decodePhases(definition)), checkHealth },
     });
   };
+  const consumer = (definition: object, options?: ConsumerOptions) => {
+    if (!isTopicMap(definition)) return onceConsumer(handler(definition), options);
+    const handlers = Object.entries(definition).map(([topic, each]) => [topic, handler(each)]);
+    return onceConsumer(Object.fromEntries(handlers), options);
+  };
   const routeDeps = { connection, clock: systemClock, chance: systemChance, log: console };
   return {
     handler,
-    consumer: (definition: object, options?: ConsumerOptions) => onceConsumer(handler(definition), options),
+    consumer,
     route: (route, options) => createRoute(routeDeps, route, options),
     nodeRoute: (route, options) => createNodeRoute(routeDeps, route, options),
     override: connection.override,

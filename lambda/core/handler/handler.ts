@@ -3,6 +3,7 @@ import type { DurationMs } from '../time.ts';
 import type { GetInput, GetOutput, QueryInput, QueryOutput } from './reads.ts';
 import type { StandardSchema } from './standard-schema.ts';
 import type { IfConverted, Stored } from './stored.ts';
+import type { Payloads } from './topics.ts';
 import type { LowLevelUpdate, TransactWriteItem } from './transact-write-item.ts';
 
 export type { TransactWriteItem };
@@ -20,6 +21,8 @@ export type JsonValue =
 /** A handler's result. It is converted as by `JSON.stringify` and stored on the inbox row, up to 4 KB. */
 // biome-ignore lint/suspicious/noExplicitAny: only an index signature of `any` accepts interfaces and class instances
 export type HandlerResult = { readonly [key: string]: any };
+
+type EmittedPayloads = Payloads<JsonValue | HandlerResult>;
 
 /** A verified webhook event. */
 export interface WebhookEvent<Body = unknown> {
@@ -93,12 +96,17 @@ export interface Work {
   /**
    * Adds a message to the transactional outbox. It is sent only after the commit succeeds.
    *
+   * @param topic Any name, or one of those declared in `Topics`.
    * @param payload Serialized as by `JSON.stringify`; a `bigint` keeps all its digits.
    * @param options With `outboxFifo`, messages of one `group` are consumed one at a time. They can still arrive out of
    * order, so include a version in the payload if order matters.
    * @throws OncehookError `INVALID_WORK` if the payload is circular or the message exceeds 400 KB.
    */
-  emit(topic: string, payload: JsonValue | HandlerResult, options?: { readonly group?: string }): void;
+  emit<Topic extends keyof EmittedPayloads>(
+    topic: Topic,
+    payload: EmittedPayloads[Topic],
+    options?: { readonly group?: string },
+  ): void;
   /**
    * Makes a remote call and records its result. Retries get the recorded result instead of calling again.
    *

@@ -5,6 +5,7 @@ import type { PoolClient } from 'pg';
 import { afterAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { parseJson } from '../../../lambda/core/encoding/json.ts';
 import type { Hooks } from '../../../lambda/core/handler/hooks.ts';
+import { isSqlHandler } from '../../../lambda/core/handler/sql-handler.ts';
 import { type Consumer, defineSources, type Handler, standardWebhooks } from '../../../lambda/oncehook.ts';
 import { type Database, fromDrizzle, fromKysely, fromPglite, postgres, toJsonb } from '../../../lambda/postgres.ts';
 import { testReceiver } from '../../../packages/local/testing.ts';
@@ -53,6 +54,26 @@ it('runs a pg handler and consumer once each', async () => {
   });
 
   expect((await deliverTwice(record, { consumer })).log).toEqual(['evt_1', 'receipt sent']);
+});
+
+it("runs the SQL handler of each message's topic, and parks any other topic", async () => {
+  const handler = db.handler(async (_event, work) => {
+    for (const topic of ['plain', 'prepared', 'other']) work.emit(topic, topic);
+  });
+  const consumer = db.consumer({
+    plain: async ({ payload }, work) => void (await work.tx.query('insert into log values ($1)', [payload])),
+    prepared: {
+      prepare: ({ payload }) => `${payload} first`,
+      apply: async (_message, work, entry: string) =>
+        void (await work.tx.query('insert into log values ($1)', [entry])),
+    },
+  });
+
+  const { log, parked } = await deliverTwice(handler, { consumer });
+
+  expect(log).toEqual(['plain', 'prepared first']);
+  expect(parked).toMatchObject([{ type: 'other', reason: 'no-handler' }]);
+  expect(isSqlHandler(consumer.handle)).toBe(true);
 });
 
 it('runs a Kysely handler', async () => {

@@ -1,0 +1,27 @@
+import type { ConsumedMessage, Consumer, ConsumerOptions } from '../authoring/once-consumer.ts';
+import type { HandlerAnswer } from '../core/handler/handler.ts';
+import type { ConsumedPayloads, NotAFunction } from '../core/handler/topics.ts';
+import type { SqlConsumerWork, SqlPhases } from './handler/types.ts';
+
+type TopicHandler<Tx, Payload, Prepared> =
+  | ((message: ConsumedMessage<Payload>, work: SqlConsumerWork<Tx>) => HandlerAnswer)
+  | SqlPhases<ConsumedMessage<Payload>, SqlConsumerWork<Tx>, Prepared>;
+
+/** The map form of `db.consumer`. It is separate from `Postgres`, so that existing implementations of that still compile. */
+export interface PostgresWithTopics<Tx> {
+  /**
+   * Creates an outbox consumer with a SQL handler for each topic. A message of another topic is parked as `no-handler`.
+   * In a topic's `{ prepare, apply }`, annotate the last parameter of `apply`, whose type is not inferred.
+   */
+  consumer(
+    handlers: {
+      // biome-ignore lint/suspicious/noExplicitAny: each topic has its own result of `prepare`
+      readonly [Topic in keyof ConsumedPayloads]?: TopicHandler<Tx, ConsumedPayloads[Topic], any>;
+    } & NotAFunction & { readonly prepare?: never; readonly apply?: never },
+    options?: Omit<ConsumerOptions, 'onConditionFailed'>,
+  ): Consumer<ConsumedPayloads[keyof ConsumedPayloads]>;
+}
+
+/** Whether the argument of `db.consumer` is a map of topics, and not one handler. */
+export const isTopicMap = (definition: unknown): boolean =>
+  typeof definition === 'object' && definition !== null && !('prepare' in definition) && !('apply' in definition);
