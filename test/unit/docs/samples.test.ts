@@ -13,6 +13,7 @@ const isQuery = (code: string): boolean => /^\s*(fields|filter) /.test(code);
 const RUN_BY: Readonly<Record<string, string>> = {
   'README.md js': 'test/unit/docs/samples.test.ts',
   'docs/guides/bundling.md js': 'test/stack/bundling-options.test.ts',
+  'docs/guides/frameworks.md js': 'test/postgres/prisma/nest.test.ts',
   'docs/guides/postgres.md js': 'test/postgres/support/guide.ts',
   'docs/guides/postgres.md sql': 'test/postgres/support/guide.ts',
   'docs/guides/route-checklist.md diff': 'test/postgres/ambient/checklist.test.ts',
