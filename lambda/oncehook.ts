@@ -39,6 +39,7 @@ export type {
 } from './core/handler/handler.ts';
 export { Permanent, RetryLater } from './core/handler/handler-errors.ts';
 export type { HandlerOptions, Hooks, Outcome, OutcomeEvent, Strictness } from './core/handler/hooks.ts';
+export type { RateLimit } from './core/handler/rate-limit.ts';
 export type { GetInput, GetOutput, QueryInput, QueryOutput } from './core/handler/reads.ts';
 export type { StandardSchema } from './core/handler/standard-schema.ts';
 export type { Stored } from './core/handler/stored.ts';

@@ -1,6 +1,7 @@
 import { QueryCommand, ScanCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { buildClear, buildCreateCleared, buildPark } from '../../lambda/adapters/dynamodb/build-operator-writes.ts';
 import { decodeListed, decodeRecord } from '../../lambda/adapters/dynamodb/inbox-record.ts';
+import { SLOTS_STATUS } from '../../lambda/adapters/dynamodb/rate-buckets.ts';
 import { createReadRecords } from '../../lambda/adapters/dynamodb/read-records.ts';
 import { itemOf } from '../../lambda/adapters/dynamodb/send-commit.ts';
 import { isConditionFailed } from '../../lambda/adapters/dynamodb/translate-error.ts';
@@ -9,7 +10,10 @@ import { ATTENTION_SHARDS, INBOX } from '../../lambda/contract.ts';
 import { encodeItem } from '../../lambda/core/encoding/attribute-value.ts';
 import type { InboundEvent } from '../../lambda/core/event.ts';
 import type { HistoryEntry, InboxRecord, ListedRow } from '../../lambda/core/inbox/inbox-record.ts';
+import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
+import type { EpochMs } from '../../lambda/core/time.ts';
 import { createOperatorTable, type DynamoTable } from './operator-table.ts';
+import { type SlotWait, slotWaitsOf } from './slot-waits.ts';
 
 /** How many rows to read concurrently for a page of the attention index, which contains only their keys. */
 const READS_AT_ONCE = 10;
@@ -20,6 +24,9 @@ const PAGE_KEYS = 100;
 /** The statuses that the attention index covers. */
 export type AttentionStatus = 'failed' | 'parked';
 
+/** The table also holds the buckets of rate limits. */
+const isRow = ({ id }: WireItem): boolean => id?.S?.startsWith(BUCKET_PREFIX) !== true;
+
 export type OperatorInbox = ReturnType<typeof createOperatorInbox>;
 
 /** Inbox operations for operator commands. Every method throws a UserError if DynamoDB fails. */
@@ -28,7 +35,12 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
   const { ask, get, scan, size } = createOperatorTable(dynamoTable);
   const readRecords = createReadRecords(client, table);
 
-  const queryAttention = (status: AttentionStatus, shard: number, from?: WireItem, limit = PAGE_KEYS) =>
+  const queryAttention = (
+    status: AttentionStatus | typeof SLOTS_STATUS,
+    shard: number,
+    from?: WireItem,
+    limit = PAGE_KEYS,
+  ) =>
     ask('Query', () =>
       client.send(
         new QueryCommand({
@@ -121,9 +133,24 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
       const found = await ask('BatchGetItem', () => Promise.all(pages.map((keys) => readRecords(keys))));
       return { rows: found.flatMap((rows) => [...rows.values()]), isComplete };
     },
+    /** The events that wait for a slot of a rate limit, by source. They are not failed, and may have no row. */
+    async slotWaits(now: EpochMs): Promise<readonly SlotWait[]> {
+      const buckets: WireItem[] = [];
+      let from: WireItem | undefined;
+      do {
+        const { Items = [], LastEvaluatedKey } = await queryAttention(SLOTS_STATUS, 0, from);
+        const keys = Items.flatMap(({ id }) => (id === undefined ? [] : [{ id }]));
+        for (let n = 0; n < keys.length; n += READS_AT_ONCE) {
+          const items = await Promise.all(keys.slice(n, n + READS_AT_ONCE).map((key) => get(key, false)));
+          buckets.push(...items.filter((item) => item !== undefined));
+        }
+        from = LastEvaluatedKey;
+      } while (from !== undefined);
+      return slotWaitsOf(buckets, now);
+    },
     /** All rows, a page at a time and in no order. */
     async *scan(): AsyncIterable<readonly ListedRow[]> {
-      for await (const items of scan()) yield items.map(decodeListed);
+      for await (const items of scan()) yield items.filter(isRow).map(decodeListed);
     },
     /** Up to `limit` rows that follow the row `afterKey`, in no order. `lastKey` is absent on the last page. */
     scanPage: (
@@ -135,7 +162,7 @@ export function createOperatorInbox(dynamoTable: DynamoTable) {
         const { Items = [], LastEvaluatedKey } = await client.send(
           new ScanCommand({ TableName: table, Limit: limit, ...from }),
         );
-        return { rows: Items.map(decodeListed), lastKey: LastEvaluatedKey?.['id']?.S };
+        return { rows: Items.filter(isRow).map(decodeListed), lastKey: LastEvaluatedKey?.['id']?.S };
       }),
     size,
     /**

@@ -148,6 +148,7 @@ export const REASONS: Readonly<Record<ParkReason | 'unreadable', true>> = {
   operator: true,
   permanent: true,
   'possibly-applied': true,
+  'rate-limited': true,
   receives: true,
   replaced: true,
   'retry-later-too-long': true,

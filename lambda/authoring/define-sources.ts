@@ -17,6 +17,7 @@ import { isWildcard } from '../core/wildcard.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 import { forwardingOf } from './forwarding.ts';
 import { withOrderPeers } from './order-peers.ts';
+import { limitOf, RATE_LIMIT } from './rate-limit.ts';
 import { REPAIRS, repairProblems, withRepairRules } from './repairs.ts';
 import { RETRY_FOR } from './retry-for.ts';
 import { hookProblems, RULE_OPTIONS, ruleProblems } from './rule-problems.ts';
@@ -77,6 +78,7 @@ const OPTIONS = {
   process: optional(choiceOf('inline', 'queued')),
   onFailure: oneOf('own-retry', 'ask-provider'),
   retryFor: RETRY_FOR,
+  rateLimit: RATE_LIMIT,
   olderThanWindow: oneOf('park', 'process', 'drop'),
   unhandled: oneOf('ignore', 'park'),
   quietAfter: optional(wholeHours(LONGEST_QUIET)),
@@ -137,13 +139,14 @@ export function defineSources(
     }
     found.push(...repairProblems(definition.repairs, entryProblems));
     if (values !== undefined) {
-      const rules = rulesOf(definition, forRules);
+      const rules = rulesOf(name, definition, forRules);
       const isForwarding = [...rules.values()].some(({ handle }) => forwardingOf(handle) !== undefined);
       const {
         on: _,
         repairs,
         retryFor: _inRules,
-        process = isForwarding ? 'queued' : defaultProcess(values.provider),
+        rateLimit,
+        process = isForwarding || rateLimit !== undefined ? 'queued' : defaultProcess(values.provider),
         ...options
       } = values;
       const source = { ...options, name, process, onOutcome, rules };
@@ -154,7 +157,11 @@ export function defineSources(
       // wrong for a source that forwards.
       found.push(...(unforwardable.length > 0 ? new Set(unforwardable) : conflictsIn(source)));
       found.push(...typeAsIdProblems(source));
-      const repairRulesOf = (on: typeof definition.on) => rulesOf({ ...definition, on }, forRules);
+      if (rateLimit !== undefined && values.process === 'inline')
+        found.push(
+          "rateLimit queues the source's events. Remove process: 'inline', or set rateLimit on some rules only",
+        );
+      const repairRulesOf = (on: typeof definition.on) => rulesOf(name, { ...definition, on }, forRules);
       if (found.length === 0) defined.set(name, withRepairRules(source, repairs, repairRulesOf));
     }
     problems.push(...found.map((problem) => `source ${JSON.stringify(name)}: ${problem}`));
@@ -187,14 +194,17 @@ function copyRule(rule: EventRule<never>): EventRule<never> {
 }
 
 const rulesOf = (
-  { provider, on, retryFor }: SourceDefinition<Readonly<Record<string, never>>>,
+  source: string,
+  { provider, on, retryFor, rateLimit }: SourceDefinition<Readonly<Record<string, never>>>,
   { around, strict, ignoreWarnings }: HandlerOptions,
 ): Source['rules'] =>
   new Map(
     Object.entries(on).map(([type, entry]) => {
       const given: SourceRule<never> =
         typeof entry === 'function' ? { handle: entry } : { ...copyRule(entry), name: type };
-      const timed = retryFor === undefined ? given : { ...given, retryFor: given.retryFor ?? retryFor };
+      const limit = limitOf(source, rateLimit, type, given);
+      const limited = limit === undefined ? given : { ...given, limit };
+      const timed = retryFor === undefined ? limited : { ...limited, retryFor: given.retryFor ?? retryFor };
       const rule = forwardingOf(timed.handle)?.bind(timed, provider) ?? timed;
       const { version } = provider;
       const inherited = { ...(version && { version }), ...(around && { around }), ...(strict && { strict }) };
@@ -208,7 +218,11 @@ function conflictsIn({ provider, process, onFailure, publicUrl, rules }: Source)
   if (process === 'inline' && !provider.redelivers) {
     problems.push(`process 'inline' would lose events: ${provider.name} does not retry deliveries`);
   }
-  if (process === 'queued' && onFailure === 'ask-provider') {
+  if (onFailure === 'ask-provider' && [...rules.values()].some((rule) => rule.limit !== undefined)) {
+    problems.push(
+      "rateLimit cannot be combined with onFailure 'ask-provider': it queues events, which acknowledges them",
+    );
+  } else if (process === 'queued' && onFailure === 'ask-provider') {
     problems.push("onFailure 'ask-provider' needs process 'inline': a queued event is acknowledged before it can fail");
   }
   if (onFailure === 'ask-provider' && [...rules.values()].some((rule) => rule.retryFor !== undefined)) {

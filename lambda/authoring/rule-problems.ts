@@ -1,4 +1,5 @@
 import { anyThat, type OptionRule, oneOf, optional, readOptions } from '../core/options.ts';
+import { hasHelperNamedRateLimit, RATE_LIMIT } from './rate-limit.ts';
 import { RETRY_FOR } from './retry-for.ts';
 import { STRICTNESS } from './strictness.ts';
 
@@ -11,7 +12,8 @@ export function ruleProblems(entry: unknown): readonly string[] {
   if (typeof entry !== 'object' || entry === null || Array.isArray(entry)) return ['needs a handler'];
   const order: unknown = Reflect.get(entry, 'order');
   const inOrder = order === undefined ? [] : readOptions(order, ORDER).problems;
-  return [...readOptions(entry, RULE).problems, ...inOrder.map((problem) => `order: ${problem}`)];
+  const options = hasHelperNamedRateLimit(entry) ? { ...RULE, rateLimit: optional(ANYTHING) } : RULE;
+  return [...readOptions(entry, options).problems, ...inOrder.map((problem) => `order: ${problem}`)];
 }
 
 const FUNCTION = anyThat('a function of the event', (given): given is object => typeof given === 'function');
@@ -29,6 +31,7 @@ const RULE = {
   order: optional(ANYTHING),
   serialize: optional(FUNCTION),
   retryFor: RETRY_FOR,
+  rateLimit: RATE_LIMIT,
   onConditionFailed: oneOf('fail', 'rerun'),
   schema: optional(anyThat('a Standard Schema, with ~standard.validate', isStandardSchema)),
 };

@@ -1,5 +1,6 @@
 import type { EventRule, Handler, SourceRule, WebhookEvent } from '../core/handler/handler.ts';
 import type { Hooks } from '../core/handler/hooks.ts';
+import type { RateLimit } from '../core/handler/rate-limit.ts';
 import type { DurationMs } from '../core/time.ts';
 import type { AnyPreset } from '../providers/engine/preset.ts';
 
@@ -46,7 +47,7 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
    * `inline` runs the handler before responding. `queued` responds as soon as the event is in SQS, and the worker runs
    * the handler.
    *
-   * @default `queued` if a rule uses `forward`, or the provider never retries, sends batches or times out within 5 seconds; otherwise `inline`
+   * @default `queued` with `rateLimit`, if a rule uses `forward`, or if the provider never retries, sends batches or times out within 5 seconds; otherwise `inline`
    */
   readonly process?: 'inline' | 'queued';
   /**
@@ -64,6 +65,15 @@ export interface SourceDefinition<Bodies extends Readonly<Record<string, unknown
    * @default park after `maxAttempts`
    */
   readonly retryFor?: DurationMs;
+  /**
+   * Queues the source's events and limits their rate, to protect an application or an API's quota. The rules share the
+   * limit, except those that have their own.
+   *
+   * @example rateLimit: { perSecond: 2, key: (event) => event.headers['x-shopify-shop-domain'] }
+   * @default no limit
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: the rules have different body types, so `key` declares the fields that it reads
+  readonly rateLimit?: RateLimit<any> | undefined;
   /**
    * How to treat an event that has no inbox row and may be older than the dedup window: park it for an operator, process
    * it at the risk of a second effect, or drop it.

@@ -8,7 +8,7 @@ export { type FailureSummary, MAX_ERROR_CHARACTERS, summarise } from './failure.
 
 /** Why an event was sent to the events queue. */
 export type QueuedBecause =
-  /** Its source has `process: 'queued'`, and so responds before processing. */
+  /** Its source has `process: 'queued'`, or its rule has a rate limit, so the response precedes processing. */
   | 'by-choice'
   /** It has no handler, and its source parks unhandled events. The worker does the parking. */
   | 'no-handler'
@@ -48,6 +48,8 @@ export type ParkReason =
   | 'not-sent'
   /** It is a repair, and a replay has replaced the application that it corrects. */
   | 'replaced'
+  /** It waited for the slots of its rate limit for seven days. */
+  | 'rate-limited'
   /** An operator ran `events park`. */
   | 'operator'
   /** No source of that name is defined any more. */

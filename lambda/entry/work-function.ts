@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { createRateBuckets } from '../adapters/dynamodb/rate-buckets.ts';
 import { isHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createDeadLetters, createEventsQueue } from '../adapters/sqs/events-queue.ts';
 import { createMessageVisibility } from '../adapters/sqs/message-visibility.ts';
@@ -9,6 +10,7 @@ import { dedupWindow } from '../core/inbox/dedup-window.ts';
 import { isRetryMessage } from '../core/queue/retry-message.ts';
 import type { Environment } from '../environment.ts';
 import type { Serve, WorkParts } from '../function-parts.ts';
+import { createAdmit } from '../work/admit.ts';
 import { createRecoveries } from '../work/early-retry.ts';
 import { createExtraAttempt } from '../work/extra-attempt.ts';
 import { createOpenEnvelope } from '../work/open-envelope.ts';
@@ -37,6 +39,7 @@ export function createWorkFunction(config: Environment<'work'>, parts: WorkParts
     open: createOpenEnvelope(parts.bodies),
     visibility: createMessageVisibility(sqs, config.eventsQueueUrl, telemetry),
     recoveries: parts.recoveries ?? createRecoveries(),
+    admit: createAdmit({ clock, chance, telemetry, buckets: createRateBuckets(parts.dynamodb, config.inboxTable) }),
     processEvent: history?.wrap(apply) ?? apply,
     omitDiscarded: history?.omitDiscarded,
     ...(history !== undefined && { recordOutcomes: history.recordOutcomes, onUnclaimed: history.onUnclaimed }),

@@ -112,7 +112,7 @@ function adviceForStatus(status: number, names: RouteNames): string {
     case 415:
       return "The route does not accept the provider's content type or encoding. Check its body parser.";
     case 429:
-      return `A rate limit was exceeded. Exempt the route from it, or lower workConcurrency. ${SEE_HOSTS}`;
+      return `A rate limit was exceeded. Set the source's rateLimit below it, or exempt the route. ${SEE_HOSTS}`;
     case 502:
     case 503:
     case 504:

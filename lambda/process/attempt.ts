@@ -137,6 +137,7 @@ async function check(store: Store, attempt: Attempt): Promise<Verdict | undefine
   const conflict = await checkRepair(attempt);
   if (conflict !== undefined) return conflict;
   if (ambiguity !== undefined) return { kind: 'park', reason: 'ambiguous-id', error: ambiguity };
+  if (attempt.context.parkAs !== undefined) return { kind: 'park', ...attempt.context.parkAs };
   if (hasAttemptLeft(claim, attempt.context, deps.maxAttempts)) return undefined;
   const [reason, error] = exhaustedAttempts(claim);
   return { kind: 'park', reason, error };

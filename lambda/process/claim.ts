@@ -100,6 +100,7 @@ export async function claim(
     isExtra: options.isExtra,
     redrivenAt: options.message?.isRedrive === true ? options.message.sentAt : undefined,
     resendsUnconfirmed: options.message?.resendsUnconfirmed,
+    ...(options.message?.slotWaitSince !== undefined && { slotWait: { from: options.message.slotWaitSince, to: now } }),
   };
   const unproven = !options.ignoreAge && mayBeForgotten(event, now, deps.window);
   const giveUpAt = Math.min(
@@ -198,6 +199,18 @@ function afterWrite(wanted: WantedClaim, result: WriteResult, origin: RowOrigin,
   }
 }
 
+/**
+ * Moves the start of the retry period, so that a wait for a slot uses none of `retryFor`. Any part of the wait before the
+ * last failure is left out, because the attempt of another message may have counted it.
+ */
+function retryPeriodStart(
+  { failingSince, failedAt = epochMs(0) }: InboxRow,
+  { slotWait }: WantedClaim,
+): EpochMs | undefined {
+  if (failingSince === undefined || slotWait === undefined) return failingSince;
+  return plus(failingSince, Math.max(0, slotWait.to - Math.max(slotWait.from, failedAt)));
+}
+
 const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin, released?: InboxRow): Step => ({
   kind: 'claimed',
   fromLapsed: origin === 'lapsed',
@@ -208,7 +221,7 @@ const claimedBy = (wanted: WantedClaim, row: InboxRow, origin: RowOrigin, releas
     failures: row.failures,
     lastError: row.lastError,
     // A redrive or replay resets the counts, which restarts the retry period.
-    failingSince: row.failures > 0 ? row.failingSince : undefined,
+    failingSince: row.failures > 0 ? retryPeriodStart(row, wanted) : undefined,
     retryUntil: row.retryUntil,
     // The extra attempt of `events retry` does not change the time of the next scheduled retry.
     ...(wanted.isExtra === true && { nextAttemptAt: row.nextAttemptAt, scheduledBy: row.scheduledBy }),

@@ -41,6 +41,8 @@ export interface EventContext {
   readonly caller: Caller;
   /** An operator forced the redrive, accepting that the event may have been applied before. */
   readonly force?: boolean | undefined;
+  /** Parks the event without running its handler, unless it has already been applied. */
+  readonly parkAs?: { readonly reason: ParkReason; readonly error: FailureSummary } | undefined;
   /** Starts once per claim, runs alongside the handler and is awaited before the commit. Must not reject. */
   readonly onClaimed?: ((claim: Claim) => Promise<void>) | undefined;
   /** Receives the result of each request that forwards the event. Absent without history. */

@@ -114,9 +114,10 @@ export async function park(
   error: FailureSummary,
 ): Promise<EventOutcome> {
   // The handler did not run if the event was claimed only to be parked.
-  const counts = hasAttemptLeft(claim, context, deps.maxAttempts)
-    ? countedAsFailure(claim, context, deps.clock.now())
-    : uncounted(claim);
+  const counts =
+    context.parkAs === undefined && hasAttemptLeft(claim, context, deps.maxAttempts)
+      ? countedAsFailure(claim, context, deps.clock.now())
+      : uncounted(claim);
   try {
     // The stack stays on the inbox row: a dead letter needs its space for the payload.
     await context.park(reason, { name: error.name, message: error.message });

@@ -24,7 +24,7 @@ import type { ProcessEvent } from '../process/process-event.ts';
 import { type RetryDelayDeps, retryDelay } from '../process/retry-delay.ts';
 import type { IdentifiedDelivery } from './identify.ts';
 import { repeatedEntry } from './repeated-entry.ts';
-import { isKeptWithoutRule, isWanted, ruleFor } from './rule-for.ts';
+import { isKeptWithoutRule, isWanted, ruleFor, toFirstEnvelope } from './rule-for.ts';
 import { redeliveryInfo } from './whole-delivery.ts';
 
 export interface ReceiveEventsDeps extends Pick<RetryDelayDeps, 'chance' | 'retryAfterSeconds'> {
@@ -76,9 +76,15 @@ export async function receiveEvents(
   const events = whole.body === undefined ? usable : [...usable, whole];
   if (source.process === 'queued') return queueEvents(deps, source, events, whole, queued('by-choice'), report);
 
-  const { kept = [], others = [] } = Object.groupBy(events, (event) =>
-    isKeptWithoutRule(source, event) ? 'kept' : 'others',
-  );
+  const {
+    kept = [],
+    limited = [],
+    others = [],
+  } = Object.groupBy(events, (event) => {
+    if (isKeptWithoutRule(source, event)) return 'kept';
+    return ruleFor(source, event)?.limit === undefined ? 'others' : 'limited';
+  });
+  if (limited.length > 0) await queueEvents(deps, source, limited, whole, queued('by-choice'), report);
   if (kept.length > 0) await queueEvents(deps, source, kept, whole, queued('no-handler'), report);
   return workOnEvents(deps, source, others, whole, invocation, report);
 }
@@ -131,7 +137,7 @@ async function queueEvents(
   // The worker finds the unusable entries again when it splits the batch.
   const isWhole = wanted.includes(whole) || (wanted.length > 0 && events.length > MAX_OWN_MESSAGES);
   const sent = isWhole ? [whole] : wanted;
-  const accepted = await deps.events.sendAll(sent.map(toEnvelope));
+  const accepted = await deps.events.sendAll(sent.map((event) => toFirstEnvelope(source, event)));
 
   const duration = between(begun, deps.clock.now());
   const outcomes = new Map(sent.map((event, n) => [event, accepted[n] === true ? whenQueued : NOT_QUEUED]));

@@ -1,6 +1,8 @@
 import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
+import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
+import { tenantOf } from '../core/queue/tenant.ts';
 import { longestWildcard } from '../core/wildcard.ts';
 import { typesAt } from '../providers/engine/read-location.ts';
 import { wholeDeliveryRule } from './whole-delivery.ts';
@@ -42,6 +44,12 @@ function wildcardFor(source: Source, types: Routing['types']): string | undefine
   const otherForm = otherFormOf(source, types[0]);
   if (otherForm !== undefined && source.rules.has(otherForm)) return undefined;
   return longestWildcard(source.rules.keys(), types);
+}
+
+/** Builds the first message of an event. It names the tenant, if the event's rate limit has one. */
+export function toFirstEnvelope(source: Source, event: InboundEvent): Envelope {
+  const tenant = tenantOf(ruleFor(source, event)?.limit, event);
+  return tenant === undefined ? toEnvelope(event) : { ...toEnvelope(event), tenant };
 }
 
 /** Whether the event is queued or processed rather than ignored. */

@@ -3,7 +3,8 @@
  *
  * The event does not depend on the retry message: its scheduled retries still come from its original queue message, or
  * from its provider. So the retry message can be deleted after any outcome, and sending several does not multiply the
- * scheduled retries. The attempt claims only a failed row, and is not counted.
+ * scheduled retries. The attempt claims only a failed row, and is not counted. It is exempt from `rateLimit`, because
+ * the command's `--rate` paces it.
  *
  * After a crash, SQS redelivers the retry message, which is deleted because the row is no longer failed. The scheduled
  * attempt takes over the lapsed claim, which counts as a crash like any other.
@@ -20,7 +21,7 @@ import { type RetryCause, retryDelay } from '../process/retry-delay.ts';
 import { ruleFor } from '../receive/rule-for.ts';
 import type { Work, WorkDeps } from './work.ts';
 
-export interface ExtraAttemptDeps extends Omit<WorkDeps, 'events' | 'window'> {
+export interface ExtraAttemptDeps extends Omit<WorkDeps, 'events' | 'window' | 'admit'> {
   /** Reads an event from history. Absent when history is off. */
   readonly load: ((key: string) => Promise<Envelope | undefined>) | undefined;
 }

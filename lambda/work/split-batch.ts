@@ -3,12 +3,12 @@ import type { Source } from '../authoring/define-sources.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { type DedupWindow, mayBeForgotten } from '../core/inbox/dedup-window.ts';
 import type { Clock, Telemetry } from '../core/ports.ts';
-import { type Envelope, toEnvelope } from '../core/queue/envelope.ts';
+import type { Envelope } from '../core/queue/envelope.ts';
 import { epochMs, milliseconds } from '../core/time.ts';
 import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { IdentifiedDelivery } from '../receive/identify.ts';
 import type { RecordOutcomes } from '../receive/receive-events.ts';
-import { isWanted } from '../receive/rule-for.ts';
+import { isWanted, toFirstEnvelope } from '../receive/rule-for.ts';
 
 export interface SplitBatchDeps {
   readonly events: Pick<EventsQueue, 'sendAll'>;
@@ -59,7 +59,9 @@ export async function splitBatch(
     ...wanted.map((event) => ({ event, outcome: { kind: 'queued', because: 'by-choice', attempt: 0 } as const })),
     ...ignoredOutcomes,
   ]);
-  const accepted = await events.sendAll(wanted.map((event) => ({ ...toEnvelope(event), body, parked: mark })));
+  const accepted = await events.sendAll(
+    wanted.map((event) => ({ ...toFirstEnvelope(source, event), body, parked: mark })),
+  );
   if (accepted.includes(false)) return false;
   for (const { eventId, types } of ignored) {
     const named = { source: source.name, eventId, type: types[0], secretIndex: undefined };

@@ -19,7 +19,7 @@ import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { EventOutcome } from '../core/outcome.ts';
-import type { Envelope } from '../core/queue/envelope.ts';
+import { afterSlotWait, type Envelope } from '../core/queue/envelope.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
 import { earlyRetryAfter, lineageOf, withoutHops } from '../core/queue/wait-state.ts';
 import { between, type DurationMs, type EpochMs, milliseconds, plus, seconds } from '../core/time.ts';
@@ -53,19 +53,37 @@ export function waitUntil(deps: WaitDeps, received: Received, until: EpochMs): P
   return hop(deps, received, until, receives);
 }
 
+/** Delays a message that has reserved a slot. */
+export function waitForSlot(deps: WaitDeps, received: Received, at: EpochMs): Promise<MessageOutcome> {
+  return mustHideForSlot(received)
+    ? hide(deps, received.message, between(deps.clock.now(), at))
+    : waitUntil(deps, received, at);
+}
+
+/**
+ * A hop of a redrive keeps `parked` only while the redrive has certainly not claimed the row. That is unknown for a
+ * message that has been received before.
+ */
+export const mustHideForSlot = ({ message, envelope }: Received): boolean =>
+  mustStay(envelope) || (envelope.parked !== undefined && message.receives > 1);
+
 /**
  * Deletes the message of a finished event, and delays any other.
  *
- * @param isEarly Whether the message was attempted before it was due.
+ * @param startedAt When the worker began to handle the message.
  */
 export async function endMessage(
   deps: WaitDeps,
-  received: Received,
+  { message, envelope: arrived }: Received,
   rule: SourceRule<never> | undefined,
   outcome: EventOutcome,
-  isEarly: boolean,
+  startedAt: EpochMs,
 ): Promise<MessageOutcome> {
-  const { message, envelope } = received;
+  const envelope = afterSlotWait(arrived, startedAt);
+  const isEarly = (arrived.notBefore ?? 0) > startedAt;
+  // However short the wait, the message must change if it would otherwise be early again, or keep a used slot. Under a
+  // rate limit, a redrive must also drop `parked` before it waits for a slot.
+  const mustChange = isEarly || arrived.slot !== undefined || rule?.limit !== undefined;
   const { receives } = withoutHops(envelope, message);
   const delayAfter = (cause: RetryCause): DurationMs =>
     retryDelay(deps, { rule, caller: { kind: 'worker', receives } }, cause);
@@ -86,8 +104,7 @@ export async function endMessage(
     case 'failed': {
       const { nextAttemptAt } = outcome;
       const delay = delayAfter(outcome);
-      // After an early attempt the message must change, however short the wait, or it would be early again.
-      if (nextAttemptAt === undefined || (delay <= LONGEST_HOP && !isEarly)) return hide(deps, message, delay);
+      if (nextAttemptAt === undefined || (delay <= LONGEST_HOP && !mustChange)) return hide(deps, message, delay);
       return hopUntil(nextAttemptAt, isEarly ? undefined : earlyRetryAfter(outcome, deps.clock.now()));
     }
     case 'in-progress':
@@ -99,7 +116,7 @@ export async function endMessage(
     case 'store-down':
       return hide(deps, message, delayAfter(outcome));
     case 'retry-later':
-      if (await postpone(deps, received, delayAfter(outcome))) return 'done';
+      if (await postpone(deps, { message, envelope }, delayAfter(outcome))) return 'done';
       return hide(deps, message, delayAfter({ kind: 'not-postponed', retryAfterSeconds: outcome.retryAfterSeconds }));
     default:
       return assertNever(outcome);

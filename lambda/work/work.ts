@@ -16,7 +16,7 @@
 
 import type { DeadLetters, EventsQueue } from '../adapters/sqs/events-queue.ts';
 import type { MessageVisibility } from '../adapters/sqs/message-visibility.ts';
-import type { Source, Sources } from '../authoring/define-sources.ts';
+import type { Sources } from '../authoring/define-sources.ts';
 import { assertNever } from '../core/assert-never.ts';
 import { isOncehookError } from '../core/errors.ts';
 import type { EventOutcome, ParkReason } from '../core/outcome.ts';
@@ -24,7 +24,7 @@ import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import { asReceived, type Envelope, toEnvelope } from '../core/queue/envelope.ts';
 import { decodeEnvelope } from '../core/queue/envelope-codec.ts';
 import type { MessageOutcome, QueueMessage } from '../core/queue/queue-message.ts';
-import { lineageOf, withoutHops } from '../core/queue/wait-state.ts';
+import { lineageOf } from '../core/queue/wait-state.ts';
 import { between, type EpochMs, hours, seconds } from '../core/time.ts';
 import { BACKFILL_ATTRIBUTE } from '../history/backfill-attribute.ts';
 import type { Recorder } from '../history/recorder.ts';
@@ -33,11 +33,12 @@ import { reportOutcomes } from '../process/handler/hooks.ts';
 import type { ProcessEvent } from '../process/process-event.ts';
 import { repeatedEntry } from '../receive/repeated-entry.ts';
 import { ruleFor } from '../receive/rule-for.ts';
-import { redeliveryInfo } from '../receive/whole-delivery.ts';
+import { type Admission, type Admit, slotDueAt } from './admit.ts';
 import type { Recoveries } from './early-retry.ts';
+import { contextOf } from './message-context.ts';
 import type { OpenEnvelope } from './open-envelope.ts';
-import { isFromExpiredBatch, type SplitBatchDeps, splitBatch } from './split-batch.ts';
-import { endMessage, hide, waitUntil } from './wait.ts';
+import { type SplitBatchDeps, splitBatch } from './split-batch.ts';
+import { endMessage, hide, waitForSlot, waitUntil } from './wait.ts';
 
 export interface WorkDeps
   extends Partial<Pick<Recorder, 'recordOutcomes' | 'onUnclaimed'>>,
@@ -49,6 +50,7 @@ export interface WorkDeps
   readonly open: OpenEnvelope;
   readonly visibility: MessageVisibility;
   readonly recoveries: Recoveries;
+  readonly admit: Admit;
   readonly clock: Clock;
   readonly chance: Chance;
   readonly telemetry: Telemetry;
@@ -72,26 +74,37 @@ export function createWork(deps: WorkDeps): Work {
       deps.telemetry.eventDelayed?.(queuedFor);
       return hide(deps, message, UNREADABLE_WAIT);
     }
-    const { notBefore = now } = queued;
-    const isEarly = notBefore > now;
-    if (isEarly && !deps.recoveries.allowsEarly(ruleOf(deps, queued), queued.early, now)) {
+    const dueAt = dueAtOf(deps, queued, now);
+    if (dueAt > now) {
       deps.telemetry.eventDelayed?.(queuedFor);
-      return waitUntil(deps, { message, envelope: queued }, notBefore);
+      return waitUntil(deps, { message, envelope: queued }, dueAt);
     }
 
     const { envelope, outcome } = await upgradeAndWorkOn(deps, queued, message, invocation);
     if (outcome === undefined) return 'done';
-    const { source, eventId, types } = envelope;
     const rule = ruleOf(deps, envelope);
+    if (outcome.kind === 'reserved') {
+      deps.telemetry.eventDelayed?.(queuedFor);
+      const { slot, tenant } = outcome;
+      return waitForSlot(deps, { message, envelope: { ...envelope, slot, tenant } }, slot.at);
+    }
     deps.recoveries.observe(rule, outcome, deps.clock.now());
     if (outcome.kind === 'in-progress' && outcome.scheduledAt !== undefined) deps.telemetry.eventDelayed?.(queuedFor);
     else {
+      const { source, eventId, types } = envelope;
       const named = { source, eventId, type: types[0], secretIndex: undefined, queuedFor };
       deps.telemetry.eventEnded(named, outcome, between(now, deps.clock.now()));
       await reportOutcomes(deps, deps.sources.get(source)?.onOutcome, [{ event: envelope, outcome }], invocation);
     }
-    return endMessage(deps, { message, envelope }, rule, outcome, isEarly);
+    return endMessage(deps, { message, envelope }, rule, outcome, now);
   };
+}
+
+/** When the message may be attempted. One that has a slot was already due, or was allowed an early retry. */
+function dueAtOf(deps: WorkDeps, envelope: Envelope, now: EpochMs): EpochMs {
+  const { slot, early, notBefore = now } = envelope;
+  if (slot !== undefined) return slotDueAt(envelope, ruleOf(deps, envelope)?.limit, now) ?? now;
+  return notBefore > now && deps.recoveries.allowsEarly(ruleOf(deps, envelope), early, now) ? now : notBefore;
 }
 
 function ruleOf({ sources }: WorkDeps, envelope: Envelope): EventContext['rule'] {
@@ -118,7 +131,7 @@ async function upgradeAndWorkOn(
   queued: Envelope,
   message: QueueMessage,
   invocation: Invocation,
-): Promise<{ readonly envelope: Envelope; readonly outcome: EventOutcome | undefined }> {
+): Promise<{ readonly envelope: Envelope; readonly outcome: WorkResult }> {
   let envelope = queued;
   try {
     const source = deps.sources.get(queued.source);
@@ -136,13 +149,15 @@ async function upgradeAndWorkOn(
   }
 }
 
-/** @returns `undefined` for a batch whose events have all been queued individually. */
+/** It is `undefined` for a batch whose events have all been queued individually. */
+type WorkResult = EventOutcome | Extract<Admission, { kind: 'reserved' }> | undefined;
+
 async function workOn(
   deps: WorkDeps,
   envelope: Envelope,
   message: QueueMessage,
   invocation: Invocation,
-): Promise<EventOutcome | undefined> {
+): Promise<WorkResult> {
   const source = deps.sources.get(envelope.source);
   const hasHandler = source !== undefined && ruleFor(source, envelope) !== undefined;
   if (!hasHandler && isUnstartedBackfill(message)) return { kind: 'ignored' };
@@ -150,10 +165,16 @@ async function workOn(
   // Either the handler was removed or renamed after the event was queued, or the source parks unhandled events.
   if (!hasHandler) return await parkUnread(deps, envelope, 'no-handler');
   const opened = await deps.open(source, envelope);
-  const context = contextOf(deps, source, envelope, message);
+  const context = contextOf(source, { message, envelope }, deps.clock.now(), (reason, lastError) =>
+    park(deps, envelope, reason, lastError),
+  );
   switch (opened.kind) {
     case 'event': {
-      const outcome = await deps.processEvent(opened.event, context, invocation);
+      const limit = context.rule?.limit;
+      const admission = limit && (await deps.admit(limit, opened.event, { message, envelope }, invocation));
+      if (admission?.kind === 'reserved') return admission;
+      const parkAs = admission?.kind === 'overdue' ? OVERDUE : undefined;
+      const outcome = await deps.processEvent(opened.event, { ...context, parkAs }, invocation);
       const repeated = repeatedEntry(source, opened.event, outcome);
       if (repeated !== undefined) await deps.events.send({ ...toEnvelope(repeated), body: envelope.body }, seconds(0));
       return outcome;
@@ -181,6 +202,11 @@ async function workOn(
 const isUnstartedBackfill = ({ attributes, receives }: QueueMessage): boolean =>
   attributes[BACKFILL_ATTRIBUTE] !== undefined && receives <= 1;
 
+const OVERDUE: EventContext['parkAs'] = {
+  reason: 'rate-limited',
+  error: { name: 'RateLimited', message: 'the event waited for its rate limit for seven days' },
+};
+
 const NOT_QUEUED: EventOutcome = { kind: 'store-down', reason: 'QUEUE_UNAVAILABLE' };
 
 /** Parks an event that could not be claimed, and therefore gets no inbox row. */
@@ -189,36 +215,6 @@ async function parkUnread(deps: WorkDeps, envelope: Envelope, reason: ParkReason
   await park(deps, envelope, reason, undefined);
   return { kind: 'parked', reason, attempt: 0 };
 }
-
-function contextOf(deps: WorkDeps, source: Source, envelope: Envelope, message: QueueMessage): EventContext {
-  const { sentAt, receives } = withoutHops(envelope, message);
-  const lineage = lineageOf(envelope, message, deps.clock.now());
-  return {
-    rule: ruleFor(source, envelope),
-    deadline: undefined,
-    olderThanWindow: envelope.force ? 'process' : olderThanWindow(source, envelope),
-    force: envelope.force,
-    message: messageInfoOf(envelope, sentAt, lineage.id),
-    postponedSince: envelope.postponedSince,
-    caller: { kind: 'worker', receives },
-    park: (reason, lastError) => park(deps, envelope, reason, lastError),
-  };
-}
-
-function messageInfoOf(
-  { parked, force, itemIndex, receivedAt, notBefore }: Envelope,
-  sentAt: EpochMs | undefined,
-  lineage: string,
-): EventContext['message'] {
-  const isRedrive = parked !== undefined;
-  if (itemIndex === 'all' && !isRedrive) return redeliveryInfo(receivedAt);
-  const resendsUnconfirmed = force === true && parked?.reason === 'unconfirmed';
-  return sentAt === undefined ? undefined : { sentAt, isRedrive, receivedAt, resendsUnconfirmed, lineage, notBefore };
-}
-
-/** A queued event has been acknowledged, so it is parked instead of dropped if it becomes too old while it waits. */
-const olderThanWindow = (source: Source, envelope: Envelope): EventContext['olderThanWindow'] =>
-  source.olderThanWindow === 'drop' || isFromExpiredBatch(envelope) ? 'park' : source.olderThanWindow;
 
 /** Parks the envelope as it was first received, without its retry state, so that a redrive starts afresh. */
 const park = (

@@ -4,6 +4,7 @@ export const PARK_REASONS: Readonly<Record<string, string>> = {
   'retry-period-ended': 'Still failing when retryFor ended',
   crashes: 'The function repeatedly crashed or timed out',
   permanent: 'Failed with a permanent error',
+  'rate-limited': 'Waited for its rate limit for seven days',
   receives: 'Reached the SQS receive limit',
   'retry-later-too-long': 'Postponed for more than a day',
   expired: 'May be older than the dedup window',

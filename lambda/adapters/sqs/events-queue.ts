@@ -23,7 +23,7 @@ export type DeadLetters = ReturnType<typeof createDeadLetters>;
 
 /**
  * The events queue. Each message's group is its source, so that SQS fair queuing stops one source's backlog from
- * delaying the others.
+ * delaying the others. With the `key` of a rate limit, each tenant of the source has its own group.
  *
  * @param bodies See {@link createEventMessages}.
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-fair-queues.html
@@ -39,14 +39,14 @@ export function createEventsQueue(client: Client, url: string, bodies?: Pick<Bod
      */
     async send(envelope: Envelope, delay: DurationMs): Promise<void> {
       const DelaySeconds = Math.min(MAX_DELAY_SECONDS, Math.ceil(delay / 1000));
-      const message = { MessageBody: await toMessage(envelope), DelaySeconds, MessageGroupId: envelope.source };
+      const message = { MessageBody: await toMessage(envelope), DelaySeconds, MessageGroupId: groupOf(envelope) };
       await sendMessage(client, url, message);
     },
     /** Sends the events of one delivery, and returns whether each one was accepted. An AWS failure does not throw. */
     async sendAll(envelopes: readonly Envelope[]): Promise<readonly boolean[]> {
       try {
         const messages = await Promise.all(envelopes.map(toMessage));
-        return await sendInBatches(client, url, messages, envelopes[0]?.source);
+        return await sendInBatches(client, url, messages, envelopes.map(groupOf));
       } catch (error) {
         if (!(error instanceof OncehookError)) throw error;
         return envelopes.map(() => false);
@@ -66,12 +66,14 @@ export function createDeadLetters(client: Client, url: string, bodies?: Pick<Bod
   };
 }
 
-/** @param group The group ID for all the messages, which belong to one delivery. */
+const groupOf = ({ source, tenant }: Envelope): string => (tenant === undefined ? source : `${source}#${tenant}`);
+
+/** @param groups The group ID of each message. */
 async function sendInBatches(
   client: Client,
   url: string,
   messages: readonly string[],
-  group: string | undefined,
+  groups: readonly string[],
 ): Promise<readonly boolean[]> {
   const accepted = messages.map(() => false);
   const batches = toBatches(messages.entries(), ([_, message]) => Buffer.byteLength(message)).values();
@@ -80,7 +82,7 @@ async function sendInBatches(
       const results = await sendBatch(
         client,
         url,
-        batch.map(([_, body]) => ({ MessageBody: body, MessageGroupId: group })),
+        batch.map(([n, body]) => ({ MessageBody: body, MessageGroupId: groups[n] })),
       );
       for (const [at, [n]] of batch.entries()) accepted[n] = results[at]?.kind === 'sent';
     }

@@ -1,5 +1,6 @@
 import type { HandlerWarning } from '../event-warning.ts';
 import type { DurationMs } from '../time.ts';
+import type { RateLimit, RuleLimit } from './rate-limit.ts';
 import type { GetInput, GetOutput, QueryInput, QueryOutput } from './reads.ts';
 import type { StandardSchema } from './standard-schema.ts';
 import type { IfConverted, Stored } from './stored.ts';
@@ -210,6 +211,12 @@ export interface EventRule<Body = unknown> {
    * @default the source's `retryFor`
    */
   readonly retryFor?: DurationMs | undefined;
+  /**
+   * Queues this rule's events and limits their rate. It replaces the source's limit.
+   *
+   * @default the source's `rateLimit`
+   */
+  readonly rateLimit?: RateLimit<Body> | AnyMethod | undefined;
 }
 
 /** The location of a body's API version, and the expected value. */
@@ -224,6 +231,8 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
   readonly name?: string;
   /** Whether the rule forwards events to an application's route. */
   readonly isForwarded?: boolean;
+  /** The rule's `rateLimit`, or else its source's. */
+  readonly limit?: RuleLimit;
   /** An event with any other API version is parked. */
   readonly version?: BodyVersion;
   /**
@@ -254,5 +263,8 @@ type HelperMethod = {
   method(...args: unknown[]): HelperResult;
   method<Argument>(...args: Argument[]): HelperResult;
 }['method'];
+
+/** Lets a rule class keep a helper method named `rateLimit`. */
+type AnyMethod = (...args: never[]) => unknown;
 
 type HelperResult = string | (object & { readonly then?: never });

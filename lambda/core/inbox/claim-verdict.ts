@@ -38,6 +38,8 @@ export interface MessageInfo {
   readonly lineage?: string;
   /** The time of the attempt that the message has waited for. An early retry comes before it. */
   readonly notBefore?: EpochMs | undefined;
+  /** Set if the message has waited for a rate limit's slot since this time. */
+  readonly slotWaitSince?: EpochMs | undefined;
 }
 
 /** @param message Absent if the event comes directly from a delivery. */

@@ -2,6 +2,7 @@ import { createFieldReader, type Fields } from '../encoding/fields.ts';
 import { OncehookError } from '../errors.ts';
 import type { EarlierId } from '../event.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
+import { type DurationMs, milliseconds } from '../time.ts';
 import type { Envelope, EnvelopeBody } from './envelope.ts';
 import type { WaitState } from './wait-state.ts';
 
@@ -82,20 +83,34 @@ export function decodeEnvelope(text: string): Envelope {
   };
 }
 
-const encodeWaitState = ({ lineage, hop, early }: WaitState): Fields => ({
-  lineage: lineage && { id: lineage.id, sinceMs: lineage.since },
+const encodeWaitState = ({ lineage, hop, early, slot, tenant }: WaitState): Fields => ({
+  lineage: lineage && { id: lineage.id, sinceMs: lineage.since, slotWaitMs: lineage.slotWait },
   hop: hop && { sentAtMs: hop.sentAt, receives: hop.receives },
   early: early && { failedAtMs: early.failedAt, fromMs: early.from },
+  slot: slot && { perSecond: slot.perSecond, atMs: slot.at, sinceMs: slot.since },
+  tenant,
 });
 
+const durationIn = (fields: Fields, name: string): DurationMs => milliseconds(countIn(fields, name));
+
 function waitStateIn(fields: Fields): WaitState {
-  const [lineage, hop, early] = ['lineage', 'hop', 'early'].map((name) =>
+  const [lineage, hop, early, slot] = ['lineage', 'hop', 'early', 'slot'].map((name) =>
     optional(fields, name, () => recordOf(fields[name], `no object in ${name}`)),
   );
   return {
-    ...(lineage && { lineage: { id: textIn(lineage, 'id'), since: timeIn(lineage, 'sinceMs') } }),
+    ...(lineage && {
+      lineage: {
+        id: textIn(lineage, 'id'),
+        since: timeIn(lineage, 'sinceMs'),
+        slotWait: optional(lineage, 'slotWaitMs', durationIn),
+      },
+    }),
     ...(hop && { hop: { sentAt: optional(hop, 'sentAtMs', timeIn), receives: countIn(hop, 'receives') } }),
     ...(early && { early: { failedAt: timeIn(early, 'failedAtMs'), from: timeIn(early, 'fromMs') } }),
+    ...(slot && {
+      slot: { perSecond: Number(slot['perSecond']), at: timeIn(slot, 'atMs'), since: timeIn(slot, 'sinceMs') },
+    }),
+    ...(fields['tenant'] !== undefined && { tenant: textIn(fields, 'tenant') }),
   };
 }
 

@@ -8,8 +8,8 @@
 import type { InboundEvent } from '../event.ts';
 import { inboxKey } from '../inbox/inbox-key.ts';
 import type { FailureSummary, ParkReason } from '../outcome.ts';
-import type { EpochMs } from '../time.ts';
-import type { WaitState } from './wait-state.ts';
+import { type EpochMs, plus } from '../time.ts';
+import { slotWaitOf, type WaitState } from './wait-state.ts';
 
 /** The S3 location of a body that is not inline in the message. */
 export interface StoredBody {
@@ -75,8 +75,22 @@ export const asReceived = ({
   lineage: _lineage,
   hop: _hop,
   early: _early,
+  slot: _slot,
+  tenant: _tenant,
   ...envelope
 }: Envelope): Envelope => envelope;
+
+/** Ends a wait for a slot at `now`. The wait does not count toward the time limit of postponements. */
+export function afterSlotWait(envelope: Envelope, now: EpochMs): Envelope {
+  const { slot, lineage, postponedSince } = envelope;
+  if (slot === undefined) return envelope;
+  return {
+    ...envelope,
+    slot: undefined,
+    lineage: lineage && { ...lineage, slotWait: slotWaitOf(envelope, now) },
+    postponedSince: postponedSince === undefined ? undefined : plus(postponedSince, slotWaitOf({ slot }, now)),
+  };
+}
 
 /** Rebuilds the event from its envelope. @param body The event's entry in the parsed delivery. */
 export const fromEnvelope = (

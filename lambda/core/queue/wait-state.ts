@@ -2,7 +2,7 @@
  * The fields that the worker adds to a message when it sends it again; see `work/wait.ts`. They are optional, and
  * release 0.3 ignores them.
  */
-import { type DurationMs, type EpochMs, plus } from '../time.ts';
+import { between, type DurationMs, type EpochMs, milliseconds, plus } from '../time.ts';
 import type { QueueMessage } from './queue-message.ts';
 
 /** Identifies a message together with all the messages that have replaced it. */
@@ -11,6 +11,8 @@ export interface Lineage {
   readonly id: string;
   /** When the first message was sent. */
   readonly since: EpochMs;
+  /** The total of the waits for a slot that have ended. */
+  readonly slotWait?: DurationMs | undefined;
 }
 
 /** The SQS attributes that the message would have if it had stayed in the queue instead of hopping. */
@@ -32,10 +34,22 @@ export const earlyRetryAfter = (
   failedAt: EpochMs,
 ): EarlyRetry => ({ failedAt, from: plus(failedAt, Math.ceil(failure.retryAfter ?? 0)) });
 
+/** A reservation under a rate limit; see `work/admit.ts`. */
+export interface Slot {
+  /** The rate whose schedule it belongs to. */
+  readonly perSecond: number;
+  readonly at: EpochMs;
+  /** When the message was first refused a token, since its last attempt. */
+  readonly since: EpochMs;
+}
+
 export interface WaitState {
   readonly lineage?: Lineage | undefined;
   readonly hop?: Hop | undefined;
   readonly early?: EarlyRetry | undefined;
+  readonly slot?: Slot | undefined;
+  /** The hash of the rate limit's `key`. It selects the message group. */
+  readonly tenant?: string | undefined;
 }
 
 /** The message's sent time, and its receive count including this receive, as if it had never hopped. */
@@ -45,3 +59,7 @@ export const withoutHops = ({ hop }: WaitState, { sentAt, receives }: QueueMessa
 /** A message that has not replaced another begins its own lineage. */
 export const lineageOf = ({ lineage }: WaitState, { messageId, sentAt }: QueueMessage, now: EpochMs): Lineage =>
   lineage ?? { id: messageId, since: sentAt ?? now };
+
+/** How long the event has waited for slots in total. */
+export const slotWaitOf = ({ lineage, slot }: WaitState, now: EpochMs): DurationMs =>
+  milliseconds((lineage?.slotWait ?? 0) + Math.max(0, between(slot?.since ?? now, now)));

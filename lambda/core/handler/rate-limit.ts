@@ -1,0 +1,29 @@
+import type { WebhookEvent } from './handler.ts';
+
+/** Limits how often attempts start. Events beyond the limit wait in the queue, without using an attempt. */
+export interface RateLimit<Body = unknown> {
+  /**
+   * Attempts per second, which may be a fraction. Up to one second's worth can start at once, so stay a tenth below a
+   * hard limit.
+   */
+  readonly perSecond: number;
+  /**
+   * Returns the event's tenant, such as a shop or an account. Each tenant then has its own limit, and one tenant's
+   * backlog does not delay the others. It receives the body before any `schema` is applied. If it throws or returns
+   * nothing, the event uses a shared limit.
+   *
+   * @default one limit for all events
+   */
+  readonly key?:
+    | ((
+        event: Pick<WebhookEvent<Body>, 'source' | 'id' | 'type' | 'body' | 'headers'>,
+      ) => string | number | bigint | null | undefined)
+    | undefined;
+}
+
+/** The limit that applies to a rule, and where it was declared. */
+export interface RuleLimit extends RateLimit<never> {
+  readonly source: string;
+  /** The rule's key in `on`. Absent if the limit is the source's. */
+  readonly rule?: string;
+}

@@ -1,0 +1,101 @@
+/**
+ * Applies a rule's `rateLimit` before its event is claimed.
+ *
+ * A token admits a message; a slot only says when to return. A message that gets no token reserves the next free slot,
+ * and hops until then. It then needs a token like any other, however late it is, so the backlog after a pause is not a
+ * burst. If it gets none, it reserves again.
+ *
+ * The limit never decides whether an event is applied. A crash, a duplicate or a lost response wastes a token or a slot,
+ * and nothing else.
+ */
+import type { RateBuckets } from '../adapters/dynamodb/rate-buckets.ts';
+import { OncehookError } from '../core/errors.ts';
+import type { InboundEvent } from '../core/event.ts';
+import type { RuleLimit } from '../core/handler/rate-limit.ts';
+import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
+import type { Envelope } from '../core/queue/envelope.ts';
+import { type Bucket, bucketKey, changeFor, fromUs, toUs } from '../core/queue/rate-bucket.ts';
+import { tenantOf } from '../core/queue/tenant.ts';
+import { type Slot, slotWaitOf } from '../core/queue/wait-state.ts';
+import { days, type EpochMs, epochMs, plus } from '../core/time.ts';
+import { retryWrite } from '../process/retry-write.ts';
+import { mustHideForSlot, type Received } from './wait.ts';
+
+interface AdmitDeps {
+  readonly buckets: RateBuckets;
+  readonly clock: Clock;
+  readonly chance: Chance;
+  readonly telemetry: Pick<Telemetry, 'warn'>;
+}
+
+export type Admission =
+  | { readonly kind: 'admitted' }
+  /** The event has waited for too long, and must be parked. */
+  | { readonly kind: 'overdue' }
+  | { readonly kind: 'reserved'; readonly slot: Slot; readonly tenant: string | undefined };
+
+export type Admit = (
+  limit: RuleLimit,
+  event: InboundEvent,
+  received: Received,
+  invocation: Invocation,
+) => Promise<Admission>;
+
+/** The longest total wait for slots. With the longest retries, it stays within the retention of a stored body. */
+const LONGEST_WAIT = days(7);
+
+/** An update fails only if another worker has changed the state of the bucket, which rarely happens twice in a row. */
+const MAX_ROUNDS = 6;
+
+/** The number of buckets that an instance remembers. It only saves requests, so the memory can be dropped. */
+const REMEMBERED_BUCKETS = 1000;
+
+/** When a message must return for its slot, or `undefined` if it has none under the current limit. */
+export function slotDueAt(envelope: Envelope, limit: RuleLimit | undefined, now: EpochMs): EpochMs | undefined {
+  const { slot } = envelope;
+  if (slot === undefined || slot.perSecond !== limit?.perSecond) return undefined;
+  return epochMs(Math.min(slot.at, plus(now, LONGEST_WAIT - slotWaitOf(envelope, now))));
+}
+
+/** The returned function throws an OncehookError if DynamoDB fails. */
+export function createAdmit(deps: AdmitDeps): Admit {
+  const { buckets, clock, telemetry } = deps;
+  const fullAtUs = new Map<string, number>();
+
+  return async (limit, event, received, invocation) => {
+    const { message, envelope } = received;
+    const startedAt = clock.now();
+    if (slotWaitOf(envelope, startedAt) >= LONGEST_WAIT) return { kind: 'overdue' };
+    const { perSecond } = limit;
+    const tenant = tenantOf(limit, event, (reason) =>
+      telemetry.warn('the key of rateLimit failed, so the event uses the shared limit', {
+        source: event.source,
+        eventId: event.eventId,
+        reason,
+      }),
+    );
+    const key = bucketKey(limit, tenant);
+    // A hidden message cannot record its slot, so one that has been received before is assumed to have one.
+    const hasSlot = envelope.slot?.perSecond === perSecond || (mustHideForSlot(received) && message.receives > 1);
+    // The bucket is not read first. If this guess about it is wrong, the failed update returns its state.
+    const isInUse = hasSlot || (fullAtUs.get(key) ?? 0) > toUs(startedAt);
+    let seen: Bucket | undefined;
+    for (let round = 0; round < MAX_ROUNDS; round += 1) {
+      const now = clock.now();
+      const change = changeFor(
+        seen ?? { fullAtUs: isInUse ? toUs(now) : 0, lastSlotUs: 0 },
+        { perSecond, hasSlot },
+        now,
+      );
+      const { isWritten, bucket } = await retryWrite(deps, invocation, () => buckets.update(key, change, now));
+      if (fullAtUs.size >= REMEMBERED_BUCKETS) fullAtUs.clear();
+      fullAtUs.set(key, bucket.fullAtUs);
+      seen = bucket;
+      if (!isWritten) continue;
+      if (change.kind === 'first-token' || change.kind === 'next-token') return { kind: 'admitted' };
+      const slot = { perSecond, at: fromUs(bucket.lastSlotUs), since: envelope.slot?.since ?? startedAt };
+      return { kind: 'reserved', slot, tenant };
+    }
+    throw new OncehookError('STORE_CONFLICT', "the rate limit's bucket keeps changing", { retryable: true });
+  };
+}
