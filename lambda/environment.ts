@@ -152,6 +152,8 @@ export interface HistoryConfig {
   readonly bucket: string;
   readonly queueUrl: string;
   readonly days: number | 'forever';
+  /** Whether each commit's effects are recorded. */
+  readonly effects?: boolean | undefined;
 }
 
 /** Holds a {@link HistoryConfig} as JSON. Set on receive, work and reconcile when history is enabled. */

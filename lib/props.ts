@@ -141,11 +141,12 @@ export interface SettingsProps {
   readonly dedupWindowDays?: number | 'forever';
   /**
    * Stores each event's payload, tags and failed attempts, for search, export, backfill and replay. `days` is the
-   * retention, and `true` uses the dedup window. Parked events do not expire.
+   * retention, by default the dedup window. Parked events do not expire. `effects` also records what each event wrote,
+   * with one more request.
    *
    * @default false
    */
-  readonly history?: boolean | { readonly days: number };
+  readonly history?: boolean | { readonly days?: number; readonly effects?: boolean };
   /**
    * A short name for the deployed code, such as a git hash. Each processed event records it, so that you can find the
    * events that one release applied.

@@ -1,5 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { createHistoryBodies } from '../../lambda/adapters/history/history-bodies.ts';
+import { createHistoryEffects, type HistoryEffects } from '../../lambda/adapters/history/history-effects.ts';
 import { createHistoryTable, type HistoryTable } from '../../lambda/adapters/history/history-table.ts';
 import type { ObjectStore } from '../../lambda/adapters/s3/body-store.ts';
 import { createEventMessages } from '../../lambda/adapters/sqs/event-message.ts';
@@ -20,6 +21,8 @@ export interface OperatorHistory extends Pick<HistoryTable, 'read' | 'readMany' 
   save(record: HistoryRecord, payload?: 'erase'): Promise<boolean>;
   /** The event as it was received, or `undefined` if its payload is not stored. Needs the payload permission. */
   load(record: HistoryRecord): Promise<StoredEvent | undefined>;
+  /** Needs the payload permission. */
+  readonly readEffects: HistoryEffects['read'];
   /** The text of a message for the events queue. A large body is first copied to the bodies bucket. */
   toMessage(envelope: Envelope): Promise<string>;
   eraseBody(bodyId: string, tombstoneUntil: EpochMs): Promise<void>;
@@ -29,6 +32,7 @@ export function createOperatorHistory(dynamoTable: DynamoTable, objects: ObjectS
   const { ask } = createOperatorTable(dynamoTable);
   const table = createHistoryTable(dynamoTable.client, dynamoTable.table);
   const bodies = createHistoryBodies(dynamoTable.client, dynamoTable.table, objects);
+  const effects = createHistoryEffects(dynamoTable.client, dynamoTable.table);
   const toMessage = createEventMessages(objects);
 
   async function askForPayload<T>(action: string, call: () => Promise<T>): Promise<T> {
@@ -55,6 +59,7 @@ export function createOperatorHistory(dynamoTable: DynamoTable, objects: ObjectS
     read: (key) => ask('GetItem', () => table.read(key)),
     readMany: (keys) => ask('BatchGetItem', () => table.readMany(keys)),
     readResponseBodies: (key) => askForPayload('GetItem', () => table.readResponseBodies(key)),
+    readEffects: (key) => askForPayload('GetItem', () => effects.read(key)),
     query: (query) => ask('Query', () => table.query(query)),
     save: (record, payload) =>
       (payload === undefined ? ask : askForPayload)('UpdateItem', () => table.save(record, payload)),

@@ -151,6 +151,20 @@ export interface EventDetails extends EventRow {
   readonly isForwarded: boolean;
 }
 
+/** What one application of an event committed. A text that was shortened ends with `…`. */
+export interface RecordedEffects {
+  /** Whether the inbox row shows that this is the event's latest application. */
+  readonly isCurrent: boolean;
+  readonly appliedAt: string;
+  readonly release: string | null;
+  /** `null` for a SQL handler, whose writes are not recorded. */
+  readonly writes: readonly Readonly<Record<'operation' | 'table' | 'key' | 'change', string>>[] | null;
+  readonly steps: readonly Readonly<Record<'name' | 'result', string>>[];
+  readonly messages: readonly Readonly<Record<'id' | 'topic' | 'payload', string>>[];
+  /** How many writes, steps and messages did not fit. */
+  readonly omitted: number;
+}
+
 /** Response header of `api/payload`: the event's zero-based position in its batch. */
 export const BATCH_INDEX_HEADER = 'x-batch-index';
 

@@ -31,12 +31,13 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
     .action(async (options: ListOptions) => end(await list(options, context)));
 
   forOne('show')
-    .summary("show an event's status, attempts or payload")
+    .summary("show an event's status, attempts, effects or payload")
     .description("Shows an event's status, result and warnings, and each known delivery, attempt and application.")
     .option('--body', 'print only the payload')
     .addOption(
       new Option('--responses', "also print the first 1 KB of each of the route's responses").conflicts('body'),
     )
+    .addOption(new Option('--effects', 'also print the writes, steps and messages that it committed').conflicts('body'))
     .addHelpText('after', SHOW_HELP)
     .action(async (first: string, id: string | undefined, options: ShowOptions) =>
       end(await show(id === undefined ? undefined : first, id ?? first, options, context)),
@@ -66,7 +67,7 @@ export function addEventsCommand(program: Command, context: Context, end: (code:
   withAuditOptions(withOptionalEventArguments(forMany('erase')).addOption(statusOption()))
     .summary('delete payloads, errors and tags from history')
     .description(
-      'Permanently deletes the payload, errors, responses and tags of one event, or of all that match the filters.',
+      'Permanently deletes the payload, errors, responses, effects and tags of one event, or of all that match the filters.',
     )
     .option('--whole-batch', 'also erase the other events that arrived in the same batch')
     .addHelpText('after', ERASE_HELP)
@@ -97,12 +98,12 @@ Examples:
   npx oncehook events list --release 3f9a1c --last 7d`;
 
 const SHOW_HELP = `
---body and --responses need the policy in the stack output HistoryPayloadPolicyArn.
+--body, --responses and --effects need the policy in the stack output HistoryPayloadPolicyArn.
 ${EXIT_CODES}
 
 Examples:
   npx oncehook events show evt_1PqZ
-  npx oncehook events show evt_1PqZ --responses
+  npx oncehook events show evt_1PqZ --effects
   npx oncehook events show stripe evt_1PqZ --body --stack Webhooks`;
 
 const EXPORT_HELP = `${EXIT_CODES}

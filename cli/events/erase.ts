@@ -19,6 +19,20 @@ export const unerasableLocations = (isByTag: boolean): readonly string[] => [
   'logs, backups, exported files and whatever your handlers stored',
 ];
 
+/** Omits the events that are already erased, unless an earlier version's erasure left their responses or effects. */
+export async function omitErased(
+  { history }: HistoryServices,
+  events: readonly KnownEvent[],
+): Promise<readonly KnownEvent[]> {
+  const left: KnownEvent[] = [];
+  for (const event of events) {
+    const { record } = event;
+    if (record?.erased === undefined || record.responses !== undefined) left.push(event);
+    else if ((await history.readEffects(record.key)).length > 0) left.push(event);
+  }
+  return left;
+}
+
 /** Finds the other events that would lose their payload, because a batch's body is stored once for all of them. */
 export async function findBatchSiblings(
   services: HistoryServices,
@@ -35,7 +49,7 @@ export async function findBatchSiblings(
 }
 
 /**
- * Removes an event's payload, errors, responses and tags from history and leaves a tombstone. The inbox row stays, so
+ * Removes an event's payload, errors, responses, effects and tags from history and leaves a tombstone. The inbox row stays, so
  * the event is still deduplicated. An event without a record also gets a tombstone, because its write may be queued.
  */
 export async function eraseEvent(

@@ -5,6 +5,7 @@ import { type Context, EXIT, type ExitCode } from '../context.ts';
 import { openTarget, type TargetOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
+import { effectsAsLines, readEffects } from './effects.ts';
 import { type EventName, requireNamedEvent } from './event-arguments.ts';
 import { HISTORY_IS_OFF, openEventServices, requireHistory } from './event-services.ts';
 import { detailOf } from './event-summary.ts';
@@ -38,6 +39,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
 export interface ShowOptions extends TargetOptions {
   readonly body?: true;
   readonly responses?: true;
+  readonly effects?: true;
 }
 
 /** @param source `undefined` searches every source. */
@@ -60,8 +62,12 @@ export async function show(
   }
   const detail = detailOf(event);
   const responseBodies = options.responses === true ? await readResponseBodies(services, event) : undefined;
-  if (options.json === true) terminal.print(asJsonLine({ ...detail, responseBodies }));
-  else for (const line of detailAsLines(detail, responseBodies)) terminal.print(line);
+  const effects = options.effects === true ? await readEffects(services, event) : undefined;
+  const lines =
+    options.json === true
+      ? [asJsonLine({ ...detail, responseBodies, effects })]
+      : [...detailAsLines(detail, responseBodies), ...(effects === undefined ? [] : effectsAsLines(detail, effects))];
+  for (const line of lines) terminal.print(line);
   if (services.history === undefined) terminal.note(HISTORY_IS_OFF);
   return EXIT.done;
 }

@@ -8,10 +8,10 @@ import { openTarget, type TargetOptions } from '../options.ts';
 import { isOrdered } from '../sequence/is-ordered.ts';
 import { type BackfillVerdict, backfillEvent, planBackfill } from './backfill.ts';
 import { PREVIEWED, runBulk } from './bulk.ts';
-import { eraseEvent, findBatchSiblings, unerasableLocations } from './erase.ts';
+import { eraseEvent, findBatchSiblings, omitErased, unerasableLocations } from './erase.ts';
 import type { EventName } from './event-arguments.ts';
 import { type HistoryServices, openEventServices, requireHistory } from './event-services.ts';
-import { type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
+import { splitKey, statusOf, summaryOf } from './event-summary.ts';
 import { type FilterOptions, filterOf, hasFilter } from './filter-options.ts';
 import { countOf, summaryAsLine } from './report.ts';
 import { findMatching, findNamed, withTheirRepairs } from './select-erasable.ts';
@@ -88,7 +88,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
     services,
     await (name === undefined ? findMatching(services, await filterOf(options, services)) : findNamed(services, name)),
   );
-  const selected = found.filter(hasErasableData);
+  const selected = await omitErased(services, found);
   const siblings = await findBatchSiblings(services, selected);
   if (siblings.length > 0 && options.wholeBatch !== true) {
     throw new UserError(
@@ -99,7 +99,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
 
   // Erase the other events of each batch first. After an interruption, they can be found only through selected events
   // that are not erased yet.
-  const events = (await withTheirRepairs(services, [...siblings, ...selected])).filter(hasErasableData);
+  const events = await omitErased(services, await withTheirRepairs(services, [...siblings, ...selected]));
   terminal.note(`${countOf(events.length)} to erase.`);
   terminal.note('Erasure cannot reach:');
   for (const location of unerasableLocations(options.tag !== undefined)) terminal.note(`- ${location}`);
@@ -113,7 +113,7 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   }
   await confirm(
     terminal,
-    `Permanently erase the payload, errors, responses and tags of ${countOf(events.length)}?`,
+    `Permanently erase the payload, errors, responses, effects and tags of ${countOf(events.length)}?`,
     options.yes === true,
   );
   const { code } = await runBulk(context, options, 'erased', events.length, events, async (event) => {
@@ -122,10 +122,6 @@ export async function erase(name: EventName | undefined, options: EraseOptions, 
   });
   return code;
 }
-
-/** An erased record can still have responses, if it was erased with a CLI from before responses were stored. */
-const hasErasableData = ({ record }: KnownEvent): boolean =>
-  record?.erased === undefined || record.responses !== undefined;
 
 export const openHistory = async (options: TargetOptions, context: Context): Promise<HistoryServices> =>
   requireHistory(await openEventServices(await openTarget(options, context), context.clock));

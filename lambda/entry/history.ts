@@ -1,5 +1,6 @@
 import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { createHistoryBodies } from '../adapters/history/history-bodies.ts';
+import { createHistoryEffects } from '../adapters/history/history-effects.ts';
 import { createHistoryQueue, decodeHistoryMessage } from '../adapters/history/history-queue.ts';
 import { createHistoryTable } from '../adapters/history/history-table.ts';
 import { createEventsQueue } from '../adapters/sqs/events-queue.ts';
@@ -19,6 +20,7 @@ import type { HistoryParts } from '../function-parts.ts';
 import { cleanUp } from '../history/clean-up.ts';
 import { omitDiscarded } from '../history/discarded-entries.ts';
 import { createDurableWrite, WRITES_AT_ONCE } from '../history/durable-writes.ts';
+import { recordEffects, writingEffects } from '../history/effects.ts';
 import { loadEnvelope } from '../history/load-envelope.ts';
 import { createRecorder, type Recorder } from '../history/recorder.ts';
 import { createWriteChange } from '../history/write-change.ts';
@@ -42,7 +44,7 @@ export const createHistory: typeof connect = (...args) =>
   typeof ONCEHOOK_OMIT_HISTORY === 'boolean' ? undefined : connect(...args);
 
 function connect(
-  config: Pick<Environment<'work'>, 'inboxTable' | 'eventsQueueUrl' | 'dedupWindowDays'>,
+  config: Pick<Environment<'work'>, 'inboxTable' | 'eventsQueueUrl' | 'dedupWindowDays' | 'tables' | 'keyAttributes'>,
   { history, sources, dynamodb, sqs, clock, chance, telemetry }: HistoryParts,
   role: 'receive' | 'work',
 ): History | undefined {
@@ -52,7 +54,7 @@ function connect(
   const historyBodies = createHistoryBodies(dynamodb, history.table, objects);
   const inbox = createInboxStore(dynamodb, { inbox: config.inboxTable, outbox: undefined, sequences: undefined });
   const events = createEventsQueue(sqs, config.eventsQueueUrl, objects);
-  const writeChange = createWriteChange({
+  const writeRecord = createWriteChange({
     requeue: (envelope) => events.send(envelope, seconds(0)),
     table,
     historyBodies,
@@ -63,6 +65,7 @@ function connect(
     bucket,
     days,
   });
+  const writeChange = writingEffects(writeRecord, createHistoryEffects(dynamodb, history.table));
   const write = createDurableWrite({
     write: writeChange,
     queue: createHistoryQueue(sqs, queueUrl, objects),
@@ -71,11 +74,14 @@ function connect(
     telemetry,
   });
   const visibility = createMessageVisibility(sqs, queueUrl, telemetry);
+  const recorder = createRecorder(
+    { sources: withRepairs(sources), write, window: dedupWindow(config.dedupWindowDays), clock, telemetry },
+    role,
+  );
   return {
-    ...createRecorder(
-      { sources: withRepairs(sources), write, window: dedupWindow(config.dedupWindowDays), clock, telemetry },
-      role,
-    ),
+    ...recorder,
+    wrap: (apply) =>
+      recorder.wrap(history.effects === true ? recordEffects({ ...config, write, telemetry }, apply) : apply),
     async writeQueued(message) {
       try {
         const changes = decodeHistoryMessage(message.body);

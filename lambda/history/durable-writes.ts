@@ -9,7 +9,7 @@ import { type DurationMs, milliseconds, seconds } from '../core/time.ts';
 import type { WriteChange } from './write-change.ts';
 
 export interface DurableWriteDeps {
-  readonly write: WriteChange;
+  readonly write: (...args: Parameters<WriteChange>) => Promise<HistoryRecord | undefined>;
   readonly queue: QueueChanges;
   /** Rejects if `work` has not settled in time. */
   readonly withTimeout: <T>(work: Promise<T>, limit: DurationMs) => Promise<T>;
@@ -26,7 +26,7 @@ export interface DurableWriteDeps {
 export type DurableWrite = (
   changes: readonly HistoryChange[],
   known?: HistoryRecord,
-) => Promise<readonly HistoryRecord[]>;
+) => Promise<readonly (HistoryRecord | undefined)[]>;
 
 /** Concurrent writes. Larger batches go through the queue, so the response time does not grow with them. */
 export const WRITES_AT_ONCE = 25;

@@ -78,7 +78,8 @@ export function createWriteChange(deps: WriteChangeDeps): WriteChange {
       if (changed === seen && body === undefined) return seen;
 
       const record = body === undefined ? changed : { ...changed, bodyHash: body.bodyHash, bodyId: body.bodyId };
-      const payload = body === undefined ? undefined : { envelope: asReceived(envelope), gzipped: body.gzipped };
+      const replacesExpired = isNew && seen !== undefined;
+      const payload = body && { envelope: asReceived(envelope), gzipped: body.gzipped, replacesExpired };
       const saved = { ...record, revision: record.revision + 1 };
       if (isGuess) {
         const existing = await deps.table.create(record, payload);

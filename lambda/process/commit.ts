@@ -58,7 +58,16 @@ export async function commit(run: Run, work: FinishedWork): Promise<RunResult> {
   const writes = guardWrites(unit.writes, unit.guards);
   const requestToken = previous === undefined && work.isResent !== true ? claim.token : deps.chance.token();
   try {
-    const sent = await send(run, { result, order, alsoOnce, writes, messages, requestToken, lock: claim.lock });
+    const sent = await send(run, {
+      result,
+      order,
+      alsoOnce,
+      writes,
+      messages,
+      requestToken,
+      lock: claim.lock,
+      steps: work.steps.recorded(),
+    });
     const verdict = toVerdict(run, sent.response, work);
     return {
       verdict: verdict.kind === 'rerun' && !sent.isDefinite ? verdict.otherwise : verdict,
@@ -159,11 +168,12 @@ interface Sent {
 }
 
 async function send(
-  { deps, claim, context: { caller }, invocation, recorded, warnings }: Attempt,
+  { deps, claim, context: { caller, onCommit }, invocation, recorded, warnings }: Attempt,
   {
     applied = { release: deps.release },
+    steps = claim.steps,
     ...work
-  }: Omit<CommitRequest, 'claim' | 'committedAt' | 'expiresAt'> & Pick<Output, 'applied'>,
+  }: Omit<CommitRequest, 'claim' | 'committedAt' | 'expiresAt'> & Pick<Output, 'applied' | 'steps'>,
 ): Promise<Sent & Pick<RunResult, 'commit'>> {
   await recorded;
   await invocation.checkpoint?.('before-transaction', claim.event);
@@ -173,6 +183,12 @@ async function send(
   const application = { token: claim.token, at: applied.at ?? committedAt, release: applied.release };
   const notes = { ...claim.notes, application };
   const request = { ...work, claim: { ...claim, notes }, committedAt, expiresAt, warnings: [...warnings] };
+  onCommit?.({
+    application,
+    writes: work.isApplied === true ? undefined : work.writes,
+    steps,
+    messages: work.messages,
+  });
   // A worker keeps trying to mark an applied event, because giving up would call a forwarded route again.
   const mustWait = caller.kind === 'provider' || (work.isApplied === true && caller.kind !== 'receiver');
   const queueAt = mustWait ? undefined : plus(committedAt, SHORT_WAIT);

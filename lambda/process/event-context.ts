@@ -1,4 +1,5 @@
 import type { SourceRule } from '../core/handler/handler.ts';
+import type { Committed } from '../core/history/effects.ts';
 import type { RouteResponse } from '../core/history/route-response.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { MessageInfo } from '../core/inbox/claim-verdict.ts';
@@ -47,6 +48,8 @@ export interface EventContext {
   readonly onClaimed?: ((claim: Claim) => Promise<void>) | undefined;
   /** Receives the result of each request that forwards the event. Absent without history. */
   readonly onResponse?: ((response: RouteResponse, attempt: number) => void) | undefined;
+  /** Receives the work of each commit before it is sent. The last is the one that a `processed` outcome applied. */
+  readonly onCommit?: ((work: Committed) => void) | undefined;
   /** Describes the queue message that carries the event. Absent for an event that comes directly from a delivery. */
   readonly message: MessageInfo | undefined;
   /** When the event was first postponed, for example by `RetryLater`. */

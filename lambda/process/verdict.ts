@@ -16,6 +16,8 @@ export type Failure =
 export type Output = Pick<CommitRequest, 'result' | 'messages' | 'alsoOnce'> & {
   /** Absent if this attempt has just applied the event. */
   readonly applied?: Applied | undefined;
+  /** The finished steps, if this attempt has added to those of its claim. */
+  readonly steps?: Claim['steps'];
 };
 
 /** Why an ordered event is not applied. */

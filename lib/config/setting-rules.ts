@@ -50,15 +50,20 @@ export function fromJson(given: unknown): unknown {
   }
 }
 
-/** Accepts `{ days }` with no other key. */
-export function retention(min: number, max: number): SettingRule<{ readonly days: number }> {
+/** Accepts `{ days, effects }` with at least one of them, and no other key. */
+export function historyOptions(
+  min: number,
+  max: number,
+): SettingRule<{ readonly days?: number; readonly effects?: boolean }> {
   const rule = wholeNumber(min, max);
   return {
-    allowed: `\`{ days }\` with ${rule.allowed}`,
+    allowed: `\`{ days, effects }\` with \`days\` ${rule.allowed}, \`effects\` a boolean, or both`,
     parse: (given) => {
-      const { days: value, ...others } = Object(fromJson(given));
-      const days = rule.parse(value);
-      return days === undefined || Object.keys(others).length > 0 ? undefined : { days };
+      const { days: givenDays, effects, ...others } = Object(fromJson(given));
+      const days = rule.parse(givenDays);
+      const isValid = (givenDays === undefined || days !== undefined) && [true, false, undefined].includes(effects);
+      if (!isValid || (days ?? effects) === undefined || Object.keys(others).length > 0) return undefined;
+      return { ...(days !== undefined && { days }), ...(effects !== undefined && { effects }) };
     },
   };
 }

@@ -23,6 +23,8 @@ export interface EventHistoryProps {
   readonly storage: Storage;
   /** Retention of finished and ignored events. */
   readonly days: HistoryConfig['days'];
+  /** Whether each commit's effects are recorded. */
+  readonly effects: boolean;
   /** The bucket for bodies that queue messages point to. */
   readonly bodies: IBucket;
   /** The dead-letter queue of events. */
@@ -50,7 +52,7 @@ export class EventHistory extends Construct {
 
   constructor(scope: Construct, id: string, props: EventHistoryProps) {
     super(scope, id);
-    const { settings, storage, days, bodies, deadLetters, receive, work, reconcile } = props;
+    const { settings, storage, days, effects, bodies, deadLetters, receive, work, reconcile } = props;
     const table = addTable(this, settings, storage);
     const bucket = addBucket(this, settings);
     const queue = addQueue(this, 'Writes', settings, {
@@ -65,7 +67,13 @@ export class EventHistory extends Construct {
     });
 
     const grants = historyGrants({ table, bucket, queue, bodies, deadLetters });
-    const config: HistoryConfig = { table: table.tableName, bucket: bucket.bucketName, queueUrl: queue.queueUrl, days };
+    const config: HistoryConfig = {
+      table: table.tableName,
+      bucket: bucket.bucketName,
+      queueUrl: queue.queueUrl,
+      days,
+      ...(effects && { effects }),
+    };
     const connect = ({ lambda, role }: FunctionWithRole, statements: readonly PolicyStatement[]): void => {
       lambda.addEnvironment(HISTORY_VARIABLE, Stack.of(this).toJsonString(config));
       for (const statement of statements) role.addToPrincipalPolicy(statement);

@@ -16,11 +16,14 @@ async function anUnmarkedEvent() {
   await resetDatabase(servers());
   const pool = new Pool({ connectionString: urlOf(servers().port) });
   onTestFinished(() => pool.end());
-  const paid = postgres(() => fromPg(pool)).handler(async (_event, work) => {
-    await work.tx.query('insert into accounts (id) values (gen_random_uuid())');
-    work.emit('receipt', { amount: 10 });
+  const paid = postgres(() => fromPg(pool)).handler({
+    prepare: (_event, work) => work.step('quota', async () => 7),
+    async apply(_event, work) {
+      await work.tx.query('insert into accounts (id) values (gen_random_uuid())');
+      work.emit('receipt', { amount: 10 });
+    },
   });
-  const h = await aHistory({ sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }) });
+  const h = await aHistory({ effects: true, sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }) });
   h.setRelease('v1');
   let committedAt: number | undefined;
   h.stage.intercept(({ name }) => {
@@ -54,4 +57,15 @@ it('names no release for the SQL record of a version that stored none', async ()
   await runSql(servers(), `update oncehook.oncehook_events set output = '{"messages":[]}'`);
 
   expect(await finish()).toMatchObject({ release: undefined, at: clock.now() });
+});
+
+it("records a SQL handler's steps and messages as effects, and says that its writes are not recorded", async () => {
+  const { finish, deliver, json, run } = await anUnmarkedEvent();
+  await finish();
+  await deliver('e2');
+  const effects = { writes: null, steps: [{ name: 'quota', result: '7' }], messages: [{ payload: '{"amount":10}' }] };
+
+  expect(await json('events show e1 --effects')).toMatchObject([{ effects: [{ ...effects, release: 'v1' }] }]);
+  expect(await json('events show e2 --effects')).toMatchObject([{ effects: [{ ...effects, release: 'v2' }] }]);
+  expect((await run('events show e2 --effects')).printed.join()).toContain('writes are not recorded');
 });

@@ -38,6 +38,22 @@ describe('event history', () => {
     expect(JSON.stringify(lambda(template, name).Properties.Environment)).toContain('days\\":45');
   });
 
+  it('records effects only if they are switched on, which keeps the default retention', () => {
+    const variableOf = (given: typeof template) => JSON.stringify(lambda(given, 'Receive').Properties.Environment);
+
+    expect(variableOf(template)).not.toContain('effects');
+    expect(variableOf(aStack({ context: { history: { effects: true } } }).template)).toMatch(
+      /days\\":14,\\"effects\\":true/,
+    );
+  });
+
+  it.each([{}, { effects: 'yes' }, { effects: true, days: 0 }, { effect: true }])(
+    'rejects the setting %j',
+    (history) => {
+      expect(() => aStack({ context: { history } }).template).toThrow('history must be');
+    },
+  );
+
   it('keeps payloads out of the operator policy', () => {
     const statements: readonly { readonly Action: unknown }[] =
       named('OperatorPolicy')?.Properties.PolicyDocument.Statement;
@@ -49,7 +65,7 @@ describe('event history', () => {
       { Condition: { StringEqualsIfExists: { 'dynamodb:Select': 'SPECIFIC_ATTRIBUTES' } } },
     ]);
     expect(JSON.stringify(onItems)).toContain('dynamodb:Attributes');
-    expect(JSON.stringify(onItems)).not.toMatch(/payload|envelope/);
+    expect(JSON.stringify(onItems)).not.toMatch(/payload|envelope|effects/);
   });
 
   it('passes the AwsSolutions checks', () => {

@@ -45,6 +45,8 @@ export interface Receiver {
   /** Runs the scheduled history cleanup. */
   cleanUp(): Promise<unknown>;
   readonly warnings: readonly string[];
+  /** The fields of each warning. */
+  readonly logged: readonly unknown[];
   /** Returns the event ID and kind of each outcome, excluding `queued`. */
   finalOutcomes(): readonly { readonly eventId: string; readonly kind: EventOutcome['kind'] }[];
   /** Redrives all messages in the DLQ, either unchanged, as the SQS console does, or as the CLI rewrites them. */
@@ -79,6 +81,7 @@ export async function createReceiver(
 ): Promise<Receiver> {
   const stage = given.stage ?? (await createMemoryStage());
   const warnings: string[] = [];
+  const logged: unknown[] = [];
   const clock = createManualClock();
   const outcomes: EventOutcome[] = [];
   const ended: EndedEvent[] = [];
@@ -92,7 +95,10 @@ export async function createReceiver(
     },
     deliveryRejected: (_request: unknown, rejection: Rejection) => void rejections.push(rejection),
     attemptMeasured: () => {},
-    warn: (message: string) => void warnings.push(message),
+    warn(message: string, fields: unknown) {
+      warnings.push(message);
+      logged.push(fields);
+    },
   };
   const secretsManager = {
     async send() {
@@ -127,6 +133,7 @@ export async function createReceiver(
     queued: () => queues.messages(EVENTS).map(({ body }) => decodeEnvelope(body)),
     parked: () => queues.messages(DEAD_LETTERS).map(({ body }) => decodeEnvelope(body)),
     warnings,
+    logged,
     setRelease(release) {
       receive = createReceiveFunction({ ...config, release }, parts);
       work = createWorkFunction({ ...config, release }, parts);

@@ -24,5 +24,5 @@ new Oncehook(stack, 'Oncehook', {
   secrets: { githubApp: Secret.fromSecretNameV2(stack, 'Credentials', `github-app/${stage}/credentials`) },
   environment: { STAGE: stage, SENTRY_DSN: stack.node.tryGetContext('sentryDsn') ?? '' },
   alarmEmail,
-  history: true,
+  history: { effects: true },
 });

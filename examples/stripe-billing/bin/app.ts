@@ -27,5 +27,5 @@ new Oncehook(stack, 'Oncehook', {
   secrets: { stripeKey: Secret.fromSecretNameV2(stack, 'StripeKey', `stripe-billing/${stage}/key`) },
   environment: { STAGE: stage },
   alarmEmail,
-  history: true,
+  history: { effects: true },
 });

@@ -24,5 +24,5 @@ new Oncehook(stack, 'Oncehook', {
   consumeConcurrency: 5,
   environment: { STAGE: stage },
   alarmEmail,
-  history: true,
+  history: { effects: true },
 });

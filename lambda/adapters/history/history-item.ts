@@ -22,7 +22,12 @@ export interface StoredPayload {
   readonly envelope: Envelope;
   /** Absent if the record has a `bodyId`. */
   readonly gzipped: Uint8Array | undefined;
+  /** Set if the item held a record that has expired. Its effects are then removed. */
+  readonly replacesExpired?: boolean;
 }
+
+/** The attributes with the effects of the last application, and of the one before it. Both are payload. */
+export const EFFECTS_ATTRIBUTES = ['effects', 'effectsBefore'] as const;
 
 const METADATA = [
   HISTORY.partitionKey,
@@ -58,7 +63,7 @@ export const encodeWithoutBody = (envelope: Envelope): string =>
  * Writes the next revision. The condition stops a writer that read the record before an erasure, a discard or another
  * attempt from undoing it.
  *
- * @param payload `undefined` leaves the stored payload unchanged. `erase` also removes every response body.
+ * @param payload `undefined` leaves the stored payload unchanged. `erase` also removes response bodies and effects.
  */
 export function buildSave(
   table: string,
@@ -77,6 +82,8 @@ export function buildSave(
     [HISTORY.bodyIndex]: stringValue(bodyId),
     ...Object.fromEntries(HISTORY.tagIndexes.map((name, n) => [name, stringValue(tags[n])])),
     ...(payload === 'erase' && { envelope: undefined, payload: undefined }),
+    ...((payload === 'erase' || payload?.replacesExpired === true) &&
+      Object.fromEntries(EFFECTS_ATTRIBUTES.map((name) => [name, undefined]))),
     ...(typeof payload === 'object' && {
       envelope: { S: encodeWithoutBody(payload.envelope) },
       payload: payload.gzipped === undefined ? undefined : { B: payload.gzipped },

@@ -5,6 +5,7 @@
  */
 import type { Envelope } from '../queue/envelope.ts';
 import type { EpochMs } from '../time.ts';
+import type { Effects } from './effects.ts';
 import {
   type FailedAttempt,
   type HistoryRecord,
@@ -21,6 +22,8 @@ export interface HistoryChange extends Pick<HistoryRecord, 'tags' | 'rowKey' | '
   readonly at: EpochMs;
   readonly failure?: FailedAttempt | undefined;
   readonly response?: AttemptResponse | undefined;
+  /** Stored beside the record, not in it. See `history/effects.ts`. */
+  readonly effects?: Effects | undefined;
   /** Set when an attempt started: the SHA-256 of the body that the handler received. */
   readonly claimedHash?: string | undefined;
   /**

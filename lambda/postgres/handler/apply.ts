@@ -70,7 +70,7 @@ export async function applyInTransaction(
     const { alsoOnce, messages } = unit;
     const isNewName = alsoOnce !== undefined && preparedName === undefined;
     const applied = { release: deps.release, at: deps.clock.now() };
-    const output = { result: encodeResult(returned), messages, alsoOnce, applied };
+    const output = { result: encodeResult(returned), messages, alsoOnce, applied, steps: phase.steps.recorded() };
     // This statement fails in an aborted transaction. COMMIT would not: it rolls back and reports no error.
     const isComplete = await store.completeRecord(
       attempt.record,

@@ -36,6 +36,7 @@ export const noise = (bytes: number): string => createHash('shake256', { outputL
 interface Options {
   readonly stage?: DynamoStage;
   readonly isOff?: boolean;
+  readonly effects?: boolean;
   /** Uses real timeouts for history writes. */
   readonly timeouts?: boolean;
   readonly tags?: () => unknown;
@@ -54,7 +55,10 @@ export async function aHistory(options: Options = {}) {
   const noTimeout = options.timeouts === true ? {} : { withTimeout: <T>(work: Promise<T>) => work };
   const overdue: number[] = [];
   const onOverdue = (ms: number) => void overdue.push(ms);
-  const history = options.isOff === true ? undefined : { ...HISTORY_CONFIG, objects, onOverdue, ...noTimeout };
+  const history =
+    options.isOff === true
+      ? undefined
+      : { ...HISTORY_CONFIG, effects: options.effects, objects, onOverdue, ...noTimeout };
   const receiver = await createReceiver(sources, secrets, 4 * 1024 * 1024, undefined, { stage, history });
   const { clock, queues } = receiver;
 

@@ -22,5 +22,5 @@ new Oncehook(stack, 'Oncehook', {
   tables: { accounts },
   environment: { STAGE: stage },
   alarmEmail,
-  history: true,
+  history: { effects: true },
 });
