@@ -13,6 +13,7 @@ import type { CommitRequest } from '../../core/inbox/commit-request.ts';
 import type { InboxRow } from '../../core/inbox/inbox-row.ts';
 import type { EventOrder } from '../../core/inbox/order.ts';
 import type { SequenceConflict, SequenceEntry, SequenceRow } from '../../core/inbox/sequence.ts';
+import { RECORDING_A_STEP } from '../../core/inbox/step-record.ts';
 import type { FailureSummary } from '../../core/outcome.ts';
 import type { EpochMs, EpochSeconds } from '../../core/time.ts';
 import { buildCommit, hasOnlyInboxRow, type TableNames } from './build-commit.ts';
@@ -173,7 +174,7 @@ export function createInboxStore(client: Pick<DynamoDBClient, 'send'>, tables: T
     },
     /** Records a finished step on the claimed row. @param step The encoded step record. */
     recordStep: (claim: Claim, name: string, step: AttributeValue) =>
-      fenced(buildRecordStep(tables.inbox, claim, name, step), claim, 'record a step', 'claimed'),
+      fenced(buildRecordStep(tables.inbox, claim, name, step), claim, RECORDING_A_STEP, 'claimed'),
     /**
      * Finishes an event without applying it, because a newer event or its twin was applied.
      *

@@ -30,6 +30,9 @@ export interface StepRecord {
  */
 export const readsRecordName = (step: string, n: number): string => `${step} reads ${n}`;
 
+/** The start of the error message when a step's record cannot be written. */
+export const RECORDING_A_STEP = 'record a step';
+
 /** The step that a record belongs to. */
 export const stepOf = (recordName: string): string => recordName.replace(/ .*/, '');
 

@@ -19,7 +19,7 @@ import type { StepOptions } from '../../core/handler/handler.ts';
 import type { ChangeName } from '../../core/inbox/change-name.ts';
 import type { Claim } from '../../core/inbox/claim.ts';
 import { sha256Hex } from '../../core/inbox/inbox-key.ts';
-import type { StepRecord } from '../../core/inbox/step-record.ts';
+import { RECORDING_A_STEP, type StepRecord } from '../../core/inbox/step-record.ts';
 import type { Invocation, Telemetry } from '../../core/ports.ts';
 import { isRepairSource } from '../../core/repair.ts';
 import { rejectErrorResponse } from './error-response.ts';
@@ -93,7 +93,7 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
     const found = await options.alreadyDone?.(key);
     if (found !== undefined) return recorder.record(name, found);
     if (recorded !== undefined) return recorded;
-    if (claim.attempts > 1) {
+    if (mayHaveLostRecord(claim)) {
       deps.telemetry.warn('a step may run a second time: an earlier attempt ended without its record', {
         source: claim.event.source,
         eventId: claim.event.eventId,
@@ -138,6 +138,13 @@ export function createSteps(deps: StepDeps, claim: Claim): Steps {
     },
   };
 }
+
+/**
+ * Whether an earlier attempt crashed, or failed to store a step's record. An attempt that ended in any other error has
+ * recorded every step that returned.
+ */
+const mayHaveLostRecord = ({ attempts, failures, lastError }: Claim): boolean =>
+  attempts - 1 > failures || lastError?.message.startsWith(`${RECORDING_A_STEP}:`) === true;
 
 const notStarted = (step: string, why: string): OncehookError =>
   new OncehookError('STORE_CONFLICT', `step ${step}: ${why}`, { retryable: false });

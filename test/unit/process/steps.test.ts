@@ -61,7 +61,7 @@ describe('a step', () => {
     expect((await stage.items('inbox'))[0]).not.toHaveProperty('steps');
   });
 
-  it('that failed runs again with the same key, and a possible repeat is logged', async () => {
+  it('that threw runs again with the same key, without the warning of a lost record', async () => {
     const { process, warnings } = await make();
     const keys: string[] = [];
     const handle: Handler<never> = async (_event, work) => {
@@ -75,6 +75,28 @@ describe('a step', () => {
     await process(anEvent(), handle);
 
     expect(keys[1]).toBe(keys[0]);
+    expect(warnings).toEqual([]);
+  });
+
+  it.each(['crashed', 'could not store its record'])('runs again with a warning if an attempt %s', async (how) => {
+    const { process, warnings, stage, clock } = await make();
+    const started = Promise.withResolvers<void>();
+    const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });
+    const first = process(anEvent(), (_event, work) =>
+      work.step('charge', async () => {
+        started.resolve();
+        if (how === 'crashed') await new Promise(() => {});
+        stage.intercept(({ input }) =>
+          JSON.stringify(input).includes('steps.#step') ? { before: denied } : undefined,
+        );
+      }),
+    );
+    await (how === 'crashed' ? started.promise : first);
+    stage.intercept(undefined);
+    clock.advance(60_000);
+
+    await process(anEvent(), (_event, work) => work.step('charge', async () => {}));
+
     expect(warnings).toEqual([
       {
         message: 'a step may run a second time: an earlier attempt ended without its record',
