@@ -48,8 +48,10 @@ type Boxed<Members> = { [Name in keyof Members]: [Members[Name]] };
 /**
  * An optional `route` member whose type does not include `undefined`. Older implementations of `Postgres` lack `route`,
  * and its callers do not check for it, so both must compile. Inferring the member through a mapped type achieves that.
+ * The alternative with `void` keeps `Pick` and `Readonly` from adding `undefined` again.
  */
-type OptionalRoute = { route?: [Route] } extends Boxed<infer Members> ? Members : never;
+// biome-ignore lint/suspicious/noConfusingVoidType: `undefined` would make the member uncallable.
+type OptionalRoute = { route?: [Route | (Route & void)] } extends Boxed<infer Members> ? Members : never;
 
 /** Creates handlers and consumers that commit to one PostgreSQL database. `Tx` is the type of `work.tx`. */
 export interface Postgres<Tx> extends OptionalRoute {

@@ -195,7 +195,7 @@ export interface EventRule<Body = unknown> {
    * @example
    * { serialize: (event) => event.body.data.object.id, handle: syncSubscription }
    */
-  readonly serialize?: ((event: WebhookEvent<Body>) => string | number | bigint | null | undefined) | HelperMethod;
+  readonly serialize?: ((event: WebhookEvent<Body>) => LockKey) | HelperMethod<Body>;
   /** Validates the body with a Standard Schema, such as zod or valibot. An invalid event is parked. */
   readonly schema?: StandardSchema<unknown, Body>;
   /**
@@ -255,13 +255,18 @@ export interface SourceRule<Body = unknown> extends EventRule<Body> {
   readonly around?: ((event: WebhookEvent, next: () => Promise<unknown>) => unknown) | undefined;
 }
 
+type LockKey = string | number | bigint | null | undefined;
+
 /**
- * Lets a rule class keep a helper method named `serialize`. The generic overload keeps this type out of contextual
+ * Lets a rule class keep a helper method named `serialize`. TypeScript treats the type parameters of overloads as `any`
+ * when it checks an assignment, so only the middle overload restricts such a method. A call uses the first overload and
+ * type inference the last, so both see the option's own signature. Being generic also keeps this type out of contextual
  * typing, so an inline `serialize` function still gets a typed event.
  */
-type HelperMethod = {
-  method(...args: unknown[]): HelperResult;
+type HelperMethod<Body> = {
+  method<Event extends WebhookEvent<Body>, Key extends LockKey>(event: Event, ...rest: Event[]): Key;
   method<Argument>(...args: Argument[]): HelperResult;
+  method<Event extends WebhookEvent<Body>, Key extends LockKey>(event: Event, ...rest: Event[]): Key;
 }['method'];
 
 /** Lets a rule class keep a helper method named `rateLimit`. */

@@ -38,3 +38,9 @@ export const beforeNodeRoute: Postgres<unknown> = {
 export const POST = real.route((request) => new Response(request.url), { secret: undefined });
 
 export const routeOf = (db: Postgres<unknown>): Postgres<unknown>['route'] => db.route;
+
+/** With 3031d77, `route` can also be called on a type that is derived from `Postgres`. */
+export const derived = (picked: Pick<Postgres<unknown>, 'route'>, frozen: Readonly<Postgres<unknown>>) => [
+  picked.route((request) => new Response(request.url), { secret: undefined }),
+  frozen.route((request) => new Response(request.url), { secret: undefined }),
+];
