@@ -99,6 +99,23 @@ it.each(Object.entries(ROUTES))('commits the same rows as 3031d77 for a route th
 });
 
 it.each([
+  ['3031d77', previousPostgres],
+  ['this release', current],
+])('a lock that the pool takes on connect outlasts an event of %s', async (_release, { ambient, fromPg, postgres }) => {
+  const pool = ambient(await aPool());
+  pool.on('connect', (client) => void client.query('select pg_advisory_lock_shared(99)'));
+  const handler = async (): Promise<Response> => {
+    await pool.query('select pg_advisory_lock(2)');
+    await pool.query('select pg_advisory_unlock(2)');
+    return new Response();
+  };
+
+  await postgres(() => fromPg(pool)).route(handler, { secret: SECRET })(aForwardedRequest());
+
+  expect(await runSql(servers(), "select objid from pg_locks where locktype = 'advisory'")).toEqual([{ objid: 99 }]);
+});
+
+it.each([
   ['client of 3031d77 joins a current route', previousPostgres, current],
   ['current client joins a route of 3031d77', current, previousPostgres],
 ])('two releases share a transaction in one process: a %s', async (_title, { ambient }, { fromPg, postgres }) => {

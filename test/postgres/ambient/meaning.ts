@@ -99,6 +99,23 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       },
     );
 
+    it.each([200, 500])("releases only the route's own advisory locks after a %i response", async (status) => {
+      const app = await anApplication(servers(), library, { max: 1 });
+      await raw(app.unwrapped, 'select pg_advisory_lock_shared(99)::text');
+
+      await app.deliver(
+        async () => {
+          for (const call of ['xact_lock(1)', 'lock(1)', 'lock(1)', 'lock_shared(-1, 2)', 'lock(99)', 'unlock(1)'])
+            await raw(app.client, `select pg_advisory_${call}::text`);
+        },
+        { status },
+      );
+
+      expect(await runSql(servers(), `select objid, mode from ${ADVISORY_LOCKS}`)).toEqual([
+        { objid: 99, mode: 'ShareLock' },
+      ]);
+    });
+
     it('runs afterCommit functions in order after the commit, unless their transaction rolled back', async () => {
       const app = await anApplication(servers(), library);
       const seen: unknown[] = [];
