@@ -56,6 +56,25 @@ const ROUTES: Readonly<Record<string, (pool: Pool) => unknown>> = {
     caught(pool.query("do $$ begin raise 'parse error - invalid geometry' using errcode = 'XX000'; end $$")),
   'catches an unreachable foreign server': (pool) => caught(pool.query("do $$ begin raise sqlstate '08001'; end $$")),
   'catches a missing parameter': (pool) => caught(pool.query('select $1::int, $2::int', [1])),
+  'catches a missing optional file': (pool) => caught(pool.query("select pg_read_file('optional.json')")),
+  'catches its own temp_file_limit': (pool) =>
+    caught(
+      PG.transaction(pool, async (tx) => {
+        await tx.query("set local temp_file_limit = 0; set local work_mem = '64kB'");
+        await tx.query('select count(*) from generate_series(1, 100000)');
+      }),
+    ),
+  'cancels a query in its own savepoint': (pool) =>
+    PG.transaction(pool, async (tx) => {
+      await tx.query('savepoint s');
+      await caught(tx.query('select pg_cancel_backend(pg_backend_pid()), pg_sleep(5)'));
+      await tx.query('rollback to s');
+    }),
+  'cancels a query by its process ID': async (pool) => {
+    const { rows } = await pool.query('select pg_backend_pid() as pid');
+    await caught(pool.query('select pg_cancel_backend($1), pg_sleep(5)', [rows[0].pid]));
+  },
+  'catches a violated constraint': (pool) => caught(pool.query('insert into accounts values (null)')),
   'catches a failed VACUUM': (pool) => caught(pool.query('vacuum analyze accounts')),
   'catches a failed concurrent index build': (pool) =>
     caught(pool.query('create index concurrently if not exists by_balance on accounts (balance)')),

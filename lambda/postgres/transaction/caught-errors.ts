@@ -7,49 +7,59 @@
  */
 import { isAborted, sqlStateOf } from './errors.ts';
 
-/** Data exceptions, constraint violations and PL/pgSQL's `RAISE`. */
-const DATA = /^(22|23|P0)/;
+/** Correct programs catch a unique violation, which means that their row already exists. */
+const UNIQUE_VIOLATION = '23505';
+
+/** Data exceptions and PL/pgSQL's `RAISE`, and Prisma's codes for invalid values. */
+const DATA = /^(22|P0)...$|^P20(0[05-79]|1[239]|2[039]|33)$/;
 
 /** Connection, resource, operator, system and internal errors. */
 const SERVER_FAULT = /^(08|53|57|58|XX)/;
 
 /**
  * Codes in the `SERVER_FAULT` classes that are not treated as faults, because correct programs catch them and a retry
- * is likely to repeat them: an unreachable foreign server, malformed parameters, and the default code of extensions,
- * which PostGIS uses for an invalid geometry.
+ * is likely to repeat them: an unreachable foreign server, malformed parameters, a configured limit such as
+ * `temp_file_limit`, a missing or existing file, and the default code of extensions, which PostGIS uses for an invalid
+ * geometry.
  */
-const NOT_A_FAULT = ['08001', '08P01', 'XX000'];
+const NOT_A_FAULT = ['08001', '08P01', '53400', '58P01', '58P02', 'XX000'];
 
 const QUERY_CANCELED = '57014';
 
 /**
- * Prisma's codes for invalid values, violated constraints and missing records.
+ * Prisma's codes for a record that does not exist, which is how it reports that no row matched.
  * @see https://www.prisma.io/docs/orm/reference/error-reference#error-codes
  */
-const PRISMA_DATA = /^P20(0\d|1[1-9]|2[0359]|33)$/;
+const PRISMA_NOT_FOUND = /^P20(01|1[578]|25)$/;
 
-/** A missing table or column. */
-const PRISMA_SCHEMA = /^P202[12]$/;
+/** Prisma's codes for failures of its connection, pool or transaction, and those of Accelerate. */
+const PRISMA_FAULT = /^P([156]\d{3}|20(24|28|3[467]))$/;
+
+const PRISMA_ENGINE_FAULTS = ['PrismaClientInitializationError', 'PrismaClientRustPanicError'];
 
 /** What a caught error does to the event. */
 export type CaughtVerdict = 'commit' | 'warn' | 'roll-back';
 
-/**
- * Classifies an error that the handler caught.
- *
- * @param hasOwnTimeout Whether the handler set `statement_timeout`, and so expects statements to be canceled.
- */
-export function judgeCaught(error: unknown, hasOwnTimeout: boolean): CaughtVerdict {
+/** What is known about the statement that failed. */
+interface FailedStatement {
+  readonly isWrite: boolean;
+  /** Whether the handler may have caused a cancellation itself. */
+  readonly expectsCancel: boolean;
+}
+
+/** Classifies an error that the handler caught. Only errors that are known to be faults roll the event back. */
+export function judgeCaught(error: unknown, { isWrite, expectsCancel }: FailedStatement): CaughtVerdict {
   const state = sqlStateOf(error);
+  const { name, code, cause, clientVersion } = Object(error);
   // An aborted-transaction error only repeats an earlier error, which has already been classified.
-  if (DATA.test(state) || isAborted(error)) return 'commit';
-  if (state === QUERY_CANCELED && hasOwnTimeout) return 'warn';
+  if (state === UNIQUE_VIOLATION || isAborted(error)) return 'commit';
+  if (DATA.test(state || code)) return isWrite ? 'warn' : 'commit';
+  if (state === QUERY_CANCELED && expectsCancel) return 'warn';
   if (state !== '') return SERVER_FAULT.test(state) && !NOT_A_FAULT.includes(state) ? 'roll-back' : 'warn';
 
-  const { name, code, cause, clientVersion } = Object(error);
   if (clientVersion !== undefined) {
-    if (PRISMA_DATA.test(code) || name === 'PrismaClientValidationError') return 'commit';
-    return PRISMA_SCHEMA.test(code) ? 'warn' : 'roll-back';
+    if (PRISMA_NOT_FOUND.test(code) || name === 'PrismaClientValidationError') return 'commit';
+    return PRISMA_FAULT.test(code) || PRISMA_ENGINE_FAULTS.includes(name) ? 'roll-back' : 'warn';
   }
   // A driver throws `TypeError` for a value that it cannot serialize, before it sends anything. That counts as a data
   // error.

@@ -57,7 +57,8 @@ export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Eff
   // The handler's own savepoints, each with the number of callbacks that preceded it.
   const savepoints: { readonly name: string; readonly callbacks: number }[] = [];
   const caught: { warn?: string; 'roll-back'?: string; commit?: string } = {};
-  let hasOwnTimeout = false;
+  // Set once the handler has set a timeout, or has read the process ID that `pg_cancel_backend` needs.
+  let mayCancel = false;
   let writes = 0;
 
   const followSavepoints = (sql: string): void => {
@@ -81,16 +82,19 @@ export function createEffects(query: SqlQuery, warn: Warn, isTest: boolean): Eff
     followSavepoints,
     watch(send, sql) {
       const statements = statementsOf(sql);
-      hasOwnTimeout ||= setsTimeout(sql, statements);
+      mayCancel ||= setsTimeout(sql, statements);
+      const doesWrite = statements.some(isWrite);
       const sent = locks.beforeSend(statements)?.then(send) ?? send();
       sent.then(
         () => {
-          if (statements.some(isWrite)) writes += 1;
+          if (doesWrite) writes += 1;
+          mayCancel ||= statements.some((statement) => statement.includes('pg_backend_pid'));
           // Pass the original SQL, because `statements` has no quoted text and a savepoint's name may be quoted.
           if (statements.length === 1) followSavepoints(sql.toLowerCase());
         },
         (error) => {
-          caught[judgeCaught(error, hasOwnTimeout)] ??= identifyError(error);
+          const expectsCancel = mayCancel || savepoints.length > 0;
+          caught[judgeCaught(error, { isWrite: doesWrite, expectsCancel })] ??= identifyError(error);
         },
       );
       return sent;

@@ -24,8 +24,11 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       const app = await anApplication(servers(), library);
       const cases = [
         ['select 1 / 0', '200 applied', []],
-        ['insert into accounts values (null)', '200 applied', []],
-        [raising('P0001'), '200 applied', []],
+        ["insert into accounts values ('twice'), ('twice')", '200 applied', []],
+        ['insert into accounts values (null)', '200 applied', ['caught-error']],
+        ...['23503', '23514', '22001', 'P0001', '58P01', '53400'].map(
+          (state) => [raising(state), '200 applied', ['caught-error']] as const,
+        ),
         ['update accounts set missing = 1', '200 applied', ['caught-error']],
         [raising('42501'), '200 applied', ['caught-error']],
         ['select pg_cancel_backend(pg_backend_pid())::text, pg_sleep(1)::text', '500 rolled-back', []],
@@ -258,6 +261,32 @@ export function describePrismaMeaning(servers: () => Servers, library: SharedCli
 
       expect(errors.map((error) => Object(error).code)).toEqual(['P2002', 'P2025', 'P2025', undefined]);
       expect([await app.ids(), app.logs]).toEqual([['a', 'b'], []]);
+    });
+
+    it.each(["pg_notify('changed', 'x')", "to_tsvector('a')"])(
+      'commits after it catches the error for a result of %s that Prisma cannot decode',
+      async (column) => {
+        const app = await anApplication(servers(), library);
+
+        await app.deliver(async () => {
+          await library.create(app.client, 'a');
+          await caught(Object(app.client).$queryRawUnsafe(`select ${column}`));
+        });
+
+        expect(await app.ids()).toEqual(['a']);
+      },
+    );
+
+    it('warns after it catches a violated foreign key', async () => {
+      const app = await anApplication(servers(), library);
+      await runSql(
+        servers(),
+        'create table owners (id text unique); alter table accounts add foreign key (id) references owners (id)',
+      );
+
+      await app.deliver(() => caught(library.create(app.client, 'a')));
+
+      expect(app.warnings()).toEqual(['caught-error']);
     });
 
     it('warns after it catches a missing column, and rolls back after a canceled update', async () => {

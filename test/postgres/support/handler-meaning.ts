@@ -27,7 +27,9 @@ const CASES: Cases = {
       kind: 'failed',
       error: { name: 'CaughtDatabaseError' },
     });
-    expect(await f.balance()).toBe(20);
+    for (const id of ['23503', '58P01', '53400', '57014'])
+      expect(await send(catching(id), { id })).toMatchObject({ kind: 'processed', warnings: ['caught-error'] });
+    expect(await f.balance()).toBe(60);
   },
 
   async 'holds its advisory lock until the end, and releases it from an aborted transaction'({
