@@ -62,7 +62,7 @@ const connectionOf = (executeQuery: Connection['executeQuery']): Connection => (
 });
 
 async function checkOut(db: Kysely, context: Context<Kysely>, consumer: Consumer): Promise<unknown> {
-  const session = createSession<Kysely, unknown>(context, (command) => ({ rows: [{ command }] }));
+  const session = createSession<Kysely, unknown>(context, (command) => ({ rows: [{ command }] }), db);
   const released = deferred<void>();
   let real: Promise<Connection> | undefined;
   const connect = (): Promise<Connection> =>

@@ -93,12 +93,11 @@ function refuseCursor({ transaction }: Context<Client>, config: unknown): void {
 }
 
 function checkOut(pool: Pool, context: Context<Client>): Client {
-  const session = createSession<Client, unknown>(context, (command) => ({
-    command,
-    rowCount: null,
-    rows: [],
-    fields: [],
-  }));
+  const session = createSession<Pick<Client, 'query'>, unknown>(
+    context,
+    (command) => ({ command, rowCount: null, rows: [], fields: [] }),
+    pool,
+  );
   let real: Promise<Client> | undefined;
   const connect = (): Promise<Client> => (real ??= pool.connect());
   // Return a stand-in instead of the transaction's real client, which the caller could keep using after it has gone

@@ -88,7 +88,7 @@ const levelOf = (context: Context<TransactionSql>): SqlLevel => ({
 /** Returns a stand-in for a reserved connection, on which `BEGIN` starts a nested transaction. */
 function reserve(pool: Sql, context: Context<TransactionSql>): Sql {
   const resultOf = (command: string): unknown => Object.assign([], { command, count: null });
-  const session = createSession<Sql, unknown>(context, resultOf);
+  const session = createSession<Sql, unknown>(context, resultOf, pool);
   let real: ReturnType<Sql['reserve']> | undefined;
   const connect = (): Promise<Sql> => (real ??= pool.reserve());
   const sql = redirectSql(pool, (pending) => {

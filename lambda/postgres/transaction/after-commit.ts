@@ -3,12 +3,12 @@ import { deferred } from '../../core/deferred.ts';
 import { describeFailure } from '../../core/failure.ts';
 import { UserError } from '../../core/user-error.ts';
 import type { Effects } from './effects.ts';
-import { handlerScope, runAs } from './scope.ts';
+import { currentOutside, handlerScope, runAs } from './scope.ts';
 
 /**
  * Runs `run` after the event's transaction has committed, and before the response. Use it for markers and caches outside
  * PostgreSQL, which a rollback cannot undo. A rollback drops it, as does that of a nested transaction that registered it.
- * Outside `db.route` and a SQL handler's `apply`, it runs `run` at once.
+ * Outside `db.route` and a SQL handler's `apply`, and inside `outsideTransaction`, it runs `run` at once.
  *
  * It runs at most once: a crash or a lost `COMMIT` response skips it. Do not use it to release a lock, or for a job that
  * must not be lost. If it throws, the event is still processed, with the `after-commit-failed` warning.
@@ -20,7 +20,7 @@ export async function afterCommit(run: () => unknown): Promise<void> {
   if (typeof run !== 'function')
     throw new UserError('afterCommit() takes a function: afterCommit(() => cache.del(key))');
   const scope = handlerScope();
-  if (scope?.effects === undefined) return void (await run());
+  if (scope?.effects === undefined || currentOutside() !== undefined) return void (await run());
   // The callback keeps the application's own async context, but runs outside the event's.
   const callback = { run: AsyncResource.bind(() => runAs({}, run)), isDropped: false };
   if (scope.phase !== 'ended') {

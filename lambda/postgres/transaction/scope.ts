@@ -30,7 +30,9 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { type Deferred, deferred } from '../../core/deferred.ts';
 import { unwrap } from './ambient-registry.ts';
 import type { Effects } from './effects.ts';
+import { isWrite, statementsOf } from './sql-text.ts';
 import { createStatements, type Statements, type Track } from './statement-tracker.ts';
+import { UNPROTECTED_WRITE_WARNING } from './warnings.ts';
 
 /** One run of a transaction. */
 export interface Scope {
@@ -137,7 +139,11 @@ export function joinScope(
   scope.adapted = adapted;
   scope.isTracked = isTracked;
   // A user's wrapper may call the adapter again after a failed COMMIT.
-  scope.statements = createStatements((send, sql = '') => scope.effects?.watch(send, sql) ?? send());
+  scope.statements = createStatements((send, sql = '') => {
+    if (currentOutside() !== undefined && statementsOf(sql).some(isWrite))
+      scope.effects?.warn('changed-semantics', UNPROTECTED_WRITE_WARNING);
+    return scope.effects?.watch(send, sql) ?? send();
+  });
   const { track } = scope.statements;
   return { trackUnlessOwn: (send, sql) => (ownScope() === scope ? send() : track(send, sql)) };
 }

@@ -42,3 +42,7 @@ export const OUTSIDE_QUERY_WARNING =
 /** The log message for an ambient query that starts after its handler has returned. */
 export const LATE_QUERY_WARNING =
   "A query ran after the event's transaction had committed, so it is not retried if it fails or the process stops. Await the work that must not be lost, instead of leaving it to after(), waitUntil() or an unawaited promise.";
+
+/** The log message for a write that `outsideTransaction` sends through one of the event's transaction objects. */
+export const UNPROTECTED_WRITE_WARNING =
+  'A write in outsideTransaction() used a transaction that belongs to the event, so it does not survive a rollback. Send it through the shared client.';

@@ -156,6 +156,31 @@ export function describeMeaning(servers: () => Servers, library: SharedClient): 
       expect([await app.ids(), app.logs]).toEqual([['query', 'transaction', 'unwrapped'], []]);
     });
 
+    it('runs an afterCommit function at once inside outsideTransaction', async () => {
+      const app = await anApplication(servers(), library);
+
+      await app.deliver(() => outsideTransaction(() => afterCommit(() => create(app.client, 'a'))), { status: 500 });
+
+      expect([await app.ids(), app.logs]).toEqual([['a'], []]);
+    });
+
+    it('warns if outsideTransaction writes through a transaction of the event, but not if it reads', async () => {
+      const app = await anApplication(servers(), library);
+      const through = (run: (tx: object) => PromiseLike<unknown>) => () =>
+        transaction(app.client, (tx) => outsideTransaction(() => run(tx)));
+
+      await app.deliver(through((tx) => raw(tx, 'select 1')));
+      expect(app.warnings()).toEqual([]);
+      await app.deliver(
+        through((tx) => create(tx, 'a')),
+        { key: 'shop#2' },
+      );
+      expect([app.warnings(), app.logs]).toEqual([
+        ['changed-semantics'],
+        [expect.stringContaining('outsideTransaction')],
+      ]);
+    });
+
     it("fails outsideTransaction when it waits for the event's own lock", async () => {
       const app = await anApplication(servers(), library);
       let error: unknown;
