@@ -15,6 +15,36 @@ import { signRequest } from './sign-request.ts';
 type Headers = PostRequest['headers'];
 type Content = Pick<PostRequest, 'headers' | 'body'>;
 
+/**
+ * Headers that release 0.2.0 did not send. The forwarding header does not cover them, or a proxy that passes on a fixed
+ * list of headers would make `db.route` reject every event. Add any header that an existing preset starts to keep.
+ */
+const OPTIONAL_HEADERS = [
+  'intercom-webhook-subscription-id',
+  'linear-timestamp',
+  'shopify-order-id',
+  'shopify-product-id',
+  'shopify-test',
+  'square-subscription-id',
+  'square-version',
+  'twitch-eventsub-subscription-is-batching-enabled',
+  'x-amz-sns-message-id',
+  'x-amz-sns-message-type',
+  'x-amz-sns-subscription-arn',
+  'x-amz-sns-topic-arn',
+  'x-github-enterprise-host',
+  'x-github-enterprise-version',
+  'x-home-region',
+  'x-hub-signature',
+  'x-pm-webhook-event-id',
+  'x-pm-webhook-trace-id',
+  'x-shopify-order-id',
+  'x-shopify-product-id',
+  'x-shopify-test',
+  'x-square-signature',
+  'x-zm-request-id',
+];
+
 /** The route to call, with the values of its secrets. */
 export interface Route extends Pick<ForwardSettings, 'signature'> {
   /** The URL exactly as the user wrote it, because some schemes sign it. */
@@ -57,7 +87,7 @@ export async function buildRequest(
   });
   // Proxies replace the user agent and consume their own credentials, so the forwarding header covers neither.
   const covered = Object.entries(headers).filter(
-    ([name]) => name !== 'user-agent' && !Object.hasOwn(route.headers, name),
+    ([name]) => name !== 'user-agent' && !OPTIONAL_HEADERS.includes(name) && !Object.hasOwn(route.headers, name),
   );
   const forwarding = signForwardHeader(attempt, { headers: Object.fromEntries(covered), body: content.body }, secret);
   return { url: signed.url, body: content.body, headers: { ...headers, [FORWARD_HEADER]: forwarding } };

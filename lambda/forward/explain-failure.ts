@@ -141,7 +141,8 @@ const MARKS: Readonly<Record<string, string>> = {
   malformed: 'cannot read the oncehook-forward header. Let your proxy pass it on unchanged.',
   'unknown-version': 'is from an older release. Upgrade oncehook in the application.',
   expired: "got the request after its deadline. Check the application's clock.",
-  altered: "got a changed request. Let proxies and middleware pass on the body and the provider's headers unchanged.",
+  altered:
+    "got a changed request. Let proxies and middleware pass on the body and the provider's headers unchanged. The application's log names a missing header.",
   'no-secret': "has no secret. Set it in the application's environment.",
   'not-ambient': 'needs a database client that is wrapped with ambient().',
   'missing-table': "cannot find Oncehook's tables. Apply the output of `oncehook postgres schema`.",

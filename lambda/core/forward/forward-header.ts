@@ -63,7 +63,8 @@ export type HeaderRejection = 'missing' | 'malformed' | 'unknown-version' | 'wro
 /** The result of {@link verifyForwardHeader}. */
 export type HeaderVerdict =
   | { readonly kind: 'valid'; readonly attempt: ForwardedAttempt; readonly body: Uint8Array }
-  | { readonly kind: 'rejected'; readonly reason: HeaderRejection };
+  /** `absent` lists the covered headers that an altered request lacks. */
+  | { readonly kind: 'rejected'; readonly reason: HeaderRejection; readonly absent?: string };
 
 /** Returns the header's value. It covers `attempt`, the body and all of `headers`, whose names must be lowercase. */
 export function signForwardHeader(
@@ -114,7 +115,10 @@ export async function verifyForwardHeader(
   if (payload === undefined) return rejected('malformed');
   const { attempt, names, headersHash, bodyHash } = payload;
   if (now > attempt.deadline + CLOCK_SKEW) return rejected('expired');
-  if (hashHeaders(names, request.header) !== headersHash) return rejected('altered');
+  if (hashHeaders(names, request.header) !== headersHash) {
+    const absent = names.filter((name) => typeof request.header(name) !== 'string').join(', ');
+    return { kind: 'rejected', reason: 'altered', ...(absent !== '' && { absent }) };
+  }
   const body = await request.readBody();
   return sha256(body) === bodyHash ? { kind: 'valid', attempt, body } : rejected('altered');
 }

@@ -66,7 +66,9 @@ export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteP
     const verdict = await verifyForwardHeader(call, secret, clock.now());
     if (verdict.kind === 'rejected') {
       if (verdict.reason === 'altered' && call.isBodyConsumed) return misconfigured(log, 'body-consumed');
-      if (verdict.reason !== 'missing') return respond(verdict);
+      const { reason, absent } = verdict;
+      if (absent !== undefined) log.error(`Oncehook db.route: the request lacks ${absent}. Let your proxy pass it on.`);
+      if (reason !== 'missing') return respond({ kind: 'rejected', reason });
       if (!allowDirect) {
         logRejectedDirectRequest();
         return respond(verdict);

@@ -282,3 +282,13 @@ it('oncehook/postgres imports nothing from AWS', async () => {
 
   expect(Object.keys(metafile.inputs).filter((path) => path.includes('node_modules'))).toEqual([]);
 });
+
+it('logs the name of a covered header that a proxy has dropped', async () => {
+  const app = await anApplication(servers(), PG);
+  const request = aForwardedRequest();
+  request.headers.delete('x-event');
+
+  const response = await createRoute(app.deps, () => new Response(), { secret: SECRET })(request);
+
+  expect([summaryOf(response), app.logs]).toEqual(['401 rejected altered', [expect.stringContaining('lacks x-event')]]);
+});

@@ -45,7 +45,7 @@ describe('the oncehook-forward header', () => {
     ['altered', { headers: { 'x-event': undefined } }],
     ['altered', { readBody: async () => Buffer.from('{"a":2}') }],
   ])('is rejected with the reason %s (case %#)', async (reason, change) => {
-    expect(await verify(change)).toEqual({ kind: 'rejected', reason });
+    expect(await verify(change)).toMatchObject({ kind: 'rejected', reason });
   });
 
   it('is rejected when any one character changes', async () => {

@@ -144,6 +144,35 @@ describe("the provider's legacy signature headers on a forwarded request", () =>
   });
 });
 
+describe('a proxy that passes on only the headers that 3031d77 sent', () => {
+  it.each<[string, AnyPreset, 'standard-webhooks'?]>([
+    ['x-hub-signature x-github-enterprise-host x-github-enterprise-version', github()],
+    ['x-square-signature square-subscription-id square-version', square()],
+    ['x-shopify-test x-shopify-order-id x-shopify-product-id', shopify()],
+    ['shopify-test shopify-order-id shopify-product-id', shopify({ family: 'events' })],
+    ['intercom-webhook-subscription-id', intercom()],
+    ['twitch-eventsub-subscription-is-batching-enabled', twitch()],
+    ['x-zm-request-id', zoom()],
+    ['x-home-region', twilio(), 'standard-webhooks'],
+    ['linear-timestamp', linear(), 'standard-webhooks'],
+    ['x-pm-webhook-event-id x-pm-webhook-trace-id', postmark(), 'standard-webhooks'],
+    [
+      'x-amz-sns-message-id x-amz-sns-message-type x-amz-sns-subscription-arn x-amz-sns-topic-arn',
+      awsSns(),
+      'standard-webhooks',
+    ],
+  ])('may drop %s', async (list, provider, signature) => {
+    const names = list.split(' ');
+    const kept = names.filter((name) => provider.headers.includes(name));
+    const request = await forwarded(provider, Object.fromEntries(kept.map((name) => [name, '1'])), signature);
+    expect(Object.keys(request.headers)).toEqual(expect.arrayContaining(names));
+
+    const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => !names.includes(name)));
+
+    expect((await attemptOf({ ...request, headers })).key).toMatch(/^shop#/);
+  });
+});
+
 describe('a control message', () => {
   const route = forward('https://app.example.com/', { secret: 'app', signature: 'standard-webhooks' });
   const handler = async () => {};
