@@ -41,7 +41,8 @@ export function explainProbeFailure(response: PostResult, names: RouteNames): st
     return `${start}, but without db.route's mark. It is a catch-all, sign-in or maintenance page, or a route that does not verify signatures.${pastedUrl(names)}`;
   return isRejection(response.status)
     ? `${start}, but without db.route's mark. Wrap the route in db.route, and verify the provider's signature inside the wrapped handler, not in middleware. Check that no login or firewall blocks it.`
-    : `${start}. ${adviceForStatus(response.status, names)}`;
+    : // A probe has no type, so a 404 means the same as a 405.
+      `${start}. ${adviceForStatus(response.status === 404 ? 405 : response.status, names)}`;
 }
 
 /** Explains why an event is parked after a 2xx response that lacked `db.route`'s `oncehook-route` header. */
@@ -52,6 +53,8 @@ export const explainUnconfirmed = (status: number, { host }: RouteNames): string
 export const isRejection = (status: number): boolean => [400, 401, 403].includes(status);
 
 const SEE_LOG = "See the application's log.";
+
+const LIST_TYPES = "If the route rejects types that it does not handle, list its types instead of '*'.";
 
 const SEE_HOSTS = 'See docs/guides/hosts.md.';
 
@@ -99,12 +102,13 @@ function adviceForStatus(status: number, names: RouteNames): string {
     case 400:
     case 422:
       return names.secretMistake === undefined
-        ? `${SEE_LOG} If the route rejects types that it does not handle, list its types instead of '*'. ${checkSecret(names)}`
+        ? `${SEE_LOG} ${LIST_TYPES} ${checkSecret(names)}`
         : `${checkSecret(names)} ${SEE_LOG}`;
     case 401:
     case 403:
       return `${checkSecret(names)} A login, firewall or IP allowlist can also block the request. ${SEE_HOSTS}`;
     case 404:
+      return `Check the URL's path, and that the route accepts POST.${pastedUrl(names)} ${LIST_TYPES}`;
     case 405:
       return `Check the URL's path, and that the route accepts POST.${pastedUrl(names)}`;
     case 413:
@@ -130,6 +134,8 @@ function adviceForMark(mark: RouteMark, response: PostResult, names: RouteNames)
   // left out, because their advice mentions a firewall.
   if (word === 'rolled-back' && response.kind === 'answered' && [400, 413, 415, 422].includes(response.status))
     return `db.route rolled back. ${adviceForStatus(response.status, names)}`;
+  if (word === 'rolled-back' && response.kind === 'answered' && response.status === 404)
+    return `db.route rolled back. The route ran, so the URL is right. ${LIST_TYPES} ${SEE_LOG}`;
   return `db.route ${Object.hasOwn(MARKS, word) ? MARKS[word] : `reported "${word}". ${SEE_LOG}`}`;
 }
 
@@ -154,7 +160,7 @@ const MARKS: Readonly<Record<string, string>> = {
   'body-consumed': 'cannot verify a body that was already read. Run it before the middleware that reads the body.',
   'transaction-control': "does not allow BEGIN or COMMIT on the shared client. Use the client's transaction API.",
   'newer-record':
-    'has a newer record of this event, so it was already applied. To apply it again, replay it from the receiver that forwarded it last.',
+    'has a newer record of this event, so it was already applied. To apply it again, replay it from the receiver that applied it, which repeats its writes.',
   'incomplete-record':
     "found that the route ran COMMIT and did not finish. Undo its writes, delete the event's row from oncehook_events, then redrive.",
 };

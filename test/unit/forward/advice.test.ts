@@ -113,6 +113,16 @@ it.each([
 );
 
 it.each([
+  [{}, /Check the URL's path.*list its types/],
+  [{ 'oncehook-route': 'v1 rolled-back' }, /rolled back\. The route .* list its types/],
+])(
+  'the error for a 404 with the headers %j suggests that the route does not handle the type',
+  async (headers, text) => {
+    expect(await firstError(failing(404, headers))).toMatch(text);
+  },
+);
+
+it.each([
   [{ 'oncehook-route': 'v1 applied' }, ['early-response', 'from-a-later-release']],
   [{}, undefined],
 ])(
