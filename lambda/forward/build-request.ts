@@ -50,7 +50,7 @@ export interface Route extends Pick<ForwardSettings, 'signature'> {
   /** The URL exactly as the user wrote it, because some schemes sign it. */
   readonly url: string;
   readonly scheme: ForwardScheme;
-  readonly provider: Pick<AnyPreset, 'otherSignatures' | 'retryHeaders'>;
+  readonly provider: Pick<AnyPreset, 'body' | 'otherSignatures' | 'retryHeaders'>;
   readonly secret: string;
   readonly headers: Headers;
 }

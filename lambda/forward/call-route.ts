@@ -1,5 +1,6 @@
+import type { InboundEvent } from '../core/event.ts';
 import { hashQuery } from '../core/forward/query-hash.ts';
-import { isReplay, RECORD_LIFE } from '../core/forward/record-life.ts';
+import { RECORD_LIFE, recordTermsOf } from '../core/forward/record-life.ts';
 import { decodeRouteWarnings, ROUTE_ROLLBACK_HEADER, ROUTE_WARNINGS_HEADER } from '../core/forward/route-warnings.ts';
 import type { PostResult } from '../core/ports.ts';
 import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
@@ -44,7 +45,7 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
       const timeout = timeoutWithin(Math.ceil(timeLeft() / 2));
       const probed = await sendProbe(deps, resolved, timeout, invocation.signal);
       state.countTimeout(probed, timeout);
-      return probeFailureOf(probed, names);
+      return probeFailureOf(probed, names, !isJson(claim.event));
     });
     if (error !== undefined) return { verdict: { kind: 'unavailable', error }, notes: unsent };
   }
@@ -87,6 +88,10 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const notes = { ...(isUnsent && unsent), ...(rolledBackWrites && { followsRollback: true }) };
   return { verdict, leavesLock: mayStillRun(response), notes };
 }
+
+/** Whether the event is sent as JSON, like the probe. */
+const isJson = ({ headers, itemIndex }: InboundEvent): boolean =>
+  itemIndex !== undefined || (headers['content-type'] ?? 'json').includes('json');
 
 /** The warnings of a response that finished its event. */
 function warningsOf(response: PostResult, state: RouteState): readonly string[] {

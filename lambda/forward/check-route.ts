@@ -33,8 +33,13 @@ export async function checkRoute(
   probes.set(key, probe);
   const response = await probe;
 
-  const failure = probeFailureOf(response, names);
+  const failure = probeFailureOf(response, names, false);
   if (failure === undefined) return describeWrapped(response, names, target.exactlyOnce);
+  // Only an event shows whether a provider that has several formats sends JSON.
+  if (target.provider.body !== 'json' && probeFailureOf(response, names, true) === undefined) {
+    const detail = `db.route at ${names.host} accepted the secret, but a parser read the JSON probe first. Events will fail if they are JSON too. Its tables were not checked.`;
+    return { verdict: 'warn', detail };
+  }
   if (target.exactlyOnce) return { verdict: 'fail', detail: failure.message };
   return describePlain(response, names) ?? { verdict: 'warn', detail: failure.message };
 }

@@ -9,7 +9,7 @@ import { redriveEvents } from '../../../cli/events/resolve-parked.ts';
 import { buildTakeOver } from '../../../lambda/adapters/dynamodb/build-inbox-writes.ts';
 import { epochMs, hours, seconds } from '../../../lambda/core/time.ts';
 import { forward } from '../../../lambda/entry/forward.ts';
-import { defineSources, hmac } from '../../../lambda/oncehook.ts';
+import { defineSources, hmac, stripe, twilio } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { anEvent } from '../../support/events.ts';
 import { isProbe, type Respond, startRoute } from '../../support/route-server.ts';
@@ -63,6 +63,22 @@ describe('the exactlyOnce probe request', () => {
       expect([requests.filter(isProbe).length, requests.length]).toEqual([probes, probes + 3]);
     },
   );
+
+  it.each([
+    ['a form', 'MessageSid=SM1&MessageStatus=delivered', twilio(), 'processed'],
+    ['JSON', { id: 'evt_1', type: 'invoice.paid' }, stripe(), 'parked'],
+  ])('whose body a JSON parser consumed decides by the event, which is %s', async (_what, body, provider, outcome) => {
+    const respond: Respond = (response, _count, { headers }) =>
+      headers['content-type'] === 'application/json'
+        ? mark(response, 'misconfigured body-consumed', 500)
+        : mark(response, 'applied');
+    const { receiver, requests } = await aForwarder(respond, { options, provider });
+
+    await receiver.send('shop', body);
+    await receiver.drain();
+
+    expect([receiver.outcomes.at(-1)?.outcome, requests.every(isProbe)]).toEqual([outcome, outcome === 'parked']);
+  });
 
   it('is not sent without exactlyOnce', async () => {
     const { receiver, requests, send } = await aForwarder(wrapped);
