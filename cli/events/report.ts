@@ -3,7 +3,7 @@ import { stringifyJson } from '../../lambda/core/encoding/json.ts';
 import type { TimelineEntry } from '../console/api.ts';
 import { userFrames } from '../inbox/report.ts';
 import { printable, shellWord } from '../printable.ts';
-import { describeSupersession } from '../sequence/report.ts';
+import { describeSupersession, earlierRequestNotes } from '../sequence/report.ts';
 import { describeResponse } from './describe-response.ts';
 import type { EventDetail, EventSummary } from './event-summary.ts';
 
@@ -44,6 +44,7 @@ export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string
     ['status', event.parkReason === null ? event.status : `${event.status} (${event.parkReason})`],
     ['inbox', inbox === null || inbox.status === event.status ? null : inbox.status],
     ...event.supersededBy.map((each): Line => ['because', describeSupersession(each)]),
+    ...earlierRequestNotes(event, event.isForwarded).map((note): Line => ['note', note]),
     ['applied as', event.appliedAs?.replace('#', ' ') ?? null],
     ['applied', applications > 1 ? `${applications} times` : null],
     ['release', event.release ?? null],

@@ -20,6 +20,7 @@ import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
 import { type AuditInfo, requireAuditInfo } from '../confirm.ts';
 import { printable } from '../printable.ts';
+import { earlierRequestNotes } from '../sequence/report.ts';
 
 /**
  * Checks that an inbox row can be cleared.
@@ -56,6 +57,7 @@ export function effectsOfRerun({ row, processedAt }: InboxRecord, hasOrder: bool
   if (row.store !== undefined && !hasCapability(row.store, 'findsCommits')) {
     return [
       ...statusConsequence(row, processedAt, hasOrder),
+      ...earlierRequestNotes(row, true),
       ...(row.status === 'cleared' ? [] : [effectOnRoute(row)]),
     ];
   }

@@ -14,7 +14,7 @@ import type { AuditOptions } from '../events/write-commands.ts';
 import { requireSourceName } from '../known-source.ts';
 import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { printable } from '../printable.ts';
-import { describeSupersession, supersessionsOf } from './report.ts';
+import { describeSupersession, earlierRequestNotes, supersessionsOf } from './report.ts';
 import { planReset, requireNoLock, resetSequence } from './reset.ts';
 
 export function addSequenceCommand(program: Command, context: Context, end: (code: ExitCode) => void): void {
@@ -91,6 +91,7 @@ async function reset(named: EventName, options: AuditOptions, context: Context):
 
   const name = nameOf(summaryOf(event));
   for (const each of supersessionsOf(record)) terminal.note(`${name}: ${printable(describeSupersession(each))}`);
+  for (const line of record ? earlierRequestNotes(record.row, record.row.store === 'forward') : []) terminal.note(line);
   const question = 'This event and any with a higher number can then overwrite the current state. Reset?';
   await confirm(terminal, question, options.yes === true);
   const audit = { at: toIso(clock.now()), ...decision };

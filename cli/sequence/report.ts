@@ -26,3 +26,12 @@ export const supersessionsOf = (record: Pick<InboxRecord, 'conflicts'> | undefin
 
 export const describeSupersession = ({ key, sequence, lastSequence, holder }: Supersession): string =>
   `its sequence is ${sequence}, but ${key} was at ${lastSequence}, set by ${holder.replace('#', ' ')}`;
+
+/** The caution for a forwarded event that was superseded on a retry. Empty for any other event. */
+export const earlierRequestNotes = (
+  { status, attempts }: { readonly status: string; readonly attempts: number },
+  isForwarded: boolean,
+): readonly string[] =>
+  isForwarded && status === 'superseded' && attempts > 1
+    ? ['An earlier request may have applied this event before it was superseded. Check your data before you replay it.']
+    : [];

@@ -27,6 +27,8 @@ export function describeStatus(event: EventDetails): string | undefined {
     return 'The event may already have been applied. Check your data, then redrive or discard it.';
   if (parkReason === 'operator') return 'An operator stopped its retries. Redrive or discard it.';
   if (event.nextAttemptAt !== undefined) return `${MEANINGS[status]} A retry is scheduled.`;
+  if (status === 'superseded' && isForwarded && event.attempts > 1)
+    return 'A newer event stopped its retries. An earlier request may have applied it.';
   if (status !== 'processed' || !isForwarded) return MEANINGS[status];
 
   const { status: code, guarantee, alreadyApplied } = Object(JSON.parse(result ?? '{}'));

@@ -48,6 +48,25 @@ it('supersedes an older event without sending it', async () => {
 });
 
 it.each([
+  ['whose response was lost', true],
+  ['that was never sent', false],
+])('says whether the route may have applied a superseded event %s', async (_what, wasSent) => {
+  const h = await anOrderedRoute();
+  h.failing.set('1', 'lost');
+  for (const id of wasSent ? ['1', '2'] : ['2', '1']) await h.send(id);
+  await h.wait(10);
+
+  for (const command of [
+    'events show a 1',
+    'sequence reset a 1 --reason t --yes',
+    'events replay a 1 --reason t --yes',
+  ]) {
+    const output = JSON.stringify(await h.run(command));
+    expect([command, output.includes('An earlier request may have applied')]).toEqual([command, wasSent]);
+  }
+});
+
+it.each([
   ['drop', ['1x']],
   ['apply', ['1x', '1y']],
 ] as const)('with tie: %s, two events with equal sequences result in forwarding %j', async (tie, expected) => {
