@@ -45,6 +45,8 @@ export interface SourceDescription {
   readonly hasAmbiguousEntries?: boolean;
   /** Whether its event ID is read from the same place as its event type. */
   readonly hasTypeAsId?: boolean;
+  /** For each rule with `order`: its scope, and whether its sequences are in PostgreSQL instead of DynamoDB. */
+  readonly orders?: readonly { readonly scope: string | undefined; readonly isSql: boolean }[];
   /** Whether a handler commits to PostgreSQL. */
   readonly usesSql?: boolean;
   /** Present if a rule forwards its events. */
@@ -115,6 +117,9 @@ function describeSource(source: Source): SourceDescription {
     usesDefaultScope: unscoped.some(({ handle }) => String(handle).includes('alsoOnce')),
     hasAmbiguousEntries: provider.parkEqualEntries === true && provider.id.length === 0,
     hasTypeAsId: hasTypeAsId(source),
+    orders: [...rules.values()].flatMap(({ order, handle }) =>
+      order === undefined ? [] : { scope: order.scope, isSql: isSqlHandler(handle) },
+    ),
     usesSql: allRulesOf(source).some(({ handle }) => isSqlHandler(handle)),
     ...(forwardings.length > 0 && {
       forwards: {

@@ -9,6 +9,7 @@ import type { SourceDescription } from '../../lambda/authoring/describe-entry.ts
  */
 export function warnAboutSources(scope: Construct, sources: readonly SourceDescription[], keepsData: boolean): void {
   warnAboutDefaultScope(scope, sources);
+  warnAboutOrderStores(scope, sources);
   for (const { name, provider, onFailure, typesWithTies, hasAmbiguousEntries, hasTypeAsId, forwards } of sources) {
     if (forwards?.isLoopback === true) {
       Annotations.of(scope).addWarningV2(
@@ -67,4 +68,23 @@ function warnAboutDefaultScope(scope: Construct, sources: readonly SourceDescrip
     'resources, and different ones on unrelated sources.';
   if (unscoped.filter(({ usesDefaultScope }) => usesDefaultScope).length < 2) Annotations.of(scope).addInfo(message);
   else Annotations.of(scope).addWarningV2('oncehook:default-scope', message);
+}
+
+/** Warns if rules that should share sequences keep them in two stores. `forward` keeps its sequences in DynamoDB. */
+function warnAboutOrderStores(construct: Construct, sources: readonly SourceDescription[]): void {
+  const members = sources.flatMap(({ name, orders = [] }) =>
+    orders.flatMap(({ scope, isSql }) =>
+      [`source:${name}`, ...(scope === undefined ? [] : [`scope:${scope}`])].map((group) => ({ group, isSql })),
+    ),
+  );
+  const inSql = new Set(members.filter(({ isSql }) => isSql).map(({ group }) => group));
+  const mixed = members.filter(({ group, isSql }) => !isSql && inSql.has(group)).map(({ group }) => group);
+  for (const group of new Set(mixed)) {
+    Annotations.of(construct).addWarningV2(
+      `oncehook:order-stores:${group}`,
+      `The ${group.replace(':', ' "')}" has order on a SQL handler and also on forward() or a DynamoDB handler. Their ` +
+        'sequences are in different stores, so an older event can overwrite newer state. Use one kind of handler for all ' +
+        'rules that update the same resources.',
+    );
+  }
 }

@@ -1,9 +1,14 @@
+import { Stack } from 'aws-cdk-lib';
 import { describe, expect, it } from 'vitest';
 import { defineSources } from '../../lambda/authoring/define-sources.ts';
-import type { Handler, OrderRule, WebhookEvent, Work } from '../../lambda/core/handler/handler.ts';
+import { describeSources } from '../../lambda/authoring/describe-entry.ts';
+import type { EventRule, Handler, OrderRule, WebhookEvent, Work } from '../../lambda/core/handler/handler.ts';
+import { forward } from '../../lambda/entry/forward.ts';
+import { postgres } from '../../lambda/postgres.ts';
 import type { EventTime } from '../../lambda/providers/engine/preset.ts';
 import { hmac } from '../../lambda/providers/hmac.ts';
 import { stripe } from '../../lambda/providers/stripe.ts';
+import { warnAboutSources } from '../../lib/config/source-warnings.ts';
 import { aPreset, aStack, someSources } from './a-stack.ts';
 
 type Sequence = (event: WebhookEvent<Changed>) => number | bigint | string;
@@ -54,6 +59,36 @@ describe('two sources with order and no scope', () => {
 
   it('get no warning if their handlers do not call alsoOnce', () => {
     expect(warningsOf(sources(async () => {}))).toEqual([]);
+  });
+});
+
+describe('ordered rules', () => {
+  const order = { resource: () => 'r', sequence: () => 1 };
+  const sql = postgres(() => Object()).handler(async () => {});
+  const route = forward(() => 'https://app.example.com/', { secret: 'app', signature: 'standard-webhooks' });
+  const dynamoDb = async () => {};
+  function storeWarnings(sources: Parameters<typeof defineSources>[0]): readonly unknown[] {
+    const stack = new Stack();
+    warnAboutSources(stack, describeSources(defineSources(sources)), false);
+    return stack.node.metadata.filter(({ data }) => String(data).includes('different stores'));
+  }
+
+  it.each([
+    ['a SQL handler and forward', sql, route, 1],
+    ['a SQL handler and a DynamoDB handler', sql, dynamoDb, 1],
+    ['two SQL handlers', sql, sql, 0],
+    ['forward and a DynamoDB handler', route, dynamoDb, 0],
+  ])('of one source or scope, with %s, get a warning if their sequences are in two stores', (_what, a, b, count) => {
+    const source = (on: Readonly<Record<string, EventRule>>) => ({ provider: aPreset(), on });
+    const scoped = { ...order, scope: 'customers' };
+
+    expect(storeWarnings({ shop: source({ a: { order, handle: a }, b: { order, handle: b } }) })).toHaveLength(count);
+    expect(
+      storeWarnings({
+        shop: source({ a: { order: scoped, handle: a } }),
+        repo: source({ b: { order: scoped, handle: b } }),
+      }),
+    ).toHaveLength(count);
   });
 });
 
