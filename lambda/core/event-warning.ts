@@ -18,13 +18,17 @@ const ADVICE = {
   'after-commit-failed':
     "An afterCommit function threw after the writes committed, and is not retried. Find the error in the application's log, and do its work by hand.",
   'early-response':
-    'The route responded with 202, so it may have continued after the commit. Check that all its writes exist, and make it respond only when it has finished.',
+    'The route responded with 202 or while a handler was still running, so it may have continued after the commit. Check that all its writes exist, and make it respond only when it has finished.',
   'retry-wrote-nothing':
     "An earlier attempt's writes were rolled back, and this attempt wrote nothing. A duplicate check outside PostgreSQL may have skipped the event. Set that marker in afterCommit(), delete it for this event, and replay the event.",
   'changed-semantics':
-    "A query joined another part of the route's nested transaction, or a setting, lock or listener did not behave as it would on a pool. The application's log says which. Check the event's writes.",
+    "A query joined another part of the route's nested transaction, or a setting, lock, listener or outsideTransaction() did not behave as expected. The application's log says which. Check the event's writes.",
   'unobserved-handler':
-    "db.nodeRoute passed the request on with next(), so it could not see whether the later handler failed. Check the event's writes. In Express, wrap the handler that does the work, or its router. In NestJS, install nestInterceptor.",
+    "db.nodeRoute passed the request on with next(), so a later handler's failure cannot roll the event back. Check the event's writes. In Express, wrap the handler that does the work, or its router. In NestJS, install nestInterceptor.",
+  'handler-error':
+    "A handler failed, but the route responded with a 2xx, so the writes before the error committed and the event is not retried. Find the error in the application's log by the event's ID, and make the missing writes by hand. Let errors reach db.nodeRoute, and respond last.",
+  'out-of-order':
+    'The route had already applied a newer event for this resource, from another receiver or before a sequence reset, so this one may have overwritten newer state. Check the data, and replay the newest event.',
   'mark-missing':
     "The URL used to respond with db.route's mark, but this response had none. A firewall or a sign-in page may have responded instead. Check whether the event was applied, and set exactlyOnce: true.",
   'query-dropped':

@@ -32,6 +32,8 @@ export interface ForwardedAttempt {
   readonly dedupWindow?: DedupWindow | undefined;
   /** The lock that the attempt holds, for `serialize` or `order`. */
   readonly lock?: { readonly key: string; readonly epoch: number } | undefined;
+  /** The event's position under `order`, as decimal text. */
+  readonly sequence?: string | undefined;
   /** When `forward` stops waiting for the response. */
   readonly deadline: EpochMs;
   /** When the application may delete its record of the event. */
@@ -68,10 +70,11 @@ export type HeaderVerdict =
 
 /** Returns the header's value. It covers `attempt`, the body and all of `headers`, whose names must be lowercase. */
 export function signForwardHeader(
-  { key, generation, replay, dedupWindow, lock, deadline, recordExpiresAt, followsRollback, probe }: ForwardedAttempt,
+  attempt: ForwardedAttempt,
   request: { readonly headers: Readonly<Record<string, string>>; readonly body: Uint8Array },
   secret: string,
 ): string {
+  const { key, generation, replay, dedupWindow, lock, deadline, recordExpiresAt, followsRollback, probe } = attempt;
   const names = Object.keys(request.headers).sort();
   const payload = JSON.stringify({
     key,
@@ -80,6 +83,7 @@ export function signForwardHeader(
     dedupWindow,
     lockKey: lock?.key,
     epoch: lock?.epoch,
+    sequence: attempt.sequence,
     deadline: Math.floor(deadline),
     recordExpiresAt,
     followsRollback,
@@ -156,6 +160,7 @@ function decodePayload(encoded: string) {
         fields['dedupWindow'] === 'forever' ? 'forever' : milliseconds(count(fields, 'dedupWindow')),
       ),
       lock: lockKey === undefined ? undefined : { key: lockKey, epoch: count(fields, 'epoch') },
+      sequence: optional(fields, 'sequence', text),
       deadline: probe ? recordExpiresAt : time(fields, 'deadline'),
       ...(fields['followsRollback'] === true && { followsRollback: true }),
       recordExpiresAt: toEpochSeconds(recordExpiresAt),

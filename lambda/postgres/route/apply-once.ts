@@ -38,6 +38,9 @@ const encodeOutput = (warnings: ReadonlySet<string>): string =>
 const EARLY_RESPONSE_WARNING =
   'The route responded with 202, so its writes so far were committed although it may still be working. Respond only when the work is done.';
 
+const OUT_OF_ORDER_WARNING =
+  'The route has already applied a newer event for this resource, probably from another receiver. Forward ordered events from one receiver only.';
+
 /**
  * Runs the route in a transaction, unless the event is already recorded.
  *
@@ -73,7 +76,7 @@ export function applyOnce(
 /** Inserts the record and advances the epoch. Returns a response if the route must not run. */
 async function admit(
   { log, clock, observer }: RouteDeps & { readonly observer: RouteReport },
-  { store, isAmbient }: OpenTransaction,
+  { store, isAmbient, warn }: OpenTransaction,
   attempt: ForwardedAttempt,
   shouldPrune: boolean,
 ): Promise<Response | undefined> {
@@ -97,6 +100,15 @@ async function admit(
     for (const warning of warningsIn(record.output)) observer.warnings.add(warning);
     return respond({ kind: 'already-applied' });
   }
-  const epoch = attempt.lock && (await store.advanceEpoch(attempt.lock.key, attempt.lock.epoch));
-  return epoch === undefined ? undefined : respond({ kind: 'lower-epoch', epoch });
+  if (attempt.lock === undefined) return undefined;
+  const epoch = await store.advanceEpoch(attempt.lock.key, attempt.lock.epoch);
+  if (epoch !== undefined) return respond({ kind: 'lower-epoch', epoch });
+  const { sequence, key, replay } = attempt;
+  if (sequence === undefined) return undefined;
+  // The receiver decides the order, because only it knows of an operator's reset. This row only shows a disagreement.
+  const row = `applied:${attempt.lock.key}`;
+  if ((await store.advanceSequence(row, key, { sequence, tie: 'apply' })) !== 'stale') return undefined;
+  await store.setSequence(row, key, sequence);
+  if (replay !== true) warn('out-of-order', OUT_OF_ORDER_WARNING);
+  return undefined;
 }

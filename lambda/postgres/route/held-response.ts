@@ -22,6 +22,8 @@ export interface HeldResponse {
    * events.
    */
   take(): Response;
+  /** Calls those listeners early after all, for a handler that is still running after the commit. */
+  simulateFinish(): void;
   /** Stops holding the output, and sends `response` in place of the handler's. */
   release(response: Response): Promise<void>;
 }
@@ -92,6 +94,7 @@ export function holdResponse(res: ServerResponse): HeldResponse {
         ),
       });
     },
+    simulateFinish: listeners.resume,
     async release(response) {
       listeners.stop();
       const body = await response.arrayBuffer();
@@ -132,7 +135,7 @@ function ignoreOutput(res: ServerResponse): void {
  * called early. They are called directly, because emitting the events would also call the server's own listeners, which
  * detach the socket.
  */
-function watchListeners(res: ServerResponse): { simulateFinish(): void; stop(): void } {
+function watchListeners(res: ServerResponse): Record<'simulateFinish' | 'resume' | 'stop', () => void> {
   const events = ['finish', 'close'];
   const earlier = new Set(events.flatMap((event) => res.rawListeners(event)));
   let state: 'open' | 'ended' | 'stopped' = 'open';
@@ -145,12 +148,15 @@ function watchListeners(res: ServerResponse): { simulateFinish(): void; stop(): 
     }
   };
   const onNewListener = (): void => void nextTurn(callListeners);
+  const resume = (): void => {
+    state = 'ended';
+    nextTurn(callListeners);
+    res.on('newListener', onNewListener);
+  };
   return {
+    resume,
     simulateFinish() {
-      if (state !== 'open') return;
-      state = 'ended';
-      nextTurn(callListeners);
-      res.on('newListener', onNewListener);
+      if (state === 'open') resume();
     },
     stop() {
       state = 'stopped';

@@ -4,13 +4,35 @@
  * So `db.nodeRoute` runs as middleware, and this interceptor reports the controller's progress to it.
  */
 import { deferred } from '../../core/deferred.ts';
+import { intercept, isFirstWatch } from '../adapters/intercept.ts';
+import { handlerScope } from '../transaction/scope.ts';
+import type { LaterHandlers } from './later-handlers.ts';
 
 /** Global, because an application can load both packages that contain this module. */
 const TRACK = Symbol.for('oncehook.trackController');
+const LATER = Symbol.for('oncehook.laterHandlers');
 
-/** Passes `track` a promise for the controller that handles `res`, if {@link nestInterceptor} is installed. */
-export function onControllerStart(res: object, track: (controller: Promise<void>) => void): void {
+/**
+ * If {@link nestInterceptor} is installed, passes `track` a promise for the controller that handles `res`, and `later`
+ * the controller method's own result, which inner interceptors can hide.
+ */
+export function observeController(res: object, later: LaterHandlers, track: (controller: Promise<void>) => void): void {
   Reflect.set(res, TRACK, track);
+  Reflect.set(Object(handlerScope()), LATER, later);
+}
+
+/** NestJS calls a controller's method through the method's `apply` property, after every interceptor. */
+function observeMethod(method: unknown): void {
+  if (typeof method !== 'function' || !isFirstWatch(method)) return;
+  intercept(method, 'apply', (call) => {
+    const later: LaterHandlers | undefined = Reflect.get(Object(handlerScope()), LATER);
+    try {
+      return later === undefined ? call() : later.follow(call());
+    } catch (error) {
+      later?.onError(error);
+      throw error;
+    }
+  });
 }
 
 interface Observer {
@@ -40,6 +62,7 @@ export const nestInterceptor: {
     const track: unknown = (response.raw ?? response)[TRACK];
     const result = next.handle();
     if (typeof track !== 'function') return result;
+    observeMethod(Object(context).getHandler?.());
 
     const source: Observable & object = Object(result);
     const subscribe = (subscriber: Observer): (() => void) => {

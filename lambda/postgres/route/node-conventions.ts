@@ -1,19 +1,25 @@
 /** How each family of frameworks calls a handler, and how the handler reports its result or an error. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { UserError } from '../../core/user-error.ts';
+import { isErrorSignal } from './later-handlers.ts';
 
 /** A handler with its `this` already bound. */
 type Handler = (...args: unknown[]) => unknown;
+
+/** Receives what a handler reports other than by returning or throwing. */
+export interface HandlerListener {
+  /** @param passOn Gives the error to the framework, which is needed if it is too late to roll back. */
+  onError(error: unknown, passOn: () => void): void;
+  /** The handler passed the request on to later middleware. */
+  onNext(): void;
+}
 
 /** One call of a wrapped handler. */
 export interface Invocation {
   readonly req: IncomingMessage;
   readonly res: ServerResponse;
-  /**
-   * Calls the handler, and settles when its promise does. `fail` receives errors that the handler reports without
-   * throwing, and `onNext` is called when it passes the request on to later middleware.
-   */
-  callWrapped(fail: (error: unknown) => boolean, onNext: () => void): Promise<void>;
+  /** Calls the handler, and settles when its promise does. */
+  callWrapped(listener: HandlerListener): Promise<void>;
   /** Calls the handler as the framework would have. The wrapper returns the result to the framework. */
   callDirectly(): unknown;
 }
@@ -50,12 +56,12 @@ function callConnect(handler: Handler, args: readonly unknown[]): Calls {
     return { callWrapped: async () => void (await handler(...args)), callDirectly: () => handler(...args) };
   }
   return {
-    async callWrapped(fail, onNext) {
+    async callWrapped({ onError, onNext }) {
       // Error middleware is bypassed, because it could respond with a 2xx.
       const guardedNext = (signal?: unknown): unknown => {
-        const isError = Boolean(signal) && signal !== 'route' && signal !== 'router';
-        if (!isError) onNext();
-        return isError && fail(signal) ? undefined : next(signal);
+        if (isErrorSignal(signal)) return onError(signal, () => next(signal));
+        onNext();
+        return next(signal);
       };
       await handler(req, res, guardedNext, ...rest);
     },
@@ -76,12 +82,14 @@ function callConnect(handler: Handler, args: readonly unknown[]): Calls {
  */
 function callFastify(handler: Handler, args: readonly unknown[], reply: FastifyReply): Calls {
   return {
-    async callWrapped(fail) {
+    async callWrapped({ onError }) {
       const send = reply.send.bind(reply);
       let hasSent = false;
       reply.send = (payload) => {
         hasSent = true;
-        return payload instanceof Error && fail(payload) ? reply : send(payload);
+        if (!(payload instanceof Error)) return send(payload);
+        onError(payload, () => send(payload));
+        return reply;
       };
       const returned = handler(...args);
       const isAsync = hasMethod(returned, 'then');

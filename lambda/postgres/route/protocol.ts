@@ -4,7 +4,7 @@
  */
 
 import { verifyForwardHeader } from '../../core/forward/forward-header.ts';
-import { between, milliseconds, seconds } from '../../core/time.ts';
+import { between, type DurationMs, milliseconds, seconds } from '../../core/time.ts';
 import type { Warn } from '../transaction/warnings.ts';
 import { applyOnce, type RouteDeps } from './apply-once.ts';
 import type { RouteSettings } from './options.ts';
@@ -20,8 +20,10 @@ export interface RouteCall {
   readBody(): Promise<Uint8Array>;
   /** Whether middleware has read the body, so that its original bytes may be gone. */
   readonly isBodyConsumed: boolean;
-  /** Runs the route, at most once. No part of its response may reach the client yet. */
-  run(warn: Warn): Promise<Response>;
+  /** Runs the route for the event with this key, at most once. No part of its response may reach the client yet. */
+  run(warn: Warn, key: string): Promise<Response>;
+  /** Called after the commit. Waits at most `limit` for work of the route that may still raise a warning. */
+  settle?(limit: DurationMs): Promise<void>;
 }
 
 /** Returns the response to send, or `direct` if the wrapper must call the route as if it were not wrapped. */
@@ -38,6 +40,9 @@ const REQUESTS_PER_PRUNE = 10;
  * serverless hosts.
  */
 const MAX_SLOT_WAIT = seconds(3);
+
+/** The longest that a response waits for work which continues after the commit. It outlasts a typical API call. */
+const MAX_SETTLE_WAIT = seconds(2);
 
 /**
  * The minimum interval between log entries about rejected requests that have no forwarding header. Scanners reach every
@@ -79,20 +84,24 @@ export function createProtocol(deps: RouteDeps, settings: RouteSettings): RouteP
       return 'direct';
     }
 
-    // At least half of the time that `forward` waits is left for the route.
-    const wait = milliseconds(Math.min(MAX_SLOT_WAIT, between(clock.now(), verdict.attempt.deadline) / 2));
-    if (!(await takeSlot(maxConcurrency, wait))) return respond({ kind: 'busy' });
+    const { attempt } = verdict;
+    // A wait leaves at least half of the remaining time until `forward` gives up.
+    const atMost = (limit: DurationMs) => milliseconds(Math.min(limit, between(clock.now(), attempt.deadline) / 2));
+    if (!(await takeSlot(maxConcurrency, atMost(MAX_SLOT_WAIT)))) return respond({ kind: 'busy' });
     const shouldPrune = transactions % REQUESTS_PER_PRUNE === 0;
     transactions += 1;
-    const observer = startReport(verdict.attempt);
+    const observer = startReport(attempt);
+    let response: Response;
     try {
-      if (verdict.attempt.probe === true) return await respondToProbe(deps, verdict.attempt);
-      return observer.addTo(await applyOnce({ ...deps, observer }, verdict.attempt, shouldPrune, call.run));
+      if (attempt.probe === true) return await respondToProbe(deps, attempt);
+      response = await applyOnce({ ...deps, observer }, attempt, shouldPrune, (warn) => call.run(warn, attempt.key));
     } catch (error) {
       const isResponse = error instanceof Response && !error.ok;
-      return observer.addTo(isResponse ? respond({ kind: 'rolled-back' }, error) : respondToError(log, error));
+      response = isResponse ? respond({ kind: 'rolled-back' }, error) : respondToError(log, error);
     } finally {
       releaseSlot();
     }
+    if (response.ok) await call.settle?.(milliseconds(Math.max(0, atMost(MAX_SETTLE_WAIT))));
+    return observer.addTo(response);
   };
 }

@@ -53,7 +53,11 @@ export interface SqlStore {
   /** Stores the output and `processed_at`. Returns false if the inserted record was rolled back. */
   completeRecord(id: RecordId, output: string): Promise<boolean>;
   /** Advances and locks a sequence. `created` means that it had no row. */
-  advanceSequence(key: string, holder: string, order: EventOrder): Promise<'created' | 'advanced' | 'stale'>;
+  advanceSequence(
+    key: string,
+    holder: string,
+    order: Pick<EventOrder, 'sequence' | 'tie'>,
+  ): Promise<'created' | 'advanced' | 'stale'>;
   /** Advances and locks the epoch of a `serialize` lock. Returns the stored epoch if `epoch` does not exceed it. */
   advanceEpoch(key: string, epoch: number): Promise<number | undefined>;
   readSequence(key: string): Promise<StoredSequence | undefined>;

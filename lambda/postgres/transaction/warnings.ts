@@ -9,6 +9,8 @@ export const SQL_WARNINGS = [
   'retry-wrote-nothing',
   'changed-semantics',
   'unobserved-handler',
+  'handler-error',
+  'out-of-order',
 ] as const satisfies readonly EventWarning[];
 
 /** A sign that the event's transaction may have changed what a handler or route does. */

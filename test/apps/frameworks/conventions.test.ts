@@ -11,21 +11,40 @@ import {
   UseGuards,
   UseInterceptors,
 } from '@nestjs/common';
-import express, { type NextFunction, type Request, type RequestHandler, type Response } from 'express';
+import express, {
+  type ErrorRequestHandler,
+  type NextFunction,
+  type Request,
+  type RequestHandler,
+  type Response,
+} from 'express';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { take } from 'rxjs';
+import { catchError, of, take } from 'rxjs';
 import { describe, expect, it } from 'vitest';
+import { epochMs } from '../../../lambda/core/time.ts';
 import { MAX_FORWARDED_BYTES } from '../../../lambda/postgres/route/body-limit.ts';
 import { afterCommit, nestInterceptor } from '../../../lambda/postgres.ts';
 import { BODY, summaryOf } from '../../postgres/ambient/forwarded.ts';
 import { useServers } from '../../postgres/support/conformance.ts';
-import { createGate } from '../../postgres/support/fixture.ts';
+import { createGate, runSql } from '../../postgres/support/fixture.ts';
 import { aNodeApplication, deliver, headersFor, post } from './application.ts';
-import { listen, type PagesResponse, serveExpress, serveFastify, serveNest, servePages } from './frameworks.ts';
+import {
+  listen,
+  type PagesResponse,
+  serveExpress,
+  serveFastify,
+  serveNest,
+  servePages,
+  type Wrap,
+} from './frameworks.ts';
 
 const servers = useServers();
 const type = 'application/json';
 const CONSUMED = '500 misconfigured body-consumed';
+
+type Work = () => Promise<void>;
+
+const passOn: RequestHandler = (_req, _res, next) => next();
 
 const warningsOf = ({ headers }: globalThis.Response) => headers.get('oncehook-warnings');
 
@@ -86,14 +105,70 @@ describe('Express', () => {
     expect([await deliver(url), await ids()]).toEqual(['409 rolled-back', []]);
   });
 
-  it('warns if the wrapped handler passes the request on with next(), because it cannot see later errors', async () => {
-    const { wrap, create, logs } = await aNodeApplication(servers());
-    const passOn: RequestHandler = (_req, _res, next) => next();
-    const failing = () => create('a').then(() => Promise.reject(new Error('declined')));
+  describe.each<[string, (wrap: Wrap, work: Work) => RequestHandler[], string | null]>([
+    [
+      'is reached through next()',
+      (wrap, work) => [wrap(passOn), (_req, res) => work().then(() => res.end())],
+      'unobserved-handler',
+    ],
+    [
+      'is in a wrapped router with its own error middleware',
+      (wrap, work) => {
+        const acknowledge: ErrorRequestHandler = (_error, _req, res, _next) => res.end();
+        const router = express.Router().post('/webhook', (_req, res) => work().then(() => res.end()));
+        return [wrap(router.use(acknowledge))];
+      },
+      null,
+    ],
+    [
+      'follows one that has already responded',
+      (wrap, work) => [wrap(((_req, res, next) => res.end() && next()) satisfies RequestHandler), () => work()],
+      'outside-query',
+    ],
+    [
+      'responds first, inside a helper that returns no promise',
+      (wrap, work) => [wrap(((_req, res, next) => void (res.end() && work().catch(next))) satisfies RequestHandler)],
+      'outside-query',
+    ],
+  ])('a handler that %s', (_what, handlersOf, healthyWarning) => {
+    /** The handler writes, calls an API that responds only after a round trip to the database, and writes again. */
+    async function warningsAfter(callApi: () => unknown) {
+      const { wrap, create, logs } = await aNodeApplication(servers());
+      const work = async (): Promise<void> => {
+        await create('credit');
+        await runSql(servers(), 'select');
+        await callApi();
+        await create('plan');
+      };
+      const url = await serveExpress((app) => app.post('/webhook', ...handlersOf(wrap, work)));
+      const response = await post(url);
+      return { summary: summaryOf(response), warnings: warningsOf(response), logs };
+    }
 
-    const response = await post(await serveExpress((app) => app.post('/webhook', wrap(passOn), failing)));
+    it("gets the warning handler-error if it fails, and the log has the event's key", async () => {
+      expect(await warningsAfter(() => Promise.reject(new Error('declined')))).toEqual({
+        summary: '200 applied',
+        warnings: 'handler-error',
+        logs: [expect.stringMatching(/handler-error.*shop#evt_1.*declined/)],
+      });
+    });
 
-    expect([warningsOf(response), logs]).toEqual(['unobserved-handler', [expect.stringContaining('next()')]]);
+    it('does not get that warning if it succeeds', async () => {
+      expect(await warningsAfter(() => {})).toMatchObject({ summary: '200 applied', warnings: healthyWarning });
+    });
+  });
+
+  it('reports a handler that is still running after the response, and logs its later error', async () => {
+    const { wrap, logs } = await aNodeApplication(servers());
+    const api = Promise.withResolvers<void>();
+    const router = express.Router().post('/webhook', (_req, res) => res.end() && api.promise);
+    const url = await serveExpress((app) => app.post('/webhook', wrap(router)));
+
+    const response = await post(url, { deadline: epochMs(Date.now() + 200) });
+    api.reject(new Error('declined'));
+
+    expect(warningsOf(response)).toBe('early-response');
+    await expect.poll(() => logs.at(-1)).toMatch(/handler-error.*shop#evt_1.*declined/);
   });
 
   it('does not warn if the handler calls next() after it has responded', async () => {
@@ -244,6 +319,28 @@ describe('NestJS', () => {
     expect(warningsOf(await post(url))).toBe('unobserved-handler');
   });
 
+  it.each([
+    ['fails', () => Promise.reject(new Error('declined')), 'handler-error'],
+    ['succeeds', () => 'ok', null],
+  ])(
+    'reports whether a controller %s behind an interceptor that catches its errors',
+    async (_what, finish, warning) => {
+      const { wrap } = await aNodeApplication(servers());
+      @Controller()
+      @UseInterceptors({ intercept: (_context, next) => next.handle().pipe(catchError(() => of({ ok: false }))) })
+      class WebhookController {
+        @Post('webhook')
+        async handle() {
+          return finish();
+        }
+      }
+
+      const response = await post(await serveNest(wrap, WebhookController));
+
+      expect([summaryOf(response), warningsOf(response)]).toEqual(['201 applied', warning]);
+    },
+  );
+
   it("commits if an outer interceptor takes only the controller's first value", async () => {
     const { wrap } = await aNodeApplication(servers());
     @Controller()
@@ -330,6 +427,15 @@ describe('node:http', () => {
     });
 
     expect([await deliver(url), await ids()]).toEqual(['500 rolled-back', []]);
+  });
+
+  it('warns about next() after the response in a framework whose later handlers it cannot see', async () => {
+    const { wrap } = await aNodeApplication(servers());
+    const wrapped = wrap((_req: IncomingMessage, res: ServerResponse, next: () => void) => res.end() && next());
+
+    const response = await post(await listen((req, res) => void wrapped(req, res, () => {})));
+
+    expect(warningsOf(response)).toBe('unobserved-handler');
   });
 
   it('runs afterCommit before the response leaves, and sends warnings with it', async () => {
