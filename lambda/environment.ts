@@ -3,6 +3,7 @@
  * variable, and {@link NEEDS} lists the functions that get it. A variable that comes from a setting has the setting's
  * name as its key, so that the stack passes it on automatically.
  */
+import { type EpochMs, epochMs } from './core/time.ts';
 import { UserError } from './core/user-error.ts';
 
 /** Environment variables, by name. */
@@ -161,6 +162,12 @@ export const HISTORY_VARIABLE = 'ONCEHOOK_HISTORY';
 
 export const readHistoryConfig = ({ [HISTORY_VARIABLE]: text }: Variables): HistoryConfig | undefined =>
   text === undefined ? undefined : JSON.parse(text);
+
+/** When the emulator started, in epoch milliseconds. It sets this only if its inbox does not outlast a restart. */
+export const INBOX_CREATED_VARIABLE = 'ONCEHOOK_LOCAL_INBOX_CREATED_AT';
+
+export const readInboxCreatedAt = ({ [INBOX_CREATED_VARIABLE]: text }: Variables): EpochMs | undefined =>
+  text === undefined ? undefined : epochMs(Number(text));
 
 function one<Value>(name: string, allowed: string, parse: (text: string) => Value | undefined): Variable<Value> {
   return {

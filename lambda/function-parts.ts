@@ -22,7 +22,7 @@ export type Serve<Response> = (event: unknown, invocation: Invocation) => Promis
 
 /** The parts of every function that applies events or messages. */
 export interface ApplyParts
-  extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack' | 'reusesEventIds'> {
+  extends Pick<ProcessDeps, 'clock' | 'chance' | 'telemetry' | 'mapStack' | 'testGeneration'> {
   readonly dynamodb: Pick<DynamoDBClient, 'send'>;
 }
 

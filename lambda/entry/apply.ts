@@ -2,7 +2,7 @@ import { createInboxStore } from '../adapters/dynamodb/inbox-store.ts';
 import { createLockStore } from '../adapters/dynamodb/lock-store.ts';
 import { createTableReader } from '../adapters/dynamodb/table-reader.ts';
 import { dedupWindow } from '../core/inbox/dedup-window.ts';
-import type { Environment } from '../environment.ts';
+import { type Environment, readInboxCreatedAt } from '../environment.ts';
 import type { ApplyParts } from '../function-parts.ts';
 import type { KeysOf } from '../process/handler/writes.ts';
 import { createProcessEvent, type ProcessDeps, type ProcessEvent } from '../process/process-event.ts';
@@ -17,7 +17,7 @@ type Config = Omit<Environment<'consume'>, 'secrets' | `outbox${string}`> &
  */
 export function createApply(
   config: Config,
-  { dynamodb, clock, chance, telemetry, mapStack, reusesEventIds }: ApplyParts,
+  { dynamodb, clock, chance, telemetry, mapStack, testGeneration }: ApplyParts,
 ): ProcessEvent {
   const tables = { inbox: config.inboxTable, outbox: config.outboxTable, sequences: config.sequencesTable };
   return createProcessEvent({
@@ -26,7 +26,8 @@ export function createApply(
     chance,
     telemetry,
     mapStack,
-    reusesEventIds,
+    testGeneration,
+    inboxCreatedAt: readInboxCreatedAt(process.env),
     inbox: createInboxStore(dynamodb, tables),
     locks: createLockStore(dynamodb, tables.sequences),
     reader: createTableReader(dynamodb),

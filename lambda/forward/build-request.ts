@@ -2,6 +2,7 @@ import { constants } from 'node:buffer';
 import { stringifyJson } from '../core/encoding/json.ts';
 import type { InboundEvent } from '../core/event.ts';
 import { FORWARD_HEADER, type ForwardedAttempt, signForwardHeader } from '../core/forward/forward-header.ts';
+import type { Claim } from '../core/inbox/claim.ts';
 import { sha256Hex } from '../core/inbox/inbox-key.ts';
 import type { PostRequest } from '../core/ports.ts';
 import { type EpochMs, plus, toEpochSeconds } from '../core/time.ts';
@@ -58,13 +59,13 @@ export interface Route extends Pick<ForwardSettings, 'signature'> {
 /** Builds the request that the provider would send now, plus `Idempotency-Key` and the forwarding header. */
 export async function buildRequest(
   route: Route,
-  event: InboundEvent,
+  { event, generation }: Pick<Claim, 'event' | 'generation'>,
   attempt: ForwardedAttempt,
   now: EpochMs,
 ): Promise<Content & Pick<PostRequest, 'url'>> {
   const { scheme, secret, url } = route;
   const content = await contentOf(event, route);
-  const idempotencyKey = sha256Hex(`${attempt.generation}#${attempt.key}`);
+  const idempotencyKey = sha256Hex(`${generation}#${attempt.key}`);
   const idHeader = route.signature === 'provider' && 'idHeader' in scheme ? scheme.idHeader : undefined;
   const delivery = {
     id: event.headers[idHeader ?? ''] ?? idempotencyKey,

@@ -58,15 +58,15 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const now = deps.wallClock.now();
   const attempt = {
     key: claim.event.key,
-    generation: claim.generation,
-    ...(run.deps.reusesEventIds !== true && { replay: isReplay(claim), dedupWindow: run.deps.window }),
+    ...recordTermsOf(run.deps, claim),
     lock: claim.lock,
+    sequence: run.input.order?.sequence,
     followsRollback: claim.notes.followsRollback,
     deadline: plus(now, timeout),
     recordExpiresAt: toEpochSeconds(plus(now, RECORD_LIFE)),
   };
   const response = await deps.post({
-    ...(await buildRequest(route, claim.event, attempt, now)),
+    ...(await buildRequest(route, claim, attempt, now)),
     timeout,
     connectTimeout: seconds(CONNECT_SECONDS),
     wantsDetails: true,

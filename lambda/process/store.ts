@@ -3,6 +3,7 @@
 import type { LockStore } from '../adapters/dynamodb/lock-store.ts';
 import type { TableReader } from '../adapters/dynamodb/table-reader.ts';
 import type { EventWarning } from '../core/event-warning.ts';
+import type { RecordDeps } from '../core/forward/record-life.ts';
 import type { SourceRule } from '../core/handler/handler.ts';
 import type { Claim } from '../core/inbox/claim.ts';
 import type { RowNotes } from '../core/inbox/row-notes.ts';
@@ -17,7 +18,7 @@ import type { JoinDeps } from './join.ts';
 import type { ReleaseDeps } from './release.ts';
 import type { Rerun, Verdict } from './verdict.ts';
 
-export interface ProcessDeps extends JoinDeps, ReleaseDeps {
+export interface ProcessDeps extends JoinDeps, ReleaseDeps, RecordDeps {
   readonly telemetry: Pick<Telemetry, 'warn' | 'attemptMeasured'>;
   readonly locks: LockStore;
   readonly reader: TableReader;
@@ -26,8 +27,6 @@ export interface ProcessDeps extends JoinDeps, ReleaseDeps {
   readonly keysOf: KeysOf;
   /** Names the deployed code. */
   readonly release?: string | undefined;
-  /** Set by `testReceiver`. Tests send one event ID through many new inboxes, and expect a route to run each time. */
-  readonly reusesEventIds?: boolean | undefined;
 }
 
 /** A claimed event and everything needed to process it. */

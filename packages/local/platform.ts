@@ -19,6 +19,8 @@ export interface PlatformOptions {
   readonly services: Services;
   /** The folder that receives copies of the function bundles. */
   readonly codeDirectory: string;
+  /** Whether the inbox starts empty and is lost when the emulator stops. */
+  readonly isTemporary: boolean;
   readonly pool: Partial<PoolSettings>;
   readonly beforeResponse: BeforeResponse | undefined;
   readonly guardian: Guardian;
@@ -60,7 +62,11 @@ export async function startPlatform(options: PlatformOptions): Promise<Platform>
     options.codeDirectory,
     { ...DEFAULT_POOL, ...options.pool },
     {
-      surroundings: { region: location.region, endpoints: gateway.endpoints },
+      surroundings: {
+        region: location.region,
+        endpoints: gateway.endpoints,
+        inboxCreatedAt: options.isTemporary ? Date.now() : undefined,
+      },
       callers: gateway.callers,
       guardian,
       logs: collectWithGrant(logs, iam, location),

@@ -81,6 +81,7 @@ async function start(options: LocalAwsOptions, cleanup: Cleanup): Promise<LocalA
     location: LOCATION,
     services,
     codeDirectory: join(workDirectory, 'code'),
+    isTemporary: dataDirectory === undefined && dynamodbEndpoint === undefined,
     pool,
     beforeResponse: options.beforeResponse,
     guardian,

@@ -45,6 +45,7 @@ it('the emulator forwards duplicated events to a failing route, shows bundling w
     await writeFile(join(directory, name), text);
   }
   const notices: string[] = [];
+  const startedAt = Date.now();
   const aws = await startTestAws({
     directory,
     secrets: { app: APP_SECRET },
@@ -65,6 +66,10 @@ it('the emulator forwards duplicated events to a failing route, shows bundling w
   await expect.poll(() => logs().match(/"outcome":"processed"/g)?.length).toBe(3);
 
   expect(applied.sort()).toEqual(['a', 'b', 'c']);
+  // Without --data, records from before the emulator's start must not count.
+  const payload = Buffer.from(route.requests[0]?.headers['oncehook-forward']?.split('.')[1] ?? '', 'base64url');
+  const { generation, dedupWindow } = JSON.parse(payload.toString());
+  expect(generation - dedupWindow).toBeGreaterThanOrEqual(startedAt - 1);
   expect(logs()).toContain('responded with 500');
   expect(logs()).not.toMatch(/jo@example|whsec_/);
   expect(notices).toContainEqual(expect.stringMatching(/^next\/cache .*forward\(/));

@@ -1,8 +1,10 @@
 /** Tests which forwarded requests make `db.route` replace its record of an applied event and run the route again. */
 import { DeleteItemCommand } from '@aws-sdk/client-dynamodb';
 import { Pool } from 'pg';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { Sources } from '../../lambda/authoring/source.ts';
 import { days } from '../../lambda/core/time.ts';
+import { INBOX_CREATED_VARIABLE } from '../../lambda/environment.ts';
 import { defineSources, type EventRule, forward, hmac } from '../../lambda/oncehook.ts';
 import * as currentPostgres from '../../lambda/postgres.ts';
 import { testReceiver } from '../../packages/local/testing.ts';
@@ -36,7 +38,7 @@ async function aRoute(
   const { url, close } = await startRoute(async (outgoing, _count, request) => {
     const { status, headers } = await route(new Request('http://127.0.0.1/', { method: 'POST', ...request }));
     if (losesResponse) outgoing.destroy();
-    else outgoing.writeHead(status, { 'oncehook-route': headers.get('oncehook-route') ?? '' }).end();
+    else outgoing.writeHead(status, Object.fromEntries(headers)).end();
     losesResponse = false;
   });
   onTestFinished(() => close().then(() => pool.end()));
@@ -45,25 +47,43 @@ async function aRoute(
   return {
     url,
     sources,
-    runs: async () => (await runSql(servers(), 'select from accounts')).length,
+    runs,
     loseNextResponse() {
       losesResponse = true;
     },
-    /** Creates a stack with an empty inbox, whose clock is `laterMs` ahead of the first stack's. */
-    async aStack(laterMs = 0) {
-      const stack = await aHistory({ sources });
-      stack.clock.advance(laterMs);
-      return {
-        ...stack,
-        send: () => stack.deliver('e1').then(() => stack.workAll()),
-        async operate(command: string) {
-          const { code, notes } = await stack.run(`${command} shop e1 --reason test --yes`);
-          expect(code, notes).toBe(0);
-          await stack.workAll();
-        },
-        shown: async () => (await stack.json('events show shop e1'))[0],
-      };
+    aStack: (laterMs = 0) => aStack(sources, laterMs),
+  };
+}
+
+/** Creates a SQL handler that adds one account and emits one message per run. */
+async function aSqlHandler() {
+  await resetDatabase(servers());
+  const pool = new Pool({ connectionString: urlOf(servers().port) });
+  onTestFinished(() => pool.end());
+  const paid = currentPostgres
+    .postgres(() => currentPostgres.fromPg(pool))
+    .handler(async (_event, { tx, emit }) => {
+      await tx.query('insert into accounts (id) values (gen_random_uuid())');
+      emit('receipt', {});
+    });
+  return { sources: defineSources({ shop: { provider: hmac(SHOP), on: { paid } } }), runs };
+}
+
+const runs = async () => (await runSql(servers(), 'select from accounts')).length;
+
+/** Creates a stack with an empty inbox, whose clock is `laterMs` ahead of the first stack's. */
+async function aStack(sources: Sources, laterMs = 0) {
+  const stack = await aHistory({ sources });
+  stack.clock.advance(laterMs);
+  return {
+    ...stack,
+    send: (id = 'e1') => stack.deliver(id).then(() => stack.workAll()),
+    async operate(command: string) {
+      const { code, notes } = await stack.run(`${command} shop e1 --reason test --yes`);
+      expect(code, notes).toBe(0);
+      await stack.workAll();
     },
+    shown: async (id = 'e1') => (await stack.json(`events show shop ${id}`))[0],
   };
 }
 
@@ -110,7 +130,9 @@ describe('two stacks that forward to the same route', () => {
     await older.operate('events replay');
 
     expect(await runs()).toBe(1);
-    expect(older.outcomes.at(-1)).toMatchObject({ error: { message: expect.stringContaining('newer record') } });
+    expect(older.outcomes.at(-1)).toMatchObject({
+      error: { message: expect.stringMatching(/newer record.*receiver that applied it/) },
+    });
   });
 });
 
@@ -177,16 +199,99 @@ it("a request from the previous release's forward is applied if its generation i
   expect([kinds, await runs()]).toEqual([['applied', 'applied', 'failed'], 2]);
 });
 
-it('a new testReceiver runs the route again for an event ID that an earlier test used', async () => {
-  const { sources, runs } = await aRoute();
-
-  for (const now of [new Date(), new Date(Date.now() + 1000)]) {
-    await using receiver = await testReceiver({ sources, now });
-    await receiver.send('shop', { id: 'e1', type: 'paid' });
-    await receiver.drain();
+describe.each([
+  ['a later time', [0, 1000]],
+  ['the same time', [0, 0]],
+  ['an earlier time', [1000, 0]],
+])('a new testReceiver with %s', (_time, offsets) => {
+  async function sendThroughEach(sources: Sources): Promise<void> {
+    for (const offset of offsets) {
+      await using receiver = await testReceiver({ sources, now: new Date(Date.UTC(2026, 0) + offset) });
+      await receiver.send('shop', { id: 'e1', type: 'paid' });
+      await receiver.drain();
+    }
   }
 
-  expect(await runs()).toBe(2);
+  it.each([
+    ['route', aRoute],
+    ['SQL handler', aSqlHandler],
+  ])('runs the %s again for an event ID that an earlier test used', async (_what, create) => {
+    const { sources, runs } = await create();
+
+    await sendThroughEach(sources);
+
+    expect(await runs()).toBe(2);
+  });
+});
+
+it.each([
+  ['route', aRoute],
+  ['SQL handler', aSqlHandler],
+])('an emulator without --data runs a %s again only for events from before its start', async (_what, create) => {
+  const { sources, runs } = await create();
+  const first = await aStack(sources);
+  const sentAt = first.clock.now();
+  await first.send();
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const counts = [];
+
+  for (const startedAt of [sentAt, sentAt + 30_000]) {
+    vi.stubEnv(INBOX_CREATED_VARIABLE, String(startedAt));
+    await (await aStack(sources, 60_000)).send();
+    counts.push(await runs());
+  }
+
+  expect(counts).toEqual([1, 2]);
+});
+
+describe('a SQL handler in a new inbox', () => {
+  it.each([
+    ['a route', aRoute, 0, 60_000],
+    ['a SQL handler', aSqlHandler, 0, 60_000],
+    ['a SQL handler with a later clock', aSqlHandler, 60_000, 0],
+  ])('does not repeat the writes or messages of an event that %s has applied', async (_what, create, firstAt, at) => {
+    const [first, { sources, runs }] = [await create(), await aSqlHandler()];
+    await (await aStack(first.sources, firstAt)).send();
+    const second = await aStack(sources, at);
+
+    await second.send();
+
+    expect([(await second.shown()).status, await runs(), await second.stage.items('outbox')]).toEqual([
+      'processed',
+      1,
+      [],
+    ]);
+  });
+
+  it('applies that event again for a replay', async () => {
+    const { sources, runs } = await aSqlHandler();
+    await (await aStack(sources)).send();
+    const second = await aStack(sources, 60_000);
+    await second.send();
+
+    await second.operate('events replay');
+
+    expect(await runs()).toBe(2);
+  });
+});
+
+it('an ordered event gets a warning only if another stack has already applied a newer one', async () => {
+  const { sources } = await aRoute(undefined, { order: { resource: () => 'sub_1', sequence: ({ id }) => id } });
+  const [first, second] = [await aStack(sources), await aStack(sources, 60_000)];
+  const warnings = [];
+
+  for (const [stack, id] of [
+    [first, '2'],
+    [second, '1'],
+    [second, '2'],
+    [first, '3'],
+    [second, '4'],
+  ] as const) {
+    await stack.send(id);
+    warnings.push((await stack.shown(id)).warnings.map(({ warning }: { warning: string }) => warning));
+  }
+
+  expect(warnings).toEqual([[], ['out-of-order'], [], [], []]);
 });
 
 it.each([

@@ -6,8 +6,8 @@
  */
 
 import type { Claim } from '../inbox/claim.ts';
-import { AGE_MARGIN } from '../inbox/dedup-window.ts';
-import { days, type EpochMs } from '../time.ts';
+import { AGE_MARGIN, type DedupWindow } from '../inbox/dedup-window.ts';
+import { days, type EpochMs, milliseconds } from '../time.ts';
 import type { ForwardedAttempt } from './forward-header.ts';
 
 /**
@@ -35,6 +35,36 @@ export function mayBePruned(
   return hasEnded(start, now);
 }
 
+/** What decides whether an attempt replaces an existing SQL record, in a route or a SQL handler. */
+type RecordTerms = Pick<ForwardedAttempt, 'generation' | 'replay' | 'dedupWindow'>;
+
+/** The properties of an inbox that decide which SQL records count. */
+export interface RecordDeps {
+  readonly window: DedupWindow;
+  /** Set by an emulator that started with an empty inbox. Records from before then belong to an earlier run. */
+  readonly inboxCreatedAt?: EpochMs | undefined;
+  /**
+   * Set by `testReceiver`, because tests send one event ID through many new inboxes and expect it to be applied each
+   * time. Returns a generation above those of the earlier inboxes.
+   */
+  readonly testGeneration?: ((key: string, generation: number) => number) | undefined;
+}
+
+/** The terms of a claim's record. */
+export function recordTermsOf({ window, inboxCreatedAt, testGeneration }: RecordDeps, claim: Claim): RecordTerms {
+  const { generation, event, notes } = claim;
+  if (testGeneration !== undefined) return { generation: testGeneration(event.key, generation) };
+  // Clearing an unfinished event only retries it.
+  const replay = (notes.clears ?? []).some(({ wasFinished }) => wasFinished);
+  if (inboxCreatedAt === undefined) return { generation, replay, dedupWindow: window };
+  const sinceStart = Math.max(0, generation - inboxCreatedAt) + 1;
+  return {
+    generation,
+    replay,
+    dedupWindow: milliseconds(Math.min(sinceStart, window === 'forever' ? Infinity : window)),
+  };
+}
+
 /**
  * The amount by which an attempt's generation must exceed that of an existing record for the event to be applied again,
  * or `undefined` if any higher generation is enough.
@@ -43,11 +73,7 @@ export function mayBePruned(
  * different one. That difference must not cause the event to be applied again. Only a replay may do so, or an inbox row
  * that was created after the original row had expired.
  */
-export function minGapToReplace({ replay, dedupWindow }: ForwardedAttempt): number | undefined {
+export function minGapToReplace({ replay, dedupWindow }: RecordTerms): number | undefined {
   if (replay === true || dedupWindow === undefined) return undefined;
   return dedupWindow === 'forever' ? Number.MAX_SAFE_INTEGER : dedupWindow;
 }
-
-/** Whether an operator has cleared the event after it was finished. Clearing an unfinished one only retries it. */
-export const isReplay = ({ notes: { clears = [] } }: Pick<Claim, 'notes'>): boolean =>
-  clears.some(({ wasFinished }) => wasFinished);

@@ -45,14 +45,17 @@ export const inspect = (attempt: SqlAttempt, change: Change = {}): Promise<Verdi
     value: (await checkRecord(attempt, store)) ?? (await checkChange(attempt, store, change)),
   }));
 
+const OTHER_INBOX =
+  'PostgreSQL has a record of this event from another inbox, so the handler did not run. If two receivers must both apply it, give each its own schema.';
+
 /** Inserts the event's record. If a record already exists, returns the verdict that follows from it. */
 export async function checkRecord(
-  { deps, record, warnings }: SqlAttempt,
+  { deps, claim, record, warnings }: SqlAttempt,
   store: SqlStore,
 ): Promise<Verdict | undefined> {
   const found = await store.insertRecord(record, expiryOf(deps.clock.now(), deps.window));
   if (found === undefined) return undefined;
-  if (found.generation > record.generation) {
+  if (record.minGap === undefined && found.generation > record.generation) {
     // This error is rarely stored. Usually an operator's replay wrote the newer record and took over the claim, so this
     // attempt can no longer write to the inbox row.
     const message = 'PostgreSQL has a newer record of this event. Give each receiver its own schema.';
@@ -61,8 +64,12 @@ export async function checkRecord(
   if (found.output !== undefined) {
     const { warnings: stored = [], ...output } = decodeOutput(found.output);
     for (const warning of stored) warnings.add(warning);
+    const isOwn = found.generation === record.generation;
+    if (!isOwn) deps.telemetry.warn(OTHER_INBOX, { source: claim.event.source, eventId: claim.event.eventId });
+    // The inbox that wrote the record also sends its messages.
+    const messages = isOwn ? output.messages : [];
     // The record of an earlier version does not name its release, which must not be taken for this one.
-    return { kind: 'applied', output: { applied: {}, ...output } };
+    return { kind: 'applied', output: { applied: {}, ...output, messages } };
   }
   const message =
     "The handler ran COMMIT on work.tx and did not finish. Undo its writes, delete the event's row from oncehook_events, then redrive.";

@@ -18,8 +18,10 @@
  * - An attempt wakes after its event was parked or its record pruned. It checks its lease before COMMIT.
  * - An event is parked although it was applied. The record is checked first; if it cannot be, the reason says so.
  * - An operator replays an applied event. Its generation is higher, so the old record counts as absent.
+ * - Another inbox has applied the event. Its record counts within the dedup window, whatever its generation.
  */
 import { isOncehookError } from '../../core/errors.ts';
+import { minGapToReplace, recordTermsOf } from '../../core/forward/record-life.ts';
 import { DATABASE_UNAVAILABLE } from '../../core/handler/sql-handler.ts';
 import type { RowNotes } from '../../core/inbox/row-notes.ts';
 import { plus, seconds } from '../../core/time.ts';
@@ -30,6 +32,7 @@ import type { Verdict } from '../../process/verdict.ts';
 import type { Connection } from '../transaction/connection.ts';
 import { isNamed } from '../transaction/errors.ts';
 import { DATABASE_BUSY } from '../transaction/retry.ts';
+import type { RecordId } from '../transaction/tables.ts';
 import { inspect, type SqlAttempt } from './guards.ts';
 import type { Prune } from './prune.ts';
 import { type FailedRun, type Phases, runHandler } from './run-handler.ts';
@@ -42,7 +45,7 @@ export function createPostgresStore(connection: Connection, prune: Prune, phases
   const toSql = <Given extends Attempt>(attempt: Given): Given & SqlAttempt => ({
     ...attempt,
     deps: { ...attempt.deps, connection },
-    record: { key: attempt.claim.event.key, generation: attempt.claim.generation },
+    record: recordIdOf(attempt),
     deadline: plus(attempt.invocation.endsAt, -TIME_TO_FINISH),
   });
   return {
@@ -65,6 +68,11 @@ export function createPostgresStore(connection: Connection, prune: Prune, phases
     },
     afterCommit: ({ deps, invocation }) => prune({ ...deps, connection }, invocation),
   };
+}
+
+function recordIdOf({ deps, claim }: Attempt): RecordId {
+  const terms = recordTermsOf(deps, claim);
+  return { key: claim.event.key, generation: terms.generation, minGap: minGapToReplace(terms) };
 }
 
 const unavailable = (error: unknown): Verdict => ({ kind: 'unavailable', error });

@@ -108,13 +108,12 @@ export function createSqlStore(query: SqlQuery, schema: string): SqlStore {
   ))) `;
   return {
     async insertRecord({ key, generation, minGap }, expiresAt, prune) {
-      const gap = minGap === undefined ? '' : ` and excluded.generation - e.generation >= ${minGap}`;
       const pruneValues = prune === undefined ? [] : [prune.output, String(prune.expiredBy), String(prune.limit)];
       const [inserted] = await query(
         `${prune === undefined ? '' : withPruning}insert into ${events} as e (key, generation, expires_at) values ($1, $2::bigint, to_timestamp($3::float8))
          on conflict (key) do update
          set generation = excluded.generation, expires_at = excluded.expires_at, processed_at = null, output = null
-         where e.generation < excluded.generation${gap}
+         where excluded.generation - e.generation >= ${Math.max(1, minGap ?? 1)}
          returning ${version}`,
         [encodeKey(key), String(generation), expiresAt?.toString() ?? null, ...pruneValues],
       );

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { INBOX_CREATED_VARIABLE } from '../../../lambda/environment.ts';
 import type { SessionCredentials } from '../gateway/callers.ts';
 import type { FunctionSpec } from './function-spec.ts';
 
@@ -7,6 +8,8 @@ export interface Surroundings {
   readonly region: string;
   /** Base URLs by service. */
   readonly endpoints: Readonly<Record<string, string>>;
+  /** When the inbox was created, if it is kept only in memory. */
+  readonly inboxCreatedAt?: number | undefined;
 }
 
 /**
@@ -47,6 +50,7 @@ export function buildFunctionEnvironment(
     LAMBDA_TASK_ROOT: spec.codeDirectory,
     // Lets `forward` call loopback addresses.
     ONCEHOOK_LOCAL: 'true',
+    ...(around.inboxCreatedAt !== undefined && { [INBOX_CREATED_VARIABLE]: String(around.inboxCreatedAt) }),
     LANG: 'en_US.UTF-8',
     TZ: ':UTC',
     PATH: process.env['PATH'] ?? '',

@@ -21,6 +21,7 @@ import type { TestReceiverOptions } from './api.ts';
 import type { TestClock } from './clock.ts';
 import { buildConfig, QUEUES, RECEIVE_TIMEOUT_MS, VISIBILITY_MS, WORK_TIMEOUT_MS } from './config.ts';
 import { type Control, createCrashPoint } from './control.ts';
+import { createTestGenerations } from './generations.ts';
 import type { Queues } from './queues.ts';
 import type { Recorder } from './recorder.ts';
 import { createRepairs, type Repairs } from './repairs.ts';
@@ -75,7 +76,7 @@ export function createPipeline(options: TestReceiverOptions, deps: PipelineDeps)
     dynamodb: createStoreClient(store, (name) => unknownTables.push(name)),
     // The test runner has already applied its source maps.
     mapStack: (stack: string) => stack,
-    reusesEventIds: true,
+    testGeneration: createTestGenerations(),
     recoveries: options.earlyRetry === true ? createRecoveries() : NO_RECOVERIES,
     sqs: queues.client,
     bodies: createBodies(config.bodiesBucket),

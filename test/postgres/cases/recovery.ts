@@ -140,8 +140,10 @@ export const RECOVERY_CASES = {
     expect(await f.balance()).toBe(10);
   },
 
-  async 'stops at a record of a higher generation'(f) {
+  async 'stops a replay at a record of a higher generation'(f) {
     await f.sql(`insert into oncehook.oncehook_events values ('${KEY}', 9e15, null, now(), '{"messages":[]}')`);
+    expect(await f.send(f.db.handler(f.credit))).toMatchObject({ kind: 'processed' });
+    await f.clear();
 
     expect(await f.send(f.db.handler(f.credit))).toMatchObject({ error: { name: 'NewerRecord' } });
     expect(await f.balance()).toBe(0);
