@@ -6,7 +6,10 @@ import { AsyncResource } from 'node:async_hooks';
 import { compileFunction } from 'node:vm';
 import { Pool } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
+import { defineSources, forward, stripe } from '../../../lambda/oncehook.ts';
 import { afterCommit, outsideTransaction } from '../../../lambda/postgres.ts';
+import { testReceiver } from '../../../packages/local/testing.ts';
+import { startRoute } from '../../support/route-server.ts';
 import { textOf } from '../../unit/docs/pages.ts';
 import { useServers } from '../support/conformance.ts';
 import { createGate } from '../support/fixture.ts';
@@ -33,7 +36,10 @@ async function start(sample: string) {
     ...app,
     load(services: object = {}): Handle {
       const names = { pool: app.client, afterCommit, outsideTransaction, logger: { error() {} }, ...services };
-      return compileFunction(`${sample}; return handle`, Object.keys(names))(...Object.values(names));
+      return compileFunction(
+        `${sample}; return typeof rule === 'object' ? rule : handle`,
+        Object.keys(names),
+      )(...Object.values(names));
     },
     /** Delivers an event until it is applied, at most three times. */
     async retry(handle: Handle, id = 'evt_1'): Promise<void> {
@@ -156,6 +162,38 @@ const PATTERNS: Readonly<Record<string, readonly [unknown, unknown, Scenario]>> 
       await retry(load({ jobs: { add: work } }));
       for (const job of (await pool.query('table jobs')).rows) await work(job);
       return results;
+    },
+  ],
+  "An event that needs an earlier event's row": [
+    null,
+    'paid',
+    async ({ db, client, load, value }) => {
+      const email = createGate();
+      const route = db.route(
+        async (request) => {
+          if ((await request.text()).includes('created')) await PG.create(client, 'a').then(email.pass);
+          else await client.query("update accounts set plan = 'paid'");
+          return new Response();
+        },
+        { secret: 'app' },
+      );
+      const { url, close } = await startRoute(async (outgoing, _count, request) => {
+        const { status } = await route(new Request('http://127.0.0.1/', { method: 'POST', ...request }));
+        outgoing.writeHead(status).end();
+      });
+      onTestFinished(close);
+      const sources = defineSources({ shop: { provider: stripe(), on: { '*': Object(load({ forward, url })) } } });
+      await using receiver = await testReceiver({ sources });
+      const send = (type: string) =>
+        receiver.send('shop', { id: type, type, data: { object: { customer: 'a' } } }).then(() => receiver.advance(0));
+
+      const first = send('created');
+      await email.reached;
+      await send('paid');
+      email.open();
+      await first;
+      await receiver.drain();
+      return value('select plan from accounts');
     },
   ],
   'A response before the work is done': ['10 none', '10 pro', withPlan],
