@@ -16,8 +16,8 @@ import type { Chance, Clock, Invocation, Telemetry } from '../core/ports.ts';
 import type { Envelope } from '../core/queue/envelope.ts';
 import { type Bucket, bucketKey, changeFor, fromUs, toUs } from '../core/queue/rate-bucket.ts';
 import { tenantOf } from '../core/queue/tenant.ts';
-import { type Slot, slotWaitOf } from '../core/queue/wait-state.ts';
-import { days, type EpochMs, epochMs, plus } from '../core/time.ts';
+import { LONGEST_SLOT_WAIT, type Slot, slotWaitOf } from '../core/queue/wait-state.ts';
+import { type EpochMs, epochMs, plus } from '../core/time.ts';
 import { retryWrite } from '../process/retry-write.ts';
 import { mustHideForSlot, type Received } from './wait.ts';
 
@@ -41,9 +41,6 @@ export type Admit = (
   invocation: Invocation,
 ) => Promise<Admission>;
 
-/** The longest total wait for slots. With the longest retries, it stays within the retention of a stored body. */
-const LONGEST_WAIT = days(7);
-
 /** An update fails only if another worker has changed the state of the bucket, which rarely happens twice in a row. */
 const MAX_ROUNDS = 6;
 
@@ -54,7 +51,7 @@ const REMEMBERED_BUCKETS = 1000;
 export function slotDueAt(envelope: Envelope, limit: RuleLimit | undefined, now: EpochMs): EpochMs | undefined {
   const { slot } = envelope;
   if (slot === undefined || slot.perSecond !== limit?.perSecond) return undefined;
-  return epochMs(Math.min(slot.at, plus(now, LONGEST_WAIT - slotWaitOf(envelope, now))));
+  return epochMs(Math.min(slot.at, plus(now, LONGEST_SLOT_WAIT - slotWaitOf(envelope, now))));
 }
 
 /** The returned function throws an OncehookError if DynamoDB fails. */
@@ -65,7 +62,7 @@ export function createAdmit(deps: AdmitDeps): Admit {
   return async (limit, event, received, invocation) => {
     const { message, envelope } = received;
     const startedAt = clock.now();
-    if (slotWaitOf(envelope, startedAt) >= LONGEST_WAIT) return { kind: 'overdue' };
+    if (slotWaitOf(envelope, startedAt) >= LONGEST_SLOT_WAIT) return { kind: 'overdue' };
     const { perSecond } = limit;
     const tenant = tenantOf(limit, event, (reason) =>
       telemetry.warn('the key of rateLimit failed, so the event uses the shared limit', {

@@ -2,7 +2,7 @@
  * The fields that the worker adds to a message when it sends it again; see `work/wait.ts`. They are optional, and
  * release 0.3 ignores them.
  */
-import { between, type DurationMs, type EpochMs, milliseconds, plus } from '../time.ts';
+import { between, type DurationMs, days, type EpochMs, milliseconds, plus } from '../time.ts';
 import type { QueueMessage } from './queue-message.ts';
 
 /** Identifies a message together with all the messages that have replaced it. */
@@ -33,6 +33,9 @@ export const earlyRetryAfter = (
   failure: { readonly retryAfter?: DurationMs | undefined },
   failedAt: EpochMs,
 ): EarlyRetry => ({ failedAt, from: plus(failedAt, Math.ceil(failure.retryAfter ?? 0)) });
+
+/** The longest total wait for slots. With the longest retries, it stays within the retention of a stored body. */
+export const LONGEST_SLOT_WAIT: DurationMs = days(7);
 
 /** A reservation under a rate limit; see `work/admit.ts`. */
 export interface Slot {
