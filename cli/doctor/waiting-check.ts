@@ -1,8 +1,11 @@
 import { METRICS } from '../../lambda/contract.ts';
 import { DATABASE_UNAVAILABLE } from '../../lambda/core/handler/sql-handler.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
+import { LONGEST_SLOT_WAIT } from '../../lambda/core/queue/wait-state.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
+import type { SlotWait } from '../aws/slot-waits.ts';
 import type { Backlog, SourceBacklog } from '../console/api.ts';
+import { describeAge } from '../describe-age.ts';
 import type { EventServices } from '../events/event-services.ts';
 import { type KnownEvent, summaryOf } from '../events/event-summary.ts';
 import { describeLatestError, describeWait, readBacklog, waitingSince } from '../events/waiting.ts';
@@ -29,9 +32,10 @@ export async function checkWaiting(
   recentStart: () => Promise<EpochMs>,
 ): Promise<readonly Finding[]> {
   const now = services.clock.now();
-  const [{ backlog, sample }, { rows }] = await Promise.all([
+  const [{ backlog, sample }, { rows }, slotWaits] = await Promise.all([
     readBacklog(services),
     services.inbox.sampleAttention('parked'),
+    services.inbox.slotWaits(now),
   ]);
   const waitingOf = groupBy(sample, (event) => summaryOf(event).source);
   // Parked events are checked too, because a handler that throws `Permanent` for every event leaves no event waiting.
@@ -47,18 +51,28 @@ export async function checkWaiting(
     const waiting = waitingOf.get(source) ?? [];
     const failing = waiting.flatMap(({ inbox }) => inbox ?? []).filter(hasFailed);
     const outage = await describeOutage(services, source, [...failing, ...(parkedOf.get(source) ?? [])], recentStart);
+    const isPaced = slotWaits.some((each) => each.source === source);
     const state = backlog.sources.find((each) => each.source === source);
     if (state === undefined) {
       if (outage !== undefined) findings.push(fail(name, `${outage} They are parked. Run: oncehook dlq list`));
     } else if (outage !== undefined) findings.push(fail(name, `${outage} Now ${describe(state, now)}`));
-    else if (failing.length > 0 || waiting.some((event) => isOverdue(event, now)))
+    else if (failing.length > 0 || (!isPaced && waiting.some((event) => isOverdue(event, now))))
       findings.push(warn(name, describe(state, now)));
     else findings.push(ok(name, describeWait(state, now)));
   }
   return [
     ...(findings.length > 0 ? findings : [ok(check, describeEmpty(backlog))]),
+    ...slotWaits.map((each) => checkSlots(each, now)),
     ...(await checkDatabase(sample, recentStart)),
   ];
+}
+
+/** Waiting for a slot is intended, unless it lasts so long that events are parked. */
+function checkSlots({ source, events, lastSlotAt }: SlotWait, now: EpochMs): Finding {
+  const name = `rate limit of ${source}`;
+  const waiting = `about ${plural(events, 'event')} waiting for a slot, the last for another ${describeAge(lastSlotAt - now)}`;
+  if (lastSlotAt - now < LONGEST_SLOT_WAIT) return ok(name, waiting);
+  return warn(name, `${waiting}. An event is parked after ${describeAge(LONGEST_SLOT_WAIT)}, so raise perSecond.`);
 }
 
 const hasFailed = ({ lastError }: InboxRecord): boolean =>

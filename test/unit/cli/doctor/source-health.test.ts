@@ -159,6 +159,40 @@ it('doctor counts queued events before their first attempt, but not duplicates, 
   expect(await finding()).toMatchObject({ verdict: 'warn', detail: '2 events waiting, the oldest for 15 minutes' });
 });
 
+describe.each([
+  ['with', false],
+  ['without', true],
+])('doctor for events that wait for a rate limit, %s history,', (_history, isOff) => {
+  async function findingsAfter(secondsPerEvent: number) {
+    const paced = { provider: hmac(SHOP), rateLimit: { perSecond: 1 / secondsPerEvent }, on: { paid: async () => {} } };
+    const h = await aHistory({ isOff, sources: defineSources({ paced }) });
+    for (let n = 0; n < 10; n += 1) await h.deliver(`e${n}`, 'paid', {}, 'paced');
+    await h.workAll();
+    h.clock.advance(20 * MINUTE);
+    return (await h.json('doctor --no-probes')).filter(({ check }) => /^(events|rate limit) of/.test(check));
+  }
+
+  it('counts them, and does not take them for overdue', async () => {
+    const findings = await findingsAfter(3600);
+
+    expect(findings.filter(({ verdict }) => verdict !== 'ok')).toEqual([]);
+    expect(findings).toContainEqual({
+      check: 'rate limit of paced',
+      verdict: 'ok',
+      detail: 'about 9 events waiting for a slot, the last for another 8 hours',
+    });
+  });
+
+  it('warns if the last of them would be parked before its slot', async () => {
+    expect(await findingsAfter(86_400)).toContainEqual(
+      expect.objectContaining({
+        verdict: 'warn',
+        detail: expect.stringMatching(/another 8 days.*parked after 7 days/),
+      }),
+    );
+  });
+});
+
 it('doctor warns about events that were processed with warnings', async () => {
   const scene = await anOperatorOfADeployment();
   scene.points.set('EventWarnings', [1, 2]);
