@@ -5,6 +5,7 @@
 
 import type { Without } from './actor.ts';
 import type { Fault } from './faults.ts';
+import { withoutField } from './hops.ts';
 
 export interface Guard {
   /**
@@ -167,5 +168,7 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   "operator's park: the DLQ message is sent before the row is parked": guard({ order: sends('/events-dlq') }, 'a park while the outage lasts', 'killed after', 'I2'),
   'parking: the DLQ message is sent before the row is parked': guard({ order: sends('/events-dlq') }, PARKED, 'killed after', 'I2'),
   'redrive: the message is queued before it is deleted from the DLQ': guard({ order: sends('/events') }, PARKED, 'killed after', 'I2'),
+  'hop: the message keeps its original sent time': guard(withoutField('hop'), 'a hop of an event that was discarded', 'none', 'I1'),
+  'hop: copies share a lineage': guard(withoutField('lineage'), 'a first hop', 'killed after', 'multiplied'),
   'outbox: the message is sent before its row is deleted': guard({ order: sends('/outbox') }, 'dispatcher, sweep and consumer', 'none', 'I2'),
 };

@@ -6,7 +6,7 @@
 import { defineSources } from '../../lambda/authoring/define-sources.ts';
 import { onceConsumer } from '../../lambda/authoring/once-consumer.ts';
 import type { Handler, Work } from '../../lambda/core/handler/handler.ts';
-import { hmac, Permanent, RetryLater } from '../../lambda/oncehook.ts';
+import { hmac, hours, Permanent, RetryLater } from '../../lambda/oncehook.ts';
 import { dynamoDbStore } from '../../lambda/process/dynamodb-store.ts';
 import type { Store } from '../../lambda/process/store.ts';
 import { staleEpoch } from '../../lambda/process/verdict.ts';
@@ -14,6 +14,7 @@ import { TABLES } from '../support/config.ts';
 import { acting } from './actor.ts';
 import { countOf } from './final-state-checks.ts';
 import { FORWARD_STORES } from './forwarding.ts';
+import { change } from './state.ts';
 
 export const SECRET = 'a secret of the schedules';
 
@@ -70,6 +71,34 @@ const forwarded = Object.entries(FORWARD_STORES).map(([type, oncehookStore]) => 
   type,
   { order, handle: Object.assign(async () => {}, { oncehookStore }) },
 ]);
+
+/** Fails until the cause is fixed, and records each failing run that the inbox row had not scheduled. */
+const longOutage: Handler<never> = async (event, work) => {
+  const context = acting();
+  const { isFixed, now, tables, unscheduledRuns } = context.state;
+  if (isFixed) return credit(event, work);
+  const row = [...(tables[TABLES.inbox]?.values() ?? [])].find(({ eventId }) => eventId?.S === event.id);
+  if (row?.['operatorPark'] !== undefined) change(context, { unscheduledRuns: [...unscheduledRuns, 'after a park'] });
+  else if (Date.parse(row?.['lastError']?.M?.['nextAttemptAt']?.S ?? '') > now)
+    change(context, { unscheduledRuns: [...unscheduledRuns, 'early'] });
+  throw new Error('not yet fixed');
+};
+
+/** Like `longOutage`, but a run before its scheduled time fails permanently. */
+const worsening: Handler<never> = (event, work) =>
+  longOutage(event, work).catch((error) => {
+    throw acting().state.unscheduledRuns.length > 0 ? new Permanent('worse') : error;
+  });
+
+/** Long enough for two retries that hop. */
+const retryFor = hours(0.5);
+
+/** The rules that a source with `ask-provider` cannot have. */
+const ownRetries = {
+  'long outage': { retryFor, handle: longOutage },
+  worsening: { retryFor, handle: worsening },
+  limited: { rateLimit: { perSecond: 0.002 }, handle: stumble },
+};
 
 const on = {
   ...Object.fromEntries(forwarded),
@@ -161,7 +190,7 @@ export const PROVIDERS: Readonly<Record<string, typeof provider>> = {
 };
 
 export const sources = defineSources({
-  shop: { provider, on },
+  shop: { provider, on: { ...on, ...ownRetries } },
   upgraded: { provider: { ...provider, earlierIdRules: [{ version: 2, id: earlier.id }] }, on },
   asking: { provider, on, onFailure: 'ask-provider' },
   queued: { provider, on, process: 'queued' },

@@ -6,6 +6,7 @@
  * completely.
  */
 import { hash } from 'node:crypto';
+import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
 import { type Actor, type ActorSnapshot, createActor, initialSnapshot, type Role, type Without } from './actor.ts';
 import { createDynamoDB } from './dynamodb.ts';
 import { type Fault, faultsOf, outcomeOf, type Request, type RequestResult } from './faults.ts';
@@ -76,7 +77,8 @@ export function createPlay(setting: Setting, choose: Choose, say?: (line: string
   let problems: string[] = [];
   let writer = '';
   const dynamodb = createDynamoDB(world, (table, old, now) => {
-    if (table === 'inbox') problems.push(...claimViolations(world.state.now, writer, old, now));
+    const isBucket = now?.['id']?.S?.startsWith(BUCKET_PREFIX) === true;
+    if (table === 'inbox' && !isBucket) problems.push(...claimViolations(world.state.now, writer, old, now));
     if (table === 'sequences') problems.push(...lockViolations(world.state.now, writer, old, now));
     if (table !== 'outbox') return;
     const { named, stream, sentIds } = world.state;

@@ -8,6 +8,7 @@ import type { Scenario } from './explore.ts';
 import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, total } from './final-state-checks.ts';
 import { savedInOrder } from './forwarding.ts';
 import { earlierSources } from './handlers.ts';
+import { BEFORE_FIRST_HOP, copyMessages, hopefulWorker, nextMessage, onSchedule } from './hops.ts';
 import {
   clear,
   config,
@@ -93,6 +94,59 @@ const down = waitingEvent('outage');
 const flaky = waitingEvent('stumble');
 /** A pause that lasts until the scheduled retry is due. */
 const due = pause(30_000);
+
+const [long, worse] = [waitingEvent('long outage'), waitingEvent('worsening')];
+/** The event's message has just returned from its first hop, and is not yet due. */
+const hopping = (...more: readonly Role[]) => long.after(...BEFORE_FIRST_HOP, worker, nextMessage, ...more);
+const onceWithEarlyRuns =
+  (most: number): Scenario['judge'] =>
+  (state) => [...once('e1')(state), ...onSchedule(most)(state)];
+
+const HOPS: readonly Scenario[] = [
+  scenario('a first hop', 1, [long.work], onceWithEarlyRuns(0), long.after(...BEFORE_FIRST_HOP)),
+  scenario('a later hop', 1, [long.work], onceWithEarlyRuns(0), hopping()),
+  scenario(
+    'two copies of a hop that are due',
+    1,
+    [worker, worker],
+    onceWithEarlyRuns(0),
+    hopping(worker, copyMessages, nextMessage),
+  ),
+  // The second early run takes over the claim of a frozen worker.
+  scenario(
+    'two copies of a hop that are retried early',
+    1,
+    [hopefulWorker, hopefulWorker],
+    onceWithEarlyRuns(2),
+    hopping(copyMessages),
+  ),
+  // SQS may deliver the message of `events retry` twice.
+  scenario('a retry against a hop', 1, [long.retry, long.work, long.work], onceWithEarlyRuns(2), hopping()),
+  scenario(
+    'a park and a redrive against a hop',
+    1,
+    [long.park, redrive(config, 'events'), long.work],
+    onceWithEarlyRuns(0),
+    hopping(),
+  ),
+  scenario(
+    'a park and a discard against a hop',
+    1,
+    [long.park, discard, long.work],
+    (state) => [...times(0, 1)(state), ...onSchedule(0)(state)],
+    hopping(),
+  ),
+  scenario(
+    'a hop of an event that was discarded',
+    2,
+    [worse.work],
+    times(0, 0),
+    worse.after(...BEFORE_FIRST_HOP, worker, worse.retry, worse.work, discard, fixCause, nextMessage),
+  ),
+  scenario('two events that share a rate limit', 1, [worker, worker], once('e1', 'e2'), {
+    before: [send('limited'), send('limited', 'e2')],
+  }),
+];
 
 export const SCENARIOS: readonly Scenario[] = [
   scenario('two deliveries', 1, [one, one]),
@@ -226,6 +280,7 @@ export const SCENARIOS: readonly Scenario[] = [
       before: [one, pause(130_000)],
     },
   ),
+  ...HOPS,
 ];
 
 const CROWDED = ['credit', 'stumble', 'broken', 'early', 'step', 'credit'].map((type, n) => send(type, `e${n + 1}`));

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { BUCKET_PREFIX } from '../../lambda/core/queue/rate-bucket.ts';
 import { explore, playRandomHistory } from './explore.ts';
 import { eachWrite, GUARDS, type Write } from './guards.ts';
 import { CROWD, lateVersion, SCENARIOS } from './scenarios.ts';
@@ -77,6 +78,8 @@ describe('the model checker', () => {
   it('has a guard-removal test for every write condition that the scenarios send', async () => {
     const bare = new Set<string>();
     const look = (write: Write): Write => {
+      // A rate limit's bucket decides only when an event runs. Its conditions have unit tests.
+      if (write.Key?.['id']?.S?.startsWith(BUCKET_PREFIX) === true) return write;
       const left = Object.values(GUARDS).reduce(
         (text, { without: { part, isMeant } }) =>
           part !== undefined && isMeant?.(write) === true ? text.replace(part, '') : text,

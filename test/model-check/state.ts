@@ -40,6 +40,8 @@ export interface State {
   readonly owed: readonly PendingDelivery[];
   /** The forwarded events that a route has saved, in that order, each with the epoch of its lock. */
   readonly saved: readonly { readonly key: string; readonly epoch: number }[];
+  /** The runs of the `long outage` handler that its inbox row did not schedule. */
+  readonly unscheduledRuns: readonly ('early' | 'after a park')[];
   /** The counter that numbers messages and stream records. */
   readonly named: number;
   /** Whether the cause of the handlers' failures has been fixed. */
@@ -57,6 +59,7 @@ export const EMPTY: State = {
   bodies: new Map(),
   owed: [],
   saved: [],
+  unscheduledRuns: [],
   named: 0,
   isFixed: false,
 };
