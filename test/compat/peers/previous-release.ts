@@ -35,7 +35,12 @@ export async function forwardAsPrevious({ release, url, secret, event, generatio
   const settings = previous.readForwardOptions({ secret: 'app' });
   const { verdict } = await previous.callRoute(
     { post, secret: async () => secret, wallClock: clock },
-    { ...settings, url, provider: previous.stripe(), scheme: previous.chooseScheme(previous.stripe(), settings.signature) },
+    {
+      ...settings,
+      url,
+      provider: previous.stripe(),
+      scheme: previous.chooseScheme(previous.stripe(), settings.signature),
+    },
     {
       claim: {
         event: anEvent({ source: 'stripe', ...event }),
