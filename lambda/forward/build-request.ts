@@ -29,6 +29,7 @@ const OPTIONAL_HEADERS = [
   'square-subscription-id',
   'square-version',
   'twitch-eventsub-subscription-is-batching-enabled',
+  'webhook-api-version',
   'x-amz-sns-message-id',
   'x-amz-sns-message-type',
   'x-amz-sns-subscription-arn',

@@ -27,7 +27,7 @@ export function polar<Event extends { readonly type: string } = never>(
     id: [{ header: 'webhook-id' }],
     type: [[{ json: ['type'] }]],
     eventTime: { from: { json: ['timestamp'] }, unit: 'iso8601' },
-    headers: ['webhook-id', 'webhook-timestamp'],
+    headers: ['webhook-id', 'webhook-timestamp', 'webhook-api-version'],
     tags: pathsUnder(
       'data',
       'customer_id customer.external_id external_customer_id external_id id subscription_id order_id checkout_id',

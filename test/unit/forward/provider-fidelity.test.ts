@@ -12,6 +12,7 @@ import {
   linear,
   microsoftGraph,
   plaid,
+  polar,
   postmark,
   revenueCat,
   shopify,
@@ -51,6 +52,7 @@ async function forwarded(provider: AnyPreset, headers: Headers, signature?: 'sta
 describe("the provider's informational headers", () => {
   it.each<[string, AnyPreset, 'standard-webhooks'?]>([
     ['x-shopify-test x-shopify-order-id x-shopify-product-id', shopify()],
+    ['webhook-api-version', polar()],
     ['x-github-enterprise-host x-github-enterprise-version', github()],
     ['square-subscription-id square-version square-initial-delivery-timestamp', square()],
     ['intercom-webhook-subscription-id', intercom()],
@@ -149,6 +151,7 @@ describe('a proxy that passes on only the headers that 3031d77 sent', () => {
     ['x-hub-signature x-github-enterprise-host x-github-enterprise-version', github()],
     ['x-square-signature square-subscription-id square-version', square()],
     ['x-shopify-test x-shopify-order-id x-shopify-product-id', shopify()],
+    ['webhook-api-version', polar()],
     ['shopify-test shopify-order-id shopify-product-id', shopify({ family: 'events' })],
     ['intercom-webhook-subscription-id', intercom()],
     ['twitch-eventsub-subscription-is-batching-enabled', twitch()],
