@@ -148,6 +148,7 @@ export interface EventDetails extends EventRow {
   /** Oldest first. */
   readonly timeline: readonly TimelineEntry[];
   readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
+  readonly hasNoStatements?: boolean | undefined;
   readonly isForwarded: boolean;
 }
 

@@ -9,3 +9,7 @@ export function describeResponse({ status, contentType, durationMs, requestId }:
   const type = contentType === null ? '' : ` ${contentType}`;
   return `${status}${type} in ${durationMs} ms${requestId === null ? '' : `, request ID ${requestId}`}`;
 }
+
+/** Shown for an event whose route reported that it sent no statement. Oncehook cannot tell which cause applies. */
+export const NO_STATEMENTS =
+  'No statement joined the transaction. That is expected if the route ignores this event. If the route wrote anything, it used a client other than the ambient one, so a retry can repeat its writes.';

@@ -62,6 +62,8 @@ export interface EventDetail extends EventSummary {
   readonly timeline: readonly TimelineEntry[];
   /** The warnings of the attempt that processed the event. */
   readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
+  /** Present if the event's route sent no statement in the transaction that applied it. */
+  readonly hasNoStatements?: boolean | undefined;
   /** Whether the event was sent to a route instead of a handler. */
   readonly isForwarded: boolean;
   /** The facts that only the inbox row has. `null` without a row. */
@@ -146,6 +148,7 @@ export function detailOf(event: KnownEvent): EventDetail {
     actions: actions.toSorted((a, b) => a.at.localeCompare(b.at)),
     timeline: timelineOf(event, { ...summary, failures, actions }),
     warnings: (inbox?.warnings ?? []).map((warning) => ({ warning, advice: adviceFor(warning) })),
+    hasNoStatements: inbox?.row.hasNoStatements,
     isForwarded: inbox === undefined ? record?.responses !== undefined : inbox.row.store === 'forward',
     inbox: inbox === undefined ? null : rowFactsOf(inbox.row),
     expiresAt: expiryOf(expiresAt),

@@ -4,7 +4,7 @@ import type { TimelineEntry } from '../console/api.ts';
 import { userFrames } from '../inbox/report.ts';
 import { printable, shellWord } from '../printable.ts';
 import { describeSupersession, earlierRequestNotes } from '../sequence/report.ts';
-import { describeResponse } from './describe-response.ts';
+import { describeResponse, NO_STATEMENTS } from './describe-response.ts';
 import type { EventDetail, EventSummary } from './event-summary.ts';
 
 export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  event`;
@@ -50,6 +50,7 @@ export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string
     ['release', event.release ?? null],
     ['committed', event.appliedAt ?? null],
     ...event.warnings.map(({ warning, advice }): Line => ['warning', `${warning}: ${advice}`]),
+    ['statements', event.hasNoStatements === true ? NO_STATEMENTS : null],
     ['type', event.type],
     ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],
     ['result', event.result === null ? null : stringifyJson(event.result)],

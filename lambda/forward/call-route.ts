@@ -1,7 +1,12 @@
 import type { InboundEvent } from '../core/event.ts';
 import { hashQuery } from '../core/forward/query-hash.ts';
 import { RECORD_LIFE, recordTermsOf } from '../core/forward/record-life.ts';
-import { decodeRouteWarnings, ROUTE_ROLLBACK_HEADER, ROUTE_WARNINGS_HEADER } from '../core/forward/route-warnings.ts';
+import {
+  decodeRouteWarnings,
+  ROUTE_ROLLBACK_HEADER,
+  ROUTE_STATEMENTS_HEADER,
+  ROUTE_WARNINGS_HEADER,
+} from '../core/forward/route-warnings.ts';
 import type { PostResult } from '../core/ports.ts';
 import { between, type DurationMs, milliseconds, plus, seconds, toEpochSeconds } from '../core/time.ts';
 import type { Run, RunResult } from '../process/store.ts';
@@ -85,7 +90,12 @@ export async function callRoute(deps: ForwardDeps, target: Target, run: Run): Pr
   const isDown = response.kind === 'no-answer' && (isUnsent || response.reason !== 'ECONNRESET');
   if (isDown && 'error' in verdict) state.outage.trip(clock.now(), verdict.error, state.hangSkip());
   const rolledBackWrites = response.kind !== 'no-answer' && response.headers?.[ROUTE_ROLLBACK_HEADER] === 'writes';
-  const notes = { ...(isUnsent && unsent), ...(rolledBackWrites && { followsRollback: true }) };
+  const hasNoStatements = response.kind !== 'no-answer' && response.headers?.[ROUTE_STATEMENTS_HEADER] === 'none';
+  const notes = {
+    ...(isUnsent && unsent),
+    ...(rolledBackWrites && { followsRollback: true }),
+    ...(hasNoStatements && { hasNoStatements }),
+  };
   return { verdict, leavesLock: mayStillRun(response), notes };
 }
 

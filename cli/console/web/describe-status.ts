@@ -1,3 +1,4 @@
+import { NO_STATEMENTS } from '../../events/describe-response.ts';
 import type { EventDetails } from '../api.ts';
 
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -36,6 +37,7 @@ export function describeStatus(event: EventDetails): string | undefined {
   // still marked as forwarded, but has the handler's result.
   if (guarantee === undefined) return MEANINGS[status];
   const responded = `The route responded with ${code}`;
+  if (event.hasNoStatements === true) return `${responded}. ${NO_STATEMENTS}`;
   if (alreadyApplied === true) return `${responded}. db.route already had the event, and did not run the route again.`;
   if (guarantee === 'exactly-once') return `${responded}, and db.route confirmed that its transaction committed.`;
   const { contentType } = timeline.findLast(({ kind }) => kind === 'processed')?.response ?? {};

@@ -60,6 +60,11 @@ const NOTES: { readonly [N in keyof RowNotes]-?: Changes & { readonly read: (row
     finish: ({ commit }) => ({ warnings: setList(commit?.warnings) }),
     clear: () => ({ warnings: REMOVE }),
   },
+  hasNoStatements: {
+    // The mark is valid only for the claim that wrote it, because an earlier release that replays the event keeps it.
+    read: (row) => (row['status'] === 'processed' && row['noStatementsBy'] === row['claimToken'] ? true : undefined),
+    finish: ({ claim }) => ({ noStatementsBy: setIf(claim.notes.hasNoStatements, claim.token) }),
+  },
   ambiguity: {
     read: ambiguityOf,
     release: ({ notes: { ambiguity } }) => ({

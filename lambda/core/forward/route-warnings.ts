@@ -13,6 +13,12 @@ export const ROUTE_WARNINGS_HEADER = 'oncehook-warnings';
  */
 export const ROUTE_ROLLBACK_HEADER = 'oncehook-rollback';
 
+/**
+ * The name of the response header that is present, with the value `none`, if no statement of the route joined the
+ * event's transaction. It is not a warning, because a correct route may have nothing to do for an event.
+ */
+export const ROUTE_STATEMENTS_HEADER = 'oncehook-statements';
+
 /** Bounds what an application can add to an inbox row. */
 const MAX_WARNINGS = 16;
 

@@ -28,6 +28,8 @@ export interface RowNotes {
   readonly topics?: readonly string[] | undefined;
   /** The warnings of the attempt that processed the event; see `core/event-warning.ts`. */
   readonly warnings?: readonly string[] | undefined;
+  /** Set if the route that processed the event reported that none of its statements joined the transaction. */
+  readonly hasNoStatements?: boolean | undefined;
   /** Set if the event may duplicate one stored under an earlier ID rule. It is then parked without running the handler. */
   readonly ambiguity?: FailureSummary | undefined;
   /**

@@ -15,6 +15,7 @@ import { minGapToReplace } from '../../core/forward/record-life.ts';
 import { routeInterleaves } from '../../core/interleave.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
+import { handlerScope, type Scope } from '../transaction/scope.ts';
 import { PRUNE_BATCH } from '../transaction/tables.ts';
 import { type Warn, warningsIn } from '../transaction/warnings.ts';
 import type { RouteReport } from './report.ts';
@@ -29,11 +30,13 @@ export interface RouteDeps extends TransactionDeps {
 const OUTPUT_PREFIX = '{"messages":[],"route":1';
 
 /**
- * Encodes a route's record. It stores the warnings in case the response is lost, and remains a valid output if a SQL
+ * Encodes a route's record. It stores the report in case the response is lost, and remains a valid output if a SQL
  * handler takes over the rule.
  */
-const encodeOutput = (warnings: ReadonlySet<string>): string =>
-  `${OUTPUT_PREFIX}${warnings.size === 0 ? '' : `,"warnings":${JSON.stringify([...warnings])}`}}`;
+function encodeOutput({ warnings, hasNoStatements }: RouteReport): string {
+  const stored = warnings.size === 0 ? '' : `,"warnings":${JSON.stringify([...warnings])}`;
+  return `${OUTPUT_PREFIX}${stored}${hasNoStatements ? ',"statements":"none"' : ''}}`;
+}
 
 const EARLY_RESPONSE_WARNING =
   'The route responded with 202, so its writes so far were committed although it may still be working. Respond only when the work is done.';
@@ -58,8 +61,10 @@ export function applyOnce(
     const refusal = hasRun ? respond({ kind: 'busy' }) : await admit(deps, transaction, attempt, shouldPrune);
     if (refusal !== undefined) return { end: 'rollback', value: refusal };
     hasRun = true;
+    let scope: Scope | undefined;
     const response = await transaction.runHandler(
       async () => {
+        scope = handlerScope();
         const returned = await run(transaction.warn);
         if (!returned.ok) throw respond({ kind: 'rolled-back' }, returned);
         if (returned.status === 202) transaction.warn('early-response', EARLY_RESPONSE_WARNING);
@@ -67,7 +72,9 @@ export function applyOnce(
       },
       routeInterleaves().at(-1)?.bind(undefined, attempt.key),
     );
-    const output = encodeOutput(deps.observer.warnings);
+    // With a user's own adapter, Oncehook cannot see the statements.
+    deps.observer.hasNoStatements = scope?.isTracked === true && scope.statements.progress().settled === 0;
+    const output = encodeOutput(deps.observer);
     if (await transaction.store.completeRecord(attempt, output)) return { end: 'commit', value: response };
     return { end: 'rollback', value: misconfigured(deps.log, 'incomplete-record') };
   });
@@ -98,6 +105,7 @@ async function admit(
     if (minGap === undefined && record.generation > attempt.generation) return misconfigured(log, 'newer-record');
     if (record.output === undefined) return misconfigured(log, 'incomplete-record');
     for (const warning of warningsIn(record.output)) observer.warnings.add(warning);
+    observer.hasNoStatements = JSON.parse(record.output).statements === 'none';
     return respond({ kind: 'already-applied' });
   }
   if (attempt.lock === undefined) return undefined;

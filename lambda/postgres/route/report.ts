@@ -3,6 +3,7 @@ import type { ForwardedAttempt } from '../../core/forward/forward-header.ts';
 import {
   encodeRouteWarnings,
   ROUTE_ROLLBACK_HEADER,
+  ROUTE_STATEMENTS_HEADER,
   ROUTE_WARNINGS_HEADER,
 } from '../../core/forward/route-warnings.ts';
 import { LATE_QUERY_WARNING, type Observer } from '../transaction/warnings.ts';
@@ -11,6 +12,8 @@ import type { RouteLog } from './responses.ts';
 /** The report on one request. */
 export interface RouteReport extends Observer {
   readonly warnings: Set<string>;
+  /** Set if the route is known to have sent no statement in the transaction that applied the event. */
+  hasNoStatements: boolean;
   /** Adds the report to a response created by `respond`, whose headers are mutable. */
   addTo(response: Response): Response;
 }
@@ -23,6 +26,7 @@ export function createReporter(log: RouteLog): (attempt: ForwardedAttempt) => Ro
     const warnings = new Set<string>();
     return {
       warnings,
+      hasNoStatements: false,
       warn(warning, message) {
         warnings.add(warning);
         // Log the late-query warning only once, because queries that run after the response are often deliberate.
@@ -36,7 +40,9 @@ export function createReporter(log: RouteLog): (attempt: ForwardedAttempt) => Ro
       },
       addTo(response) {
         // Remove existing report headers, because the route may have returned another service's response.
-        for (const name of [ROUTE_WARNINGS_HEADER, ROUTE_ROLLBACK_HEADER]) response.headers.delete(name);
+        for (const name of [ROUTE_WARNINGS_HEADER, ROUTE_ROLLBACK_HEADER, ROUTE_STATEMENTS_HEADER])
+          response.headers.delete(name);
+        if (this.hasNoStatements && response.ok) response.headers.set(ROUTE_STATEMENTS_HEADER, 'none');
         if (hasRolledBack) response.headers.set(ROUTE_ROLLBACK_HEADER, 'writes');
         if (warnings.size > 0) response.headers.set(ROUTE_WARNINGS_HEADER, encodeRouteWarnings(warnings));
         return response;

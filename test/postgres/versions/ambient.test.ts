@@ -86,6 +86,15 @@ describe.each(CLIENTS)('ambient $name', (library) => {
     expect(await records()).toEqual([]);
   });
 
+  it('reports that no statement joined the transaction only if the route sent none', async () => {
+    const { client, deliver, header } = await anApplication(servers(), library);
+
+    await deliver(() => {});
+    expect(header('oncehook-statements')).toBe('none');
+    await deliver(() => create(client, 'a'), { key: 'shop#2' });
+    expect(header('oncehook-statements')).toBeNull();
+  });
+
   it('warns when the route queries through the original client instead of the ambient one', async () => {
     const { unwrapped, deliver, logs } = await anApplication(servers(), library);
 
