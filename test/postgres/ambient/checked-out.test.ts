@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { afterCommit, outsideTransaction } from '../../../lambda/postgres.ts';
 import { useServers } from '../support/conformance.ts';
+import { postgresJs } from '../versions/postgres-js-clients.ts';
 import { anApplication } from './application.ts';
 import { KYSELY, PG, type SharedClient } from './clients.ts';
 
@@ -15,12 +16,13 @@ function describeConnection<Client extends object, Tx>(
 ): void {
   const { create, raw } = library;
   async function aRoute() {
-    const app = await anApplication(servers(), library);
-    const checkedOut = (): number => app.pool.totalCount - app.pool.idleCount;
+    const app = await anApplication(servers(), library, { max: 2 });
+    /** Holds both connections of the pool at once, which waits forever if one has leaked. */
+    const useAll = () => checkOut(app.unwrapped, () => checkOut(app.unwrapped, async (last) => raw(last, 'select')));
     return {
       ...app,
       run: (use: Use<Tx>, status = 200) => app.deliver(() => checkOut(app.client, use), { status }),
-      expectNoLeak: () => expect.poll(checkedOut, { timeout: 5000 }).toBe(0),
+      expectNoLeak: () => expect(useAll()).resolves.toBeDefined(),
     };
   }
 
@@ -31,7 +33,7 @@ function describeConnection<Client extends object, Tx>(
       await run((connection) => afterCommit(() => create(connection, 'a')));
 
       // Kysely itself refuses such a query.
-      expect(await ids()).toEqual(library.name === 'pg' ? ['a'] : []);
+      expect(await ids()).toEqual(library.name === 'Kysely' ? [] : ['a']);
       await expectNoLeak();
     });
 
@@ -68,7 +70,14 @@ function describeConnection<Client extends object, Tx>(
 
 describeConnection(PG, async (pool, use) => {
   const client = await pool.connect();
-  await use(client).finally(() => client.release());
+  return use(client).finally(() => client.release());
 });
 
 describeConnection(KYSELY, (db, use) => db.connection().execute(use));
+
+for (const version of [3, 4] as const) {
+  describeConnection(postgresJs(version), async (sql, use) => {
+    const reserved = await sql.reserve();
+    return use(reserved).finally(() => reserved.release());
+  });
+}
