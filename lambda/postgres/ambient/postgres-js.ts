@@ -88,7 +88,8 @@ const levelOf = (context: Context<TransactionSql>): SqlLevel => ({
 /** Returns a stand-in for a reserved connection, on which `BEGIN` starts a nested transaction. */
 function reserve(pool: Sql, context: Context<TransactionSql>): Sql {
   const resultOf = (command: string): unknown => Object.assign([], { command, count: null });
-  const session = createSession<Sql, unknown>(context, resultOf, pool);
+  const shared = redirectSql(pool, (query) => sendOnPool(pool, query, handlerOf(pool)));
+  const session = createSession<Sql, unknown>(context, resultOf, shared);
   let real: ReturnType<Sql['reserve']> | undefined;
   const connect = (): Promise<Sql> => (real ??= pool.reserve());
   const sql = redirectSql(pool, (pending) => {

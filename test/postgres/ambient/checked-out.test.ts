@@ -65,6 +65,14 @@ function describeConnection<Client extends object, Tx>(
       expect([await ids(), logs]).toEqual([['commit', 'query'], []]);
       await expectNoLeak();
     });
+
+    it('fails outsideTransaction when the pool has no other connection', async () => {
+      const { deliver, client, logs, ids } = await anApplication(servers(), library, { max: 1 });
+
+      await deliver(() => checkOut(client, (connection) => outsideTransaction(() => create(connection, 'a'))));
+
+      expect([logs, await ids()]).toEqual([[expect.stringContaining('OutsideTransactionBlocked')], []]);
+    });
   });
 }
 
