@@ -113,6 +113,14 @@ function anyHolder(inCommit: boolean): Guard['without'] {
   };
 }
 
+/** Makes each read of a repair's inbox row find nothing. */
+const hidingRepairs: Guard['without'] = {
+  condition: (input: Write) =>
+    input.UpdateExpression === undefined && input.Key?.['id']?.S?.startsWith('repair:') === true
+      ? { ...input, Key: { id: { S: 'absent' } } }
+      : input,
+};
+
 const guard = (without: Guard['without'], scenario: string, fault: Fault, found: string): Guard => ({
   without,
   scenario,
@@ -163,6 +171,7 @@ export const GUARDS: Readonly<Record<string, Guard>> = {
   'outbox: only an existing row is set aside': guard(condition('attribute_exists(id)', at('outbox', 'Update')), 'an outbox row written by another version', 'none', 'I4'),
   'clear: the claim token is unchanged': guard(condition('claimToken = :token', clears), 'two clears of one event', 'killed after', 'I1'),
   'clear: the status is unchanged': guard(condition('#status = :seen', clears), CLEARED, 'frozen before', 'I1'),
+  'replay: it waits for a running repair': guard(hidingRepairs, 'a running repair against a replay', 'none', 'I1'),
   "operator's park: no attempt has run since the DLQ message was sent": guard(condition('claimToken = :token', parks), 'a park against a redrive', 'none', 'void park'),
   "operator's park: the status is still failed": guard(condition('#status = :failed', parks), 'a park against a clear', 'none', 'overwritten'),
   "operator's park: the DLQ message is sent before the row is parked": guard({ order: sends('/events-dlq') }, 'a park while the outage lasts', 'killed after', 'I2'),

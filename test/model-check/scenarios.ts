@@ -4,6 +4,7 @@ import { ALSO_SOURCE } from '../../lambda/core/inbox/change-name.ts';
 import { days } from '../../lambda/core/time.ts';
 import type { Role } from './actor.ts';
 import { clearStands, fixCause, waitingEvent } from './control.ts';
+import { CORRECTION_SCENARIOS } from './corrections.ts';
 import type { Scenario } from './explore.ts';
 import { cleared, leftOver, newest, once, onceAndWhenCleared, oneOf, times, total } from './final-state-checks.ts';
 import { savedInOrder } from './forwarding.ts';
@@ -252,6 +253,7 @@ export const SCENARIOS: readonly Scenario[] = [
     (state) => [...once('e1')(state), ...clearStands(state)],
     down.after(),
   ),
+  ...CORRECTION_SCENARIOS,
   scenario('an event that kills its process', 1, [send('deadly')]),
   scenario('a message that kills its process', 1, [send('credit', 'deadly')], once('deadly')),
   scenario('a discard while it is parked', 1, [broken, discard, broken], times(0, 1)),

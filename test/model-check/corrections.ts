@@ -1,0 +1,174 @@
+/**
+ * The scenarios of `events repair` and of `events replay` with filters. They use the commands' real selection and
+ * actions. Event history never decides whether an event is applied, so it is replaced by a constant.
+ */
+import { createOperatorQueue } from '../../cli/aws/operator-queue.ts';
+import type { HistoryServices } from '../../cli/events/event-services.ts';
+import { createQueueRepair, selectRepairable } from '../../cli/events/repair.ts';
+import { replaySelected } from '../../cli/events/replay.ts';
+import { selectReplayable } from '../../cli/events/select-replayable.ts';
+import { newRecord } from '../../lambda/core/history/history-record.ts';
+import type { Envelope } from '../../lambda/core/queue/envelope.ts';
+import { encodeEnvelope } from '../../lambda/core/queue/envelope-codec.ts';
+import { createWorkFunction } from '../../lambda/entry/work-function.ts';
+import { defineSources, type Handler, hmac } from '../../lambda/oncehook.ts';
+import { TABLES } from '../support/config.ts';
+import { T0 } from '../support/manual-clock.ts';
+import { type ActorContext, acting, type Role } from './actor.ts';
+import { fixCause } from './control.ts';
+import type { Scenario } from './explore.ts';
+import { countOf, leftOver, times } from './final-state-checks.ts';
+import {
+  config,
+  cueOf,
+  deliverMessages,
+  delivery,
+  discard,
+  inboxOf,
+  operator,
+  partsOf,
+  WORK_HIDDEN_MS,
+  WORK_MS,
+  worker,
+} from './roles.ts';
+import { receive } from './sqs.ts';
+import { EMPTY, type State } from './state.ts';
+
+const KEY = 'shop#e1';
+const BODY = JSON.stringify({ id: 'e1', type: 'paid' });
+
+const takeBackNine: Handler = async (_event, work) =>
+  work.write({
+    Update: {
+      TableName: TABLES.accounts,
+      Key: { accountId: 'e1' },
+      UpdateExpression: 'ADD credits :nine',
+      ExpressionAttributeValues: { ':nine': -9 },
+    },
+  });
+
+/**
+ * The handler writes whole state, tenfold until it is fixed, and `receipts` counts its runs. A repair that followed a
+ * replay would take nine credits from a correct balance.
+ */
+const sources = defineSources({
+  shop: {
+    provider: hmac({ header: 'x-signature', id: '$.id', type: '$.type', redelivers: true }),
+    on: {
+      async paid(_event, work) {
+        work.write({
+          Update: {
+            TableName: TABLES.accounts,
+            Key: { accountId: 'e1' },
+            UpdateExpression: 'SET credits = :credits ADD receipts :one',
+            ExpressionAttributeValues: { ':credits': acting().state.isFixed ? 1 : 10, ':one': 1 },
+          },
+        });
+      },
+    },
+    repairs: { tenfold: { paid: takeBackNine } },
+  },
+});
+
+const stored: Envelope = {
+  source: 'shop',
+  eventId: 'e1',
+  types: ['paid'],
+  receivedAt: T0,
+  headers: {},
+  body: { kind: 'inline', bytes: Buffer.from(BODY) },
+};
+const record = { ...newRecord(KEY, stored, 30), bodyHash: 'stored' };
+const history = {
+  query: async () => [{ key: KEY, position: '0' }],
+  readMany: async (keys: readonly string[]) => new Map(keys.includes(KEY) ? [[KEY, record]] : []),
+  load: async () => stored,
+  toMessage: async (envelope: Envelope) => encodeEnvelope(envelope),
+  save: async () => true,
+};
+
+function servicesOf(context: ActorContext): HistoryServices {
+  const inbox = inboxOf(context);
+  async function readMany(keys: readonly string[]) {
+    const rows = new Map<string, object>();
+    for (const key of keys) {
+      const found = await inbox.read(key);
+      if (found !== undefined) rows.set(key, { kind: 'row', record: found });
+    }
+    return rows;
+  }
+  const deployment = {
+    queue: async () => createOperatorQueue({ client: context.sqs, url: config.eventsQueueUrl, isLocal: false }),
+    sequences: async () => ({ repairSources: async () => [], addRepairSources: async () => {} }),
+  };
+  return { inbox: { ...inbox, readMany }, history, clock: context.clock, deployment } as unknown as HistoryServices;
+}
+
+/** The period of the first application. */
+const PERIOD = { appliedAfter: T0, appliedBefore: T0 };
+
+const repair: Role = operator('repair', async (context) => {
+  const services = servicesOf(context);
+  const deployed = { name: 'tenfold', sources };
+  for await (const { event, skip } of selectRepairable(services, deployed, PERIOD))
+    if (skip === undefined) await createQueueRepair(services, deployed)(event);
+});
+
+/** It does not look for repairs, as if each were queued just after it had looked. */
+const replay: Role = operator('replay', async (context) => {
+  const services = servicesOf(context);
+  for await (const { event, skip } of selectReplayable(services, { sources, isSuperseded: async () => false }, PERIOD))
+    if (skip === undefined) await replaySelected(services, event, { by: 'ops', reason: 'again' });
+});
+
+const resend = delivery('shop', BODY, { deployed: sources });
+
+const work: Role = {
+  ...worker,
+  act: (context) =>
+    deliverMessages(
+      context,
+      config.eventsQueueUrl,
+      receive(context, config.eventsQueueUrl, 1, WORK_HIDDEN_MS),
+      (event) => createWorkFunction(config, { ...partsOf(context), sources })(event, context.invoke(WORK_MS)),
+    ),
+};
+
+const isUnrepaired = (state: State): boolean => countOf(state, 'e1', 'credits') === 10;
+const isUnreplayed = (state: State): boolean => countOf(state, 'e1', 'receipts') < 2;
+
+/** When nothing else is due, the operator discards a parked repair, and repeats `command` if its work is not done. */
+const cueWith =
+  (command: Role, isUnfinished: (state: State) => boolean): Scenario['cue'] =>
+  (world) => {
+    const next = cueOf(config)(world);
+    if (next === undefined) return isUnfinished(world.state) ? { at: world.state.now, role: command } : undefined;
+    const role = next.role === worker ? work : next.role.name === resend.name ? resend : discard;
+    return { ...next, role };
+  };
+
+const scenario = (name: string, roles: readonly Role[], runs: 1 | 2, before: readonly Role[] = []): Scenario => ({
+  name,
+  faults: 1,
+  roles,
+  before: [resend, fixCause, ...before],
+  begin: EMPTY,
+  cue: runs === 1 ? cueWith(repair, isUnrepaired) : cueWith(replay, isUnreplayed),
+  judge(state) {
+    const made = countOf(state, 'e1', 'receipts');
+    return [
+      ...times(1, 1)(state),
+      ...(made === runs ? [] : [`I1: the handler of e1 committed ${made} times, expected ${runs}`]),
+      ...leftOver(state),
+    ];
+  },
+});
+
+export const CORRECTION_SCENARIOS: readonly Scenario[] = [
+  scenario('a repair that is interrupted and repeated', [repair, work, repair], 1),
+  scenario('a repair that two workers receive', [work, work, resend], 1, [repair, repair]),
+  scenario('a repair command against a replay', [repair, replay, work], 2),
+  scenario('a running repair against a replay', [work, replay, work], 2, [repair]),
+  scenario('a running repair against a replay by redelivery', [work, replay, resend], 2, [repair]),
+  scenario('a bulk replay that is interrupted and repeated', [replay, work, replay], 2),
+];
