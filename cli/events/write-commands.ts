@@ -34,7 +34,10 @@ export interface EraseOptions extends FilterOptions, AuditOptions {
 const SKIPPED: readonly (readonly [BackfillVerdict, string])[] = [
   ['no-handler', 'the deployment has no handler for their type'],
   ['no-payload', 'no payload is stored'],
-  ['too-old', 'older than the dedup window. Decide for each one with: oncehook events replay'],
+  [
+    'too-old',
+    'older than the dedup window. Decide for each one with oncehook events replay, which repeats its writes if it was ever applied',
+  ],
 ];
 
 export async function backfill(options: BackfillOptions, context: Context): Promise<ExitCode> {

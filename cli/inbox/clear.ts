@@ -53,17 +53,15 @@ export function consequencesOf(record: InboxRecord, hasOrder = false): readonly 
 }
 
 /** Describes the effects of applying the event again after it is cleared, one sentence each. */
-export function effectsOfRerun({ row, processedAt }: InboxRecord, hasOrder: boolean): readonly string[] {
+export function effectsOfRerun(record: InboxRecord, hasOrder: boolean): readonly string[] {
+  const { row, processedAt } = record;
+  const ofStatus = [...statusConsequence(row, processedAt, hasOrder), ...earlierApplication(record)];
   if (row.store !== undefined && !hasCapability(row.store, 'findsCommits')) {
-    return [
-      ...statusConsequence(row, processedAt, hasOrder),
-      ...earlierRequestNotes(row, true),
-      ...(row.status === 'cleared' ? [] : [effectOnRoute(row)]),
-    ];
+    return [...ofStatus, ...earlierRequestNotes(row, true), ...(row.status === 'cleared' ? [] : [effectOnRoute(row)])];
   }
   const steps = finishedSteps(row.steps).map(([name]) => name);
   return [
-    ...statusConsequence(row, processedAt, hasOrder),
+    ...ofStatus,
     ...(isPossiblyApplied(row)
       ? ['Its PostgreSQL transaction may have committed. If so, only its stored messages are sent.']
       : []),
@@ -72,6 +70,14 @@ export function effectsOfRerun({ row, processedAt }: InboxRecord, hasOrder: bool
       ? 'Every step runs again, with the same idempotency key.'
       : `These completed steps run again, with the same idempotency keys: ${printable(steps.join(', '))}`,
   ];
+}
+
+/** Warns that an event which is not processed now was applied before an operator cleared it. */
+export function earlierApplication({ row, history }: InboxRecord): readonly string[] {
+  const at = history.findLast(({ was }) => was === 'processed')?.processedAt;
+  return row.status === 'processed' || at === undefined
+    ? []
+    : [`It was applied before, at ${at}. A replay repeats those writes.`];
 }
 
 function effectOnRoute(row: InboxRow): string {

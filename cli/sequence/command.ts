@@ -11,6 +11,7 @@ import { openEventServices } from '../events/event-services.ts';
 import { summaryOf } from '../events/event-summary.ts';
 import { asJsonLine, nameOf } from '../events/report.ts';
 import type { AuditOptions } from '../events/write-commands.ts';
+import { earlierApplication } from '../inbox/clear.ts';
 import { requireSourceName } from '../known-source.ts';
 import { openTarget, type TargetOptions, withTargetOptions } from '../options.ts';
 import { printable } from '../printable.ts';
@@ -107,6 +108,7 @@ async function reset(named: EventName, options: AuditOptions, context: Context):
   if (hasCapability(record?.row.store, 'holdsSequences')) {
     terminal.note("PostgreSQL applies the reset with the resource's next event, unless its sequence has moved since.");
   }
+  for (const line of record === undefined ? [] : earlierApplication(record)) terminal.note(line);
   const command = services.history === undefined ? 'inbox clear' : 'events replay';
   terminal.note(`To apply this event, run: oncehook ${command} ${name} --reason TEXT`);
   return EXIT.done;

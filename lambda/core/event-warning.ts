@@ -14,13 +14,13 @@ const ADVICE = {
   'outside-query':
     "A query ran outside the event's transaction, so its write can repeat or survive a rollback. Await every query and use the ambient client that you passed to the adapter, or wrap the query in outsideTransaction().",
   'caught-error':
-    'The code caught a SQL error that was not about its data, and the other writes committed. Check whether a write is missing, then fix the cause and replay the event.',
+    'The code caught a SQL error, and the other writes committed. If a write is missing, fix the cause, and make that write by hand or with a repair. A replay would repeat the writes that committed.',
   'after-commit-failed':
     "An afterCommit function threw after the writes committed, and is not retried. Find the error in the application's log, and do its work by hand.",
   'early-response':
     'The route responded with 202 or while a handler was still running, so it may have continued after the commit. Check that all its writes exist, and make it respond only when it has finished.',
   'retry-wrote-nothing':
-    "An earlier attempt's writes were rolled back, and this attempt wrote nothing. A duplicate check outside PostgreSQL may have skipped the event. Set that marker in afterCommit(), delete it for this event, and replay the event.",
+    "An earlier attempt's writes were rolled back, and this attempt wrote nothing. A duplicate check outside PostgreSQL may have skipped the event. Set that marker in afterCommit(), delete it for this event, and replay the event. No SQL write has committed, so the replay repeats only what the code does outside the transaction.",
   'changed-semantics':
     "A query joined another part of the route's nested transaction, or a setting, lock, listener or outsideTransaction() did not behave as expected. The application's log says which. Check the event's writes.",
   'unobserved-handler':
@@ -28,7 +28,7 @@ const ADVICE = {
   'handler-error':
     "A handler failed, but the route responded with a 2xx, so the writes before the error committed and the event is not retried. Find the error in the application's log by the event's ID, and make the missing writes by hand. Let errors reach db.nodeRoute, and respond last.",
   'out-of-order':
-    'The route had already applied a newer event for this resource, from another receiver or before a sequence reset, so this one may have overwritten newer state. Check the data, and replay the newest event.',
+    'The route had already applied a newer event for this resource, from another receiver or before a sequence reset, so this one may have overwritten newer state. Check the data, and replay the newest event. The replay repeats all of its writes.',
   'mark-missing':
     "The URL used to respond with db.route's mark, but this response had none. A firewall or a sign-in page may have responded instead. Check whether the event was applied, and set exactlyOnce: true.",
   'query-dropped':
