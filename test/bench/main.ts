@@ -158,4 +158,5 @@ const comparison = values.baseline === undefined ? [] : ['--baseline', values.ba
 execFileSync(process.execPath, [join(import.meta.dirname, 'flow/main.ts'), ...comparison], { stdio: 'inherit' });
 await import('./history/main.ts');
 await import('./history/retry.ts');
+await import('./history/corrections.ts');
 await import('./sizes.ts');

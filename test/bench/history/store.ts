@@ -3,7 +3,7 @@ import { createStore } from '../../../packages/local/dynamodb/embedded/store.ts'
 import { TABLES } from '../../support/config.ts';
 import { HISTORY_TABLE } from '../../support/history-table.ts';
 
-/** The embedded DynamoDB with a history table and an inbox. */
+/** The embedded DynamoDB with a history table, an inbox and a sequences table. */
 export function createHistoryStore(): ReturnType<typeof createStore> {
   const store = createStore({});
   store.run('CreateTable', HISTORY_TABLE);
@@ -19,6 +19,12 @@ export function createHistoryStore(): ReturnType<typeof createStore> {
         Projection: { ProjectionType: 'KEYS_ONLY' },
       },
     ],
+  });
+  store.run('CreateTable', {
+    TableName: TABLES.sequences,
+    BillingMode: 'PAY_PER_REQUEST',
+    KeySchema: [{ AttributeName: 'resource', KeyType: 'HASH' }],
+    AttributeDefinitions: [{ AttributeName: 'resource', AttributeType: 'S' }],
   });
   return store;
 }

@@ -1,16 +1,19 @@
-/** Runs `events retry --all` in a thread with its own heap. The tables are in the parent thread. */
-import { parentPort } from 'node:worker_threads';
+/** Runs the command in `workerData` in a thread with its own heap. The tables are in the parent thread. */
+
+import { parentPort, workerData } from 'node:worker_threads';
 import { createOperatorHistory } from '../../../cli/aws/operator-history.ts';
 import { createOperatorInbox } from '../../../cli/aws/operator-inbox.ts';
+import { createOperatorSequences } from '../../../cli/aws/operator-sequences.ts';
 import type { Context } from '../../../cli/context.ts';
 import { run } from '../../../cli/run.ts';
+import { defineSources, stripe } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { HISTORY_CONFIG } from '../../support/history-table.ts';
 import { createMemoryBodies } from '../../support/memory-bodies.ts';
 import { clientOf } from './store.ts';
 
-/** Samples the heap often enough to catch the pages held in memory during both the preview and the sending. */
-const SAMPLE_EVERY = 25;
+/** Samples the heap often enough to catch the pages held in memory, and less often in a long run. */
+const isSampled = (request: number): boolean => request % (request < 2000 ? 25 : 200) === 0;
 
 let requests = 0;
 let heapBytes = 0;
@@ -18,7 +21,7 @@ let sent = 0;
 const waiting: ((output: unknown) => void)[] = [];
 parentPort?.on('message', (output) => waiting.shift()?.(output));
 const client = clientOf((action, input) => {
-  if (++requests % SAMPLE_EVERY === 0) {
+  if (isSampled(++requests)) {
     globalThis.gc?.();
     heapBytes = Math.max(heapBytes, process.memoryUsage().heapUsed);
   }
@@ -26,8 +29,12 @@ const client = clientOf((action, input) => {
   return new Promise((resolve) => waiting.push(resolve));
 });
 
+const on = { 'invoice.paid': async () => {} };
 const deployment = {
   sourceNames: ['stripe'],
+  sources: async () => defineSources({ stripe: { provider: stripe(), on, repairs: { tenfold: on } } }),
+  release: async () => 'fixed',
+  sequences: async () => createOperatorSequences({ client, table: TABLES.sequences, isLocal: false }),
   inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
   history: async () =>
     createOperatorHistory({ client, table: HISTORY_CONFIG.table, isLocal: false }, createMemoryBodies().objects),
@@ -38,8 +45,9 @@ const context = {
   version: '',
   terminal: { print: () => {}, note: () => {} },
   clock: { now: Date.now, sleep: async () => {} },
+  operatorName: () => 'bench',
   openDeployment: async () => deployment,
   untilInterrupted: (work: (signal: AbortSignal) => unknown) => work(new AbortController().signal),
 };
-await run(['events', 'retry', '--all', '--yes', '--stack', 'Bench'], context as unknown as Context);
+await run([...String(workerData).split(' '), '--yes', '--stack', 'Bench'], context as unknown as Context);
 parentPort?.postMessage({ sent, heapBytes });

@@ -1,0 +1,43 @@
+/** Measures how a bulk command scales. It runs in a worker thread with its own heap, and the tables stay in the main thread. */
+import { on } from 'node:events';
+import { setFlagsFromString } from 'node:v8';
+import { Worker } from 'node:worker_threads';
+import type { createHistoryStore } from './store.ts';
+
+type Store = ReturnType<typeof createHistoryStore>;
+
+async function measure(line: string, store: Store, size: number) {
+  setFlagsFromString('--expose-gc');
+  const command = new Worker(new URL('./command-thread.ts', import.meta.url), { workerData: line });
+  let requests = 0;
+  for await (const [{ action, input, sent, heapBytes }] of on(command, 'message')) {
+    if (action === undefined) {
+      await command.terminate();
+      if (sent === size) return { requestsPerEvent: (requests + sent) / size, heapBytes: Number(heapBytes) };
+      break;
+    }
+    requests += 1;
+    command.postMessage(store.run(action, input));
+  }
+  throw new Error(`${line} did not queue ${size} events`);
+}
+
+const row = (...cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
+
+/** Prints the command's requests and memory. @param withEvents Creates tables in which it selects `size` events. */
+export async function reportCommand(line: string, withEvents: (size: number) => Store): Promise<void> {
+  const [small, large] = [await measure(line, withEvents(1000), 1000), await measure(line, withEvents(10_000), 10_000)];
+  console.log();
+  row(`\`${line}\``, 'Budget', 'Measured');
+  row('---', '---', '---');
+  row(
+    'requests per event, at 10,000 and 1,000 events',
+    'equal',
+    `${large.requestsPerEvent.toFixed(2)} and ${small.requestsPerEvent.toFixed(2)}`,
+  );
+  row(
+    'peak live heap, 10,000 ÷ 1,000',
+    '≤ 1.5',
+    `${(large.heapBytes / small.heapBytes).toFixed(2)} (${(large.heapBytes / 2 ** 20).toFixed(1)} MB)`,
+  );
+}
