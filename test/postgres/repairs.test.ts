@@ -14,7 +14,10 @@ const servers = useServers();
 
 async function aDatabase() {
   await resetDatabase(servers());
-  await runSql(servers(), 'drop table if exists credits; create table credits (id text, amount int); grant all on credits to app');
+  await runSql(
+    servers(),
+    'drop table if exists credits; create table credits (id text, amount int); grant all on credits to app',
+  );
   const pool = ambient(new Pool({ connectionString: urlOf(servers().port) }));
   onTestFinished(() => pool.end());
   return {
@@ -22,7 +25,10 @@ async function aDatabase() {
     pool,
     balances: async () =>
       Object.fromEntries(
-        (await runSql(servers(), 'select id, sum(amount)::int from credits group by id')).map(({ id, sum }) => [id, sum]),
+        (await runSql(servers(), 'select id, sum(amount)::int from credits group by id')).map(({ id, sum }) => [
+          id,
+          sum,
+        ]),
       ),
   };
 }

@@ -103,6 +103,24 @@ describe('receiver.repair', () => {
     expect(receiver.items('accounts')).toEqual([{ id: 'e1', balance: 10 }]);
   });
 
+  it.each([
+    ['the source', { rateLimit: { perSecond: 0.1 }, on: { paid: add(100) } }],
+    ["the event's rule", { on: { paid: { handle: add(100), rateLimit: { perSecond: 0.1 } } } }],
+    ["the event's wildcard rule", { on: { '*': { handle: add(100), rateLimit: { perSecond: 0.1 } } } }],
+  ])('shares the rate limit of %s', async (_name, limited) => {
+    const sources = defineSources({
+      shop: { provider: hmac(SHOP), ...limited, repairs: { tenfold: { paid: add(-90) } } },
+    });
+    await using receiver = await testReceiver({ sources, tables: { accounts: { partitionKey: 'id' } } });
+    await receiver.send('shop', { id: 'e1', type: 'paid' });
+    await receiver.advance(0);
+
+    receiver.repair('tenfold', 'shop');
+
+    expect(await receiver.advance(9000)).toEqual([]);
+    expect(await receiver.advance(3000)).toMatchObject([{ id: 'e1', outcome: 'processed' }]);
+  });
+
   it('parks a repair that calls alsoOnce', async () => {
     const { receiver, repair } = await aReceiver(async (_event, work) => work.alsoOnce('invoice'));
     await receiver.send('shop', { id: 'e1', type: 'paid' });
