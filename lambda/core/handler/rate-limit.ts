@@ -1,5 +1,3 @@
-import type { WebhookEvent } from './handler.ts';
-
 /** Limits how often attempts start. Events beyond the limit wait in the queue, without using an attempt. */
 export interface RateLimit<Body = unknown> {
   /**
@@ -15,9 +13,13 @@ export interface RateLimit<Body = unknown> {
    * @default one limit for all events
    */
   readonly key?:
-    | ((
-        event: Pick<WebhookEvent<Body>, 'source' | 'id' | 'type' | 'body' | 'headers'>,
-      ) => string | number | bigint | null | undefined)
+    | ((event: {
+        readonly source: string;
+        readonly id: string;
+        readonly type: string;
+        readonly body: Body;
+        readonly headers: Readonly<Record<string, string>>;
+      }) => string | number | bigint | null | undefined)
     | undefined;
 }
 
