@@ -29,14 +29,16 @@ export async function* selectReplayable(
     const { source: name } = splitKey(record.key);
     const source = sources?.get(name);
     if (inbox === undefined) return NOT_CHECKED;
-    if (keysOf(event).some((key) => repaired.has(key))) return { why: 'they have a repair', isExpected: true };
+    // A cleared event is unfinished, so it is queued even if it has a repair or will be superseded.
+    const isProcessed = inbox.row.status === 'processed';
+    if (isProcessed && keysOf(event).some((key) => repaired.has(key)))
+      return { why: 'they have a repair', isExpected: true };
     if (statusOf(event) === 'discarded') return { why: 'their replay was discarded', isExpected: true };
     if (statusOf(event) === 'parked') return { why: 'their replay is parked. See why with: oncehook dlq list' };
     if (sources !== undefined && (source === undefined || ruleFor(source, record) === undefined))
       return { why: 'the deployment has no handler for their type' };
     if (!hasPayload(event)) return NO_PAYLOAD;
-    // A cleared event is queued even if it will be superseded, because otherwise it would stay unfinished.
-    if (inbox.row.status === 'processed' && isOrdered(sources, name, record.types) && (await isSuperseded(event)))
+    if (isProcessed && isOrdered(sources, name, record.types) && (await isSuperseded(event)))
       return { why: 'a newer event of the same resource would supersede them', isExpected: true };
     return undefined;
   }

@@ -99,6 +99,17 @@ describe('events replay with filters', () => {
     expect(notes).toContain('Skipping 1 event: they have a repair');
   });
 
+  it('queues an event that an interrupted run cleared, although a repair was queued meanwhile', async () => {
+    const h = await aBadRelease();
+    await h.run('events repair tenfold --release bad --limit 1 --yes');
+    await h.run('inbox clear b1 --reason again --yes');
+
+    await h.run(REPLAY);
+    await h.workAll();
+
+    expect(await h.balances()).toEqual(ONCE_MORE);
+  });
+
   it('does not clear an event whose handler was removed', async () => {
     const h = await aBadRelease({ on: { refunded: credit(1) } });
 
