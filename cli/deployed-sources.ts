@@ -7,7 +7,7 @@ import { oneLine, UserError } from '../lambda/core/user-error.ts';
 import type { Deployment } from './aws/deployment.ts';
 import type { Context } from './context.ts';
 import { isExpectedError } from './expected-error.ts';
-import { knownSource, requireSourceName } from './known-source.ts';
+import { knownSource, requireWebhookSource } from './known-source.ts';
 
 type Deployed = Pick<Deployment, 'sources' | 'sourceNames'>;
 type Application = Pick<Context, 'loadSources'>;
@@ -37,7 +37,7 @@ export async function findSource(
   name: string,
 ): Promise<Source | undefined> {
   const source = (await deployedSources(deployment))?.get(name) ?? (await applicationSources(context))?.get(name);
-  if (source === undefined) requireSourceName(deployment, name);
+  if (source === undefined) requireWebhookSource(deployment, name);
   return source;
 }
 
@@ -51,7 +51,7 @@ export async function requireIdentifyingSource(
   if (deployed !== undefined && deployed.id === undefined && !presetUsesCode(deployed)) return deployed;
   const loaded = await context.loadSources().catch((error: unknown) => {
     if (!isExpectedError(error)) throw error;
-    requireSourceName(deployment, name);
+    requireWebhookSource(deployment, name);
     const why = deployed === undefined ? NO_DEFINITIONS : `Source "${name}" computes event IDs in your code.`;
     throw new UserError(`${why} ${oneLine(error)}`);
   });

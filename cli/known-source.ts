@@ -18,8 +18,12 @@ export function requireSourceName(
   deployment: { readonly sourceNames: readonly string[] },
   name: string | undefined,
 ): void {
-  if (name !== undefined && !deployment.sourceNames.includes(originalSource(name)))
-    throw unknownSource(deployment.sourceNames);
+  if (name !== undefined) requireWebhookSource(deployment, originalSource(name));
+}
+
+/** Like {@link requireSourceName}, for a command that needs a source with a webhook URL. */
+export function requireWebhookSource(deployment: { readonly sourceNames: readonly string[] }, name: string): void {
+  if (!deployment.sourceNames.includes(name)) throw unknownSource(deployment.sourceNames);
 }
 
 /**

@@ -15,6 +15,7 @@ import { type InboxRow, isFinished } from '../../lambda/core/inbox/inbox-row.ts'
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import { hasCapability } from '../../lambda/core/inbox/store-capabilities.ts';
 import type { Clock } from '../../lambda/core/ports.ts';
+import { isRepairSource } from '../../lambda/core/repair.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import type { OperatorInbox } from '../aws/operator-inbox.ts';
@@ -165,6 +166,7 @@ export function redeliveryAdvice(
   if (source === ALSO_SOURCE) return 'clear the event that should be applied under this name, then have it resent';
   if (typeof source === 'string')
     return 'redrive its message with oncehook dlq redrive --queue outbox, or dispatch it again';
+  if (isRepairSource(source.name)) return 'run oncehook events repair again, with the same selection';
   switch (source.provider.name) {
     // https://docs.stripe.com/webhooks/process-undelivered-events, https://docs.stripe.com/cli/events/resend
     case 'stripe':

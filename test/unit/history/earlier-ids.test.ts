@@ -8,8 +8,10 @@ import { bodyEventId, sha256Hex } from '../../../lambda/core/inbox/inbox-key.ts'
 import { toEnvelope } from '../../../lambda/core/queue/envelope.ts';
 import { days, epochMs, hours, plus } from '../../../lambda/core/time.ts';
 import { ignoredRecord } from '../../../lambda/history/ignored-record.ts';
+import { defineSources, hmac, type Source } from '../../../lambda/oncehook.ts';
 import { TABLES } from '../../support/config.ts';
 import { anEvent } from '../../support/events.ts';
+import { SHOP } from '../receive/a-receiver.ts';
 import { aHistory, HISTORY_QUEUE } from './a-history.ts';
 
 /** The first release used `null` as this event's ID. Its current ID is the hash of its body. */
@@ -110,4 +112,24 @@ describe('an event whose row under an earlier ID has expired', () => {
 
     expect(changes.reduce(applyChange, newRecord(event.key, event, 30)).rowKey).toBeUndefined();
   });
+});
+
+it('a repair of an event that was applied under its earlier ID has that ID, and is erased with the event', async () => {
+  const h = await withEarlierRow('broken');
+  const seen: string[] = [];
+  const on = { new: async ({ id }: { readonly id: string }) => void seen.push(id) };
+  const deployed = (await h.deployment.sources()) as Map<string, Source>;
+  for (const [name, source] of defineSources({ shop: { provider: hmac(SHOP), on, repairs: { fix: on } } }))
+    deployed.set(name, source);
+  h.setRelease('bad');
+  await h.sendSigned('shop', { body });
+
+  for (let run = 0; run < 2; run += 1) {
+    await h.run('events repair fix --release bad --yes');
+    await h.workAll();
+  }
+  const { printed } = await h.run(`events erase ${ID} --reason request --yes`);
+
+  expect(seen).toEqual(['null', 'null']);
+  expect(printed).toEqual(['repair:fix:shop null  erased', `shop ${ID}  erased`]);
 });

@@ -265,6 +265,27 @@ describe('a repair', () => {
     expect(order).toEqual(['apply after', 'repair b1', 'apply b1']);
   });
 
+  it('runs once more after its own row is cleared, as the command advises', async () => {
+    const h = await aBadRelease();
+    await h.run(REPAIR);
+    await h.workAll();
+
+    const { printed } = await h.run(`inbox clear ${REPAIRS} b1 --reason again --yes`);
+    await h.run(REPAIR);
+    await h.workAll();
+
+    expect(printed.at(-1)).toContain('oncehook events repair');
+    expect(await h.balances()).toEqual({ ...CORRECT, b1: -8 });
+  });
+
+  it('has no webhook URL, so commands about one do not take its source', async () => {
+    const h = await aBadRelease();
+
+    const { code, notes } = await h.runInProject(`secret show ${REPAIRS}`);
+
+    expect([code, notes]).toEqual([1, expect.stringContaining('Unknown source')]);
+  });
+
   it('is named before its event is replayed', async () => {
     const h = await aBadRelease();
     await h.run(REPAIR);
