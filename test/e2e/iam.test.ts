@@ -37,7 +37,7 @@ const sourcesModule = (apiUrl: string): string => `
       UpdateExpression: 'ADD entries :one',
       ExpressionAttributeValues: { ':one': 1 },
     } });
-    work.emit('credited', { account: 'shop_iam' });
+    work.emit('receipt.requested', { account: 'shop_iam' });
   };
 
   export const sources = defineSources({
@@ -195,7 +195,7 @@ async function useConsume(): Promise<void> {
   runs += 1;
   const message = (name: string, body: string, at = new Date()) => ({
     body,
-    attributes: { id: `shop#${name}_${runs}#1`, topic: 'credited', createdAt: at.toISOString() },
+    attributes: { id: `shop#${name}_${runs}#1`, topic: 'receipt.requested', createdAt: at.toISOString() },
   });
   await fill('outbox', [
     message('good', '{"account":"shop_iam"}'),
@@ -233,7 +233,7 @@ async function owe(name: string, state: 'new' | 'retry'): Promise<void> {
   owed.push(id);
   const at = state === 'new' ? Date.now() : Date.now() - 3_600_000;
   const payload = '{"account":"shop_iam"}';
-  const row = { id, topic: 'iam', payload, createdAtMs: at, dueAtMs: at, state, attempts: 0 };
+  const row = { id, topic: 'receipt.requested', payload, createdAtMs: at, dueAtMs: at, state, attempts: 0 };
   await tables.send(new PutCommand({ TableName: aws.tables['outbox'], Item: row }));
 }
 

@@ -1,4 +1,4 @@
-import type { EventRule, MessageHandler } from 'oncehook';
+import type { EventRule, MessageHandler, Topics } from 'oncehook';
 import type Stripe from 'stripe';
 import { Subscription } from './entities.ts';
 import { currentSubscription, isSample, stripeApi } from './stripe-api.ts';
@@ -19,7 +19,7 @@ export const syncSubscription: EventRule<SubscriptionEvent> = {
  * Cancels a customer's subscriptions at the end of their period. It lists them from Stripe, because the table lacks
  * those whose events have not arrived yet.
  */
-export const cancelAtPeriodEnd: MessageHandler<{ customer: string; asOf: number }> = async ({ payload }, work) => {
+export const cancelAtPeriodEnd: MessageHandler<Topics['renewals.stop']> = async ({ payload }, work) => {
   if (isSample(payload.customer)) return;
   const { subscriptions } = await stripeApi();
   for await (const { id, status } of subscriptions.list({

@@ -5,6 +5,12 @@ import { db } from './db.ts';
 import { notifications, revenue, subscriptions } from './schema.ts';
 import { currentSubscription } from './stripe-api.ts';
 
+declare module 'oncehook' {
+  interface Topics {
+    'payment.received': { customer: string };
+  }
+}
+
 type SubscriptionEvent = Extract<Stripe.Event, { type: `customer.subscription.${string}` }>;
 
 const recordPayment = db.handler<Stripe.InvoicePaidEvent>(async (event, work) => {
@@ -31,22 +37,27 @@ const syncSubscription = db.handler<SubscriptionEvent, Stripe.Subscription>({
   },
 });
 
-export const sources = defineSources({
-  stripe: {
-    provider: stripe<Stripe.Event>({ mode: process.env['STAGE'] === 'live' ? 'live' : 'test' }),
-    retryFor: hours(20),
-    on: {
-      'invoice.paid': recordPayment,
-      // `serialize` keeps a slow fetch from overwriting a newer one.
-      'customer.subscription.*': { serialize: (event) => event.body.data.object.id, handle: syncSubscription },
+export const sources = defineSources(
+  {
+    stripe: {
+      provider: stripe<Stripe.Event>({ mode: process.env['STAGE'] === 'live' ? 'live' : 'test' }),
+      retryFor: hours(20),
+      on: {
+        'invoice.paid': recordPayment,
+        // `serialize` keeps a slow fetch from overwriting a newer one.
+        'customer.subscription.*': { serialize: (event) => event.body.data.object.id, handle: syncSubscription },
+      },
     },
   },
-});
+  { strict: true },
+);
 
 /** Runs after the handler's transaction has committed, in a transaction of its own. */
-export const consumer = db.consumer<{ customer: string }>(
-  async ({ topic, payload }, work) => {
-    await work.tx.insert(notifications).values({ customer: payload.customer, topic });
+export const consumer = db.consumer(
+  {
+    'payment.received': async ({ topic, payload }, work) => {
+      await work.tx.insert(notifications).values({ customer: payload.customer, topic });
+    },
   },
-  { retryFor: hours(20) },
+  { retryFor: hours(20), strict: true },
 );

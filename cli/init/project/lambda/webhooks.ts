@@ -2,10 +2,14 @@ import { defineSources, hours, stripe } from 'oncehook';
 import { creditInvoice } from './handlers/credit-invoice.ts';
 
 /** Webhook sources and their handlers. Each key is the last segment of the source's URL. */
-export const sources = defineSources({
-  stripe: {
-    provider: stripe({ mode: process.env['STAGE'] === 'live' ? 'live' : 'test' }),
-    retryFor: hours(20),
-    on: { 'invoice.paid': creditInvoice },
+export const sources = defineSources(
+  {
+    stripe: {
+      provider: stripe({ mode: process.env['STAGE'] === 'live' ? 'live' : 'test' }),
+      retryFor: hours(20),
+      on: { 'invoice.paid': creditInvoice },
+    },
   },
-});
+  // A handler that returns a failure, or catches a rejected `work` call, commits nothing.
+  { strict: true },
+);

@@ -13,7 +13,10 @@ describe('send samples', () => {
     const stripeTypes = quotedIn('node_modules/stripe/esm/resources/Events.d.ts', /type: '([\w.]+)';/g);
     // The templates' dependencies are not installed here, so the rules are read from the source.
     const handled = globSync('{examples,cli/init}/*/lambda/webhooks.ts')
-      .flatMap((file) => quotedIn(file, /'(\w+\.[\w.*]+)':/g))
+      .flatMap((file) => {
+        const topics = quotedIn(file, /interface Topics \{\s+'([^']+)'/g);
+        return quotedIn(file, /'(\w+\.[\w.*]+)':/g).filter((key) => !topics.includes(key));
+      })
       .flatMap((key) => (key.endsWith('*') ? stripeTypes.filter((type) => matchesType(key, type)) : [key]));
     const offered = { ...(await samplesOf(stripe())).types, ...(await samplesOf(github())).types };
 
