@@ -214,8 +214,8 @@ export interface TestSchedulesResult {
   readonly unchecked?: readonly string[];
   /**
    * Describes the first schedule that failed `check` after a crash made a step run twice. With `strictSteps`, this
-   * failure is thrown instead. If no such schedule failed, this lists the warnings that events had, such as
-   * `error-result`, and is not enumerable. Absent if there are none.
+   * failure is thrown instead. If no such schedule failed, this lists those of `error-result`, `rejected-work` and
+   * `unawaited-read` that occurred, and is not enumerable. Absent if there are none.
    */
   readonly warnings?: readonly string[];
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { isHandlerWarning } from '../../../lambda/core/event-warning.ts';
 import type { TestSchedules, TestSchedulesOptions } from './api.ts';
 import { controlOf } from './control.ts';
 import { withHiddenWarnings } from './recorder.ts';
@@ -93,6 +94,7 @@ function createRunner<Table extends string>(
   const warnOnce = (message: string, fields: object): void => {
     if (!warned.has(message)) console.warn(`oncehook: ${message}`, fields);
     warned.add(message);
+    if ('warning' in fields && isHandlerWarning(fields.warning)) eventWarnings.add(fields.warning);
   };
   return async (schedule) => {
     const receiver = await options.receiver();
@@ -100,7 +102,6 @@ function createRunner<Table extends string>(
     try {
       const played = await play(receiver, options.events, schedule, warnOnce);
       for (const sentence of played.unchecked) unchecked.add(sentence);
-      for (const warning of receiver.outcomes.flatMap((outcome) => outcome.warnings ?? [])) eventWarnings.add(warning);
       try {
         if ((await options.check(receiver)) === false) throw new Error('check returned false');
       } catch (cause) {

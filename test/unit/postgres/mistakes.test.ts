@@ -3,7 +3,7 @@ import type { PoolClient } from 'pg';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import type { Handler, HandlerAnswer, HandlerOptions } from '../../../lambda/oncehook.ts';
 import { fromPglite, postgres, type SqlWork } from '../../../lambda/postgres.ts';
-import type { TestReceiverOptions } from '../../../packages/local/testing.ts';
+import { type TestReceiverOptions, testSchedules } from '../../../packages/local/testing.ts';
 import { captureWarnings, EVENT, put, receiverOf } from '../process/handler/a-receiver.ts';
 
 const pglite = new PGlite();
@@ -107,4 +107,15 @@ it("a new warning does not change what toEqual sees of a transaction's own warni
 
   expect(warnings).toEqual(['caught-error']);
   expect(printed()).toContain('error-result');
+
+  const schedules = await testSchedules({
+    receiver: async () => {
+      await pglite.exec('drop schema oncehook cascade');
+      return receiverOf(handler, {}, { postgres: { db, database: fromPglite(pglite) } });
+    },
+    events: [{ source: 'shop', body: EVENT }],
+    maxSchedules: 2,
+    check: () => true,
+  });
+  expect(schedules.warnings).toEqual(['error-result']);
 });
