@@ -91,9 +91,11 @@ export interface Work {
    * @throws OncehookError `INVALID_WORK` for a second write to an item, a write to one of Oncehook's tables, too many
    * items, or a value that DynamoDB cannot store. None of the call's items is then added.
    */
+  write(...items: readonly TransactWriteItem[]): void;
+  /** Also accepts the updates of a library, such as Dynamoose, whose type makes `UpdateExpression` optional. */
   write(...items: readonly (TransactWriteItem | LowLevelUpdate)[]): void;
   /** Adds one write. With this signature, `work.write` can be a callback, as in `items.forEach(work.write)`. */
-  write(item: TransactWriteItem | LowLevelUpdate): void;
+  write(item: TransactWriteItem): void;
   /**
    * Adds a message to the transactional outbox. It is sent only after the commit succeeds.
    *

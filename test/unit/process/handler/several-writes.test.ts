@@ -26,6 +26,13 @@ it.each<[string, (work: Work) => unknown]>([
   expect(await run(use)).toMatchObject({ outcome: 'committed', writes: ITEMS });
 });
 
+it("work.write supplies the type of an update that, like ElectroDB's params(), infers its return type", async () => {
+  const update = { TableName: 'accounts', Key: { id: 'a' }, UpdateExpression: 'REMOVE note' };
+  const params = <Params>(): Params => Object(update);
+
+  expect((await run((work) => work.write({ Update: params() }))).writes).toEqual([{ Update: update }]);
+});
+
 it('work.write adds no item if one of them is invalid', async () => {
   captureWarnings();
 
