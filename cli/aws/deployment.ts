@@ -19,7 +19,8 @@ export type Deployment = Awaited<ReturnType<typeof openDeployment>>;
  */
 export async function openDeployment(target: DeploymentTarget) {
   const isLocal = target.kind === 'local';
-  const { resources, sourceNames, accountId, createdAt, updatedAt, readSources } = await discover(target);
+  const { resources, sourceNames, accountId, createdAt, updatedAt, readSources, readFunctionNames } =
+    await discover(target);
 
   const dynamodb = once(async () => {
     const { DynamoDBClient } = await import('@aws-sdk/client-dynamodb');
@@ -52,6 +53,8 @@ export async function openDeployment(target: DeploymentTarget) {
     sources: once(readSources),
     /** Whether the deployment has a deliveries queue, from which outbox messages are posted to targets. */
     hasDeliveries: resources.deliveriesUrl !== undefined,
+    /** Whether the entry module exports a consumer. `undefined` if the deployment does not say. */
+    hasConsumer: once(async () => (await readFunctionNames())?.split(',').some((each) => each.startsWith('consume='))),
     inbox: once(async () => {
       const { createOperatorInbox } = await import('./operator-inbox.ts');
       return createOperatorInbox({ client: await dynamodb(), table: resources.inboxTable, isLocal });

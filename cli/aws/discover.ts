@@ -12,6 +12,8 @@ interface Discovered {
   readonly createdAt: EpochMs | undefined;
   readonly updatedAt?: EpochMs | undefined;
   readSources(): Promise<Sources | undefined>;
+  /** The stack output `FunctionNames`, which the earliest releases lack. */
+  readFunctionNames(): Promise<string | undefined>;
 }
 
 /** Finds a receiver's resources and sources in its stack, or in the emulator's state file. */
@@ -23,6 +25,13 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
       sourceNames: Object.keys(state.secrets).filter((name) => !name.includes(':')),
       createdAt: undefined,
       readSources: async () => decodeSources(valueAt(state, ['sourceSnapshots'])),
+      async readFunctionNames() {
+        const stack = valueAt(state, ['stackName']);
+        if (typeof stack !== 'string') return undefined;
+        const { readStack } = await import('./stack.ts');
+        const { outputs } = await readStack(clientConfig(target, 'cloudformation'), stack);
+        return outputs[`${receiverOf(stack, outputs)}FunctionNames`];
+      },
     };
   }
   const { readStack } = await import('./stack.ts');
@@ -38,6 +47,7 @@ export async function discover(target: DeploymentTarget): Promise<Discovered> {
     createdAt,
     updatedAt,
     readSources: async () => decodeSources(valueAt(await readMetadata(), [snapshotsKey(receiver)])),
+    readFunctionNames: async () => outputs[`${receiver}FunctionNames`],
   };
 }
 

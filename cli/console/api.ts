@@ -7,6 +7,8 @@ export interface Session {
   /** Whether `state.json` and `api/send` are available. */
   readonly hasEmulator: boolean;
   readonly hasHistory: boolean;
+  /** Whether messages become outbound webhooks. */
+  readonly hasDeliveries: boolean;
   readonly canWrite: boolean;
   readonly operator: string;
   readonly refreshMs: number;
@@ -48,9 +50,18 @@ export interface Alarm {
   readonly since: string | undefined;
 }
 
+/** The approximate size of each dead-letter queue. */
 export interface QueueDepths {
+  /** Parked events. */
   readonly deadLetters: number;
+  /** Parked outbox messages. */
+  readonly outbox: number;
+  /** Parked outbound webhooks. */
+  readonly deliveries: number;
 }
+
+/** The queues that carry what handlers emit. */
+export type MessageQueue = 'outbox' | 'deliveries';
 
 /** The waiting events of one source. */
 export interface SourceBacklog {
@@ -75,6 +86,12 @@ export interface Backlog {
    * had no attempt yet. `null` when history is on.
    */
   readonly queuedMessages: number | null;
+  /** The outbox messages that wait for the consumer's next attempt, if there are any. `eventId` is a message's ID. */
+  readonly messages?: SourceBacklog | undefined;
+  /** The events that wait for a slot of a rate limit, by source, if there are any. The counts are estimates. */
+  readonly slots?:
+    | readonly { readonly source: string; readonly count: number; readonly lastSlotAt: string }[]
+    | undefined;
 }
 
 export interface EventKey {
@@ -91,6 +108,22 @@ export interface Failure {
   readonly causes?: readonly Failure[];
 }
 
+/** A message that an event emitted. */
+export interface EventMessage {
+  readonly id: string;
+  readonly topic: string;
+  /**
+   * `consumed`, or another status of the consumer's inbox row. Without such a row it is `pending` or `stuck` in the
+   * outbox table, and then `dispatched`. Lists do not read that table, and show all three as `emitted`.
+   */
+  readonly status: string;
+  /** When the consumer finished it, or last failed. */
+  readonly at?: string | undefined;
+  readonly lastError?: Failure | undefined;
+  /** Explains a status that is not the consumer's. */
+  readonly note?: string | undefined;
+}
+
 export interface EventRow extends EventKey {
   readonly key: string;
   readonly type: string;
@@ -102,6 +135,7 @@ export interface EventRow extends EventKey {
   readonly parkReason: string | null;
   readonly payload: 'stored' | 'erased' | 'none';
   readonly release?: string | undefined;
+  readonly messages?: readonly EventMessage[] | undefined;
 }
 
 export interface EventPage {
@@ -150,6 +184,12 @@ export interface EventDetails extends EventRow {
   readonly warnings: readonly { readonly warning: string; readonly advice: string }[];
   readonly hasNoStatements?: boolean | undefined;
   readonly isForwarded: boolean;
+  /** When a SQL handler's transaction committed, unless that is `processedAt`. */
+  readonly appliedAt?: string | undefined;
+  /** For a repair: the inbox key of the event that it corrects. */
+  readonly repairOf?: string | undefined;
+  /** Each repair has a page of its own, under its `source` and `eventId`. */
+  readonly repairs?: readonly (EventRow & { readonly name: string; readonly processedAt: string | null })[] | undefined;
 }
 
 /** What one application of an event committed. A text that was shortened ends with `…`. */
@@ -174,6 +214,19 @@ export const REFRESH_HEADER = 'x-refresh-ms';
 
 export interface ParkedEvents {
   readonly events: readonly EventRow[];
+  readonly isTruncated: boolean;
+}
+
+/** A parked outbox message or outbound webhook, with the source and ID of its event. `type` is its topic. */
+export interface ParkedMessage extends EventRow {
+  readonly messageId: string;
+  /** The target of an outbound webhook. */
+  readonly target: string | null;
+}
+
+export interface ParkedMessages {
+  readonly messages: readonly ParkedMessage[];
+  /** Whether the dead-letter queue holds others, which were hidden, unreadable or beyond the limit. */
   readonly isTruncated: boolean;
 }
 

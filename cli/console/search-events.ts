@@ -3,6 +3,7 @@ import type { EventServices } from '../events/event-services.ts';
 import { type KnownEvent, summaryOf } from '../events/event-summary.ts';
 import { findByIdPart } from '../events/find-by-id-part.ts';
 import { type EventQuery, listEvents } from '../events/list-events.ts';
+import { withConsumerStatus } from '../events/messages.ts';
 import { requireOneTag, resolveTag } from '../events/resolve-tag.ts';
 import { resolveType } from '../events/resolve-type.ts';
 import { matches } from '../events/search-history.ts';
@@ -48,7 +49,10 @@ export async function searchEvents(
     if (history !== undefined) await requireOneTag(history, tag);
     found.push(...(await searchByIdPart(services, withoutResidue(q), filter)));
   }
-  const byId = found.flatMap((event) => (event !== undefined && matches(event, filter) ? [summaryOf(event)] : []));
+  const byId = await withConsumerStatus(
+    services,
+    found.flatMap((event) => (event !== undefined && matches(event, filter) ? [summaryOf(event)] : [])),
+  );
   const byTag = tagged?.events.filter(({ key }) => !byId.some((event) => event.key === key)) ?? [];
   return { events: filter.cursor === undefined ? [...byId, ...byTag] : byTag, cursor: tagged?.cursor };
 }

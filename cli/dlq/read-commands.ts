@@ -1,9 +1,11 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
+import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import type { BodyStore } from '../../lambda/core/ports.ts';
 import { isStored, unpackBody } from '../../lambda/core/queue/envelope.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
 import type { EventServices } from '../events/event-services.ts';
+import { readConsumerRows } from '../events/messages.ts';
 import { asJsonLine } from '../events/report.ts';
 import { requireEvent, requireStored } from '../events/show-event.ts';
 import type { TargetOptions } from '../options.ts';
@@ -12,6 +14,7 @@ import { writeBody } from '../write-body.ts';
 import { describeMissed, READ_VISIBILITY_TIMEOUT } from './hold-messages.ts';
 import { openDlq } from './open-dlq.ts';
 import { isFromHistory } from './parked-in-history.ts';
+import { noteOtherQueues } from './parked-messages.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 import { DLQ_HEADER, deadLetterAsJson, deadLetterAsLine, deadLetterAsText } from './report.ts';
 import {
@@ -38,10 +41,14 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   let missed = 0;
   const wasInterrupted = await hold(READ_VISIBILITY_TIMEOUT, async (held, interruption) => {
     for await (const deadLetters of listDeadLetters(held, options)) {
+      const errors = await consumerErrors(services, deadLetters);
       for (const deadLetter of deadLetters.slice(0, max - listed)) {
+        const error = errors.get(deadLetter.identity);
         if (listed === 0 && options.json !== true) terminal.print(DLQ_HEADER);
         listed += 1;
-        terminal.print(options.json === true ? asJsonLine(deadLetterAsJson(deadLetter)) : deadLetterAsLine(deadLetter));
+        terminal.print(
+          options.json === true ? asJsonLine(deadLetterAsJson(deadLetter, error)) : deadLetterAsLine(deadLetter, error),
+        );
       }
       if (listed === max) return false;
     }
@@ -59,6 +66,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   const isAll = !isFiltered(options);
   const none = isAll ? 'No messages are visible in the DLQ.' : `No visible messages match, of about ${depth}`;
   terminal.note(listed === 0 ? none : `${listed} of about ${Math.max(depth, listed)}`);
+  await noteOtherQueues(services.deployment, options.queue, terminal);
   if (missed === 0) return EXIT.done;
   terminal.note(describeMissed(missed));
   return EXIT.unexpected;
@@ -85,8 +93,15 @@ export async function show(id: string, options: ShowOptions, context: Context): 
   }
 
   if (options.body !== true) {
-    if (options.json === true) terminal.print(asJsonLine(deadLetterAsJson(deadLetter)));
-    else for (const line of deadLetterAsText(deadLetter, await locationOf(services, deadLetter))) terminal.print(line);
+    const error = (await consumerErrors(services, [deadLetter])).get(deadLetter.identity);
+    if (options.json === true) terminal.print(asJsonLine(deadLetterAsJson(deadLetter, error)));
+    else
+      for (const line of deadLetterAsText(
+        deadLetter,
+        error?.location ?? (await locationOf(services, deadLetter)),
+        error,
+      ))
+        terminal.print(line);
     return EXIT.done;
   }
   const complete = await withPayload(services, deadLetter);
@@ -109,6 +124,16 @@ export async function show(id: string, options: ShowOptions, context: Context): 
 async function locationOf({ inbox }: EventServices, { kind, identity }: DeadLetter): Promise<string | undefined> {
   const record = kind === 'event' ? await inbox.read(identity).catch(() => undefined) : undefined;
   return record?.lastError?.location;
+}
+
+/** The consumer's last errors, by message ID. Like {@link locationOf}, it ignores errors. */
+async function consumerErrors(
+  services: EventServices,
+  deadLetters: readonly DeadLetter[],
+): Promise<ReadonlyMap<string, FailureSummary | undefined>> {
+  const ids = deadLetters.flatMap((each) => (each.kind === 'outbox' && each.target === undefined ? each.identity : []));
+  const rows = await readConsumerRows(services, ids).catch(() => []);
+  return new Map([...rows].map(([id, { row }]) => [id, row.lastError]));
 }
 
 async function withPayload(services: EventServices, deadLetter: DeadLetter): Promise<DeadLetter> {

@@ -1,12 +1,17 @@
 import { assertNever } from '../../lambda/core/assert-never.ts';
+import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { isStored } from '../../lambda/core/queue/envelope.ts';
 import { type EpochMs, toIso } from '../../lambda/core/time.ts';
 import { printable, shellWord } from '../printable.ts';
 import { isFromHistory } from './parked-in-history.ts';
 import type { DeadLetter } from './read-dead-letter.ts';
 
-/** A message's `--json` output, without its body. */
-export function deadLetterAsJson(deadLetter: DeadLetter) {
+/**
+ * A message's `--json` output, without its body.
+ *
+ * @param consumerError The last error of an outbox message, which only the consumer's inbox row has.
+ */
+export function deadLetterAsJson(deadLetter: DeadLetter, consumerError?: FailureSummary) {
   const { messageId, sentAt, receives } = deadLetter.message;
   const common = { messageId, sentAt: iso(sentAt), receives };
   switch (deadLetter.kind) {
@@ -40,6 +45,7 @@ export function deadLetterAsJson(deadLetter: DeadLetter) {
         ...(deadLetter.target === undefined ? {} : { target: deadLetter.target }),
         group: deadLetter.name.group ?? null,
         reason: deadLetter.message.attributes['reason'] ?? null,
+        ...(consumerError !== undefined && { lastError: { name: consumerError.name, message: consumerError.message } }),
         createdAt: iso(deadLetter.createdAt),
         body: { bytes: Buffer.byteLength(deadLetter.message.body) },
         ...common,
@@ -54,11 +60,11 @@ export function deadLetterAsJson(deadLetter: DeadLetter) {
 export const DLQ_HEADER = `${'in the DLQ since'.padEnd(24)}  ${'reason'.padEnd(12)}  message`;
 
 /** Formats a message as one line of `dlq list`. */
-export function deadLetterAsLine(deadLetter: DeadLetter): string {
+export function deadLetterAsLine(deadLetter: DeadLetter, consumerError?: FailureSummary): string {
   const { message, reason, types } = deadLetter;
   const since = (iso(message.sentAt) ?? '-').padEnd(24);
   const what = deadLetter.kind === 'unreadable' ? `: ${deadLetter.problem}` : ` (${types[0]})`;
-  const error = deadLetter.kind === 'event' ? deadLetter.envelope.parked?.lastError : undefined;
+  const error = deadLetter.kind === 'event' ? deadLetter.envelope.parked?.lastError : consumerError;
   const shownError = error === undefined ? '' : `  ${error.name}: ${error.message}`;
   return printable(`${since}  ${reason.padEnd(12)}  ${nameOf(deadLetter)}${what}${shownError}`);
 }
@@ -70,8 +76,12 @@ export const nameOf = (deadLetter: DeadLetter): string =>
     : shellWord(deadLetter.identity);
 
 /** Formats every field except the body, one per line. */
-export function deadLetterAsText(deadLetter: DeadLetter, location?: string): readonly string[] {
-  const { kind: _kind, ...fields } = deadLetterAsJson(deadLetter);
+export function deadLetterAsText(
+  deadLetter: DeadLetter,
+  location?: string,
+  consumerError?: FailureSummary,
+): readonly string[] {
+  const { kind: _kind, ...fields } = deadLetterAsJson(deadLetter, consumerError);
   return [
     printable(nameOf(deadLetter)),
     ...Object.entries({ ...fields, location: location ?? null }).flatMap(([name, value]) =>

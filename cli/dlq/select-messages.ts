@@ -4,12 +4,13 @@
  * DLQ before selecting by ID.
  */
 
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
+import { eventOfMessage, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { ParkReason } from '../../lambda/core/outcome.ts';
 import { UserError } from '../../lambda/core/user-error.ts';
 import { matchesType } from '../../lambda/core/wildcard.ts';
 import { hasIdPart, idPrefixOf } from '../../lambda/providers/engine/event-id.ts';
 import type { Deployment } from '../aws/deployment.ts';
+import { splitKey } from '../events/event-summary.ts';
 import { isList, listOfTypes } from '../filter-values.ts';
 import { requireSourceName } from '../known-source.ts';
 import type { TargetOptions } from '../options.ts';
@@ -110,8 +111,9 @@ export async function findDeadLetters(
   const identities = [...new Set(bare.map(({ identity }) => identity))];
   if (identities.length <= 1) return bare;
   const shown = identities.map((identity) => printable(shellWord(identity))).join(', ');
+  const noun = filter.queue === 'events' ? 'event' : 'message';
   throw new UserError(
-    `${printable(id)} matches more than one event: ${shown}. Use one of these IDs. Nothing was changed.`,
+    `${printable(id)} matches more than one ${noun}: ${shown}. Use one of these IDs. Nothing was changed.`,
   );
 }
 
@@ -122,13 +124,17 @@ const isNamed = (deadLetter: DeadLetter, id: string): boolean =>
 
 /**
  * Whether `id` is the event ID or one part of it, which other events may share. A part that is the event's type does
- * not count.
+ * not count. An outbox message also matches the ID or key of the event that emitted it.
  */
 const hasPart = (deadLetter: DeadLetter, id: string): boolean =>
   idPrefixOf(deadLetter.identity).startsWith(idPrefixOf(id)) ||
+  (deadLetter.kind === 'outbox' && isEmittedBy(deadLetter.name.id, id)) ||
   (deadLetter.kind === 'event' &&
     (deadLetter.envelope.eventId === id ||
       (!deadLetter.types.includes(id) && hasIdPart(deadLetter.envelope.eventId, id))));
+
+const isEmittedBy = (messageId: string, id: string): boolean =>
+  [eventOfMessage(messageId), splitKey(eventOfMessage(messageId)).eventId].includes(id);
 
 export const noSuchMessage = (id: string): UserError =>
   new UserError(

@@ -1,21 +1,25 @@
 import { inboxEventId, inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
 import type { Terminal } from '../context.ts';
 import type { EventServices } from '../events/event-services.ts';
-import { splitKey } from '../events/event-summary.ts';
+import { splitKey, summaryOf } from '../events/event-summary.ts';
+import { withConsumerStatus } from '../events/messages.ts';
 import { nameOf } from '../events/report.ts';
 import { isExpectedError } from '../expected-error.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
+import { printable, shellWord } from '../printable.ts';
+import { noteOtherQueues } from './parked-messages.ts';
 import type { DlqChoice } from './select-messages.ts';
 
 /**
  * When no dead letter matched the selection, suggests `events retry` and `events park` for events that are still being
- * retried.
+ * retried. For an ID, it also points to the event's parked messages, or else to the other dead-letter queues.
  */
 export async function pointToWaiting(
   services: EventServices,
   choice: DlqChoice,
   terminal: Pick<Terminal, 'note'>,
 ): Promise<void> {
+  if (choice.id !== undefined) await pointToMessages(services, choice, terminal);
   if (choice.queue !== 'events') return;
   const hint = await hintFor(services, choice).catch((error: unknown) => {
     // The hint is optional, so an error while building it must not fail the command.
@@ -24,6 +28,32 @@ export async function pointToWaiting(
   });
   if (hint !== undefined) terminal.note(services.history === undefined ? `${hint} Both need event history.` : hint);
 }
+
+async function pointToMessages(
+  services: EventServices,
+  { id = '', source, queue }: DlqChoice,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<void> {
+  const { deployment, inbox } = services;
+  const names = queue !== 'events' ? [] : source === undefined ? deployment.sourceNames : [source];
+  const parked = await Promise.all(names.map((name) => inbox.read(keyOf(name, id))))
+    .then((rows) => rows.flatMap((row) => (row === undefined ? [] : summaryOf({ record: undefined, inbox: row }))))
+    .then((events) => withConsumerStatus(services, events))
+    .then((events) => events.flatMap(({ messages = [] }) => messages.filter(({ status }) => status === 'parked')))
+    .catch((error: unknown) => {
+      if (isExpectedError(error)) return [];
+      throw error;
+    });
+  for (const { id: messageId, topic } of parked) {
+    const command = `oncehook dlq show ${shellWord(messageId)} --queue outbox`;
+    terminal.note(printable(`The event's message ${topic} is parked. See: ${command}`));
+  }
+  if (parked.length === 0) await noteOtherQueues(deployment, queue, terminal);
+}
+
+/** The inbox key of an event in one source. `id` may already start with that source. */
+const keyOf = (source: string, id: string): string =>
+  inboxKey(source, inboxEventId(id.startsWith(inboxKey(source, '')) ? splitKey(id).eventId : id));
 
 async function hintFor({ deployment, inbox }: EventServices, { id, source }: DlqChoice): Promise<string | undefined> {
   const advice = (selection: string): string =>
@@ -38,8 +68,7 @@ async function hintFor({ deployment, inbox }: EventServices, { id, source }: Dlq
     return undefined;
   }
   for (const name of source === undefined ? deployment.sourceNames : [source]) {
-    const eventId = id.startsWith(inboxKey(name, '')) ? splitKey(id).eventId : id;
-    const row = (await inbox.read(inboxKey(name, inboxEventId(eventId))))?.row;
+    const row = (await inbox.read(keyOf(name, id)))?.row;
     if (row?.status === 'failed')
       return `This event is waiting for a retry, so it is not in the DLQ. ${advice(nameOf(row))}`;
   }

@@ -1,11 +1,12 @@
 import { adviceFor } from '../../lambda/core/event-warning.ts';
 import type { HistoryRecord, OperatorNote } from '../../lambda/core/history/history-record.ts';
+import { outboxId } from '../../lambda/core/inbox/inbox-key.ts';
 import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
-import type { TimelineEntry } from '../console/api.ts';
+import type { EventMessage, TimelineEntry } from '../console/api.ts';
 import { type Supersession, supersessionsOf } from '../sequence/report.ts';
 import { type OperatorAction, timelineOf } from './timeline.ts';
 
@@ -38,6 +39,8 @@ export interface EventSummary {
   readonly payload: 'stored' | 'erased' | 'none';
   /** The release that applied the event. Absent unless it is processed and the release was recorded. */
   readonly release?: string | undefined;
+  /** Absent if it emitted none. Each is `emitted` until `messages.ts` looks up its status. */
+  readonly messages?: readonly EventMessage[] | undefined;
 }
 
 export interface EventDetail extends EventSummary {
@@ -121,6 +124,7 @@ export function summaryOf(event: KnownEvent): EventSummary {
     parkReason: status === 'parked' ? (record?.parkReason ?? null) : null,
     payload: isErased ? 'erased' : stored,
     release: status === 'processed' ? inbox?.row.application?.release : undefined,
+    messages: inbox?.row.topics?.map((topic, n) => ({ id: outboxId(inbox.row.key, n + 1), topic, status: 'emitted' })),
   };
 }
 

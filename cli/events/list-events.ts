@@ -3,6 +3,7 @@ import { type InboxRecord, type ListedRow, MAX_KEYS_AT_ONCE } from '../../lambda
 import { isOwnSource } from '../inbox/find-event.ts';
 import { type EventServices, type HistoryServices, requireHistory } from './event-services.ts';
 import { type EventSummary, summaryOf } from './event-summary.ts';
+import { withConsumerStatus } from './messages.ts';
 import { type EventFilter, matches, searchHistory, searchLegacy } from './search-history.ts';
 
 export interface EventQuery extends EventFilter {
@@ -24,9 +25,10 @@ const MAX_EXAMINED = 1000;
 /** Lists one page of events, newest first. Without history it pages through the inbox, sorted only within each page. */
 export async function listEvents(services: EventServices, query: EventQuery): Promise<EventPage> {
   const { limit = 50 } = query;
-  return services.history === undefined
+  const { events, cursor } = await (services.history === undefined
     ? listFromInbox(services, query, limit)
-    : listFromHistory(requireHistory(services), query, limit);
+    : listFromHistory(requireHistory(services), query, limit));
+  return { events: await withConsumerStatus(services, events), cursor };
 }
 
 async function listFromHistory(services: HistoryServices, query: EventQuery, limit: number): Promise<EventPage> {

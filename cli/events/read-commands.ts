@@ -2,15 +2,17 @@ import { sha256Hex } from '../../lambda/core/inbox/inbox-key.ts';
 import { toIso } from '../../lambda/core/time.ts';
 import { encodeFixture } from '../../lambda/history/fixture.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { listParkedMessages, noteOtherQueues } from '../dlq/parked-messages.ts';
 import { openTarget, type TargetOptions } from '../options.ts';
 import { printable, shellWord } from '../printable.ts';
 import { writeBody } from '../write-body.ts';
 import { effectsAsLines, readEffects } from './effects.ts';
 import { type EventName, requireNamedEvent } from './event-arguments.ts';
 import { HISTORY_IS_OFF, openEventServices, requireHistory } from './event-services.ts';
-import { detailOf } from './event-summary.ts';
 import { type FilterOptions, filterOf } from './filter-options.ts';
+import { inspectEvent } from './inspect-event.ts';
 import { listEvents } from './list-events.ts';
+import { withParkedWebhooks } from './parked-webhooks.ts';
 import { asJsonLine, countOf, detailAsLines, EVENTS_HEADER, summaryAsLine } from './report.ts';
 import { payloadOf, readResponseBodies, requireEvent, requireEventOfAnySource, requireStored } from './show-event.ts';
 
@@ -33,6 +35,7 @@ export async function list(options: ListOptions, context: Context): Promise<Exit
   } while (cursor !== undefined && listed < options.limit);
   const more = cursor === undefined ? '' : ' There may be older ones: raise --limit or use --to.';
   terminal.note(listed === 0 ? 'No matching events.' : `${countOf(listed)}.${more}`);
+  if (filter.status === 'parked') await noteOtherQueues(services.deployment, 'events', terminal);
   return EXIT.done;
 }
 
@@ -60,7 +63,12 @@ export async function show(
     await writeBody(terminal, bytes);
     return EXIT.done;
   }
-  const detail = detailOf(event);
+  let detail = await inspectEvent(services, event);
+  if (services.deployment.hasDeliveries && detail.messages !== undefined)
+    detail = {
+      ...detail,
+      messages: withParkedWebhooks(detail.messages, await listParkedMessages(services, 'deliveries')),
+    };
   const responseBodies = options.responses === true ? await readResponseBodies(services, event) : undefined;
   const effects = options.effects === true ? await readEffects(services, event) : undefined;
   const lines =

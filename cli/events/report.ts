@@ -1,11 +1,13 @@
 import { escapeControls } from '../../lambda/core/encoding/escape-controls.ts';
 import { stringifyJson } from '../../lambda/core/encoding/json.ts';
-import type { TimelineEntry } from '../console/api.ts';
+import type { EventMessage, TimelineEntry } from '../console/api.ts';
 import { userFrames } from '../inbox/report.ts';
 import { printable, shellWord } from '../printable.ts';
 import { describeSupersession, earlierRequestNotes } from '../sequence/report.ts';
 import { describeResponse, NO_STATEMENTS } from './describe-response.ts';
-import type { EventDetail, EventSummary } from './event-summary.ts';
+import type { EventSummary } from './event-summary.ts';
+import type { InspectedEvent } from './inspect-event.ts';
+import { describeError, isWaiting, shownStatus } from './shown-status.ts';
 
 export const EVENTS_HEADER = `${'status'.padEnd(10)}  ${'received'.padEnd(24)}  event`;
 
@@ -19,15 +21,16 @@ export const nameOf = ({ source, eventId }: Pick<EventSummary, 'source' | 'event
   printable(`${source} ${shellWord(eventId)}`);
 
 export function summaryAsLine(event: EventSummary): string {
-  const { status, receivedAt, type, tags, lastError, parkReason, release } = event;
-  const why = lastError === null ? parkReason : `${lastError.name}: ${lastError.message}`;
+  const { receivedAt, type, tags, lastError, parkReason, release, messages = [] } = event;
+  const why = lastError === null ? parkReason : describeError(lastError);
   const columns = [
-    status.padEnd(10),
+    shownStatus(event).padEnd(10),
     receivedAt,
     `${nameOf(event)} (${type})`,
     tags.length === 0 ? null : `[${tags.join(', ')}]`,
     release === undefined ? null : `release ${release}`,
     why,
+    ...messages.map((each) => (each.status === 'emitted' ? null : `${each.topic}: ${shownStatus(each)}`)),
   ];
   return printable(columns.filter((column) => column !== null).join('  '));
 }
@@ -35,13 +38,16 @@ export function summaryAsLine(event: EventSummary): string {
 type Line = readonly [label: string, value: string | null];
 
 /** @param bodies The start of each response body, by the time of its response. */
-export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string, string>> = {}): readonly string[] {
-  const { inbox, timeline } = event;
+export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<string, string>> = {}): readonly string[] {
+  const { inbox, timeline, lastError } = event;
+  const status = shownStatus(event);
+  const waits = timeline.some(({ error }) => isWaiting(error)) ? ' (waits are not counted)' : '';
   const applications = timeline.filter(({ kind }) => kind === 'processed').length;
   const lastFailure = timeline.findLast(({ error }) => error !== undefined);
   const hasBodies = timeline.some(({ response }) => response?.hasBody === true && bodies[response.at] === undefined);
   const lines: readonly Line[] = [
-    ['status', event.parkReason === null ? event.status : `${event.status} (${event.parkReason})`],
+    ['status', event.parkReason === null ? status : `${status} (${event.parkReason})`],
+    ['because', status === 'waiting' ? (lastError?.message ?? null) : null],
     ['inbox', inbox === null || inbox.status === event.status ? null : inbox.status],
     ...event.supersededBy.map((each): Line => ['because', describeSupersession(each)]),
     ...earlierRequestNotes(event, event.isForwarded).map((note): Line => ['note', note]),
@@ -51,10 +57,13 @@ export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string
     ['committed', event.appliedAt ?? null],
     ...event.warnings.map(({ warning, advice }): Line => ['warning', `${warning}: ${advice}`]),
     ['statements', event.hasNoStatements === true ? NO_STATEMENTS : null],
+    ...(event.messages ?? []).flatMap(messageAsLines),
+    ...(event.repairs ?? []).map((each): Line => ['repair', `${each.name}: ${shownStatus(each)} (${nameOf(each)})`]),
+    ['repair of', event.repairOf?.replace('#', ' ') ?? null],
     ['type', event.type],
     ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],
     ['result', event.result === null ? null : stringifyJson(event.result)],
-    ['attempts', inbox === null ? '0' : `${event.attempts} started, ${inbox.failedAttempts} failed`],
+    ['attempts', inbox === null ? '0' : `${event.attempts} started, ${inbox.failedAttempts} failed${waits}`],
     ['claimed', inbox === null || inbox.leaseUntil === null ? null : `until ${inbox.leaseUntil}`],
     ['next retry', event.nextAttemptAt ?? null],
     ['retried', event.retryUntil === undefined ? null : `until ${event.retryUntil}`],
@@ -75,6 +84,11 @@ export function detailAsLines(event: EventDetail, bodies: Readonly<Record<string
   ];
 }
 
+const messageAsLines = (message: EventMessage): readonly Line[] => [
+  ['message', `${message.topic}: ${shownStatus(message)} (${shellWord(message.id)})`],
+  ['', message.note ?? (message.lastError === undefined ? null : describeError(message.lastError))],
+];
+
 /**
  * The label of a response body. A body is escaped instead of shortened, and stays on one line, so that it cannot
  * imitate other output lines.
@@ -86,10 +100,11 @@ function entryAsLines(
   showsStack: boolean,
   bodies: Readonly<Record<string, string>>,
 ): readonly Line[] {
-  const failure = error === undefined ? '' : `  ${error.name}: ${error.message}`;
+  const failure = error === undefined ? '' : `  ${describeError(error)}`;
+  const label = kind === 'failed' || kind === 'responded' ? `attempt ${attempt}` : kind;
   const decision = by === undefined ? '' : ` by ${by}${was === undefined ? '' : `, was ${was}`}: ${reason}`;
   return [
-    [kind === 'failed' || kind === 'responded' ? `attempt ${attempt}` : kind, `${at}${failure}${decision}`],
+    [isWaiting(error) ? 'waiting' : label, `${at}${failure}${decision}`],
     ['', error?.location === undefined ? null : `at ${error.location}`],
     ...(showsStack ? userFrames(error?.stack) : []).map((frame, n): Line => [n === 0 ? '  stack' : '', frame]),
     ...(error?.causes ?? []).map(({ name, message }): Line => ['', `caused by ${name}: ${message}`]),

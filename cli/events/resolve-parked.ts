@@ -3,6 +3,7 @@ import { discardDeadLetters, requireNotApplied } from '../dlq/discard.ts';
 import { findHeldSequences } from '../dlq/held-sequences.ts';
 import { describeMissed, type HeldMessages, holdMessages, READ_VISIBILITY_TIMEOUT } from '../dlq/hold-messages.ts';
 import { recordDiscard, withHistory } from '../dlq/parked-in-history.ts';
+import type { DlqName } from '../dlq/read-dead-letter.ts';
 import { describeOutcome, type RedriveOverrides, redriveDeadLetters } from '../dlq/redrive.ts';
 import { visibleWindow } from '../doctor/checks.ts';
 import type { EventServices } from './event-services.ts';
@@ -20,15 +21,20 @@ const NOT_FOUND = 'not in the dead-letter queue: already resolved, expired, or b
 
 const interruption = new AbortController().signal;
 
-/** Redrives parked events by key, as `oncehook dlq redrive` does. */
+/** Selects a dead-letter queue. @default events */
+interface InQueue {
+  readonly queue?: DlqName | undefined;
+}
+
+/** Redrives parked events or messages by key, as `oncehook dlq redrive` does. */
 export async function redriveEvents(
   services: EventServices,
   keys: readonly string[],
-  overrides: RedriveOverrides = {},
+  { queue: name = 'events', ...overrides }: RedriveOverrides & InQueue = {},
 ): Promise<readonly ActionResult[]> {
-  const queue = await services.deployment.queue('events');
-  const window = await visibleWindow(services.deployment, { note: () => {} }, '');
-  return resolve(services, keys, (held, report) =>
+  const queue = await services.deployment.queue(name);
+  const window = name === 'events' ? await visibleWindow(services.deployment, { note: () => {} }, '') : undefined;
+  return resolve(services, name, keys, (held, report) =>
     redriveDeadLetters(
       {
         ...services,
@@ -41,20 +47,25 @@ export async function redriveEvents(
         },
       },
       held,
-      { ...overrides, queue: 'events', keys: new Set(keys) },
+      { ...overrides, queue: name, keys: new Set(keys) },
     ),
   );
 }
 
-/** Discards parked events by key, as `oncehook dlq discard` does. @throws UserError if one may have been applied. */
+/** Discards parked events or messages, as `oncehook dlq discard` does. @throws UserError if one may have been applied. */
 export async function discardEvents(
   services: EventServices,
   keys: readonly string[],
-  { by, reason, possiblyApplied }: AuditInfo & { readonly possiblyApplied?: boolean | undefined },
+  {
+    by,
+    reason,
+    possiblyApplied,
+    queue = 'events',
+  }: AuditInfo & InQueue & { readonly possiblyApplied?: boolean | undefined },
 ): Promise<readonly ActionResult[]> {
   requireAuditInfo({ by, reason });
   let warnings: ReadonlyMap<string, string> = new Map();
-  return resolve(services, keys, (held, report) =>
+  return resolve(services, queue, keys, (held, report) =>
     discardDeadLetters(
       {
         clock: services.clock,
@@ -68,21 +79,23 @@ export async function discardEvents(
           report({ key: identity, ok: true, message: 'discarded', warning: warnings.get(identity) }),
       },
       held,
-      { queue: 'events', keys: new Set(keys) },
+      { queue, keys: new Set(keys) },
     ),
   );
 }
 
 async function resolve(
   services: EventServices,
+  queue: DlqName,
   keys: readonly string[],
   act: (held: HeldMessages, report: (result: ActionResult) => void) => Promise<unknown>,
 ): Promise<readonly ActionResult[]> {
   const results = new Map<string, ActionResult>();
-  const dlq = await services.deployment.queue('eventsDlq');
+  const dlq = await services.deployment.queue(`${queue}Dlq`);
   const options = { hide: READ_VISIBILITY_TIMEOUT, interruption, onHidden: () => {} };
   const message = await holdMessages(dlq, options, async (held) => {
-    await act(withHistory(held, services, interruption, 'write'), (result) => results.set(result.key, result));
+    const all = queue === 'events' ? withHistory(held, services, interruption, 'write') : held;
+    await act(all, (result) => results.set(result.key, result));
     return held.missed() > 0 ? `not found. ${describeMissed(held.missed())}` : NOT_FOUND;
   });
   return keys.map((key) => results.get(key) ?? { key, ok: false, message });

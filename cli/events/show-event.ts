@@ -10,7 +10,7 @@ import { requireSourceName } from '../known-source.ts';
 import { pastedIdAdvice } from '../pasted-text.ts';
 import { printable } from '../printable.ts';
 import { type EventServices, requireHistory } from './event-services.ts';
-import { detailOf, type EventDetail, type KnownEvent, summaryOf } from './event-summary.ts';
+import { type KnownEvent, summaryOf } from './event-summary.ts';
 import { findByIdPart, type PartMatches } from './find-by-id-part.ts';
 import { nameOf } from './report.ts';
 
@@ -100,16 +100,6 @@ export async function readResponseBodies(
   if (history === undefined || event?.record?.responses === undefined) return {};
   const bodies = await history.readResponseBodies(event.record.key);
   return Object.fromEntries([...bodies].map(([at, bytes]) => [toIso(at), Buffer.from(bytes).toString()]));
-}
-
-/** Everything known about an event, except its payload. */
-export async function showEvent(
-  services: EventServices,
-  source: string,
-  eventId: string,
-): Promise<EventDetail | undefined> {
-  const event = await findEvent(services, source, eventId);
-  return event === undefined ? undefined : detailOf(event);
 }
 
 /** @returns `undefined` if no payload is stored. @throws UserError without the payload permission. */

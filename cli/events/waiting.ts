@@ -7,6 +7,7 @@
 
 import { HISTORY } from '../../lambda/contract.ts';
 import { partitionsOf } from '../../lambda/core/history/timeline.ts';
+import { inboxKey, OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import { epochMs, toIso } from '../../lambda/core/time.ts';
 import type { Backlog, SourceBacklog } from '../console/api.ts';
@@ -16,6 +17,7 @@ import { isOwnSource } from '../inbox/find-event.ts';
 import { plural, printable } from '../printable.ts';
 import type { EventServices } from './event-services.ts';
 import { type EventStatus, type KnownEvent, splitKey, statusOf, summaryOf } from './event-summary.ts';
+import { describeError, isWaiting } from './shown-status.ts';
 
 /**
  * About as many keys as fit in one response from a keys-only index. With eight shards, the count is exact up to about
@@ -35,10 +37,11 @@ export async function readBacklog(
   onlySource?: string,
 ): Promise<{ readonly backlog: Backlog; readonly sample: readonly KnownEvent[] }> {
   const { deployment, inbox, history } = services;
-  const [failed, queued, queuedMessages] = await Promise.all([
+  const [failed, queued, queuedMessages, slotWaits] = await Promise.all([
     inbox.firstAttentionKeys('failed', KEYS_PER_PARTITION),
     oldestQueuedKeys(services),
     history === undefined ? deployment.queue('events').then((queue) => queue.depth()) : null,
+    inbox.slotWaits(services.clock.now()),
   ]);
   const isCapped = !failed.isComplete || !queued.isComplete;
   const sourceOf = (key: string): string => splitKey(key).source;
@@ -58,7 +61,27 @@ export async function readBacklog(
     const count = events.length + unread;
     if (count > 0) sources.push({ source, count, isCapped, isSampled: isCapped || unread > 0, ...extremesOf(events) });
   }
-  return { backlog: { sources, isCapped, queuedMessages }, sample };
+  const prefix = inboxKey(OUTBOX_SOURCE, onlySource === undefined ? '' : inboxKey(onlySource, ''));
+  const messageKeys = failed.keys.filter((key) => key.startsWith(prefix));
+  const messages = await countMessages(services, messageKeys, !failed.isComplete);
+  const slots = slotWaits
+    .filter(({ source }) => source === (onlySource ?? source))
+    .map(({ source, events, lastSlotAt }) => ({ source, count: events, lastSlotAt: toIso(lastSlotAt) }));
+  const backlog = { sources, isCapped, queuedMessages, messages, slots: slots.length === 0 ? undefined : slots };
+  return { backlog, sample };
+}
+
+/** Counts the messages that the consumer has failed or postponed. Those that it has not started have no inbox row. */
+async function countMessages(
+  services: EventServices,
+  keys: readonly string[],
+  isCapped: boolean,
+): Promise<SourceBacklog | undefined> {
+  const sample = await readWaiting({ ...services, history: undefined }, keys.slice(0, SAMPLED_FAILED));
+  const unread = Math.max(0, keys.length - SAMPLED_FAILED);
+  const count = sample.length + unread;
+  if (count === 0) return undefined;
+  return { source: OUTBOX_SOURCE, count, isCapped, isSampled: isCapped || unread > 0, ...extremesOf(sample) };
 }
 
 async function oldestQueuedKeys({ history }: EventServices) {
@@ -106,15 +129,21 @@ function extremesOf(events: readonly KnownEvent[]): Pick<SourceBacklog, 'oldestA
       ? []
       : [{ name: lastError.name, message: lastError.message, at, eventId }];
   });
+  const newestFirst = errors.toSorted((a, b) => b.at.localeCompare(a.at));
   return {
     oldestAt: events.length === 0 ? null : toIso(epochMs(Math.min(...events.map(waitingSince)))),
-    latestError: errors.toSorted((a, b) => b.at.localeCompare(a.at))[0] ?? null,
+    // A wait must not hide a failure.
+    latestError: newestFirst.find((error) => !isWaiting(error)) ?? newestFirst[0] ?? null,
   };
 }
 
 /** For example `70 events waiting, the oldest for 12 minutes`. */
-export function describeWait({ count, isCapped, isSampled, oldestAt }: SourceBacklog, now: number): string {
-  const waiting = `${isCapped ? 'at least ' : ''}${plural(count, 'event')} waiting`;
+export function describeWait(
+  { count, isCapped, isSampled, oldestAt }: SourceBacklog,
+  now: number,
+  noun = 'event',
+): string {
+  const waiting = `${isCapped ? 'at least ' : ''}${plural(count, noun)} waiting`;
   if (oldestAt === null) return waiting;
   return `${waiting}, the oldest for ${isSampled ? 'at least ' : ''}${describeAge(now - Date.parse(oldestAt))}`;
 }
@@ -122,5 +151,7 @@ export function describeWait({ count, isCapped, isSampled, oldestAt }: SourceBac
 /** One line for a terminal, or `undefined` if no waiting event has an error. */
 export function describeLatestError({ latestError: error, isSampled }: SourceBacklog): string | undefined {
   if (error === null) return undefined;
-  return printable(`Latest error${isSampled ? ' in a sample' : ''} (${error.at}): ${error.name}: ${error.message}`);
+  return printable(
+    `Latest ${isWaiting(error) ? 'reason' : 'error'}${isSampled ? ' in a sample' : ''} (${error.at}): ${describeError(error)}`,
+  );
 }

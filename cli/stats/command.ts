@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
 import { type DurationMs, days } from '../../lambda/core/time.ts';
 import { oneLine, UserError } from '../../lambda/core/user-error.ts';
-import type { Deployment } from '../aws/deployment.ts';
-import type { Backlog } from '../console/api.ts';
 import { type Context, EXIT, type ExitCode } from '../context.ts';
+import { countParked, describeParked } from '../dlq/parked-messages.ts';
 import { openEventServices } from '../events/event-services.ts';
 import { asJsonLine } from '../events/report.ts';
 import { readBacklog } from '../events/waiting.ts';
@@ -22,7 +21,7 @@ export function addStatsCommand(program: Command, context: Context, end: (code: 
   withTargetOptions(program.command('stats'), 'print every metric as one JSON object')
     .summary('show event counts and dedup hits per source')
     .description(
-      'Shows a per-source summary from CloudWatch, any other non-zero metrics, and the events that are waiting now.',
+      'Shows a per-source summary from CloudWatch, any other non-zero metrics, and what is waiting or parked now.',
     )
     .addOption(lastOption(LONGEST))
     .option('--source <source>', 'show only this source')
@@ -41,7 +40,8 @@ Columns:
   Parked      events that are no longer retried
   Rejected    invalid requests, such as a wrong signature
 
-CloudWatch metrics can lag by about two minutes. Waiting events are read from the tables, whatever the period.
+CloudWatch metrics can lag by about two minutes. Waiting and parked events and messages are counted now,
+whatever the period. Parked ones are counted for all sources together.
 
 Exit codes:
   0  success
@@ -62,29 +62,31 @@ async function runStats(options: StatsOptions, context: Context): Promise<ExitCo
   const metrics = await deployment.metrics();
   const period = periodOf(clock.now(), options.last);
   const total = await readStats(metrics, period, options.source);
-  const waiting = await readWaiting(deployment, options.source, context);
+  const waiting = await optional(
+    'Waiting events',
+    context,
+    async () => (await readBacklog(await openEventServices(deployment, clock), options.source)).backlog,
+  );
+  const parked = await optional('Parked events and messages', context, () => countParked(deployment));
   if (options.json === true) {
-    terminal.print(asJsonLine({ ...statsAsJson(total), waiting }));
+    terminal.print(asJsonLine({ ...statsAsJson(total), waiting, parked }));
     return EXIT.done;
   }
   const sources = options.source === undefined ? deployment.sourceNames : [];
   const bySource = await Promise.all(sources.map((source) => readStats(metrics, period, source, SUMMARY_METRICS)));
   for (const line of statsAsText(total, bySource, options.all === true)) terminal.print(line);
   if (waiting !== null) for (const line of ['', ...backlogAsText(waiting, clock.now())]) terminal.print(line);
+  if (parked !== null) for (const line of describeParked(parked)) terminal.print(line);
   return EXIT.done;
 }
 
-/** @returns `null` if the tables cannot be read. The metrics need fewer permissions, and are still shown. */
-async function readWaiting(
-  deployment: Deployment,
-  source: string | undefined,
-  { clock, terminal }: Context,
-): Promise<Backlog | null> {
+/** @returns `null` if the tables or queues cannot be read. The metrics need fewer permissions, and are still shown. */
+async function optional<T>(what: string, { terminal }: Context, count: () => Promise<T>): Promise<T | null> {
   try {
-    return (await readBacklog(await openEventServices(deployment, clock), source)).backlog;
+    return await count();
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    terminal.note(`note: Waiting events were not counted: ${oneLine(error)}`);
+    terminal.note(`note: ${what} were not counted: ${oneLine(error)}`);
     return null;
   }
 }

@@ -1,5 +1,5 @@
 import { METRICS, type MetricName } from '../../lambda/contract.ts';
-import type { Backlog } from '../console/api.ts';
+import type { Backlog, SourceBacklog } from '../console/api.ts';
 import { describeLatestError, describeWait } from '../events/waiting.ts';
 import { plural } from '../printable.ts';
 import { metricValue, type Stat, type Stats } from './stats.ts';
@@ -31,6 +31,7 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   CommitMs: 'slowest commit',
   Consumed: 'outbox messages consumed',
   ConsumerDuplicates: 'duplicate outbox messages skipped',
+  ConsumerFailed: 'failed attempts of the consumer; one message can have several',
   Delivered: 'outbox messages delivered to HTTP targets',
   DeliveryFailed: 'failed requests to HTTP targets',
   OutboxDispatched: 'outbox messages sent to the queue',
@@ -71,18 +72,29 @@ export function statsAsText(total: Stats, bySource: readonly Stats[], showsAll: 
   ];
 }
 
-/** One line per source with waiting events, followed by its latest error. */
-export function backlogAsText({ sources, isCapped, queuedMessages }: Backlog, now: number): readonly string[] {
-  const lines = sources.flatMap((each) => {
+/** One line per source with waiting events, followed by its latest error, then slot waits and waiting messages. */
+export function backlogAsText(backlog: Backlog, now: number): readonly string[] {
+  const { sources, isCapped, queuedMessages, messages: waiting, slots = [] } = backlog;
+  const describe = (name: string, each: SourceBacklog, noun: string): readonly string[] => {
     const error = describeLatestError(each);
-    return [`${each.source}: ${describeWait(each, now)}`, ...(error === undefined ? [] : [`  ${error}`])];
-  });
+    return [`${name}: ${describeWait(each, now, noun)}`, ...(error === undefined ? [] : [`  ${error}`])];
+  };
+  const lines = [
+    ...sources.flatMap((each) => describe(each.source, each, 'event')),
+    ...slots.map(
+      ({ source, count, lastSlotAt }) =>
+        `${source}: the rate limit holds back about ${plural(count, 'event')}, until ${lastSlotAt}`,
+    ),
+  ];
   if (queuedMessages !== null && queuedMessages > 0) {
     const messages = `about ${plural(queuedMessages, 'message')}`;
     lines.push(`The events queue holds ${messages}. Without history, only failed events are counted by source.`);
   }
-  if (lines.length > 0) return lines;
-  return [isCapped ? 'No waiting event was found, but the backlog is too large to read.' : 'No events are waiting.'];
+  if (lines.length === 0)
+    lines.push(
+      isCapped ? 'No waiting event was found, but the backlog is too large to read.' : 'No events are waiting.',
+    );
+  return waiting === undefined ? lines : [...lines, ...describe('Consumer', waiting, 'outbox message')];
 }
 
 function explain(stats: readonly Stat[]): readonly string[] {

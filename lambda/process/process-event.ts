@@ -27,7 +27,7 @@
 import { assertNever } from '../core/assert-never.ts';
 import type { InboundEvent } from '../core/event.ts';
 import type { Claim } from '../core/inbox/claim.ts';
-import { inboxEventId, inboxKey, OUTBOX_SOURCE, outboxId } from '../core/inbox/inbox-key.ts';
+import { consumerKey, outboxId } from '../core/inbox/inbox-key.ts';
 import type { InboxRow } from '../core/inbox/inbox-row.ts';
 import type { RowNotes } from '../core/inbox/row-notes.ts';
 import type { EventOutcome } from '../core/outcome.ts';
@@ -163,7 +163,7 @@ function duplicate({ deps, context }: Job, event: InboundEvent, row: InboxRow): 
 async function consumedTopics({ deps, claim, invocation }: Attempt): Promise<readonly string[]> {
   const topics: string[] = [];
   for (;;) {
-    const key = inboxKey(OUTBOX_SOURCE, inboxEventId(outboxId(claim.event.key, topics.length + 1)));
+    const key = consumerKey(outboxId(claim.event.key, topics.length + 1));
     const row = await retryWrite(deps, invocation, () => deps.inbox.read(key));
     if (row === undefined) return topics;
     topics.push(row.type);

@@ -5,11 +5,14 @@ import type { Clock } from '../../../lambda/core/ports.ts';
 import { oneLine, UserError } from '../../../lambda/core/user-error.ts';
 import type { Deployment } from '../../aws/deployment.ts';
 import type { Monitoring } from '../../aws/monitoring.ts';
+import { countParked, listParkedMessages } from '../../dlq/parked-messages.ts';
+import { readEffects } from '../../events/effects.ts';
 import { openEventServices } from '../../events/event-services.ts';
 import { EVENT_STATUSES } from '../../events/event-summary.ts';
+import { inspectEvent } from '../../events/inspect-event.ts';
 import { listParked } from '../../events/list-events.ts';
 import { discardEvents, redriveEvents } from '../../events/resolve-parked.ts';
-import { findEvent, readPayload, readResponseBodies, showEvent } from '../../events/show-event.ts';
+import { findEvent, readPayload, readResponseBodies } from '../../events/show-event.ts';
 import { readBacklog } from '../../events/waiting.ts';
 import {
   type ActionResult,
@@ -28,7 +31,7 @@ import { isSparse, searchEvents } from '../search-events.ts';
 import { readTraffic } from '../traffic.ts';
 import { controlRoutes } from './control-routes.ts';
 import { guard } from './guard.ts';
-import { DISCARD, EVENT, parse, parseBody, REDRIVE, SAMPLE, SEARCH, TRAFFIC } from './input.ts';
+import { DISCARD, EVENT, MESSAGE_QUEUE, parse, parseBody, REDRIVE, SAMPLE, SEARCH, TRAFFIC } from './input.ts';
 import { loadAssets } from './load-assets.ts';
 import { ICON, PAGE } from './page.ts';
 
@@ -96,7 +99,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
   const app = new Hono();
   app.get('/session', async (c) => {
     const { deployment } = await connect();
-    const { isLocal, sourceNames, webhooksUrl } = deployment;
+    const { isLocal, sourceNames, webhooksUrl, hasDeliveries } = deployment;
     const { history } = await openEventServices(deployment, clock);
     return c.json<Session>({
       name,
@@ -104,6 +107,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
       canWrite,
       operator,
       hasEmulator: emulator !== undefined,
+      hasDeliveries,
       hasHistory: history !== undefined,
       refreshMs: isLocal ? REFRESH_MS.local : REFRESH_MS.deployed,
       sources: sourceNames.map((source) => ({ name: source, url: `${webhooksUrl}/${source}` })),
@@ -116,10 +120,7 @@ function overviewRoutes({ name, connect, canWrite, operator, clock, emulator }: 
     return c.json(await readTraffic(monitoring.readSeries, deployment.sourceNames, period, clock.now()));
   });
   app.get('/alarms', async (c) => c.json(await (await connect()).monitoring.firingAlarms()));
-  app.get('/queues', async (c) => {
-    const queue = await (await connect()).deployment.queue('eventsDlq');
-    return c.json<QueueDepths>({ deadLetters: await queue.depth() });
-  });
+  app.get('/queues', async (c) => c.json<QueueDepths>(await countParked((await connect()).deployment)));
   return app;
 }
 
@@ -136,12 +137,14 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
   });
   app.get('/event', async (c) => {
     const { source, eventId } = parse(EVENT, c.req.query());
-    const event = await showEvent(await services(), source, eventId);
-    if (event === undefined)
+    const opened = await services();
+    const found = await findEvent(opened, source, eventId);
+    if (found === undefined)
       return c.text(
         'Event not found. It may still be queued, or its record may have expired. IDs are case-sensitive.',
         404,
       );
+    const event = await inspectEvent(opened, found);
     const { result = null } = event;
     return c.json<EventDetails>({ ...event, result: result === null ? null : stringifyJson(result) });
   });
@@ -161,6 +164,15 @@ function eventRoutes({ connect, clock }: ConsoleDeps): Hono {
     const opened = await services();
     return c.json(await readResponseBodies(opened, await findEvent(opened, source, eventId)));
   });
+  app.get('/effects', async (c) => {
+    const { source, eventId } = parse(EVENT, c.req.query());
+    const opened = await services();
+    const event = await findEvent(opened, source, eventId);
+    return c.json(event === undefined ? [] : await readEffects(opened, event));
+  });
+  app.get('/parked-messages', async (c) =>
+    c.json(await listParkedMessages(await services(), parse(MESSAGE_QUEUE, c.req.query()).queue)),
+  );
   app.get('/waiting', async (c) => c.json<Backlog>((await readBacklog(await services())).backlog));
   app.get('/parked', async (c) => c.json<ParkedEvents>(await listParked(await services())));
   app.post('/redrive', async (c) => {

@@ -30,6 +30,7 @@ const filter = <Value>(parseValue: (text: string) => Value) =>
   );
 const keys = v.pipe(v.array(text), v.nonEmpty('select at least one event'));
 const flag = v.optional(v.boolean(), false);
+const messageQueue = v.picklist(['outbox', 'deliveries'], 'use outbox or deliveries');
 const periods = Object.keys(PERIODS);
 
 export const TRAFFIC = v.strictObject({
@@ -55,9 +56,23 @@ export const SEARCH = v.pipe(
   v.check(({ from = 0, to = Infinity }) => from <= to, 'From must be earlier than To'),
 );
 
-export const REDRIVE = v.strictObject({ keys, processExpired: flag, processAmbiguous: flag, processUnconfirmed: flag });
+export const MESSAGE_QUEUE = v.strictObject({ queue: messageQueue });
 
-export const DISCARD = v.strictObject({ keys, by: words, reason: words, possiblyApplied: flag });
+export const REDRIVE = v.strictObject({
+  keys,
+  queue: v.optional(messageQueue),
+  processExpired: flag,
+  processAmbiguous: flag,
+  processUnconfirmed: flag,
+});
+
+export const DISCARD = v.strictObject({
+  keys,
+  queue: v.optional(messageQueue),
+  by: words,
+  reason: words,
+  possiblyApplied: flag,
+});
 
 export const RETRY = v.strictObject({ keys });
 

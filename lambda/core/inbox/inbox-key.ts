@@ -46,6 +46,12 @@ export const inboxKey = (source: string, eventId: string): string => `${source}#
 /** `<inbox key>#<n>`, n counting from 1; the same on every attempt, so consumers can deduplicate. */
 export const outboxId = (key: string, n: number): string => `${key}#${n}`;
 
+/** The key of the consumer's inbox row for a message. */
+export const consumerKey = (id: string): string => inboxKey(OUTBOX_SOURCE, inboxEventId(id));
+
+/** The inbox key of the event in an outbox ID. */
+export const eventOfMessage = (id: string): string => id.slice(0, Math.max(0, id.lastIndexOf('#')));
+
 /** The source in an outbox id. */
 export const sourceOfMessage = (id: string): string => id.slice(0, Math.max(0, id.indexOf('#')));
 

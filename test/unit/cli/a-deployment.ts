@@ -63,6 +63,7 @@ export async function anOperatorOfADeployment({
     createdAt: undefined,
     sources: async () => undefined,
     hasDeliveries,
+    hasConsumer: async () => true,
     inbox: async () => createOperatorInbox({ client, table: TABLES.inbox, isLocal: false }),
     outbox: async () => createOperatorOutbox({ client, table: TABLES.outbox, isLocal: false }),
     sequences: async () => createOperatorSequences({ client, table: TABLES.sequences, isLocal: false }),

@@ -72,6 +72,7 @@ export async function aHistory(options: Options = {}) {
     sequences: async () => createOperatorSequences({ client, table: TABLES.sequences, isLocal: false }),
     history: async () => history && createOperatorHistory({ client, table: history.table, isLocal: false }, objects),
     queue: async (name) => {
+      if (name !== 'events' && name !== 'eventsDlq') return base.queues[name];
       const url = name === 'events' ? EVENTS : DEAD_LETTERS;
       return {
         ...createOperatorQueue({ client: queues.client, url, isLocal: false }),

@@ -1,0 +1,100 @@
+/** Outbox messages and outbound webhooks are parked in dead-letter queues of their own, apart from events. */
+import { eventOfMessage } from '../../lambda/core/inbox/inbox-key.ts';
+import { seconds, toIso } from '../../lambda/core/time.ts';
+import type { Deployment } from '../aws/deployment.ts';
+import type { MessageQueue, ParkedMessage, ParkedMessages, QueueDepths } from '../console/api.ts';
+import type { Terminal } from '../context.ts';
+import type { EventServices } from '../events/event-services.ts';
+import { splitKey } from '../events/event-summary.ts';
+import { readConsumerRows } from '../events/messages.ts';
+import { isExpectedError } from '../expected-error.ts';
+import { plural } from '../printable.ts';
+import { holdMessages } from './hold-messages.ts';
+import type { DeadLetter, DlqName } from './read-dead-letter.ts';
+import { listDeadLetters } from './select-messages.ts';
+
+/** @throws UserError if a queue cannot be read. */
+export async function countParked(deployment: Deployment): Promise<QueueDepths> {
+  const depthOf = async (queue: DlqName): Promise<number> => (await deployment.queue(`${queue}Dlq`)).depth();
+  const [deadLetters, outbox, deliveries] = await Promise.all([
+    depthOf('events'),
+    depthOf('outbox'),
+    deployment.hasDeliveries ? depthOf('deliveries') : 0,
+  ]);
+  return { deadLetters, outbox, deliveries };
+}
+
+/** One line for each dead-letter queue that is not empty, other than `except`, with the command that lists it. */
+export function describeParked({ deadLetters, outbox, deliveries }: QueueDepths, except?: DlqName): readonly string[] {
+  const queues = [
+    ['events', deadLetters, 'event', ''],
+    ['outbox', outbox, 'outbox message', ' --queue outbox'],
+    ['deliveries', deliveries, 'outbound webhook', ' --queue deliveries'],
+  ] as const;
+  return queues
+    .filter(([queue, count]) => count > 0 && queue !== except)
+    .map(([, count, noun, option]) => `Parked: about ${plural(count, noun)}. See: oncehook dlq list${option}`);
+}
+
+/** Points from a list of one dead-letter queue to the others. */
+export async function noteOtherQueues(
+  deployment: Deployment,
+  listed: DlqName,
+  terminal: Pick<Terminal, 'note'>,
+): Promise<void> {
+  try {
+    for (const line of describeParked(await countParked(deployment), listed)) terminal.note(line);
+  } catch (error) {
+    if (!isExpectedError(error)) throw error;
+    terminal.note('The other dead-letter queues could not be checked.');
+  }
+}
+
+const MAX_LISTED = 1000;
+
+/** Short, because a console that is closed during a scan leaves the messages hidden this long. */
+const HIDE = seconds(60);
+
+/** Lists a dead-letter queue. Like `dlq list`, it hides the messages from other operators while it runs. */
+export async function listParkedMessages(services: EventServices, queue: MessageQueue): Promise<ParkedMessages> {
+  const dlq = await services.deployment.queue(`${queue}Dlq`);
+  if ((await dlq.depth()) === 0) return { messages: [], isTruncated: false };
+  const found = new Map<string, ParkedMessage>();
+  const options = { hide: HIDE, interruption: new AbortController().signal, onHidden: () => {} };
+  const isTruncated = await holdMessages(dlq, options, async (held) => {
+    let hasUnreadable = false;
+    for await (const deadLetters of listDeadLetters(held, { queue })) {
+      for (const each of deadLetters) {
+        if (each.kind === 'outbox') found.set(each.identity, toParkedMessage(each));
+        else hasUnreadable = true;
+      }
+      if (found.size >= MAX_LISTED) return true;
+    }
+    return hasUnreadable || held.missed() > 0;
+  });
+  const rows = await readConsumerRows(services, queue === 'outbox' ? [...found.keys()] : []);
+  const messages = [...found.values()].map((message) => {
+    const { attempts = 0, lastError = null } = rows.get(message.key)?.row ?? {};
+    return { ...message, attempts, lastError };
+  });
+  return { messages: messages.toSorted((a, b) => b.receivedAt.localeCompare(a.receivedAt)), isTruncated };
+}
+
+function toParkedMessage(deadLetter: Extract<DeadLetter, { readonly kind: 'outbox' }>): ParkedMessage {
+  const { identity, name, target, reason, createdAt, message } = deadLetter;
+  const emittedAt = createdAt ?? message.sentAt;
+  return {
+    key: identity,
+    ...splitKey(eventOfMessage(name.id)),
+    messageId: name.id,
+    type: name.topic,
+    target: target ?? null,
+    status: 'parked',
+    receivedAt: emittedAt === undefined ? '' : toIso(emittedAt),
+    attempts: 0,
+    tags: [],
+    lastError: null,
+    parkReason: reason,
+    payload: 'none',
+  };
+}
