@@ -14,7 +14,7 @@ beforeAll(async () => {
   aws = await startTestAws({
     console: true,
     entry: join(import.meta.dirname, 'webhooks.ts'),
-    context: { history: 'true' },
+    context: { history: '{"effects":true}' },
   });
 });
 afterAll(() => Promise.all([browser?.close(), aws?.stop()]));
@@ -36,7 +36,7 @@ it('shows empty, loading and error states', async () => {
   await expectText(page.getByRole('alert')).toContain('not responding');
 
   await page.unrouteAll();
-  await expectMain(page).toContain('No parked events');
+  await expectMain(page).toContain('Nothing is parked');
 });
 
 describe('with an applied, a failed and an ignored event of one customer', () => {
@@ -64,7 +64,7 @@ describe('with an applied, a failed and an ignored event of one customer', () =>
 
     await page.keyboard.type('/cus_7\n');
     await expectIds(page).toBe('evt_created evt_dispute evt_paid');
-    await expectText(page.locator('tbody .badge')).toBe('ignored failed processed');
+    await expectText(page.locator('tbody td > .badge')).toBe('ignored failed processed');
     await audit(page, 'events');
 
     await search(page, ' evt_other ');
@@ -225,10 +225,54 @@ it('shows markup in IDs, tags, errors and payloads as text', async () => {
   await search(page, '<b>cus</b>');
   await click(page, id);
 
-  await expectMain(page).toMatch(/Tags <b>cus<\/b> .* account <b>cus<\/b> does not exist .*"customer": "<b>cus<\/b>"/);
+  await expectMain(page).toMatch(/account <b>cus<\/b> does not exist .* Tags <b>cus<\/b> .*"customer": "<b>cus<\/b>"/);
   expect(await page.locator('b').count()).toBe(0);
   const [download] = await Promise.all([page.waitForEvent('download'), click(page, 'Download')]);
   expect(download.suggestedFilename()).toMatch(/^stripe-\w+\.txt$/);
+});
+
+it("leads with an event's effects, and shows their markup, control characters and formulas as text", async () => {
+  await deliver(aws, 'evt_effects', 'invoice.paid', '=1+1<b>\u001b\u202e');
+  const page = await open('event?source=stripe&eventId=evt_effects');
+  const text = '"=1+1<b>\\u001b\\u202e"';
+
+  await expectMain(page).toContain(
+    `committed. Effects Update accounts accountId = ${text} ADD balance 4900, entries 1 Step raise-quota`,
+  );
+  await expectMain(page).toMatch(/Messages consumed receipt\.requested .* Release [0-9a-f]{8} /);
+  await expectMain(page).toContain(`{"account":${text},"amount":4900}`);
+  expect(await page.locator('b').count()).toBe(0);
+  await audit(page, 'effects');
+});
+
+it('shows a parked message on the overview, in a search and under Parked, and redrives it', async () => {
+  await deliver(aws, 'evt_bounce', 'invoice.paid', 'cus_bounce');
+  const page = await open('overview');
+  await expectMain(page).toMatch(/Parked: .*1 message/);
+  await search(page, 'cus_bounce');
+  await expectMain(page).toContain('evt_bounce receipt.requested parked');
+  await click(page, 'Parked');
+  const group = page.getByRole('article').filter({ hasText: 'the mail API rejected the address' });
+  await expectText(group).toContain('1 message');
+  await audit(page, 'parked-messages');
+  await deliver(aws, 'evt_bounce_2', 'invoice.paid', 'cus_bounce');
+
+  await click(group, 'evt_bounce');
+  await click(page, 'Redrive message');
+  await click(page, 'Redrive 1 message');
+  await click(page, 'Close');
+
+  await expectMain(page).toContain('Messages consumed receipt.requested');
+});
+
+it('shows an event that threw RetryLater as waiting, with its reason and no error', async () => {
+  await deliver(aws, 'evt_early', 'credit_note.created', 'cus_early');
+  const page = await open('event?source=stripe&eventId=evt_early');
+
+  await expectMain(page).toMatch(
+    /^credit_note\.created waiting .* Why it is waiting .* the invoice has not arrived yet/,
+  );
+  expect(await page.locator('.error-text').count()).toBe(0);
 });
 
 it('sends a sample event twice, and explains a type without a sample', async () => {

@@ -1,10 +1,21 @@
-import { defineSources, github, type Handler, hours, Permanent, stripe, tables } from 'oncehook';
+import {
+  defineSources,
+  github,
+  type Handler,
+  hours,
+  onceConsumer,
+  Permanent,
+  RetryLater,
+  stripe,
+  tables,
+} from 'oncehook';
 import { countCommits } from '../../lambda/handlers/count-commits.ts';
 import { credit } from '../../lambda/handlers/credit.ts';
 import type { InvoicePaid } from '../../lambda/handlers/credit-invoice.ts';
 
 const creditInvoice: Handler<InvoicePaid> = async (event, work) => {
   const { customer, amount_paid: amount } = event.body.data.object;
+  await work.step('raise-quota', async () => ({ plan: 'pro', requests: 50_000 }));
   credit(work, String(customer), amount);
   return { credited: amount };
 };
@@ -29,6 +40,7 @@ export const sources = defineSources({
       'invoice.paid': creditInvoice,
       'charge.refunded': refundCharge,
       'charge.dispute.created': openDispute,
+      'credit_note.created': () => Promise.reject(new RetryLater(600, 'the invoice has not arrived yet')),
       'customer.updated': {
         handle: async () => {},
         order: { resource: () => 'cus_9', sequence: ({ id }) => id.replace('evt_v', '') },
@@ -36,4 +48,11 @@ export const sources = defineSources({
     },
   },
   github: { provider: github(), on: { push: countCommits } },
+});
+
+/** Parks the receipts of the account `cus_bounce` until it has a second entry. */
+export const consumer = onceConsumer<{ account: string }>(async ({ payload: { account } }, work) => {
+  if (account !== 'cus_bounce') return;
+  const found = await work.get({ TableName: tables.accounts, Key: { accountId: account }, attributes: ['entries'] });
+  if (found?.['entries'] === 1) throw new Permanent('the mail API rejected the address');
 });

@@ -1,4 +1,5 @@
 import { NO_STATEMENTS } from '../../events/describe-response.ts';
+import { shownStatus } from '../../events/shown-status.ts';
 import type { EventDetails } from '../api.ts';
 
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -6,6 +7,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   superseded: 'Skipped, because a newer or equivalent event came first.',
   claimed: 'An attempt is running, or ended without releasing its lease.',
   failed: 'The last attempt did not finish the event.',
+  waiting: 'The handler asked to wait. This does not count as a failed attempt.',
   parked: 'Automatic retries have ended. Fix the cause, then redrive the event.',
   cleared: 'An operator cleared this event so that it can be applied again.',
   queued: 'Queued for the worker function.',
@@ -23,7 +25,8 @@ const UNCERTAIN = ['unconfirmed', 'possibly-applied', 'ambiguous-id', 'expired']
  * which by itself does not prove that anything was written.
  */
 export function describeStatus(event: EventDetails): string | undefined {
-  const { status, parkReason, isForwarded, result, timeline } = event;
+  const status = shownStatus(event);
+  const { parkReason, isForwarded, result, timeline } = event;
   if (parkReason !== null && UNCERTAIN.includes(parkReason))
     return 'The event may already have been applied. Check your data, then redrive or discard it.';
   if (parkReason === 'operator') return 'An operator stopped its retries. Redrive or discard it.';

@@ -19,3 +19,6 @@ export const PARK_REASONS: Readonly<Record<string, string>> = {
   'not-sent': 'Never sent, because the route was unavailable for a day',
   'possibly-applied': 'May already be applied in PostgreSQL or by the application',
 };
+
+/** What each queue carries. */
+export const NOUNS = { events: 'event', outbox: 'message', deliveries: 'outbound webhook' } as const;

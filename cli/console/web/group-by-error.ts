@@ -1,12 +1,12 @@
 import type { EventRow } from '../api.ts';
 import { PARK_REASONS } from './explanations.ts';
 
-export interface ErrorGroup {
+export interface ErrorGroup<Row extends EventRow = EventRow> {
   readonly id: string;
   readonly title: string;
   readonly location: string | undefined;
   readonly reason: string | undefined;
-  readonly events: EventRow[];
+  readonly events: Row[];
   /** Whether the group's error messages differ in the parts, such as IDs, that the title replaces with `…`. */
   readonly varies: boolean;
 }
@@ -21,8 +21,8 @@ const mask = (message: string): string =>
   message.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '…' : word));
 
 /** Groups events by error, source line and park reason, the largest group first. */
-export function groupByError(events: readonly EventRow[]): readonly ErrorGroup[] {
-  const groups = new Map<string, ErrorGroup>();
+export function groupByError<Row extends EventRow>(events: readonly Row[]): readonly ErrorGroup<Row>[] {
+  const groups = new Map<string, ErrorGroup<Row>>();
   for (const event of events) {
     const { lastError: error, parkReason } = event;
     const reason = parkReason === null ? undefined : (PARK_REASONS[parkReason] ?? parkReason);

@@ -14,17 +14,20 @@ const readJson = (response: Response) => response.json();
 /**
  * Loads `path`, and again `refreshMs` after each response. Hidden tabs do not refresh, because AWS bills for reads.
  *
+ * @param path `undefined` loads nothing.
  * @param read Must keep its identity between renders.
  */
 export function useResource<Data>(
-  path: string,
+  path: string | undefined,
   refreshMs?: number,
   read: (response: Response) => Promise<Data> = readJson,
 ): Resource<Data> {
-  const [state, setState] = useState<{ path: string; data?: Data; error?: string }>({ path });
+  const [state, setState] = useState<{ path: string | undefined; data?: Data; error?: string }>({ path });
   const [reloads, setReloads] = useState(0);
 
   useEffect(() => {
+    if (path === undefined) return undefined;
+    const url = path;
     const controller = new AbortController();
     const { signal } = controller;
     let timer: number | undefined;
@@ -32,7 +35,7 @@ export function useResource<Data>(
     async function load(): Promise<void> {
       let delayMs = refreshMs;
       try {
-        const response = await request(path, { signal });
+        const response = await request(url, { signal });
         if (delayMs !== undefined) delayMs = Math.max(delayMs, Number(response.headers.get(REFRESH_HEADER)));
         const data = await read(response);
         if (!signal.aborted) setState({ path, data });

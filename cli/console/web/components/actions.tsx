@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { ActionResult, EventRow, Session } from '../../api.ts';
+import type { ActionResult, EventRow, MessageQueue, Session } from '../../api.ts';
+import { NOUNS } from '../explanations.ts';
 import { plural, visible } from '../format.ts';
 import { messageOf, post } from '../request.ts';
 
@@ -11,7 +12,21 @@ import { messageOf, post } from '../request.ts';
 export interface Action {
   readonly kind: keyof typeof TEXTS;
   readonly events: readonly EventRow[];
+  /** Set if `events` are the parked messages of this queue. */
+  readonly queue?: MessageQueue | undefined;
 }
+
+/** What an action does to a message, where that differs from an event. */
+const MESSAGE_EFFECTS: Readonly<Record<MessageQueue, Partial<Record<Action['kind'], string>>>> = {
+  outbox: {
+    redrive: 'Each message returns to the outbox queue. The consumer skips one that it has already applied.',
+    discard: 'Each message is deleted without being consumed. This cannot be undone.',
+  },
+  deliveries: {
+    redrive: 'Each webhook is sent to its target again, with the same idempotency key.',
+    discard: 'Each webhook is deleted without being delivered. This cannot be undone.',
+  },
+};
 
 const TEXTS = {
   retry: {
@@ -73,15 +88,21 @@ const PREVIEW = 5;
 interface ButtonsProps {
   readonly session: Session;
   readonly events: readonly EventRow[];
+  readonly queue?: MessageQueue | undefined;
   readonly onChoose: (action: Action) => void;
 }
 
-export const ActionButtons = ({ session: { canWrite }, events, onChoose }: ButtonsProps): VNode => (
+export const ActionButtons = ({ session: { canWrite }, events, queue, onChoose }: ButtonsProps): VNode => (
   <>
-    <button type="button" disabled={!canWrite} onClick={() => onChoose({ kind: 'discard', events })}>
+    <button type="button" disabled={!canWrite} onClick={() => onChoose({ kind: 'discard', events, queue })}>
       Discard
     </button>
-    <button type="button" class="primary" disabled={!canWrite} onClick={() => onChoose({ kind: 'redrive', events })}>
+    <button
+      type="button"
+      class="primary"
+      disabled={!canWrite}
+      onClick={() => onChoose({ kind: 'redrive', events, queue })}
+    >
       Redrive
     </button>
   </>
@@ -96,6 +117,7 @@ export const ReadOnlyNotice = (): VNode => (
 export function ActionDialog({
   kind,
   events,
+  queue,
   session,
   onClose,
 }: Action & { readonly session: Session; readonly onClose: () => void }): VNode {
@@ -106,8 +128,10 @@ export function ActionDialog({
     error?: string;
     isRunning?: boolean;
   }>({});
-  const { verb, done, effect } = TEXTS[kind];
-  const title = `${verb} ${plural(events.length, 'event')}`;
+  const { verb, done } = TEXTS[kind];
+  const effect = (queue && MESSAGE_EFFECTS[queue][kind]) ?? TEXTS[kind].effect;
+  const noun = NOUNS[queue ?? 'events'];
+  const title = `${verb} ${plural(events.length, noun)}`;
   const isRecorded = kind === 'discard' || kind === 'park';
   const decisions = DECISIONS.filter(
     (each) => each.kind === kind && events.some((event) => event.parkReason === each.reason),
@@ -125,7 +149,11 @@ export function ActionDialog({
     setProgress({ isRunning: true });
     try {
       setProgress({
-        results: await post<readonly ActionResult[]>(`api/${kind}`, { ...options, keys: events.map(({ key }) => key) }),
+        results: await post<readonly ActionResult[]>(`api/${kind}`, {
+          ...options,
+          queue,
+          keys: events.map(({ key }) => key),
+        }),
       });
     } catch (failure) {
       setProgress({ error: messageOf(failure) });
@@ -138,7 +166,9 @@ export function ActionDialog({
         <strong>{session.name}:</strong> {effect}
       </p>
       <pre class="stack">
-        {events.slice(0, PREVIEW).map(({ source, eventId }) => `${source} ${visible(eventId)}\n`)}
+        {events
+          .slice(0, PREVIEW)
+          .map(({ key, source, eventId }) => `${visible(queue === undefined ? `${source} ${eventId}` : key)}\n`)}
         {events.length > PREVIEW && `and ${events.length - PREVIEW} more`}
       </pre>
       {isRecorded && (
@@ -153,7 +183,8 @@ export function ActionDialog({
           <input name="by" required defaultValue={session.operator} />
         </label>
       )}
-      {kind === 'discard' && !session.hasHistory && (
+      {kind === 'discard' && queue !== undefined && <p class="notice">The discard of a message is not recorded.</p>}
+      {kind === 'discard' && queue === undefined && !session.hasHistory && (
         <p class="notice">
           Without event history, the discard is not recorded and the inbox keeps listing the event as parked.
         </p>
@@ -175,7 +206,7 @@ export function ActionDialog({
     >
       <form class="column" onSubmit={confirm}>
         <h2 id="action-title">{title}</h2>
-        {results === undefined ? question : <Results done={done} results={results} />}
+        {results === undefined ? question : <Results done={done} noun={noun} results={results} />}
         {isRunning && <progress aria-label="In progress" />}
         {error !== undefined && (
           <p class="notice bad" role="alert">
@@ -197,12 +228,20 @@ export function ActionDialog({
   );
 }
 
-function Results({ done, results }: { readonly done: string; readonly results: readonly ActionResult[] }): VNode {
+function Results({
+  done,
+  noun,
+  results,
+}: {
+  readonly done: string;
+  readonly noun: string;
+  readonly results: readonly ActionResult[];
+}): VNode {
   const skipped = results.filter(({ ok }) => !ok);
   return (
     <div class="column" role="status">
       <p class={skipped.length === 0 ? 'notice good' : 'notice warning'}>
-        {done} {results.length - skipped.length} of {plural(results.length, 'event')}.
+        {done} {results.length - skipped.length} of {plural(results.length, noun)}.
       </p>
       {results.map(
         ({ key, warning }) =>

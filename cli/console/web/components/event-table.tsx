@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
-import type { EventRow } from '../../api.ts';
+import { shownStatus } from '../../../events/shown-status.ts';
+import type { EventMessage, EventRow } from '../../api.ts';
 import { visible } from '../format.ts';
 import { eventHref } from '../route.ts';
 import { Table } from './layout.tsx';
@@ -17,7 +18,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
       {events.map((event) => (
         <tr key={event.key}>
           <td>
-            <Status value={event.status} />
+            <Status value={shownStatus(event)} />
           </td>
           <td class="primary-cell">
             <a href={eventHref(event)}>
@@ -26,6 +27,7 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             {showsErrors && ['failed', 'parked'].includes(event.status) && (
               <p class="muted">{visible(event.lastError?.message ?? '')}</p>
             )}
+            <MessageLines messages={event.messages ?? []} />
           </td>
           <td>{event.source}</td>
           <td>{visible(event.type)}</td>
@@ -38,3 +40,21 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
     </Table>
   </div>
 );
+
+const SHOWN_MESSAGES = 3;
+
+/** Unconsumed messages come first, so that the limit does not hide them. */
+export function MessageLines({ messages }: { readonly messages: readonly EventMessage[] }): VNode {
+  const rank = ({ status }: EventMessage): number => ['emitted', 'consumed'].indexOf(status);
+  const shown = messages.toSorted((a, b) => rank(a) - rank(b)).slice(0, SHOWN_MESSAGES);
+  return (
+    <>
+      {shown.map((message) => (
+        <p key={message.id} class="message-line muted">
+          {visible(message.topic)} <Status value={shownStatus(message)} />
+        </p>
+      ))}
+      {messages.length > shown.length && <p class="muted">and {messages.length - shown.length} more</p>}
+    </>
+  );
+}

@@ -1,10 +1,12 @@
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { describeResponse } from '../../../events/describe-response.ts';
-import type { EventDetails, Failure, TimelineEntry } from '../../api.ts';
+import { isWaiting, shownStatus } from '../../../events/shown-status.ts';
+import type { EventDetails, TimelineEntry } from '../../api.ts';
 import { visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { useResource } from '../use-resource.ts';
+import { ErrorDetails } from './error-details.tsx';
 import { Card } from './layout.tsx';
 import { Status, Time } from './values.tsx';
 
@@ -32,7 +34,7 @@ export function Timeline({ event }: { readonly event: EventDetails }): VNode {
             <li key={`${at} ${kind} ${attempt}`}>
               <div class="spread">
                 <span class="row">
-                  <Status value={kind} />
+                  <Status value={shownStatus({ status: kind, lastError: error })} />
                   <span>{visible(describeEntry(entry, source))}</span>
                 </span>
                 <span class="muted">
@@ -50,27 +52,10 @@ export function Timeline({ event }: { readonly event: EventDetails }): VNode {
   );
 }
 
-function describeEntry({ kind, attempt, by, reason }: TimelineEntry, source: string): string {
+function describeEntry({ kind, attempt, error, by, reason }: TimelineEntry, source: string): string {
   if (by !== undefined) return `${by}: ${reason}`;
+  if (isWaiting(error)) return 'The handler asked to wait';
   if (kind === 'received') return `From ${source}`;
   if (kind === 'duplicate') return `Delivered again by ${source}`;
   return attempt === undefined ? 'Before it was cleared' : `Attempt ${attempt}`;
 }
-
-const ErrorDetails = ({ name, message, location, causes = [], stack = [] }: Failure): VNode => (
-  <>
-    <pre class="error-text">{visible(`${name}: ${message}`)}</pre>
-    {location !== undefined && <code>at {visible(location)}</code>}
-    {causes.length > 0 && (
-      <pre class="error-text">
-        {visible(causes.map((cause) => `Caused by ${cause.name}: ${cause.message}`).join('\n'))}
-      </pre>
-    )}
-    {stack.length > 1 && (
-      <details>
-        <summary class="muted">Stack trace</summary>
-        <pre class="stack">{visible(stack.join('\n'))}</pre>
-      </details>
-    )}
-  </>
-);

@@ -5,9 +5,9 @@ import { href } from '../route.ts';
 
 const TONES = {
   good: ['processed', 'consumed', 'delivered', 'dispatched'],
-  info: ['duplicate', 'queued', 'claimed', 'cleared', 'pending', 'in-progress'],
+  info: ['duplicate', 'queued', 'claimed', 'cleared', 'pending', 'in-progress', 'waiting'],
   warning: ['failed', 'expired', 'retry-later'],
-  bad: ['parked', 'rejected', 'unauthenticated', 'malformed', 'unreadable', 'store-down'],
+  bad: ['parked', 'stuck', 'rejected', 'unauthenticated', 'malformed', 'unreadable', 'store-down'],
 };
 
 export function Status({ value }: { readonly value: string }): VNode {

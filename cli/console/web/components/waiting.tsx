@@ -1,66 +1,127 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { describeAge } from '../../../describe-age.ts';
+import { isWaiting } from '../../../events/shown-status.ts';
 import type { Backlog, SourceBacklog } from '../../api.ts';
 import { plural, visible } from '../format.ts';
 import { eventHref, href } from '../route.ts';
 import { useResource } from '../use-resource.ts';
+import { ErrorDetails } from './error-details.tsx';
 import { Card } from './layout.tsx';
 import { Loaded } from './states.tsx';
 import { Time } from './values.tsx';
 
 /**
- * Shows the events that are currently waiting. The charts cannot, because backoff reduces the number of failed attempts
- * during an outage.
+ * Shows the events and messages that are currently waiting. The charts cannot, because backoff reduces the number of
+ * failed attempts during an outage.
  */
 export function Waiting({ refreshMs }: { readonly refreshMs: number }): VNode {
   const backlog = useResource<Backlog>('api/waiting', refreshMs);
   return (
     <Loaded resource={backlog}>
-      {({ sources, isCapped, queuedMessages }) => {
-        const total = sources.reduce((sum, { count }) => sum + count, 0);
-        const queue =
-          queuedMessages !== null && queuedMessages > 0
-            ? `The events queue holds about ${plural(queuedMessages, 'message')}. Without history, only failed events are counted by source.`
-            : undefined;
-        if (total === 0 && !isCapped) return <p class="notice">{queue ?? 'No events are waiting.'}</p>;
-        return (
-          <Card title={`${isCapped ? 'At least ' : ''}${plural(total, 'event')} waiting`}>
-            <ul class="list">
-              {sources.map((each) => (
-                <SourceWait key={each.source} {...each} />
-              ))}
-            </ul>
-            {queue !== undefined && <p class="card-foot muted">{queue}</p>}
-          </Card>
-        );
-      }}
+      {({ slots = [], messages, ...events }) => (
+        <>
+          <WaitingEvents {...events} hasSlotWaits={slots.length > 0} />
+          {slots.map(({ source, count, lastSlotAt }) => (
+            <p key={source} class="notice info">
+              <strong>{source}:</strong> the rate limit holds back about {plural(count, 'event')}, until{' '}
+              <Time at={lastSlotAt} />.
+            </p>
+          ))}
+          {messages !== undefined && (
+            <Card title={`${messages.isCapped ? 'At least ' : ''}${plural(messages.count, 'message')} waiting`}>
+              <ul class="list">
+                <Wait {...messages} name="Consumer" noun="message" hrefOf={hrefOfMessage} />
+              </ul>
+            </Card>
+          )}
+        </>
+      )}
     </Loaded>
   );
 }
 
-function SourceWait({ source, count, isCapped, isSampled, oldestAt, latestError: error }: SourceBacklog): VNode {
+/** The page of the event in a message's ID. An ID that was too long to store has no event in it. */
+function hrefOfMessage(id: string): string {
+  const [, source, eventId] = /^([^#]+)#(.*)#\d+$/s.exec(id) ?? [];
+  return source === undefined || eventId === undefined ? href('events') : eventHref({ source, eventId });
+}
+
+function WaitingEvents({
+  sources,
+  isCapped,
+  queuedMessages,
+  hasSlotWaits,
+}: Backlog & { readonly hasSlotWaits: boolean }): VNode | null {
+  const total = sources.reduce((sum, { count }) => sum + count, 0);
+  const queue =
+    queuedMessages !== null && queuedMessages > 0
+      ? `The events queue holds about ${plural(queuedMessages, 'message')}. Without history, only failed events are counted by source.`
+      : undefined;
+  if (total === 0 && !isCapped)
+    return hasSlotWaits && queue === undefined ? null : <p class="notice">{queue ?? 'No events are waiting.'}</p>;
+  return (
+    <Card title={`${isCapped ? 'At least ' : ''}${plural(total, 'event')} waiting`}>
+      <ul class="list">
+        {sources.map((each) => {
+          const { source, latestError: error } = each;
+          const status = error === null ? 'queued' : 'failed';
+          return (
+            <Wait
+              key={source}
+              {...each}
+              name={source}
+              noun="event"
+              hrefOf={(eventId) => eventHref({ source, eventId })}
+            >
+              <a href={href('events', { source, status })}>View {isWaiting(error) ? 'waiting' : status} events</a>
+            </Wait>
+          );
+        })}
+      </ul>
+      {queue !== undefined && <p class="card-foot muted">{queue}</p>}
+    </Card>
+  );
+}
+
+interface WaitProps extends SourceBacklog {
+  readonly name: string;
+  readonly noun: string;
+  readonly hrefOf: (id: string) => string;
+  readonly children?: ComponentChildren;
+}
+
+function Wait({
+  name,
+  noun,
+  count,
+  isCapped,
+  isSampled,
+  oldestAt,
+  latestError: error,
+  hrefOf,
+  children,
+}: WaitProps): VNode {
   const age = oldestAt === null ? undefined : describeAge(Date.now() - Date.parse(oldestAt));
   return (
     <li>
       <div class="spread">
         <span class="row">
-          <strong>{source}</strong>
+          <strong>{name}</strong>
           <span>
             {isCapped && 'At least '}
-            {plural(count, 'event')}
+            {plural(count, noun)}
             {age !== undefined && `, the oldest for ${isSampled ? 'at least ' : ''}${age}`}
           </span>
         </span>
-        <a href={href('events', { source, status: error === null ? 'queued' : 'failed' })}>
-          View {error === null ? 'queued' : 'failed'} events
-        </a>
+        {children}
       </div>
       {error !== null && (
         <>
-          <pre class="error-text">{visible(`${error.name}: ${error.message}`)}</pre>
+          <ErrorDetails {...error} />
           <p class="muted">
-            Latest error{isSampled && ' in a sample'}, <Time at={error.at} />, from{' '}
-            <a href={eventHref({ source, eventId: error.eventId })}>{visible(error.eventId)}</a>
+            Latest {isWaiting(error) ? 'reason' : 'error'}
+            {isSampled && ' in a sample'}, <Time at={error.at} />, from{' '}
+            <a href={hrefOf(error.eventId)}>{visible(error.eventId)}</a>
           </p>
         </>
       )}

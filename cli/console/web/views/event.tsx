@@ -1,16 +1,18 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { shownStatus } from '../../../events/shown-status.ts';
 import type { EventDetails } from '../../api.ts';
 import { type Action, ActionButtons, ActionDialog, ReadOnlyNotice } from '../components/actions.tsx';
 import { Code } from '../components/code.tsx';
+import { Effects } from '../components/effects.tsx';
 import { Card, PageHeading } from '../components/layout.tsx';
+import { Obstacle, Repairs } from '../components/outcome.tsx';
 import { Payload } from '../components/payload.tsx';
 import { HistoryOff, Loaded } from '../components/states.tsx';
 import { Timeline } from '../components/timeline.tsx';
 import { CopyButton, Status, Tags, Time } from '../components/values.tsx';
 import { WaitingButtons } from '../components/waiting-actions.tsx';
 import { describeStatus } from '../describe-status.ts';
-import { PARK_REASONS } from '../explanations.ts';
 import { visible } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { href, type ViewProps } from '../route.ts';
@@ -19,11 +21,14 @@ import { useResource } from '../use-resource.ts';
 export function EventView({ session, query: { source, eventId } }: ViewProps): VNode {
   const resource = useResource<EventDetails>(withQuery('api/event', { source, eventId }), session.refreshMs);
   const [action, setAction] = useState<Action>();
+  // Counts finished actions, after which the resources that are not refreshed must be loaded again.
+  const [actions, setActions] = useState(0);
   const { data } = resource;
   const isParked = data?.status === 'parked';
 
   function closeDialog(): void {
     setAction(undefined);
+    setActions(actions + 1);
     resource.reload();
   }
 
@@ -32,7 +37,8 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
       <PageHeading
         title={
           <span class="row">
-            <span>{visible(data?.type ?? '') || 'Event'}</span> {data !== undefined && <Status value={data.status} />}
+            <span>{visible(data?.type ?? '') || 'Event'}</span>{' '}
+            {data !== undefined && <Status value={shownStatus(data)} />}
           </span>
         }
         actions={
@@ -49,16 +55,21 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
       <Loaded resource={resource}>
         {(event) => (
           <div class="with-sidebar" key={event.key}>
-            <Facts event={event} />
             <div class="column">
               <Warnings event={event} />
+              <Obstacle event={event} />
               <Superseded event={event} />
-              <Timeline event={event} />
+              <Effects key={`${event.processedAt} ${actions}`} session={session} event={event} onChoose={setAction} />
+              <Repairs event={event} />
               {event.result !== null && (
                 <Card title="Result">
                   <Code text={event.result} label="result" />
                 </Card>
               )}
+            </div>
+            <Facts event={event} />
+            <div class="column">
+              <Timeline event={event} />
               {event.payload === 'stored' && <Payload source={event.source} eventId={event.eventId} />}
               {event.payload === 'erased' && <p class="notice">An operator erased the payload.</p>}
               {event.payload === 'none' && session.hasHistory && (
@@ -127,7 +138,7 @@ function EventLink({ inboxKey }: { readonly inboxKey: string }): VNode {
 }
 
 function Facts({ event }: { readonly event: EventDetails }): VNode {
-  const { source, eventId, tags, parkReason, processedAt, expiresAt } = event;
+  const { source, eventId, tags, appliedAt, processedAt, expiresAt } = event;
   // Extra attempts (`events retry`) and attempts that ask to retry later are numbered in the timeline, but are not
   // included in `event.attempts`.
   const hasUncounted = (event.timeline.findLast(({ attempt }) => attempt !== undefined)?.attempt ?? 0) > event.attempts;
@@ -143,6 +154,11 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
         <Fact name="Source">
           <a href={href('events', { source })}>{source}</a>
         </Fact>
+        {event.repairOf !== undefined && (
+          <Fact name="Repair of">
+            <EventLink inboxKey={event.repairOf} />
+          </Fact>
+        )}
         {tags.length > 0 && (
           <Fact name="Tags">
             <Tags tags={tags} />
@@ -156,20 +172,19 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
           </Fact>
         )}
         <Fact name="Attempts">{hasUncounted ? `${event.attempts} counted` : event.attempts}</Fact>
-        {event.nextAttemptAt !== undefined && (
-          <Fact name="Next attempt">
-            <Time at={event.nextAttemptAt} />
-          </Fact>
-        )}
         {event.retryUntil !== undefined && (
           <Fact name="Retried until">
             <Time at={event.retryUntil} />
           </Fact>
         )}
-        {parkReason !== null && <Fact name="Park reason">{PARK_REASONS[parkReason] ?? parkReason}</Fact>}
         <Fact name="Received">
           <Time at={event.receivedAt} />
         </Fact>
+        {appliedAt !== undefined && (
+          <Fact name="SQL committed">
+            <Time at={appliedAt} />
+          </Fact>
+        )}
         {processedAt !== null && (
           <Fact name="Processed">
             <Time at={processedAt} />

@@ -5,6 +5,7 @@ import { Card, PageHeading } from '../components/layout.tsx';
 import { Loaded } from '../components/states.tsx';
 import { CopyButton, Figure, Time } from '../components/values.tsx';
 import { Waiting } from '../components/waiting.tsx';
+import { NOUNS } from '../explanations.ts';
 import { formatNumber, plural } from '../format.ts';
 import { withQuery } from '../request.ts';
 import { href, type ViewProps } from '../route.ts';
@@ -40,18 +41,9 @@ export function Overview({ session, query, pauseControl }: ViewProps): VNode {
       {sources.map((each) => (
         <WrongSecret key={each.source} {...each} />
       ))}
+      <Loaded resource={queues}>{(depths) => <ParkedNotice {...depths} />}</Loaded>
       <Waiting refreshMs={refreshMs} />
       <Loaded resource={traffic}>{() => <Totals sources={sources} />}</Loaded>
-      <Loaded resource={queues}>
-        {({ deadLetters }) =>
-          deadLetters > 0 && (
-            <p class="notice warning spread">
-              <span>The dead-letter queue holds {plural(deadLetters, 'message')}.</span>
-              <a href={href('parked')}>Review parked events</a>
-            </p>
-          )
-        }
-      </Loaded>
       <div class="sources">
         {session.sources.map(({ name, url }) => {
           const counts = sources.find(({ source }) => source === name);
@@ -87,6 +79,21 @@ function WrongSecret({ source, received, wrongSignature }: SourceTraffic): VNode
         {source} rejected {plural(count, 'wrong signature')} and has verified nothing since.
       </strong>{' '}
       Compare the provider's secret with <code>oncehook secret show {source}</code>.
+    </p>
+  );
+}
+
+function ParkedNotice({ deadLetters, outbox, deliveries }: QueueDepths): VNode | null {
+  const counts = Object.entries({ [NOUNS.events]: deadLetters, [NOUNS.outbox]: outbox, [NOUNS.deliveries]: deliveries })
+    .filter(([, count]) => count > 0)
+    .map(([noun, count]) => plural(count, noun));
+  if (counts.length === 0) return null;
+  return (
+    <p class="notice warning spread">
+      <span>
+        <strong>Parked:</strong> {new Intl.ListFormat('en').format(counts)}
+      </span>
+      <a href={href('parked')}>Review and redrive</a>
     </p>
   );
 }

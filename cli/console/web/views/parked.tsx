@@ -1,29 +1,32 @@
-import type { ComponentChildren, VNode } from 'preact';
+import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ParkedEvents, QueueDepths } from '../../api.ts';
 import { type Action, ActionButtons, ActionDialog, ReadOnlyNotice } from '../components/actions.tsx';
 import { EventTable } from '../components/event-table.tsx';
 import { PageHeading } from '../components/layout.tsx';
+import { ParkedGroup } from '../components/parked-group.tsx';
+import { ParkedMessageList } from '../components/parked-messages.tsx';
 import { Empty, HistoryOff, Loaded } from '../components/states.tsx';
-import { plural, visible } from '../format.ts';
-import { type ErrorGroup, groupByError } from '../group-by-error.ts';
+import { plural } from '../format.ts';
+import { groupByError } from '../group-by-error.ts';
 import type { ViewProps } from '../route.ts';
 import { useResource } from '../use-resource.ts';
 
 /** Each refresh reads every parked event, and AWS bills for it. */
 const DEPLOYED_REFRESH_MS = 30_000;
 
-const COLLAPSED_ROWS = 5;
-
 export function Parked({ session }: ViewProps): VNode {
   const refreshMs = session.isLocal ? session.refreshMs : DEPLOYED_REFRESH_MS;
   const parked = useResource<ParkedEvents>('api/parked', refreshMs);
   const queues = useResource<QueueDepths>('api/queues', refreshMs);
   const [action, setAction] = useState<Action>();
-  const deadLetters = queues.data?.deadLetters ?? 0;
+  const [refreshes, setRefreshes] = useState(0);
+  const { deadLetters = 0, ...depths } = queues.data ?? { outbox: 0, deliveries: 0 };
+  const messageQueues = (['outbox', 'deliveries'] as const).filter((queue) => depths[queue] > 0);
 
   function refresh(): void {
     setAction(undefined);
+    setRefreshes(refreshes + 1);
     parked.reload();
     queues.reload();
   }
@@ -31,14 +34,14 @@ export function Parked({ session }: ViewProps): VNode {
   return (
     <>
       <PageHeading
-        title="Parked events"
+        title="Parked"
         actions={
           <button type="button" onClick={refresh}>
             Refresh
           </button>
         }
       >
-        Events that are no longer retried, grouped by error. Fix the cause, then redrive them.
+        Events and messages that are no longer retried, grouped by error. Fix the cause, then redrive them.
       </PageHeading>
       {!session.hasHistory && <HistoryOff />}
       {!session.canWrite && <ReadOnlyNotice />}
@@ -53,59 +56,41 @@ export function Parked({ session }: ViewProps): VNode {
                 Run <code>oncehook dlq list</code> to see all of them.
               </p>
             )}
-            {events.length === 0 && (
+            {events.length === 0 && queues.data !== undefined && deadLetters + messageQueues.length === 0 && (
               <div class="card">
-                <Empty title="No parked events">Events appear here after a permanent error or their last retry.</Empty>
+                <Empty title="Nothing is parked">
+                  Events and messages appear here after a permanent error or their last retry.
+                </Empty>
               </div>
             )}
+            {events.length > 0 && messageQueues.length > 0 && <h2>Events</h2>}
             {groupByError(events).map((group) => (
-              <Group key={group.id} {...group}>
+              <ParkedGroup
+                key={group.id}
+                {...group}
+                noun="event"
+                table={(rows) => <EventTable label={group.title} events={rows} showsErrors={group.varies} />}
+              >
                 <ActionButtons session={session} events={group.events} onChoose={setAction} />
-              </Group>
+              </ParkedGroup>
             ))}
           </>
         )}
       </Loaded>
+      <Loaded resource={queues}>
+        {() =>
+          messageQueues.map((queue) => (
+            <ParkedMessageList
+              key={`${queue} ${refreshes}`}
+              session={session}
+              queue={queue}
+              depth={depths[queue]}
+              onChoose={setAction}
+            />
+          ))
+        }
+      </Loaded>
       {action !== undefined && <ActionDialog {...action} session={session} onClose={refresh} />}
     </>
-  );
-}
-
-function Group({
-  title,
-  location,
-  reason,
-  events,
-  varies,
-  children,
-}: ErrorGroup & { readonly children: ComponentChildren }): VNode {
-  const [isExpanded, setExpanded] = useState(false);
-  return (
-    <article class="card">
-      <div class="card-head spread">
-        <div class="card-title">
-          <h2>{visible(title)}</h2>
-          <p class="muted">
-            {plural(events.length, 'event')}
-            {reason !== undefined && reason !== title && ` · ${reason}`}
-            {location !== undefined && (
-              <>
-                {' '}
-                · <code>{visible(location)}</code>
-              </>
-            )}
-          </p>
-        </div>
-        <div class="row">{children}</div>
-      </div>
-      <EventTable label={title} events={isExpanded ? events : events.slice(0, COLLAPSED_ROWS)} showsErrors={varies} />
-      {events.length > COLLAPSED_ROWS && (
-        <div class="card-foot">
-          <button type="button" class="small" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
-            {isExpanded ? 'Show fewer' : `Show all ${events.length}`}
-          </button>
-        </div>
-      )}
-    </article>
   );
 }

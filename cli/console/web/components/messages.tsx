@@ -1,0 +1,68 @@
+import type { VNode } from 'preact';
+import { withParkedWebhooks } from '../../../events/parked-webhooks.ts';
+import { shownStatus } from '../../../events/shown-status.ts';
+import type { EventDetails, EventMessage, ParkedMessages, RecordedEffects, Session } from '../../api.ts';
+import { visible } from '../format.ts';
+import { useResource } from '../use-resource.ts';
+import type { Action } from './actions.tsx';
+import { ErrorDetails } from './error-details.tsx';
+import { Card } from './layout.tsx';
+import { Status, Time } from './values.tsx';
+
+interface Props {
+  readonly session: Session;
+  readonly event: EventDetails;
+  /** The recorded payloads of the messages. */
+  readonly payloads: RecordedEffects['messages'];
+  readonly onChoose: (action: Action) => void;
+}
+
+/** The messages that an event emitted, each with its status. */
+export function Messages({ session, event, payloads, onChoose }: Props): VNode | null {
+  const { messages: emitted } = event;
+  // This is not refreshed, because reading a dead-letter queue hides its messages from other operators.
+  const webhooks = useResource<ParkedMessages>(
+    session.hasDeliveries && emitted !== undefined ? 'api/parked-messages?queue=deliveries' : undefined,
+  );
+  if (emitted === undefined) return null;
+  const messages = webhooks.data === undefined ? emitted : withParkedWebhooks(emitted, webhooks.data);
+
+  function redrive({ id }: EventMessage): void {
+    const parked = webhooks.data?.messages.filter(({ messageId }) => messageId === id) ?? [];
+    if (parked.length > 0) onChoose({ kind: 'redrive', queue: 'deliveries', events: parked });
+    else onChoose({ kind: 'redrive', queue: 'outbox', events: [{ ...event, key: id, parkReason: null }] });
+  }
+
+  return (
+    <Card title="Messages">
+      {webhooks.error !== undefined && (
+        <p class="notice warning">Parked outbound webhooks were not checked. {webhooks.error}</p>
+      )}
+      <ul class="list">
+        {messages.map((message) => {
+          const { id, topic, status, at, lastError, note } = message;
+          const payload = payloads.find((each) => each.id === id)?.payload;
+          return (
+            <li key={id} class="effect">
+              <Status value={shownStatus(message)} />
+              <span class="spread">
+                <strong title={id}>{visible(topic)}</strong>
+                <span class="row muted">
+                  {at !== undefined && <Time at={at} />}
+                  {status === 'parked' && (
+                    <button type="button" class="small" disabled={!session.canWrite} onClick={() => redrive(message)}>
+                      Redrive message
+                    </button>
+                  )}
+                </span>
+              </span>
+              {payload !== undefined && <pre>{visible(payload)}</pre>}
+              {note !== undefined && <p class="muted">{visible(note)}</p>}
+              {lastError !== undefined && <ErrorDetails {...lastError} />}
+            </li>
+          );
+        })}
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,56 @@
+/** The cards that open an event's page: why it is not applied, and how it was corrected. */
+import type { VNode } from 'preact';
+import { shownStatus } from '../../../events/shown-status.ts';
+import type { EventDetails } from '../../api.ts';
+import { PARK_REASONS } from '../explanations.ts';
+import { visible } from '../format.ts';
+import { eventHref } from '../route.ts';
+import { ErrorDetails } from './error-details.tsx';
+import { MessageLines } from './event-table.tsx';
+import { Card } from './layout.tsx';
+import { Status, Time } from './values.tsx';
+
+type Props = { readonly event: EventDetails };
+
+/** The error or wait that keeps the event from being applied. */
+export function Obstacle({ event }: Props): VNode | null {
+  const { status, lastError, parkReason, nextAttemptAt } = event;
+  if (status !== 'failed' && status !== 'parked') return null;
+  if (lastError === null && parkReason === null) return null;
+  const title =
+    status === 'parked' ? 'Why it is parked' : shownStatus(event) === 'waiting' ? 'Why it is waiting' : 'Last error';
+  const next = nextAttemptAt !== undefined && (
+    <span class="muted">
+      Next attempt <Time at={nextAttemptAt} />
+    </span>
+  );
+  return (
+    <Card title={title} actions={next}>
+      <div class="card-text">
+        {parkReason !== null && <p>{PARK_REASONS[parkReason] ?? parkReason}</p>}
+        {lastError !== null && <ErrorDetails {...lastError} />}
+      </div>
+    </Card>
+  );
+}
+
+export function Repairs({ event: { repairs } }: Props): VNode | null {
+  if (repairs === undefined) return null;
+  return (
+    <Card title="Repairs">
+      <ul class="list">
+        {repairs.map((repair) => (
+          <li key={repair.key} class="effect">
+            <Status value={shownStatus(repair)} />
+            <span class="spread">
+              <a href={eventHref(repair)}>{visible(repair.name)}</a>
+              <span class="muted">{repair.processedAt !== null && <Time at={repair.processedAt} />}</span>
+            </span>
+            <MessageLines messages={repair.messages ?? []} />
+            {repair.lastError !== null && <ErrorDetails {...repair.lastError} />}
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,55 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { EventRow } from '../../api.ts';
+import { plural, visible } from '../format.ts';
+import type { ErrorGroup } from '../group-by-error.ts';
+
+const COLLAPSED_ROWS = 5;
+
+interface Props<Row extends EventRow> extends ErrorGroup<Row> {
+  readonly noun: string;
+  readonly table: (rows: readonly Row[]) => VNode;
+  /** The buttons. */
+  readonly children: ComponentChildren;
+}
+
+/** Parked events or messages that share an error. */
+export function ParkedGroup<Row extends EventRow>({
+  title,
+  location,
+  reason,
+  events,
+  noun,
+  table,
+  children,
+}: Props<Row>): VNode {
+  const [isExpanded, setExpanded] = useState(false);
+  return (
+    <article class="card">
+      <div class="card-head spread">
+        <div class="card-title">
+          <h2>{visible(title)}</h2>
+          <p class="muted">
+            {plural(events.length, noun)}
+            {reason !== undefined && reason !== title && ` · ${reason}`}
+            {location !== undefined && (
+              <>
+                {' '}
+                · <code>{visible(location)}</code>
+              </>
+            )}
+          </p>
+        </div>
+        <div class="row">{children}</div>
+      </div>
+      {table(isExpanded ? events : events.slice(0, COLLAPSED_ROWS))}
+      {events.length > COLLAPSED_ROWS && (
+        <div class="card-foot">
+          <button type="button" class="small" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+            {isExpanded ? 'Show fewer' : `Show all ${events.length}`}
+          </button>
+        </div>
+      )}
+    </article>
+  );
+}

@@ -1,0 +1,99 @@
+import type { VNode } from 'preact';
+import type { MessageQueue, ParkedMessage, ParkedMessages, Session } from '../../api.ts';
+import { NOUNS } from '../explanations.ts';
+import { visible } from '../format.ts';
+import { groupByError } from '../group-by-error.ts';
+import { withQuery } from '../request.ts';
+import { eventHref } from '../route.ts';
+import { useResource } from '../use-resource.ts';
+import { type Action, ActionButtons } from './actions.tsx';
+import { Table } from './layout.tsx';
+import { ParkedGroup } from './parked-group.tsx';
+import { Loaded } from './states.tsx';
+import { Status, Time } from './values.tsx';
+
+interface Props {
+  readonly session: Session;
+  readonly queue: MessageQueue;
+  /** The queue's current size. */
+  readonly depth: number;
+  readonly onChoose: (action: Action) => void;
+}
+
+const TITLES = { outbox: 'Messages', deliveries: 'Outbound webhooks' };
+
+/** Lists a dead-letter queue once. It is not refreshed, because reading hides its messages from other operators. */
+export function ParkedMessageList({ session, queue, depth, onChoose }: Props): VNode {
+  const parked = useResource<ParkedMessages>(withQuery('api/parked-messages', { queue }));
+  // Outbound webhooks have no recorded error, so they are grouped by target.
+  const groupsOf = (messages: readonly ParkedMessage[]) =>
+    [...Map.groupBy(messages, ({ target }) => target)].flatMap(([target, ofTarget]) =>
+      groupByError(ofTarget).map((group) =>
+        target === null
+          ? group
+          : { ...group, id: target + group.id, title: `Not delivered to ${target}`, reason: undefined },
+      ),
+    );
+  return (
+    <>
+      <h2>{TITLES[queue]}</h2>
+      <Loaded resource={parked}>
+        {({ messages, isTruncated }) => (
+          <>
+            {(isTruncated || depth > messages.length) && (
+              <p class="notice warning">
+                The dead-letter queue holds about {depth}, and {messages.length} are listed. Select Refresh, or run{' '}
+                <code>oncehook dlq list --queue {queue}</code>.
+              </p>
+            )}
+            {groupsOf(messages).map((group) => (
+              <ParkedGroup
+                key={group.id}
+                {...group}
+                noun={NOUNS[queue]}
+                table={(rows) => (
+                  <MessageTable label={`${TITLES[queue]}: ${group.title}`} rows={rows} showsErrors={group.varies} />
+                )}
+              >
+                <ActionButtons session={session} events={group.events} queue={queue} onChoose={onChoose} />
+              </ParkedGroup>
+            ))}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+const MessageTable = ({
+  label,
+  rows,
+  showsErrors,
+}: {
+  readonly label: string;
+  readonly rows: readonly ParkedMessage[];
+  readonly showsErrors: boolean;
+}): VNode => (
+  <div class="events messages">
+    <Table stacks label={label} columns={['Status', 'Event', 'Source', 'Topic', 'Emitted']}>
+      {rows.map((row) => (
+        <tr key={row.key}>
+          <td>
+            <Status value={row.status} />
+          </td>
+          <td class="primary-cell">
+            <a href={eventHref(row)}>
+              <code>{visible(row.eventId)}</code>
+            </a>
+            {showsErrors && <p class="muted">{visible(row.lastError?.message ?? '')}</p>}
+          </td>
+          <td>{visible(row.source)}</td>
+          <td>{visible(row.type)}</td>
+          <td class="muted">
+            <Time at={row.receivedAt} />
+          </td>
+        </tr>
+      ))}
+    </Table>
+  </div>
+);
