@@ -41,6 +41,14 @@ describe('the log line of an event', () => {
     expect(logLine({ kind: 'duplicate', bodyMismatch: false, firstType: 'created' }).BodyMismatch).toBe(1);
   });
 
+  it('has the age of a queued event, which is also published when the event is only delayed', () => {
+    expect(logLine({ kind: 'processed', attempt: 1 }, { queuedFor: milliseconds(7) }).QueuedAgeMs).toBe(7);
+
+    createTelemetry('Oncehook/test').eventDelayed?.(milliseconds(9));
+
+    expect(JSON.parse(written[1] ?? '')).toEqual({ _aws: expect.any(Object), QueuedAgeMs: 9 });
+  });
+
   it('escapes control characters and Unicode line separators in the event ID and type', () => {
     const names = { eventId: 'e\u2028"1"', type: 'a\u0085\u2029\u009bb' };
 

@@ -56,6 +56,20 @@ it('runs a pg handler and consumer once each', async () => {
   expect((await deliverTwice(record, { consumer })).log).toEqual(['evt_1', 'receipt sent']);
 });
 
+it('paces a SQL handler with rateLimit and serialize', async () => {
+  const paid = { handle: record, rateLimit: { perSecond: 1 }, serialize: () => 'one' };
+  const sources = defineSources({ shop: { provider: standardWebhooks(), on: { paid } } });
+  await using receiver = await testReceiver({ sources, postgres: { db, database: fromPglite(pglite) } });
+  for (const id of ['a', 'b', 'c', 'a']) await receiver.send('shop', { type: 'paid' }, { id });
+  const entries = async () => (await pglite.query<{ entry: string }>('table log')).rows.map(({ entry }) => entry);
+
+  await receiver.advance(1000);
+  expect(await entries()).toEqual(['a', 'b']);
+  await receiver.drain();
+
+  expect(await entries()).toEqual(['a', 'b', 'c']);
+});
+
 it("runs the SQL handler of each message's topic, and parks any other topic", async () => {
   const handler = db.handler(async (_event, work) => {
     for (const topic of ['plain', 'prepared', 'other']) work.emit(topic, topic);

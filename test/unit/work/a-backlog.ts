@@ -39,7 +39,7 @@ export async function createBacklog(define: (note: Handler<never>) => Definition
     failure: () => undefined,
     deliver: (id, more) => receiver.sendSigned('shop', { body: JSON.stringify({ id, type: 'note', ...more }) }),
     async runUntil(seconds) {
-      const end = T0 + seconds * 1000;
+      const end = T0 + Math.round(seconds * 1000);
       for (;;) {
         await receiver.workAll();
         const next = Math.min(end, ...receiver.queues.messages(EVENTS).map(({ visibleAt }) => visibleAt));

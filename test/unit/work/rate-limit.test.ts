@@ -6,6 +6,7 @@ import { TABLES } from '../../support/config.ts';
 import { T0 } from '../../support/manual-clock.ts';
 import { sdkError } from '../../support/protocol.ts';
 import { DEAD_LETTERS, EVENTS } from '../../support/receiver.ts';
+import { seededRandom } from '../../support/simulated-time.ts';
 import { type Backlog, createBacklog, down } from './a-backlog.ts';
 
 const limitedTo = (perSecond: number, key?: RateLimit<{ shop: string }>['key']): Promise<Backlog> =>
@@ -49,6 +50,28 @@ describe('rateLimit', () => {
 
     expect(backlog.stage.calls).toHaveLength(20 * 2 + 5 * 1 + 15 * 3);
   });
+
+  it.each([0.5, 2, 18])(
+    'of %d holds over any ten seconds, whenever events arrive and workers stall',
+    async (perSecond) => {
+      const backlog = await limitedTo(perSecond);
+      const random = seededRandom(1);
+      let sent = 0;
+      for (let round = 0; round < 40; round += 1) {
+        const count = Math.floor(random() * (2 * perSecond + 2));
+        await deliver(backlog, count, `r${round}-`);
+        sent += count;
+        if (random() < 0.2) backlog.clock.advance(Math.floor(random() * 3000));
+        await backlog.runUntil((backlog.clock.now() - T0 + Math.floor(random() * 1000)) / 1000);
+      }
+
+      await backlog.runUntil(1000);
+
+      const inTenSeconds = (from: number): number => times(backlog).filter((at) => at >= from && at < from + 10).length;
+      expect(backlog.runs).toHaveLength(sent);
+      expect(Math.max(...times(backlog).map(inTenSeconds))).toBeLessThanOrEqual(11 * perSecond + 2);
+    },
+  );
 
   it('gives concurrent workers different tokens and slots', async () => {
     const backlog = await limitedTo(2);
