@@ -75,6 +75,8 @@ async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, sco
 
   // `begin` creates its first query synchronously. That query's `onexecute` is the only way to reach the connection.
   const { unsafe } = pool;
+  // A tracer's proxy returns a new wrapper for `unsafe` each time, and assigning that back would nest the wrappers.
+  const original = Reflect.getOwnPropertyDescriptor(pool, 'unsafe')?.value ?? unsafe;
   pool.unsafe = (_text, _values, options) =>
     unsafe(statements, [], {
       onexecute(taken: Connection) {
@@ -86,8 +88,8 @@ async function holdBegin(pool: Sql, begin: Sql['begin'], statements: string, sco
     begun.resolve(sql);
     return new Promise(() => {});
   };
-  const holding = begin(neverEnd);
-  pool.unsafe = unsafe;
+  const holding = begin.call(pool, neverEnd);
+  pool.unsafe = original;
   holding.catch((error) => {
     // After an error from the server, the connection is still open, in an aborted transaction.
     if (!isSocketError(error)) scope.disconnect?.();

@@ -43,7 +43,7 @@ export const isPostgresJs = (client: unknown): client is Sql =>
   typeof client === 'function' && ['unsafe', 'begin', 'options', 'CLOSE'].every((member) => member in client);
 
 /** Whether the pool is of version 4 or later, which has its own connection pool and more transaction methods. */
-export const isVersion4 = (pool: Sql): boolean => 'batch' in pool;
+export const isVersion4 = (pool: Sql): boolean => 'stats' in pool;
 
 /** The handler that sends queries on a pool, transaction or reserved connection. */
 export const handlerOf = (sql: Sql): QueryHandler => sql.unsafe('').handler;

@@ -32,7 +32,7 @@ export function redirectSql(pool: Sql, handler: QueryHandler): Sql {
   return Object.assign(
     Object(sql),
     Object.fromEntries(HELPERS.filter((name) => name in pool).map((name) => [name, memberAt(pool, name)])),
-    isVersion4(pool) ? { batch: redirected('batch') } : {},
+    'batch' in pool ? { batch: redirected('batch') } : {},
     {
       unsafe: redirected('unsafe'),
       file: redirected('file', async (query, path) => {

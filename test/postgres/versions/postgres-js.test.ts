@@ -9,6 +9,10 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as entry from '../../../lambda/postgres.ts';
+import { loadPeer } from '../../compat/peers/previous-release.ts';
+import { createMemoryStage } from '../../support/dynamodb-stage.ts';
+import { anEvent } from '../../support/events.ts';
+import { createProtocol } from '../../support/protocol.ts';
 import { anApplication, caught } from '../ambient/application.ts';
 import { describeMeaning } from '../ambient/meaning.ts';
 import { describeAmbient } from '../ambient/rules.ts';
@@ -16,7 +20,7 @@ import { ATOMICITY_CASES } from '../cases/atomicity.ts';
 import { CONNECTION_CASES } from '../cases/connections.ts';
 import { ORDER_CASES } from '../cases/order-and-twins.ts';
 import { CASES, useServers } from '../support/conformance.ts';
-import { type Body, type Cases, runSql, withFixture } from '../support/fixture.ts';
+import { type Body, type Cases, resetDatabase, runSql, withFixture } from '../support/fixture.ts';
 import { urlOf } from '../support/servers.ts';
 import { drizzleOnPostgresJs, openPostgresJs, type PostgresJsBuild, postgresJs } from './postgres-js-clients.ts';
 
@@ -59,6 +63,49 @@ describe.each(VERSIONS)('a SQL handler on postgres.js %i', (version) => {
 
     expect(twinCases).not.toEqual([]);
     for (const [, test] of twinCases) await runCase({ ...build, library: { ...build.library, open } }, test);
+  });
+
+  it('leaves the methods of a pool as they were if a tracer has put a proxy around it', async () => {
+    await resetDatabase(servers());
+    const pool = openPostgresJs(version, { connectionString: urlOf(servers().port), max: 1 });
+    const { unsafe } = pool;
+    const traced = new Proxy(pool, {
+      get: (target, name) => (name === 'unsafe' ? target.unsafe.bind(target) : target[name]),
+    });
+    const handle = entry.postgres(() => entry.fromPostgresJs(traced)).handler(async () => {});
+
+    const outcome = await createProtocol(await createMemoryStage()).process(anEvent(), handle);
+
+    expect([outcome.kind, pool.unsafe === unsafe]).toEqual(['processed', true]);
+  });
+
+  it('gives the same results through Drizzle as release 0.3.0', async () => {
+    const { library } = drizzleOnPostgresJs(version);
+    const nested = (tx: unknown, run: (inner: { rollback(): never }) => unknown) => Object(tx).transaction(run);
+    const programs = [
+      (tx: unknown) => library.credit(tx, 'plain', 1),
+      (tx: unknown) => nested(tx, (inner) => nested(inner, (deep) => library.credit(deep, 'deep', 1))),
+      (tx: unknown) => caught(nested(tx, (inner) => library.credit(inner, 'undone', 1).then(() => inner.rollback()))),
+      (tx: unknown) =>
+        caught(nested(tx, (inner) => caught(library.raw(inner, "insert into accounts values ('plain')")))),
+      (tx: unknown) => library.credit(tx, 'failed', 1).then(() => library.raw(tx, 'table missing')),
+    ];
+    const results: unknown[][] = [];
+
+    for (const release of [await loadPeer('postgres', 'a26802f7'), entry]) {
+      await withFixture({ servers: servers(), port: servers().port, entry: release, library }, async (f) => {
+        const outcomes: unknown[] = [];
+        for (const [n, program] of programs.entries()) {
+          const handle = f.db.handler(async (_event, { tx }) => void (await program(tx)));
+          const { kind, warnings } = Object(await f.send(handle, { id: `evt_${n}` }));
+          outcomes.push([kind, warnings]);
+        }
+        results.push([outcomes, await f.sql('select id from accounts order by id')]);
+      });
+    }
+
+    expect(results[1]).toEqual(results[0]);
+    expect(results[1]?.[1]).toEqual([{ id: 'deep' }, { id: 'plain' }]);
   });
 
   it("undoes only a failed nested transaction of Drizzle, and drops that transaction's afterCommit function", () =>
@@ -165,6 +212,22 @@ describe.each(VERSIONS)('an ambient postgres.js %i pool', (version) => {
         ['a', 'b'],
       ));
   }
+
+  it('leaks no connection when a reserved one is used after its release and after the event', async () => {
+    const { client: sql, deliver, ids } = await anApplication(servers(), build, { max: 1 });
+    let reserved: Sql;
+    await deliver(async () => {
+      reserved = await sql.reserve();
+      reserved.release();
+    });
+
+    await insert(reserved, 'late');
+
+    expect([await deliver(() => insert(sql, 'next'), { key: 'shop#2' }), await ids()]).toEqual([
+      '200 applied',
+      ['late', 'next'],
+    ]);
+  });
 
   it('refuses a COMMIT that is hidden in a fragment', async () => {
     const { client: sql, deliver, ids } = await anApplication(servers(), build);
