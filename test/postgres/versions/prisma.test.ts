@@ -12,7 +12,7 @@ import { PAYLOAD_CASES } from '../cases/payloads.ts';
 import { RECOVERY_CASES } from '../cases/recovery.ts';
 import { useServers } from '../support/conformance.ts';
 import { type Cases, runSql, withFixture } from '../support/fixture.ts';
-import { oldest, PRISMA_5, PRISMA_6 } from './clients.ts';
+import { oldest, others, PRISMA_5, PRISMA_6, PRISMA_6_WITHOUT_RUST } from './clients.ts';
 
 const servers = useServers();
 
@@ -103,6 +103,26 @@ describe.each([
     expect(errors).toMatchObject([{ code: 'P2025' }, { name: 'PrismaClientValidationError' }]);
     expect(errors.map(sqlStateOf)).toEqual(['', '']);
   });
+});
+
+it("Prisma 6 with read replicas reads the event's own writes, and rolls back those of $primary()", async () => {
+  const { readReplicas } = others('@prisma/extension-read-replicas');
+  const { open } = PRISMA_6_WITHOUT_RUST;
+  const { client: prisma, ...app } = await anApplication(servers(), {
+    ...PRISMA_6_WITHOUT_RUST,
+    open: (pool) => open(pool).$extends(readReplicas({ replicas: [open(pool)] })),
+  });
+  let count: unknown;
+
+  await app.deliver(
+    async () => {
+      await prisma.$primary().account.create({ data: { id: 'a' } });
+      count = await prisma.account.count();
+    },
+    { status: 500 },
+  );
+
+  expect([count, await app.ids(), app.logs]).toEqual([1, [], []]);
 });
 
 describeMeaning(servers, PRISMA_5);
