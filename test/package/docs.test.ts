@@ -35,9 +35,8 @@ describe('the manual in the package', () => {
           code,
         })),
       )
-      // test/official-sdks compiles the app store recipes, test/apps/frameworks the files of an application, and
-      // test/libraries the hooks.
-      .filter(({ code }) => !/asyncScheme\(|^\/\/ src\/|^\/\/ lambda\/hooks\.ts/.test(code));
+      // test/apps/frameworks also compiles the files of an application on other pages, and test/libraries the hooks.
+      .filter(({ code }) => !/^\/\/ src\/|^\/\/ lambda\/hooks\.ts/.test(code));
     const folder = join(project.folder, 'lambda');
     // Copy a new project's files, because samples may import them. A sample whose first line is a comment with a file
     // path is written to that path, or beside it if the file exists.

@@ -1,4 +1,4 @@
-/** Runs the recipes of docs/guides/custom-providers.md on the vendors' libraries. A loopback server publishes the test keys. */
+/** Runs the recipes in docs/guides/recipes on the vendors' libraries. A loopback server publishes the test keys. */
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';

@@ -8,10 +8,9 @@ import * as oncehook from '../../../lambda/oncehook.ts';
 const root = resolve(import.meta.dirname, '../../..');
 const folder = resolve(import.meta.dirname, '../node_modules/.cache/recipes');
 const require = createRequire(import.meta.url);
-const guide = readFileSync(join(root, 'docs/guides/custom-providers.md'), 'utf8');
-const blocks = [...guide.matchAll(/```ts\n(.+?)```/gs)]
-  .map(([, code = '']) => code)
-  .filter((code) => code.includes('asyncScheme('));
+const blocks = ['app-store', 'google-play'].map((name) =>
+  readFileSync(join(root, `docs/guides/recipes/${name}.ts`), 'utf8'),
+);
 
 /** Type-checks the guide's code against the vendors' libraries. @throws if it does not compile. */
 export function compileRecipes(): void {
