@@ -2,7 +2,7 @@
  * `npm run bench`: prints one table that compares Oncehook's overhead with its alternatives. Each alternative ("side")
  * is a complete function in its own process, and the sides take turns. `-- --seconds N` limits the duration of each
  * measurement. `--baseline DIR` adds CPU ratios to another checkout, such as the last release, with its dependencies
- * installed.
+ * installed. `--cpu` stops after the CPU time of single events and cold starts.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -27,7 +27,7 @@ import { measureSilentDatabase } from './silent-database.ts';
 import { measureSingleEvents } from './single-events.ts';
 
 const { values } = parseArgs({
-  options: { seconds: { type: 'string', default: '300' }, baseline: { type: 'string' } },
+  options: { seconds: { type: 'string', default: '300' }, baseline: { type: 'string' }, cpu: { type: 'boolean' } },
 });
 const limitMs = Number(values.seconds) * 1000;
 const AT_ONCE = 500;
@@ -44,6 +44,14 @@ const ratio = (estimate: Estimate): string => {
   return `${middle}${estimate.high === Number.POSITIVE_INFINITY ? '' : ` (${low} to ${high})`}${isNear(estimate) ? '' : ' ±'}`;
 };
 const onlyOurs = (text: string) => (name: SideName) => (name === 'oncehook' ? text : '–');
+
+async function finishTable(): Promise<void> {
+  console.log(
+    '\nParentheses give the 95% confidence interval of the median. ± marks an interval wider than 10% of it on either side.',
+  );
+  aws.close();
+  await rm(folder, { recursive: true });
+}
 
 console.log(
   `${new Date().toISOString().slice(0, 10)}, Node ${process.versions.node}, ${availableParallelism()} × ${cpus()[0]?.model}, load ${loadavg()[0]?.toFixed(0)}\n`,
@@ -85,6 +93,11 @@ if (values.baseline !== undefined) {
   const ratios = await measureBaseline({ current: programs.oncehook, baseline }, aws, limitMs);
   for (const [what, estimate] of Object.entries(ratios))
     row(`${what}: CPU time ÷ baseline`, '≤ 1', onlyOurs(ratio(estimate)));
+}
+
+if (values.cpu === true) {
+  await finishTable();
+  process.exit();
 }
 
 const lists = await measureLongLists(programs, aws, limitMs);
@@ -145,11 +158,7 @@ row(
 
 for (const [what, budget, value] of await measurePostgres(limitMs)) row(what, budget, onlyOurs(value));
 
-console.log(
-  '\nParentheses give the 95% confidence interval of the median. ± marks an interval wider than 10% of it on either side.',
-);
-aws.close();
-await rm(folder, { recursive: true });
+await finishTable();
 
 // Each of these benchmarks prints its own table.
 execFileSync(process.execPath, [join(import.meta.dirname, 'route.ts')], { stdio: 'inherit' });
