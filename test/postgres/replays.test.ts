@@ -275,6 +275,17 @@ describe('a SQL handler in a new inbox', () => {
   });
 });
 
+it("a new testReceiver raises no warning for a sequence below that of an earlier test's event", async () => {
+  const { sources } = await aRoute(undefined, { order: { resource: () => 'sub_1', sequence: ({ id }) => id } });
+
+  for (const id of ['2', '1']) {
+    await using receiver = await testReceiver({ sources });
+    await receiver.send('shop', { id, type: 'paid' });
+
+    expect(await receiver.drain()).toEqual([expect.not.objectContaining({ warnings: expect.anything() })]);
+  }
+});
+
 it('an ordered event gets a warning only if another stack has already applied a newer one', async () => {
   const { sources } = await aRoute(undefined, { order: { resource: () => 'sub_1', sequence: ({ id }) => id } });
   const [first, second] = [await aStack(sources), await aStack(sources, 60_000)];

@@ -16,7 +16,7 @@ import { routeInterleaves } from '../../core/interleave.ts';
 import { epochMs, plus, toEpochSeconds } from '../../core/time.ts';
 import { type OpenTransaction, type TransactionDeps, transact } from '../transaction/retry.ts';
 import { handlerScope, type Scope } from '../transaction/scope.ts';
-import { PRUNE_BATCH } from '../transaction/tables.ts';
+import { PRUNE_BATCH, type SqlStore } from '../transaction/tables.ts';
 import { type Warn, warningsIn } from '../transaction/warnings.ts';
 import type { RouteReport } from './report.ts';
 import { misconfigured, type RouteLog, respond } from './responses.ts';
@@ -111,12 +111,21 @@ async function admit(
   if (attempt.lock === undefined) return undefined;
   const epoch = await store.advanceEpoch(attempt.lock.key, attempt.lock.epoch);
   if (epoch !== undefined) return respond({ kind: 'lower-epoch', epoch });
-  const { sequence, key, replay } = attempt;
-  if (sequence === undefined) return undefined;
-  // The receiver decides the order, because only it knows of an operator's reset. This row only shows a disagreement.
-  const row = `applied:${attempt.lock.key}`;
-  if ((await store.advanceSequence(row, key, { sequence, tie: 'apply' })) !== 'stale') return undefined;
-  await store.setSequence(row, key, sequence);
-  if (replay !== true) warn('out-of-order', OUT_OF_ORDER_WARNING);
+  if (await followsNewer(store, attempt)) warn('out-of-order', OUT_OF_ORDER_WARNING);
   return undefined;
+}
+
+/**
+ * Stores an ordered event's sequence, and returns whether the last one was higher. That is only worth a warning: the
+ * receiver decides the order, because only it knows of an operator's reset.
+ */
+async function followsNewer(store: SqlStore, attempt: ForwardedAttempt): Promise<boolean> {
+  const { lock, sequence, generation } = attempt;
+  if (lock === undefined || sequence === undefined) return false;
+  const key = `applied:${lock.key}`;
+  if ((await store.advanceSequence(key, String(generation), { sequence, tie: 'apply' })) !== 'stale') return false;
+  const last = await store.readSequence(key);
+  await store.setSequence(key, String(generation), sequence);
+  // The last event counts only if its record would, which excludes replays and the events of earlier test runs.
+  return generation - Number(last?.holder) < (minGapToReplace(attempt) ?? Number.NEGATIVE_INFINITY);
 }
