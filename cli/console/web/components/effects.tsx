@@ -42,7 +42,7 @@ export function Effects({ session, event, onChoose }: Props): VNode {
         .map((earlier) => (
           <Card
             key={earlier.appliedAt}
-            title="Effects of an earlier application"
+            title={status === 'archived' ? 'Recorded effects' : 'Effects of an earlier application'}
             actions={
               <span class="muted">
                 {earlier.release !== null && `Release ${visible(earlier.release)}, `}

@@ -2,7 +2,7 @@ import type { ComponentChildren, VNode } from 'preact';
 import { describeAge } from '../../../describe-age.ts';
 import { isWaiting } from '../../../events/shown-status.ts';
 import type { Backlog, SourceBacklog } from '../../api.ts';
-import { plural, visible } from '../format.ts';
+import { formatNumber, plural, visible } from '../format.ts';
 import { eventHref, href } from '../route.ts';
 import { useResource } from '../use-resource.ts';
 import { ErrorDetails } from './error-details.tsx';
@@ -18,15 +18,9 @@ export function Waiting({ refreshMs }: { readonly refreshMs: number }): VNode {
   const backlog = useResource<Backlog>('api/waiting', refreshMs);
   return (
     <Loaded resource={backlog}>
-      {({ slots = [], messages, ...events }) => (
+      {({ messages, ...events }) => (
         <>
-          <WaitingEvents {...events} hasSlotWaits={slots.length > 0} />
-          {slots.map(({ source, count, lastSlotAt }) => (
-            <p key={source} class="notice info">
-              <strong>{source}:</strong> the rate limit holds back about {plural(count, 'event')}, until{' '}
-              <Time at={lastSlotAt} />.
-            </p>
-          ))}
+          <WaitingEvents {...events} />
           {messages !== undefined && (
             <Card title={`${messages.isCapped ? 'At least ' : ''}${plural(messages.count, 'message')} waiting`}>
               <ul class="list">
@@ -46,21 +40,18 @@ function hrefOfMessage(id: string): string {
   return source === undefined || eventId === undefined ? href('events') : eventHref({ source, eventId });
 }
 
-function WaitingEvents({
-  sources,
-  isCapped,
-  queuedMessages,
-  hasSlotWaits,
-}: Backlog & { readonly hasSlotWaits: boolean }): VNode | null {
+function WaitingEvents({ sources, isCapped, queuedMessages, slots = [] }: Backlog): VNode {
   const total = sources.reduce((sum, { count }) => sum + count, 0);
   const queue =
     queuedMessages !== null && queuedMessages > 0
       ? `The events queue holds about ${plural(queuedMessages, 'message')}. Without history, only failed events are counted by source.`
       : undefined;
-  if (total === 0 && !isCapped)
-    return hasSlotWaits && queue === undefined ? null : <p class="notice">{queue ?? 'No events are waiting.'}</p>;
+  if (total === 0 && slots.length === 0 && !isCapped) return <p class="notice">{queue ?? 'No events are waiting.'}</p>;
+  // History counts an event that waits for a slot as queued. Without it, the source's count has only failed events.
+  const ofThem = (source: string): boolean => queuedMessages === null && sources.some((each) => each.source === source);
+  const others = slots.reduce((sum, { source, count }) => sum + (ofThem(source) ? 0 : count), 0);
   return (
-    <Card title={`${isCapped ? 'At least ' : ''}${plural(total, 'event')} waiting`}>
+    <Card title={`${isCapped ? 'At least ' : others > 0 ? 'About ' : ''}${plural(total + others, 'event')} waiting`}>
       <ul class="list">
         {sources.map((each) => {
           const { source, latestError: error } = each;
@@ -77,6 +68,15 @@ function WaitingEvents({
             </Wait>
           );
         })}
+        {slots.map(({ source, count, lastSlotAt }) => (
+          <li key={`slots ${source}`}>
+            <p>
+              <span class="badge info">rate limit</span> About {formatNumber(count)} {ofThem(source) ? 'of the ' : ''}
+              <strong>{source}</strong> {count === 1 && !ofThem(source) ? 'event' : 'events'} will get a slot by{' '}
+              <Time at={lastSlotAt} />.
+            </p>
+          </li>
+        ))}
       </ul>
       {queue !== undefined && <p class="card-foot muted">{queue}</p>}
     </Card>
