@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
+import type { DynamoStage } from '../support/dynamodb-stage.ts';
 import { aForwardingHistory } from '../unit/history/a-forwarding-history.ts';
-import { isHistoryCall } from '../unit/history/a-history.ts';
+import { aHistory, isHistoryCall } from '../unit/history/a-history.ts';
 import { aStack } from './a-stack.ts';
 import { resourcesOf } from './template.ts';
 
-it("the operator policy cannot read a route's response body, and the error names the payload policy", async () => {
+/** Denies the history requests that the stack's operator policy does not allow. */
+function useOperatorPolicy(stage: DynamoStage): void {
   const resources = JSON.stringify(resourcesOf(aStack({ context: { history: true } }).template));
   const allowed: string[] = JSON.parse(/"dynamodb:Attributes":(\[.*?\])/.exec(resources)?.[1] ?? '');
-  const h = await aForwardingHistory((response) => response.writeHead(500).end('canary'));
-  h.stage.intercept((call) => {
+  stage.intercept((call) => {
     const { ProjectionExpression, ExpressionAttributeNames = {} } = Object(call.input);
     const isAllowed =
       ProjectionExpression !== undefined &&
@@ -16,6 +17,11 @@ it("the operator policy cannot read a route's response body, and the error names
     const denied = Object.assign(new Error('denied'), { name: 'AccessDeniedException' });
     return isHistoryCall(call) && !isAllowed ? { before: denied } : undefined;
   });
+}
+
+it("the operator policy cannot read a route's response body, and the error names the payload policy", async () => {
+  const h = await aForwardingHistory((response) => response.writeHead(500).end('canary'));
+  useOperatorPolicy(h.stage);
 
   const metadata = await h.run('events show e1 --json');
   const bodies = await h.run('events show e1 --responses');
@@ -23,4 +29,17 @@ it("the operator policy cannot read a route's response body, and the error names
   expect(metadata.printed.join()).toContain('"status":500');
   expect(bodies).toMatchObject({ code: 1, notes: expect.stringContaining('HistoryPayloadPolicyArn') });
   expect(JSON.stringify([metadata, bodies])).not.toContain('canary');
+});
+
+it('the operator policy cannot read effects, and the error names the payload policy', async () => {
+  const h = await aHistory({ effects: true });
+  await h.deliver('e1');
+  useOperatorPolicy(h.stage);
+
+  expect(await h.run('events show e1')).toMatchObject({ code: 0 });
+  expect(await h.run('events show e1 --effects')).toMatchObject({
+    code: 1,
+    printed: [],
+    notes: expect.stringContaining('HistoryPayloadPolicyArn'),
+  });
 });
