@@ -28,21 +28,24 @@ export async function readEffects(
 /** Formats effects for a terminal. Each stays on one line, so that its values cannot imitate other lines. */
 export function effectsAsLines(event: EventDetail, recorded: readonly RecordedEffects[]): readonly string[] {
   const missing = explainMissing(event, recorded) ?? (recorded.length === 0 ? 'None are recorded.' : undefined);
-  return [...(missing === undefined ? [] : ['', `Effects: ${missing}`]), ...recorded.flatMap(applicationAsLines)].map(
-    escapeControls,
-  );
+  return [
+    ...(missing === undefined ? [] : ['', `Effects: ${missing}`]),
+    ...recorded.flatMap((each) => applicationAsLines(each, event)),
+  ].map(escapeControls);
 }
 
-function applicationAsLines(effects: RecordedEffects): readonly string[] {
+function applicationAsLines(effects: RecordedEffects, { status }: EventDetail): readonly string[] {
   const { isCurrent, appliedAt, release, writes, steps, messages, omitted } = effects;
   const line = (label: string, text: string, detail = ''): string =>
     `  ${label.padEnd(10)}  ${text}${detail === '' ? '' : `: ${detail}`}`;
+  // Without an inbox row, it is unknown whether another application followed.
+  const which = isCurrent || status === 'archived' ? '' : ' of an earlier application';
   const writeLines = writes?.map(({ operation, table, key, change }) =>
     line('write', `${operation} ${table}${key === '' ? '' : ` (${key})`}`, change),
   );
   return [
     '',
-    `Effects${isCurrent ? '' : ' of an earlier application'}, ${appliedAt}${release === null ? '' : `, release ${release}`}`,
+    `Effects${which}, ${appliedAt}${release === null ? '' : `, release ${release}`}`,
     ...(writeLines ?? [line('writes', SQL_WRITES)]),
     ...(writeLines?.length === 0 && omitted === 0 ? [line('writes', 'none')] : []),
     ...steps.map(({ name, result }) => line('step', name, result)),

@@ -1,5 +1,6 @@
 /** Selects the waiting events that `events retry` and `events park` act on: those whose last attempt failed. */
 import { LEGACY_TIMELINE } from '../../lambda/core/history/timeline.ts';
+import { OUTBOX_SOURCE } from '../../lambda/core/inbox/inbox-key.ts';
 import { isOwnSource } from '../inbox/find-event.ts';
 import type { HistoryServices } from './event-services.ts';
 import { type KnownEvent, splitKey, statusOf } from './event-summary.ts';
@@ -44,6 +45,7 @@ export async function* selectWaiting(services: HistoryServices, given: EventFilt
 /** Why an event cannot be retried or parked, or `undefined` if it can. */
 export function obstacleOf(event: KnownEvent): string | undefined {
   const status = statusOf(event);
+  if (event.inbox?.row.source === OUTBOX_SOURCE) return 'it is an outbox message, which only the consumer retries';
   if (status === 'parked') return 'it is parked. To retry it, use: oncehook dlq redrive';
   if (status === 'claimed') return 'an attempt is running, or crashed and will be retried';
   if (status === 'queued') return 'it is queued for an attempt';

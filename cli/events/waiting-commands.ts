@@ -116,6 +116,7 @@ Exit codes:
 const RETRY_HELP = `
 The attempt runs only if the event is still waiting, so the command is safe to repeat. It does not count toward
 maxAttempts, and if it fails, the scheduled retries continue unchanged. It needs event history.
+Outbox messages are not included: they keep the consumer's schedule.
 ${EXIT_CODES}
 
 Examples:

@@ -27,6 +27,7 @@ const MEANINGS: Readonly<Partial<Record<MetricName, string>>> = {
   BodyMismatch: 'duplicates whose body differed from the original',
   Takeovers: 'attempts that took over an expired lease',
   CommitConflicts: 'commits retried after a transaction conflict or throttling',
+  QueuedAgeMs: 'longest time that an event had been queued',
   HandlerMs: 'slowest handler run',
   CommitMs: 'slowest commit',
   Consumed: 'outbox messages consumed',

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { defineSources, hmac, RetryLater } from '../../../lambda/oncehook.ts';
+import { anEvent } from '../../support/events.ts';
+import { createProtocol } from '../../support/protocol.ts';
 import { SHOP } from '../receive/a-receiver.ts';
 import { aBadRelease } from './a-bad-release.ts';
 import { aHistory } from './a-history.ts';
@@ -54,4 +56,11 @@ it("events show lists an event's repairs, and a repair's event", async () => {
     '  repair      tenfold: processed (repair:tenfold:ledger b1)',
   );
   expect((await h.run('events show repair:tenfold:ledger b1')).printed).toContain('  repair of   ledger b1');
+});
+
+it('events retry says that it cannot hurry a waiting message', async () => {
+  const h = await aHistory();
+  await createProtocol(h.stage).process(anEvent({ source: 'outbox:', eventId: 'shop#e1#1' }), on.failing);
+
+  expect((await h.run('events retry outbox: shop#e1#1 --yes')).notes).toContain('it is an outbox message');
 });
