@@ -136,6 +136,8 @@ export interface EventRow extends EventKey {
   readonly payload: 'stored' | 'erased' | 'none';
   readonly release?: string | undefined;
   readonly messages?: readonly EventMessage[] | undefined;
+  /** Set for a repair: its name, and the source of the event that it corrects. */
+  readonly repair?: { readonly name: string; readonly source: string } | undefined;
 }
 
 export interface EventPage {
@@ -186,8 +188,6 @@ export interface EventDetails extends EventRow {
   readonly isForwarded: boolean;
   /** When a SQL handler's transaction committed, unless that is `processedAt`. */
   readonly appliedAt?: string | undefined;
-  /** For a repair: the inbox key of the event that it corrects. */
-  readonly repairOf?: string | undefined;
   /** Each repair has a page of its own, under its `source` and `eventId`. */
   readonly repairs?: readonly (EventRow & { readonly name: string; readonly processedAt: string | null })[] | undefined;
 }

@@ -5,6 +5,7 @@ import type { InboxRecord } from '../../lambda/core/inbox/inbox-record.ts';
 import { INBOX_STATUSES, type InboxRow, type InboxStatus } from '../../lambda/core/inbox/inbox-row.ts';
 import { finishedSteps } from '../../lambda/core/inbox/step-record.ts';
 import type { FailureSummary } from '../../lambda/core/outcome.ts';
+import { originalSource, repairNameOf } from '../../lambda/core/repair.ts';
 import { type EpochSeconds, epochMs, toIso } from '../../lambda/core/time.ts';
 import type { EventMessage, TimelineEntry } from '../console/api.ts';
 import { type Supersession, supersessionsOf } from '../sequence/report.ts';
@@ -41,6 +42,8 @@ export interface EventSummary {
   readonly release?: string | undefined;
   /** Absent if it emitted none. Each is `emitted` until `messages.ts` looks up its status. */
   readonly messages?: readonly EventMessage[] | undefined;
+  /** Set for a repair: its name, and the source of the event that it corrects. */
+  readonly repair?: { readonly name: string; readonly source: string } | undefined;
 }
 
 export interface EventDetail extends EventSummary {
@@ -112,9 +115,12 @@ export function summaryOf(event: KnownEvent): EventSummary {
   const status = statusOf(event);
   const isErased = record?.erased !== undefined;
   const stored = record?.bodyHash === undefined ? 'none' : 'stored';
+  const { source, eventId } = splitKey(key);
+  const name = repairNameOf(source);
   return {
     key,
-    ...splitKey(key),
+    source,
+    eventId,
     type: record === undefined ? inbox.row.type : record.types[0],
     status,
     receivedAt: toIso(receivedAt),
@@ -123,6 +129,7 @@ export function summaryOf(event: KnownEvent): EventSummary {
     lastError: isErased ? null : (lastFailureOf(inbox)[0]?.error ?? null),
     parkReason: status === 'parked' ? (record?.parkReason ?? null) : null,
     payload: isErased ? 'erased' : stored,
+    repair: name === undefined ? undefined : { name, source: originalSource(source) },
     release: status === 'processed' ? inbox?.row.application?.release : undefined,
     messages: inbox?.row.topics?.map((topic, n) => ({ id: outboxId(inbox.row.key, n + 1), topic, status: 'emitted' })),
   };

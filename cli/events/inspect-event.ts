@@ -1,5 +1,3 @@
-import { inboxKey } from '../../lambda/core/inbox/inbox-key.ts';
-import { isRepairSource, originalSource } from '../../lambda/core/repair.ts';
 import type { EventServices } from './event-services.ts';
 import { detailOf, type EventDetail, type KnownEvent } from './event-summary.ts';
 import { listRepairs, type RepairSummary } from './find-repairs.ts';
@@ -7,8 +5,6 @@ import { locateMessages, withConsumerStatus } from './messages.ts';
 
 /** An event together with what followed its commit. */
 export interface InspectedEvent extends EventDetail {
-  /** For a repair: the inbox key of the event that it corrects. */
-  readonly repairOf?: string | undefined;
   /** Absent if it has none. */
   readonly repairs?: readonly RepairSummary[] | undefined;
 }
@@ -17,11 +13,9 @@ export interface InspectedEvent extends EventDetail {
 export async function inspectEvent(services: EventServices, event: KnownEvent): Promise<InspectedEvent> {
   const detail = detailOf(event);
   const [messages, repairs] = await Promise.all([locateMessages(services, detail), listRepairs(services, event)]);
-  const { source, eventId } = detail;
   return {
     ...detail,
     messages,
-    repairOf: isRepairSource(source) ? inboxKey(originalSource(source), eventId) : undefined,
     repairs: repairs.length === 0 ? undefined : await withConsumerStatus(services, repairs),
   };
 }

@@ -3,7 +3,7 @@ import { consumerKey } from '../../lambda/core/inbox/inbox-key.ts';
 import { type InboxRecord, MAX_KEYS_AT_ONCE } from '../../lambda/core/inbox/inbox-record.ts';
 import type { EventMessage } from '../console/api.ts';
 import type { EventServices } from './event-services.ts';
-import type { EventSummary } from './event-summary.ts';
+import type { EventDetail, EventSummary } from './event-summary.ts';
 
 /** Reads the consumer's inbox rows, by message ID. A message that the consumer has not claimed has none. */
 export async function readConsumerRows(
@@ -49,10 +49,26 @@ export async function withConsumerStatus<Event extends EventSummary>(
 /** Like {@link withConsumerStatus} for one event, and also locates the messages that no consumer has claimed. */
 export async function locateMessages(
   services: EventServices,
-  event: EventSummary,
+  event: EventDetail,
 ): Promise<readonly EventMessage[] | undefined> {
   const [{ messages } = event] = await withConsumerStatus(services, [event]);
-  return messages && Promise.all(messages.map((each) => (each.status === 'emitted' ? locate(services, each) : each)));
+  return (
+    messages &&
+    Promise.all(messages.map((each) => (each.status === 'emitted' ? locate(services, each) : noteReplay(event, each))))
+  );
+}
+
+/** A replay reuses the IDs of its messages, so `consumed` may describe the message of an earlier application. */
+function noteReplay({ timeline, processedAt }: EventDetail, message: EventMessage): EventMessage {
+  const { status, at = '' } = message;
+  const isEarlier =
+    status === 'consumed' && at < (processedAt ?? '') && timeline.some(({ kind }) => kind === 'cleared');
+  return isEarlier
+    ? {
+        ...message,
+        note: 'It was consumed before the replay. The consumer skips a new message with this ID as a duplicate.',
+      }
+    : message;
 }
 
 async function locate({ deployment }: EventServices, message: EventMessage): Promise<EventMessage> {

@@ -59,7 +59,7 @@ export function detailAsLines(event: InspectedEvent, bodies: Readonly<Record<str
     ['statements', event.hasNoStatements === true ? NO_STATEMENTS : null],
     ...(event.messages ?? []).flatMap(messageAsLines),
     ...(event.repairs ?? []).map((each): Line => ['repair', `${each.name}: ${shownStatus(each)} (${nameOf(each)})`]),
-    ['repair of', event.repairOf?.replace('#', ' ') ?? null],
+    ['repair of', event.repair === undefined ? null : nameOf({ ...event, source: event.repair.source })],
     ['type', event.type],
     ['tags', event.tags.length === 0 ? null : event.tags.join(', ')],
     ['result', event.result === null ? null : stringifyJson(event.result)],

@@ -24,12 +24,13 @@ export const EventTable = ({ label, events, showsErrors }: Props): VNode => (
             <a href={eventHref(event)}>
               <code>{visible(event.eventId)}</code>
             </a>
+            {event.repair !== undefined && <p class="muted">Repair {visible(event.repair.name)}</p>}
             {showsErrors && ['failed', 'parked'].includes(event.status) && (
               <p class="muted">{visible(event.lastError?.message ?? '')}</p>
             )}
             <MessageLines messages={event.messages ?? []} />
           </td>
-          <td>{event.source}</td>
+          <td>{(event.repair ?? event).source}</td>
           <td>{visible(event.type)}</td>
           <td>{event.tags.length > 0 && <Tags tags={event.tags} />}</td>
           <td class="muted">

@@ -35,7 +35,7 @@ export function Timeline({ event }: { readonly event: EventDetails }): VNode {
               <div class="spread">
                 <span class="row">
                   <Status value={shownStatus({ status: kind, lastError: error })} />
-                  <span>{visible(describeEntry(entry, source))}</span>
+                  <span>{visible(describeEntry(entry, event.repair?.source ?? source))}</span>
                 </span>
                 <span class="muted">
                   <Time at={at} />

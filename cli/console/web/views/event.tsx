@@ -56,7 +56,7 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
         {(event) => (
           <div class="with-sidebar" key={event.key}>
             <div class="column">
-              <Warnings event={event} />
+              <Notices event={event} />
               <Obstacle event={event} />
               <Superseded event={event} />
               <Effects key={`${event.processedAt} ${actions}`} session={session} event={event} onChoose={setAction} />
@@ -86,10 +86,16 @@ export function EventView({ session, query: { source, eventId } }: ViewProps): V
   );
 }
 
-function Warnings({ event: { timeline, warnings } }: { readonly event: EventDetails }): VNode {
+function Notices({ event: { timeline, warnings, repair, eventId } }: { readonly event: EventDetails }): VNode {
   const applications = timeline.filter(({ kind }) => kind === 'processed').length;
   return (
     <>
+      {repair !== undefined && (
+        <p class="notice info">
+          This is the repair <strong>{visible(repair.name)}</strong> of{' '}
+          <EventLink inboxKey={`${repair.source}#${eventId}`} />.
+        </p>
+      )}
       {applications > 1 && (
         <p class="notice warning">
           <strong>Processed {applications} times.</strong> An operator cleared or replayed this event after it had been
@@ -138,7 +144,8 @@ function EventLink({ inboxKey }: { readonly inboxKey: string }): VNode {
 }
 
 function Facts({ event }: { readonly event: EventDetails }): VNode {
-  const { source, eventId, tags, appliedAt, processedAt, expiresAt } = event;
+  const { source } = event.repair ?? event;
+  const { eventId, tags, appliedAt, processedAt, expiresAt } = event;
   // Extra attempts (`events retry`) and attempts that ask to retry later are numbered in the timeline, but are not
   // included in `event.attempts`.
   const hasUncounted = (event.timeline.findLast(({ attempt }) => attempt !== undefined)?.attempt ?? 0) > event.attempts;
@@ -154,11 +161,6 @@ function Facts({ event }: { readonly event: EventDetails }): VNode {
         <Fact name="Source">
           <a href={href('events', { source })}>{source}</a>
         </Fact>
-        {event.repairOf !== undefined && (
-          <Fact name="Repair of">
-            <EventLink inboxKey={event.repairOf} />
-          </Fact>
-        )}
         {tags.length > 0 && (
           <Fact name="Tags">
             <Tags tags={tags} />
